@@ -59,17 +59,25 @@ internal sealed class ChainSearch(PlanSearch search)
         // Memory that the first takes at its target is not there for the second.
         search.Eligibility.Book(first.Segment, first.To, 1);
         var places = targets.Where(t => t != first.To && t != first.From).Take(ThirdPlaces).Prepend(first.From).ToArray();
+        var relief = search.Layout.LeavingGain(first.Segment);
         foreach (var partner in PartnersIn(first.To))
         {
+            // Wherever they go, two segments save no more than their leaving does. That rules out most partners before any place is looked at.
+            var worth = TimesWorth * (search.WorthOfCopying(first.Segment) + search.WorthOfCopying(partner));
+            if (before - relief - search.Layout.LeavingGain(partner) + worth >= least || !search.HasRoomFor(first.Segment, partner))
+            {
+                search.Count();
+                continue;
+            }
+
             foreach (var place in places)
             {
-                if (!search.HasRoomFor(first.Segment, partner) || !search.Eligibility.MayGo(partner, place))
+                if (!search.Eligibility.MayGo(partner, place))
                 {
                     continue;
                 }
 
                 search.Count();
-                var worth = TimesWorth * (search.WorthOfCopying(first.Segment) + search.WorthOfCopying(partner));
                 if (search.Layout.TryPair(first.Segment, first.To, partner, place) is { } gain && before - gain + worth < least)
                 {
                     (best, least) = ((first, new PickedMove(partner, first.To, place)), before - gain + worth);

@@ -12,6 +12,9 @@ internal sealed class Eligibility
     private readonly Layout layout;
     private readonly Dictionary<SegmentId, MoveUnderWay> underWay;
     private readonly Dictionary<SegmentId, PastMove> past = [];
+
+    // When a segment last left a shard to which it may not return yet, be it by way of others.
+    private readonly Dictionary<(int Segment, int Shard), DateTimeOffset> departures = [];
     private readonly string?[] targetRefusals;
     private readonly sbyte[] mayMove;
     private readonly Dictionary<int, List<(int Partner, double Weight)>> links = [];
@@ -35,6 +38,12 @@ internal sealed class Eligibility
             if (!past.TryGetValue(move.Segment, out var known) || known.EndedAt < move.EndedAt)
             {
                 past[move.Segment] = move;
+            }
+
+            var place = (move.Segment.Value, move.From.Value);
+            if (!move.WasCancelled && (input.Now - move.EndedAt).TotalMinutes < options.ReturnCoolDownMinutes && move.EndedAt > departures.GetValueOrDefault(place))
+            {
+                departures[place] = move.EndedAt;
             }
         }
 
@@ -118,7 +127,7 @@ internal sealed class Eligibility
     /// <summary>True when <see cref="WhyNotTo"/> has nothing to say.</summary>
     public bool MayGo(int segment, int shard) =>
         targetRefusals[shard] is null && layout.OwnerOf(segment) != shard && (!zonesDiffer || KeepsZones(segment, shard))
-            && (past.Count == 0 || !past.ContainsKey(new SegmentId((ushort)segment)) || WhyNotTo(segment, shard) is null) && HasRoom(segment, shard) && IsApartIn(segment, shard);
+            && LeftAt(segment, shard) is null && HasRoom(segment, shard) && IsApartIn(segment, shard);
 
     /// <summary>Whether the constraints let a segment be in a shard beside those that are there.</summary>
     public bool IsApartIn(int segment, int shard) => WhyApart(segment, shard) is null;
@@ -173,7 +182,7 @@ internal sealed class Eligibility
             return $"{id} stands in {zones[shard]} failure {(zones[shard] == 1 ? "zone" : "zones")}, its present shard in {zones[layout.OwnerOf(segment)]}";
         }
 
-        if (past.ContainsKey(new SegmentId((ushort)segment)) && LeftAt(segment, id) is { } leftAt && (input.Now - leftAt).TotalMinutes < options.ReturnCoolDownMinutes)
+        if (LeftAt(segment, shard) is { } leftAt)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
@@ -210,17 +219,7 @@ internal sealed class Eligibility
         }
     }
 
-    // When a segment last left a shard, be it by way of others; null where it did not.
-    private DateTimeOffset? LeftAt(int segment, ShardId shard)
-    {
-        DateTimeOffset? left = null;
-        foreach (var move in input.Past)
-        {
-            left = move.Segment.Value == segment && move.From == shard && !move.WasCancelled && !(move.EndedAt <= left) ? move.EndedAt : left;
-        }
-
-        return left;
-    }
+    private DateTimeOffset? LeftAt(int segment, int shard) => departures.Count > 0 && departures.TryGetValue((segment, layout.Map.Shards[shard].Id.Value), out var at) ? at : null;
 
     private void Link(int segment, int partner, double weight)
     {

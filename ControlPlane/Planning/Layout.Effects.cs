@@ -121,9 +121,13 @@ internal sealed partial class Layout
     /// <param name="place">Where that one goes.</param>
     public double? TryPair(int first, int to, int second, int place)
     {
-        FindTouched(first, to, second, place);
+        // Most pairs harm somebody, mostly the shard in the middle, and mostly where it is fullest.
+        if (IsHarmedAtPeak(new PairTouch(Shards[to], new Change(first, null, LoadRole.Lead), new Change(second, LoadRole.Lead, null))))
+        {
+            return null;
+        }
 
-        // Most pairs harm somebody, and most of these where it is fullest.
+        FindTouched(first, to, second, place);
         foreach (var touch in pairTouched)
         {
             if (IsHarmedAtPeak(touch))

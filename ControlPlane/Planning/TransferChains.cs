@@ -4,7 +4,8 @@ namespace ShardConsole.ControlPlane.Planning;
 /// Where nobody has room for a leader more: who takes one hands one of its own on, and so forth, until somebody has room. Single transfers reach a dead end where nodes are nearly full,
 /// and then data would be copied. An ejection chain, after Glover, "Ejection chains, reference structures and alternating path methods for traveling salesman problems" (1996).
 /// </summary>
-internal sealed class TransferChains(PlanSearch search, Layout layout, Func<int, int, bool> isAllowed)
+/// <param name="takersOf">The members that may take a shard's leadership over; none once it has been handed on.</param>
+internal sealed class TransferChains(PlanSearch search, Layout layout, Func<int, int[]> takersOf)
 {
     /// <summary>Most transfers in a chain.</summary>
     private const int Longest = 4;
@@ -41,13 +42,12 @@ internal sealed class TransferChains(PlanSearch search, Layout layout, Func<int,
 
     private void Extend(int from, int length)
     {
-        foreach (var shard in layout.LedBy(from).Where(s => chain.TrueForAll(t => t.Shard != s)).ToArray())
+        foreach (var shard in layout.LedBy(from).ToArray())
         {
-            foreach (var to in layout.FollowersOf(shard).Where(to => isAllowed(shard, to)).ToArray())
+            foreach (var to in takersOf(shard))
             {
                 search.Count();
-                looked += length > 2 ? 1 : 0;
-                if (search.IsSpent || looked > Budget)
+                if (search.IsSpent || (length > 2 && ++looked > Budget))
                 {
                     return;
                 }

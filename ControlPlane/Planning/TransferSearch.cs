@@ -16,6 +16,8 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
 
     private readonly Layout layout = search.Layout;
     private readonly HashSet<int> stuck = [];
+    private readonly Dictionary<(int Shard, int Leader), int[]> takers = [];
+    private ILookup<ShardId, PastTransfer>? past;
 
     /// <summary>Takes transfers while one helps.</summary>
     public void Run()
@@ -25,7 +27,7 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
             return;
         }
 
-        var chains = new TransferChains(search, layout, (shard, to) => WhyNot(shard, to) is null);
+        var chains = new TransferChains(search, layout, TakersOf);
         while (search.HasRoom && !search.IsSpent && Worst() is { Length: > 0 } nodes)
         {
             if (Best(nodes) is { } transfer)
@@ -45,7 +47,7 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
 
     /// <summary>Every transfer that is allowed as things stand, whatever it is worth.</summary>
     public IReadOnlyList<PickedTransfer> Possible() => input.LeadersStay || input.Only is not null ? []
-        : [.. Enumerable.Range(0, layout.Shards.Length).SelectMany(s => layout.FollowersOf(s).Where(to => WhyNot(s, to) is null).Select(to => new PickedTransfer(s, layout.LeaderOf(s), to)))];
+        : [.. Enumerable.Range(0, layout.Shards.Length).SelectMany(s => TakersOf(s).Select(to => new PickedTransfer(s, layout.LeaderOf(s), to)))];
 
     private int[] Worst() => [.. Enumerable.Range(0, layout.Nodes.Length).Where(n => layout.Nodes[n].ExcessNow > 1e-9 && !stuck.Contains(n))
         .OrderByDescending(n => layout.Nodes[n].ExcessNow).ThenBy(n => n).Take(NodesPerRound)];
@@ -91,16 +93,25 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
             return $"{member.Member.Name} is outside its comfort zone in {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}";
         }
 
-        var last = input.PastTransfers.Where(p => p.Shard == info.Id).MaxBy(p => p.EndedAt);
+        var last = PastOf(info.Id).MaxBy(p => p.EndedAt);
         var minutes = last is null ? double.MaxValue : (input.Now - last.EndedAt).TotalMinutes;
         return minutes < options.CoolDownMinutes ? $"its leadership was moved {Words.Number(minutes)} minutes ago; it rests for {Words.Number(options.CoolDownMinutes)} minutes"
             : LedAgo(info.Id, member.Member.Id) is { } ago && ago < options.ReturnTransferMinutes ? $"{member.Member.Name} led it {Words.Number(ago)} minutes ago; it does not go back for {Words.Number(options.ReturnTransferMinutes)}"
             : null;
     }
 
+    // Who may take a shard's leadership over. Chains ask thousands of times, and the answer changes with the leader alone.
+    private int[] TakersOf(int shard)
+    {
+        var led = (shard, layout.LeaderOf(shard));
+        return takers.TryGetValue(led, out var known) ? known : takers[led] = [.. layout.FollowersOf(shard).Where(to => WhyNot(shard, to) is null)];
+    }
+
+    private IEnumerable<PastTransfer> PastOf(ShardId shard) => (past ??= input.PastTransfers.ToLookup(p => p.Shard))[shard];
+
     // Minutes since a node last gave a shard's leadership away, be it by way of others; null where it did not.
     private double? LedAgo(ShardId shard, NodeId node) =>
-        input.PastTransfers.Where(p => p.Shard == shard && p.From == node).Select(p => (double?)(input.Now - p.EndedAt).TotalMinutes).Min();
+        PastOf(shard).Where(p => p.From == node).Select(p => (double?)(input.Now - p.EndedAt).TotalMinutes).Min();
 
     private PickedTransfer? Best(int[] nodes)
     {
@@ -110,7 +121,7 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
             var worst = layout.Nodes[node].WorstStep();
             foreach (var shard in layout.LedBy(node))
             {
-                foreach (var to in layout.FollowersOf(shard).Where(to => WhyNot(shard, to) is null))
+                foreach (var to in TakersOf(shard))
                 {
                     search.Count();
                     var effect = layout.TryTransfer(shard, to);
