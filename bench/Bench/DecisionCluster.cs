@@ -17,6 +17,7 @@ namespace ShardConsole.Bench;
 internal sealed record DecisionCluster(PaperCluster Cluster, PaperLoads Loads, PaperLoads Courses, IReadOnlyList<float> Weights, int Series)
 {
     private const int StepsPerDay = 288;
+
     /// <summary>Shards that each node leads at the beginning.</summary>
     public const int ShardsPerNode = 4;
 
@@ -51,7 +52,7 @@ internal sealed record DecisionCluster(PaperCluster Cluster, PaperLoads Loads, P
             var mean = Enumerable.Range(first, steps).Average(i => Math.Max(0, values[i]));
             for (var i = 0; i < steps; i++)
             {
-                courses[i][c] = mean > 0 ? (float)(100 / mean * Math.Max(0, values[first + ((i + shift) % steps)])) : 0;
+                courses[i][c] = mean > 0 ? (float)(100 * Math.Clamp(values[first + ((i + shift) % steps)] / mean, 0, options.LargestBurst)) : 0;
             }
         }
 

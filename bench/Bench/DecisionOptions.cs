@@ -42,6 +42,9 @@ internal sealed record DecisionOptions
     /// </summary>
     public double EvenPeak { get; private init; } = 0.68;
 
+    /// <summary>The sharding threshold as a ratio of a node's capacity; as a simulated fleet has it.</summary>
+    public double Threshold { get; private init; } = ScoringOptions.SuitableThreshold(1000, DecisionCluster.ShardsPerNode, new ScoringOptions().ComfortZone) / 1000;
+
     /// <summary>Budget of one search of the planner, of all policies alike: moves looked at.</summary>
     public int Evaluations { get; private init; } = new PlanningOptions().MaxEvaluations;
 
@@ -60,13 +63,19 @@ internal sealed record DecisionOptions
     /// <summary>How much segments differ in weight: standard deviation of its logarithm.</summary>
     public double Spread { get; private init; } = 0.5;
 
+    /// <summary>
+    /// Series are cut off at so many times their mean. Some have bursts of hundreds of times: no move helps against those, and nodes that bear them are so large that nothing is ever
+    /// over a limit, under any policy.
+    /// </summary>
+    public double LargestBurst { get; private init; } = 10;
+
     /// <summary>The command.</summary>
     /// <param name="run">Runs it; the exit code.</param>
     public static Command Command(Func<DecisionOptions, int> run)
     {
         var usual = new DecisionOptions();
         var data = Given.Data("Folder of the series");
-        var sets = Given.Text("--sets", string.Join(',', usual.Seasonal), "Sets that have seasons");
+        var sets = Given.Text("--sets", string.Join(',', usual.Seasonal), "Sets that have seasons; empty: without them");
         var others = Given.Text("--other-sets", string.Join(',', usual.Other), "Sets that have none; empty: without them");
         var nodes = Given.Whole("--nodes", usual.Nodes, "Nodes of the cluster", least: 2);
         var segments = Given.Whole("--segments", usual.Segments, "Segments of the cluster");
@@ -76,16 +85,18 @@ internal sealed record DecisionOptions
         var known = Given.Whole("--known", usual.Known, "Days before them that are known");
         var minutes = Given.Whole("--forecast-minutes", usual.ForecastMinutes, "Minutes between two forecasts, and between two plans that rest on them");
         var gigabytes = Given.Number("--node-gb", usual.NodeGigabytes, "Data of a node, GB");
-        var peak = Given.Number("--even-peak", usual.EvenPeak, "Utilisation of every node in the fleet's 99th percentile of load, were it spread evenly", most: 1);
+        var peak = Given.Number("--even-peak", usual.EvenPeak, "Utilisation of every node in the fleet's 99th percentile of load, were it spread evenly", least: 0.01, most: 1);
+        var threshold = Given.Number("--threshold", usual.Threshold, "Sharding threshold, as a ratio of a node's capacity", least: 0.01, most: 1);
         var evaluations = Given.Whole("--evaluations", usual.Evaluations, "Moves that one search of the planner looks at, of all policies alike");
         var quantile = Given.Number("--quantile", usual.Quantile, "Quantile of the predicted load that is planned for", most: 1);
         var horizon = Given.Number("--horizon-hours", usual.HorizonHours, "Hours that are planned ahead");
         var hysteresis = Given.Number("--hysteresis", usual.Hysteresis, "The planner's hysteresis, of all policies alike");
         var vague = Given.Number("--most-vague", usual.MostVague, "Largest standard deviation of the nodes' loads that is decided on, as a ratio of the loads; 0: any");
         var spread = Given.Number("--spread", usual.Spread, "How much segments differ in weight: standard deviation of its logarithm");
+        var burst = Given.Number("--largest-burst", usual.LargestBurst, "Series are cut off at so many times their mean", least: 1);
         var command = new Command("decision", "What deciding ahead is worth: clusters from real series under four policies.")
         {
-            data, sets, others, nodes, segments, seed, clusters, days, known, minutes, gigabytes, peak, evaluations, quantile, horizon, hysteresis, vague, spread,
+            data, sets, others, nodes, segments, seed, clusters, days, known, minutes, gigabytes, peak, threshold, evaluations, quantile, horizon, hysteresis, vague, spread, burst,
         };
         command.SetAction(given => run(new DecisionOptions
         {
@@ -101,12 +112,14 @@ internal sealed record DecisionOptions
             ForecastMinutes = given.GetValue(minutes),
             NodeGigabytes = given.GetValue(gigabytes),
             EvenPeak = given.GetValue(peak),
+            Threshold = given.GetValue(threshold),
             Evaluations = given.GetValue(evaluations),
             Quantile = given.GetValue(quantile),
             HorizonHours = given.GetValue(horizon),
             Hysteresis = given.GetValue(hysteresis),
             MostVague = given.GetValue(vague),
             Spread = given.GetValue(spread),
+            LargestBurst = given.GetValue(burst),
         }));
         return command;
     }
