@@ -13,27 +13,7 @@ internal static class Foresight
     {
         var (starts, spans) = (ForecastSteps.Starts(now), ForecastSteps.Spans());
         var segments = loads.Lead[0].Length;
-        var given = role == LoadRole.Lead ? loads.Lead : loads.Follow;
-        var peaks = new float[starts.Length][];
-        for (var k = 0; k < starts.Length; k++)
-        {
-            var peak = peaks[k] = new float[segments];
-            var last = Math.Min(loads.Lead.Count - 1, loads.StepOf(starts[k] + spans[k] - TimeSpan.FromTicks(1)));
-            for (var step = Math.Max(0, loads.StepOf(starts[k])); step <= last; step++)
-            {
-                var column = (given ?? loads.Lead)[step];
-                for (var s = 0; s < peak.Length; s++)
-                {
-                    peak[s] = column[s] > peak[s] ? column[s] : peak[s];
-                }
-            }
-
-            for (var s = 0; given is null && s < peak.Length; s++)
-            {
-                peak[s] *= (float)loads.FollowRatio;
-            }
-        }
-
+        float[][] peaks = [.. starts.Select((start, k) => loads.Peaks(role, start, start + spans[k], segments))];
         float[][] none = [.. starts.Select(_ => new float[segments])];
         var frame = new ForecastFrame(
             now, role == LoadRole.Lead ? LoadMetric.Cpu : LoadMetric.FollowerCpu, starts, spans, peaks, peaks, peaks, peaks,

@@ -1,3 +1,4 @@
+using System.Numerics;
 using ShardConsole.ControlPlane.Scoring;
 
 namespace ShardConsole.ControlPlane.Planning.Paper;
@@ -25,6 +26,30 @@ internal sealed record PaperLoads(DateTimeOffset Start, TimeSpan Step, IReadOnly
     {
         var value = role == LoadRole.Lead ? Lead[step][segment] : Follow is null ? FollowRatio * Lead[step][segment] : Follow[step][segment];
         return value > 0 ? value : 0;
+    }
+
+    /// <summary>Largest cost of each segment from one moment until just before another; 0 where nothing is known of that time.</summary>
+    /// <param name="segments">Their number, which loads without a step do not tell.</param>
+    public float[] Peaks(LoadRole role, DateTimeOffset from, DateTimeOffset to, int segments)
+    {
+        var given = role == LoadRole.Lead ? Lead : Follow;
+        var peaks = new float[segments];
+        var last = Math.Min(Lead.Count - 1, StepOf(to - TimeSpan.FromTicks(1)));
+        for (var step = Math.Max(0, StepOf(from)); step <= last; step++)
+        {
+            var (column, s) = ((given ?? Lead)[step], 0);
+            for (; s <= segments - Vector<float>.Count; s += Vector<float>.Count)
+            {
+                Vector.MaxNumber(new Vector<float>(peaks, s), new Vector<float>(column, s)).CopyTo(peaks, s);
+            }
+
+            for (; s < segments; s++)
+            {
+                peaks[s] = float.MaxNumber(peaks[s], column[s]);
+            }
+        }
+
+        return given is null ? Array.ConvertAll(peaks, peak => (float)(FollowRatio * peak)) : peaks;
     }
 
     /// <summary>The step that holds a moment; negative before the first.</summary>
