@@ -262,11 +262,16 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var ended = await db.PlanMoves.AsNoTracking().Where(m => m.EndedAt >= since).ToListAsync(cancellation);
         var bodies = new Dictionary<string, Plan>();
+        var ahead = new HashSet<string>();
         foreach (var hash in ended.Select(m => m.PlanHash).Distinct())
         {
             if (await db.Plans.AsNoTracking().FirstOrDefaultAsync(p => p.Hash == hash, cancellation) is { } row)
             {
-                bodies[hash] = PlanRecord.Contents(row).Plan;
+                (bodies[hash], var findings, _) = PlanRecord.Contents(row);
+                if (findings.Basis is { IsMeasured: false })
+                {
+                    ahead.Add(hash);
+                }
             }
         }
 
@@ -274,8 +279,8 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         return (
             [.. known.Where(m => m.Number <= m.Plan.Moves.Length).Select(m => (Move: m.Plan.Moves[m.Number - 1], m.EndedAt, m.IsDone))
                 .Select(m => new PastMove(m.Move.Segment, m.Move.From, m.Move.To, m.EndedAt) { WasCancelled = !m.IsDone })],
-            [.. known.Where(m => m.IsDone).Select(m => (Transfer: m.Plan.TransferOf(m.Number), m.EndedAt)).Where(m => m.Transfer is not null)
-                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt))]);
+            [.. known.Where(m => m.IsDone).Select(m => (Transfer: m.Plan.TransferOf(m.Number), m.EndedAt, m.Plan.Hash)).Where(m => m.Transfer is not null)
+                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, ahead.Contains(m.Hash)))]);
     }
 
     private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.Last(l => l.State == PlanState.Done).At;

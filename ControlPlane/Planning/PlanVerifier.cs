@@ -27,16 +27,16 @@ internal static class PlanVerifier
             return found;
         }
 
-        found.AddRange(BrokenRules(input, plan, options));
+        found.AddRange(BrokenRules(input, plan, result.Basis, options));
         CheckLoads(input with { Scores = input.Scores with { Field = result.PlannedFor ?? input.Scores.Field } }, result, plan, options, found);
         return found;
     }
 
     /// <summary>Every rule that a plan breaks, in words: of the map, of what is under way, rests, is pinned, excluded or frozen, of limits and memory. Cheap: no loads are added up.</summary>
-    public static IReadOnlyList<string> BrokenRules(PlanningInput input, Plan plan, PlanningOptions options)
+    public static IReadOnlyList<string> BrokenRules(PlanningInput input, Plan plan, PlanBasis basis, PlanningOptions options)
     {
         var found = new List<string>();
-        CheckMoves(input, plan, options, found);
+        CheckMoves(basis.IsMeasured ? input.ForMeasuredLoad() : input, plan, options, found);
         CheckHash(plan, found);
         return found;
     }
@@ -44,7 +44,7 @@ internal static class PlanVerifier
     /// <summary>The result, or one without a plan and with the reason where its plan breaks a rule: what a fault of the search brings is never offered to anybody.</summary>
     public static PlanningResult WithoutBrokenPlan(PlanningInput input, PlanningResult result, PlanningOptions options)
     {
-        if (result.Plan is not { } plan || BrokenRules(input, plan, options) is not [var first, ..] broken)
+        if (result.Plan is not { } plan || BrokenRules(input, plan, result.Basis, options) is not [var first, ..] broken)
         {
             return result;
         }

@@ -33,6 +33,7 @@ internal static class Planner
     /// <summary>The plan, or why there is none. The same input gives the same result; ties go to the lower id.</summary>
     public static PlanningResult Run(PlanningInput input, PlanningOptions options)
     {
+        input = input.Scores.Reactive is null ? input : input.ForMeasuredLoad();
         var isAhead = options.SoonFirst && input.Scores.Reactive is null;
         var result = Told(input, options, isAhead ? Ahead(input, options) : Find(input, options, null));
         return (isAhead ? AtOnce(input, options, result) : result) with { Sizing = SizingAdvice.Of(input.Scores) };
@@ -74,7 +75,7 @@ internal static class Planner
             return ahead;
         }
 
-        var measured = input with { Scores = input.Scores with { Field = present } };
+        var measured = input.ForMeasuredLoad() with { Scores = input.Scores with { Field = present } };
         var search = new PlanSearch(measured, options);
         search.TakeGiven(ahead.Plan?.Transfers.Where(t => t.StartAt is null || t.StartAt <= input.Now) ?? []);
         search.TakeGiven(ahead.Plan?.Moves.Where(m => m.StartAt is null || m.StartAt <= input.Now) ?? []);

@@ -21,7 +21,8 @@ internal sealed record PastMove(SegmentId Segment, ShardId From, ShardId To, Dat
 internal sealed record TransferUnderWay(ShardId Shard, NodeId To);
 
 /// <summary>A transfer of leadership that was made: the shard rests for the cool-down and is not led by the former node again for the longer one.</summary>
-internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateTimeOffset EndedAt);
+/// <param name="WasAhead">It was made on a forecast; see <see cref="PlanningInput.ForMeasuredLoad"/>.</param>
+internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateTimeOffset EndedAt, bool WasAhead = false);
 
 /// <summary>A time in which nothing may begin; <paramref name="End"/> is exclusive.</summary>
 internal readonly record struct FrozenTime(DateTimeOffset Start, DateTimeOffset End)
@@ -117,4 +118,10 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
 
     /// <summary>Model seconds per real second: copying is real time, forecasts are model time.</summary>
     public double ClockFactor { get; init; } = 1;
+
+    /// <summary>
+    /// The same for a plan that answers measured load. Leadership that went somewhere on a forecast does not rest then, or a wrong forecast would use up the quickest answer to what
+    /// really comes. After that answer it rests as usual, so it cannot go to and fro.
+    /// </summary>
+    public PlanningInput ForMeasuredLoad() => this with { PastTransfers = [.. PastTransfers.Where(t => !t.WasAhead)] };
 }

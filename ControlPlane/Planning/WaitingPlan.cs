@@ -21,6 +21,7 @@ internal static class WaitingPlan
             return null;
         }
 
+        input = newer.Basis.IsMeasured ? input.ForMeasuredLoad() : input;
         var search = new PlanSearch(input, options);
         var before = search.Excess;
         if (!TryTake(waiting, search, input, options))

@@ -6,7 +6,8 @@ namespace ShardConsole.ControlPlane.Planning.Paper;
 internal readonly record struct WantedMove(SegmentId Segment, ShardId From, ShardId To);
 
 /// <summary>A transfer of leadership that a policy asks for.</summary>
-internal readonly record struct WantedTransfer(ShardId Shard, NodeId To);
+/// <param name="IsAhead">It rests on a forecast.</param>
+internal readonly record struct WantedTransfer(ShardId Shard, NodeId To, bool IsAhead = false);
 
 /// <summary>A move that was made.</summary>
 /// <param name="AskedAt">When the policy asked for it.</param>

@@ -141,11 +141,11 @@ internal sealed class PaperRun
     private void Lead(IReadOnlyList<WantedTransfer> wanted)
     {
         var before = map;
-        foreach (var (id, to) in wanted)
+        foreach (var (id, to, isAhead) in wanted)
         {
             if (map.Find(id) is { } shard && shard.PreferredLeader != to && shard.Replicas.Contains(to) && alive.Contains(to))
             {
-                transfers.Add(new PastTransfer(id, shard.PreferredLeader, to, now));
+                transfers.Add(new PastTransfer(id, shard.PreferredLeader, to, now, isAhead));
                 map = map.Apply(new ReplicasChanged(id, shard.Replicas, to));
             }
         }
@@ -166,21 +166,7 @@ internal sealed class PaperRun
         return (m.Member.Id, Bytes: isFree ? double.PositiveInfinity : Math.Max(options.LeastBytesPerSecond, free / options.CopyMillisecondsPerMegabyte * 1e6));
     }).ToDictionary(r => r.Id, r => r.Bytes);
 
-    private MeasuredLoad Measured()
-    {
-        var (lead, follow) = (new float[map.SegmentCount], new float[map.SegmentCount]);
-        var until = Math.Min(loads.Lead.Count - 1, loads.StepOf(now - TimeSpan.FromTicks(1)));
-        for (var step = Math.Max(0, loads.StepOf(now - Recent)); step <= until; step++)
-        {
-            for (var s = 0; s < lead.Length; s++)
-            {
-                lead[s] = (float)Math.Max(lead[s], loads.Of(LoadRole.Lead, s, step));
-                follow[s] = (float)Math.Max(follow[s], loads.Of(LoadRole.Follow, s, step));
-            }
-        }
-
-        return new MeasuredLoad(lead, follow);
-    }
+    private MeasuredLoad Measured() => new(loads.Peaks(LoadRole.Lead, now - Recent, now, map.SegmentCount), loads.Peaks(LoadRole.Follow, now - Recent, now, map.SegmentCount));
 
     private void Judge(double[] mcore, Dictionary<NodeId, double> copied, TimeSpan span)
     {

@@ -68,7 +68,7 @@ internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions plan
             planning);
         moves.Clear();
         leaders.Clear();
-        leaders.AddRange((result.Plan?.Transfers ?? []).Select(t => (t.StartAt ?? moment.Now, new WantedTransfer(t.Shard, t.To))));
+        leaders.AddRange((result.Plan?.Transfers ?? []).Select(t => (t.StartAt ?? moment.Now, new WantedTransfer(t.Shard, t.To, IsAhead: !result.Basis.IsMeasured))));
         moves.AddRange((result.Plan?.Moves ?? []).Select(m => (m.StartAt ?? moment.Now, new WantedMove(m.Segment, m.From, m.To))));
         return Due(moment.Now);
     }

@@ -90,9 +90,9 @@ internal sealed class PlanWorld : IDisposable
         [.. segments.Select((s, i) => new Move(i + 1, new SegmentId((ushort)s), Reports.S1, Reports.S2, 40, 1000, "because"))],
         new PlanPreconditions([Reports.S1, Reports.S2], [Reports.N1, Reports.N2], 0.3, [100, 100]));
 
-    public async Task<StoredPlan> ProposeAsync(Plan plan)
+    public async Task<StoredPlan> ProposeAsync(Plan plan, PlanBasis? basis = null)
     {
-        await Plans.ProposeAsync(plan, new PlanFindings(1000, 1.5, 1.1, 30, 0, 0.9, null, null, [], [], "no policy"), "planner", default);
+        await Plans.ProposeAsync(plan, new PlanFindings(1000, 1.5, 1.1, 30, 0, 0.9, null, null, [], [], "no policy") { Basis = basis }, "planner", default);
         return (await Plans.FindAsync(plan.Hash, default))!;
     }
 

@@ -10,8 +10,9 @@ public sealed class TransferTests
     private static readonly PlanningOptions Options = new();
 
     // n1 leads s-01 and s-03, together 86 % of its 200 mcore; n2 follows both and is nearly idle. No shard is near the threshold of 150.
-    private static ClusterCase Busy() => new ClusterCase { Nodes = 2, Shards = 4, Replication = 2, FollowerRatio = 0.1, CpuMillicores = 200, Threshold = 150 }
-        .With(1, 60, 30).With(3, 82).With(2, 5).With(4, 5);
+    private static ClusterCase Busy(double measured = 1, double skill = 0.4) =>
+        new ClusterCase { Nodes = 2, Shards = 4, Replication = 2, FollowerRatio = 0.1, CpuMillicores = 200, Threshold = 150, MeasuredRatio = measured, Skill = skill }
+            .With(1, 60, 30).With(3, 82).With(2, 5).With(4, 5);
 
     [Fact]
     public void A_node_over_its_comfort_zone_hands_leadership_over_and_nothing_is_copied()
@@ -92,6 +93,21 @@ public sealed class TransferTests
         Assert.Equal(
             ["s-01: its leadership was moved 10 minutes ago; it rests for 30 minutes", "s-03: n2 led it 100 minutes ago; it does not go back for 120"],
             refused.TransferRefusals.Select(r => $"{r.Shard}: {r.Reason}").Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true, 1, 0.4, 1)]
+    [InlineData(true, 1, -1, 1)]
+    [InlineData(true, 0.5, 0.4, 0)]
+    [InlineData(false, 1, 0.4, 0)]
+    [InlineData(false, 1, -1, 0)]
+    public void Only_measured_overload_ends_the_rest_and_only_after_a_transfer_on_a_forecast(bool wasAhead, double measured, double skill, int transfers)
+    {
+        PastTransfer Before(int shard) => new(ClusterCase.Shard(shard), ClusterCase.Node(2), ClusterCase.Node(1), ClusterCase.Now.AddMinutes(-10), wasAhead);
+
+        var result = Run(Busy(measured, skill).Plan() with { PastTransfers = [Before(1), Before(3)], Pinned = All() });
+
+        Assert.Equal(transfers, result.Plan?.Transfers.Length ?? 0);
     }
 
     [Fact]

@@ -46,6 +46,20 @@ public sealed class TransferRolloutTests : IDisposable
         Assert.Single((await world.Audit.ListAsync(0, 100, default)), r => r.Action == "leader-transferred");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Later_plans_know_whether_a_transfer_was_made_on_a_forecast(bool wasAhead)
+    {
+        await ApproveAsync(new(TimeSpan.FromHours(1), IsMeasured: !wasAhead));
+        var driver = world.Driver();
+        await TurnsAsync(driver, 3);
+        ShowLed(named: true, leads: true);
+        await TurnsAsync(driver, 2);
+
+        Assert.Equal(wasAhead, Assert.Single((await world.Plans.PastAsync(TestClock.Start.AddHours(-1), default)).Transfers).WasAhead);
+    }
+
     [Fact]
     public async Task A_transfer_waits_for_its_own_start_and_the_moves_for_the_transfer()
     {
@@ -134,9 +148,9 @@ public sealed class TransferRolloutTests : IDisposable
         world.Fleet.State = state with { Map = map, Nodes = nodes, Migrations = world.Fleet.State.Migrations };
     }
 
-    private async Task ApproveAsync()
+    private async Task ApproveAsync(ControlPlane.Planning.PlanBasis? basis = null)
     {
-        await world.ProposeAsync(plan);
+        await world.ProposeAsync(plan, basis);
         Assert.True((await world.Desk.ApproveAsync(plan.Hash, null, null, "ann", "", default)).Done);
     }
 

@@ -47,6 +47,23 @@ public sealed class PaperPolicyTests
     }
 
     [Fact]
+    public void A_transfer_on_a_wrong_forecast_is_taken_back_as_soon_as_that_is_measured()
+    {
+        // Shard 3 goes to n2 because shard 1 is forecast to be hot. It is shard 2 that becomes so, on n2, and that fits beside nothing else.
+        var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
+        var foreseen = PaperCase.Of(180, m => m < 10 ? [200, 50, 300] : [550, 50, 300], followRatio: 0.1);
+        var loads = PaperCase.Of(15, m => m < 10 ? [200, 50, 300] : [200, 550, 300], followRatio: 0.1);
+        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(foreseen, m.Now))
+        {
+            Pinned = Enumerable.Range(0, 3).Select(s => new SegmentId((ushort)s)).ToHashSet(),
+        };
+
+        var result = PaperCase.Run(cluster, loads, policy);
+
+        Assert.Equal((2, 1.0), (result.Transfers, result.OverloadNodeMinutes));
+    }
+
+    [Fact]
     public void Foresight_moves_before_the_overload()
     {
         var loads = PaperCase.Of(120, m => m < 60 ? [100, 100, 100] : [400, 400, 100]);
