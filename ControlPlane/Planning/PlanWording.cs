@@ -160,7 +160,9 @@ internal sealed class PlanWording
     // Of a swap or a chain: who takes something on that would not fit beside what it has.
     private string MakesRoom(PickedMove move, Limited source) => source.Triggered ? ""
         : search.Moves.Where(m => m.To == move.From).Select(m => m.Segment).Order().ToArray() is { Length: > 0 } coming
-            ? $" It makes room for {(coming.Length == 1 ? "segment" : "segments")} {string.Join(", ", coming)}." : "";
+            ? $" It makes room for {(coming.Length == 1 ? "segment" : "segments")} {string.Join(", ", coming)}."
+        : search.Transfers.Where(t => t.To == layout.LeaderOf(move.From)).ToArray() is [var led, ..] ? $" It makes room for {layout.Nodes[led.To].Name} to lead {layout.Shards[led.Shard].Name}."
+        : "";
 
     private string Together(PickedMove move)
     {

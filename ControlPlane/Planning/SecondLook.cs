@@ -31,13 +31,13 @@ internal static class SecondLook
 
         // Who is over a limit by what is measured is relieved whatever the forecast says of the time ahead.
         Layout[] judged = [new Layout(input, options), .. present is null ? Array.Empty<Layout>() : [new Layout(present, options)]];
-        var needed = judged.SelectMany(l => Needed(l, [.. moves.Select(m => m.Move)])).ToHashSet();
+        var handed = judged.SelectMany(l => Needed(l, [.. transfers.Select(t => t.Transfer)])).ToHashSet();
+        var needed = judged.SelectMany(l => Needed(l, [.. moves.Select(m => m.Move)], handed)).ToHashSet();
         foreach (var (number, move) in moves.Where(m => mayBeNeedless && !needed.Contains(m.Move)))
         {
             objections[number] = new Objection(true, WhyNeedless(input, judged[0], l => [l.Shards[move.From], .. l.Roles[move.From].Select(r => l.Nodes[r.Node])]));
         }
 
-        var handed = judged.SelectMany(l => Needed(l, [.. transfers.Select(t => t.Transfer)])).ToHashSet();
         foreach (var (number, transfer) in transfers.Where(t => mayBeNeedless && !handed.Contains(t.Transfer)))
         {
             objections[number] = new Objection(true, WhyNeedless(input, judged[0], l => [.. l.FacesOf(transfer.From)]));
@@ -87,10 +87,11 @@ internal static class SecondLook
         }
     }
 
-    // Moves whose source, or one of its nodes, is over its limit or just below it; and those that make room for such a one.
-    private static HashSet<PickedMove> Needed(Layout layout, IReadOnlyList<PickedMove> moves)
+    // Moves whose source, or one of its nodes, is over its limit or just below it; and those that make room for such a one, or for leadership that is handed over.
+    private static HashSet<PickedMove> Needed(Layout layout, IReadOnlyList<PickedMove> moves, IReadOnlySet<PickedTransfer> handed)
     {
         var needed = moves.Where(m => layout.Shards[m.From].IsTight() || Array.Exists(layout.Roles[m.From], r => layout.Nodes[r.Node].IsTight())).ToHashSet();
+        needed.UnionWith(moves.Where(m => handed.Any(t => t.To == layout.LeaderOf(m.From))));
         return WithRoomMakers(needed, moves, (maker, other) => other.To == maker.From);
     }
 
