@@ -64,7 +64,7 @@ internal sealed record DecisionOptions
     public double Spread { get; private init; } = 0.5;
 
     /// <summary>
-    /// Series are cut off at so many times their mean. Some have bursts of hundreds of times: no move helps against those, and nodes that bear them are so large that nothing is ever
+    /// Series are cut off at so many times their mean. Some have far larger bursts: no move helps against those, and nodes that bear them are so large that nothing is ever
     /// over a limit, under any policy.
     /// </summary>
     public double LargestBurst { get; private init; } = 10;
