@@ -127,7 +127,7 @@ public sealed class SettingsTests : ConsoleContext
         Cluster.RaiseChanged();
         page.WaitForElement(".setting-field em");
         page.Find("#set-comfortZone").Blur();
-        Assert.Contains("Comfort zone: 50 % → 70 %", TextOf(page), StringComparison.Ordinal);
+        page.WaitForAssertion(() => Assert.Contains("Comfort zone: 50 % → 70 %", TextOf(page), StringComparison.Ordinal));
     }
 
     [Fact]
