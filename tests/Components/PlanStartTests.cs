@@ -62,6 +62,19 @@ public sealed class PlanStartTests : ConsoleContext
     }
 
     [Fact]
+    public void Where_the_plan_s_own_start_has_passed_one_is_offered_with_which_it_is_still_done_in_time()
+    {
+        // It takes four minutes.
+        Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { StartAt = Cluster.Now.AddMinutes(-1), UsefulUntil = Cluster.Now.AddMinutes(9) } };
+        var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
+        Assert.Equal(Zone.Clock(Cluster.Now.AddMinutes(5)), page.Find(".start-at b").TextContent);
+        Assert.Empty(page.FindAll(".start-at .warn"));
+
+        page.Find("input[data-along]").Change((Cluster.Now.AddMinutes(7).ToUnixTimeSeconds() / 60).ToString(CultureInfo.InvariantCulture));
+        Assert.Equal($"Begun then it is not done by {Zone.Clock(Cluster.Now.AddMinutes(9))}, when it is needed.", page.Find(".start-at .warn").TextContent);
+    }
+
+    [Fact]
     public void A_start_far_ahead_is_refused_with_the_limit()
     {
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));

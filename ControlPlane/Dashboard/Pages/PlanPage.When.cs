@@ -13,7 +13,7 @@ public sealed partial class PlanPage
     /// <summary>Minutes that an arrow key moves the start by: the forecast's finest step.</summary>
     private const int StepMinutes = 5;
 
-    /// <summary>How far ahead the first start stands that is offered, at least: time to read the plan.</summary>
+    /// <summary>How far ahead the first start stands that is offered, unless the plan would be late then: time to read it.</summary>
     private static readonly TimeSpan Lead = TimeSpan.FromMinutes(10);
 
     private LoadSeries? fleet;
@@ -43,7 +43,13 @@ public sealed partial class PlanPage
         : null;
 
     /// <summary>What speaks against a start that is possible; null: nothing.</summary>
-    private string? StartDoubt => plan!.Summary.UsefulUntil is { } late && StartTime > late ? $"After {Zone.When(late, Queries.Summary().Now)} it comes too late." : null;
+    private string? StartDoubt => plan!.Summary.UsefulUntil is not { } needed ? null
+        : StartTime > needed ? $"After {Zone.When(needed, Queries.Summary().Now)} it comes too late."
+        : StartTime > LatestStart ? $"Begun then it is not done by {Zone.When(needed, Queries.Summary().Now)}, when it is needed."
+        : null;
+
+    // The last start with which it is done when it is needed; null where no limit is passed. Copying takes real time.
+    private DateTimeOffset? LatestStart => plan!.Summary.UsefulUntil?.AddSeconds(-plan.Summary.Seconds * Queries.Summary().ClockFactor);
 
     // The load of the fleet at that moment, as it is forecast.
     private string LoadAtStart
@@ -78,7 +84,8 @@ public sealed partial class PlanPage
         var (now, clock) = (Queries.Summary().Now, Queries.Summary().ClockFactor);
         if (!isStartChosen && (loadedId != Id || StartTime <= now))
         {
-            startLocal = Zone.WallClock(plan!.Summary.StartAt is { } at && at > now ? at : now + (Lead * Math.Max(1, clock / Lead.TotalMinutes)));
+            var afterReading = now + (Lead * Math.Max(1, clock / Lead.TotalMinutes));
+            startLocal = Zone.WallClock(plan!.Summary.StartAt is { } at && at > now ? at : LatestStart is { } latest && latest > now && latest < afterReading ? latest : afterReading);
         }
     }
 
