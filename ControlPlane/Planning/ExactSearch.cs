@@ -49,6 +49,7 @@ internal sealed class ExactSearch
             return;
         }
 
+        var (moves, excess, copying, cost) = (search.Moves.ToArray(), search.Excess, search.CostOfMoves, search.Cost);
         var exact = new ExactSearch(search, options, input.Scores.Field, movable, input.Links.Count > 0);
         var transfers = exact.bestTransfers;
         foreach (var leadership in Leaderships(new TransferSearch(search, input, options).Possible()).Prepend(transfers))
@@ -56,10 +57,21 @@ internal sealed class ExactSearch
             exact.Under(leadership);
         }
 
-        search.Clear();
-        exact.bestTransfers.ToList().ForEach(search.Take);
-        search.Replace(exact.best);
+        Put(exact.bestTransfers, exact.best);
         search.Tidy();
+
+        // The best may owe its lead to moves for later hours alone, which tidying has just dropped.
+        if (search.Excess >= excess - exact.Slack && search.CostOfMoves >= copying && search.Cost > cost)
+        {
+            Put(transfers, moves);
+        }
+
+        void Put(IReadOnlyList<PickedTransfer> led, IReadOnlyList<PickedMove> moved)
+        {
+            search.Clear();
+            led.ToList().ForEach(search.Take);
+            search.Replace(moved);
+        }
     }
 
     // Each choice of at most one transfer for each shard, the fewest first: their clients feel them.

@@ -24,8 +24,8 @@ internal sealed partial class Layout
     private long version;
     private readonly LoadSum?[] following;
 
-    /// <param name="judgesAll">Whatever is over a limit counts as excess, not only that of those who are likely to pass theirs.</param>
-    public Layout(PlanningInput input, PlanningOptions options, bool judgesAll = false)
+    /// <param name="priced">Whatever is over these marks counts as excess; null: what is over the limits, of those who are likely to pass theirs.</param>
+    public Layout(PlanningInput input, PlanningOptions options, PricedFrom? priced = null)
     {
         var board = input.Scores;
         field = board.Field;
@@ -73,9 +73,10 @@ internal sealed partial class Layout
         hosted = [.. onNode.Select(n => n.ToArray())];
         var keep = 1 - options.Hysteresis;
         Shards = [.. Map.Shards.Select((s, i) => new Limited(
-            s.Id.ToString(), false, board.ThresholdMillicores, keep * board.ThresholdMillicores, field, SumOf(i, LoadRole.Lead, field), judgesAll))];
+            s.Id.ToString(), false, board.ThresholdMillicores, keep * board.ThresholdMillicores, field, SumOf(i, LoadRole.Lead, field), priced?.Shards))];
         double LimitOf(MemberLoad member, double capacity) => member.Alive && capacity > 0 ? board.ComfortZone * capacity : double.PositiveInfinity;
-        Limited NodeOf(MemberLoad member, double limit, LoadField of, LoadSum sum, NodeResource? resource) => new(member.Member.Name, true, limit, keep * limit, of, sum, judgesAll) { Resource = resource };
+        Limited NodeOf(MemberLoad member, double limit, LoadField of, LoadSum sum, NodeResource? resource) =>
+            new(member.Member.Name, true, limit, keep * limit, of, sum, resource is null || priced is null ? priced?.Nodes : 1) { Resource = resource };
         Nodes =
         [
             .. board.Members.Select((m, i) => NodeOf(m, LimitOf(m, m.Member.Capacity.CpuMillicores), field, Carried(i, board.Nodes[i].BaseMillicores), null)),

@@ -21,8 +21,8 @@ internal sealed class Limited
     /// <param name="limit">mcore; infinite where it is not limited.</param>
     /// <param name="relief">Below <paramref name="limit"/> by the hysteresis: what load that is certain is relieved to, and filled to at most.</param>
     /// <param name="sum">Its load; owned by this object.</param>
-    /// <param name="isTriggered">It is judged even if it is not likely to pass its limit.</param>
-    public Limited(string name, bool isNode, double limit, double relief, LoadField field, LoadSum sum, bool isTriggered = false)
+    /// <param name="pricedFrom">Ratio of the limit from which on its load is excess, even if it is not likely to get there; null: it is judged for a plan.</param>
+    public Limited(string name, bool isNode, double limit, double relief, LoadField field, LoadSum sum, double? pricedFrom = null)
     {
         Field = field;
         minutes = field.SpanMinutes;
@@ -36,8 +36,8 @@ internal sealed class Limited
         scores = (double[])Before.Clone();
 
         // What a forecast moves data for is likely, and then even the judged quantile is brought inside: that is the distance which the hysteresis keeps where load is measured.
-        Relief = field.Deviations > 0 ? limit : relief;
-        Triggered = isTriggered || Enumerable.Range(0, Before.Length).Any(IsLikelyOver);
+        Relief = (pricedFrom * limit) ?? (field.Deviations > 0 ? limit : relief);
+        Triggered = pricedFrom is not null || Enumerable.Range(0, Before.Length).Any(IsLikelyOver);
         judged = new bool[field.StepCount];
         Array.Fill(judged, true);
         ExcessNow = Excess(scores);

@@ -92,7 +92,7 @@ internal sealed partial class PlanSearch
     public double Excess => Layout.Excess;
 
     /// <inheritdoc cref="LaterLoads.Harm"/>
-    public (Limited Limited, int Step)? LaterHarm() => later?.Harm();
+    public (Limited Limited, int Step)? LaterHarm(DateTimeOffset from) => later?.Harm(from);
 
     /// <summary>What the plan costs, as bytes: its moves, and the overload that it leaves to later hours.</summary>
     public double Cost => CostOfMoves + (later?.Cost ?? 0);

@@ -65,7 +65,7 @@ internal static class Planner
 
     // The same for a shorter time. What comes after it triggers nothing, but is known.
     private static PlanningInput Until(DateTimeOffset end, PlanningInput input) =>
-        input with { Scores = input.Scores with { Field = input.Scores.Field.Until(end) }, Later = input.Scores.Field.From(end) };
+        input with { Scores = input.Scores with { Field = input.Scores.Field.Until(end) }, Later = input.Scores.Field };
 
     // A shard or node that is over its limit now is relieved now, even if the forecast speaks against it: planning ahead must never be worse than reacting.
     private static PlanningResult AtOnce(PlanningInput input, PlanningOptions options, PlanningResult ahead)
@@ -86,7 +86,7 @@ internal static class Planner
         }
 
         var end = present.Starts[0] + present.Spans[0];
-        var now = Find(measured with { Later = input.Scores.Field.From(end) }, options, end);
+        var now = Find(measured with { Later = input.Scores.Field }, options, end);
         return now.IsWorthIt && now.SoonLeft < (1 - EquallyGood) * left ? Told(input, options, now) with { Basis = new PlanBasis(end - input.Now, IsMeasured: true) } : ahead;
     }
 
@@ -207,7 +207,7 @@ internal static class Planner
 
     private static string Only(DateTimeOffset end, PlanningInput input, PlanSearch search)
     {
-        var later = search.LaterHarm() is not { } harm ? ""
+        var later = search.LaterHarm(end) is not { } harm ? ""
             : $" After that {harm.Limited.Name} would pass its limit by it, at {Words.Time(harm.Limited.Field.Starts[harm.Step], input.Now)}, if nothing else were done.";
         return end == input.Now + Near
             ? $" That is for the time until {Words.Time(end, input.Now)}; what comes later is planned when this is decided.{later}"

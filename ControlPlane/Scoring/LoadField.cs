@@ -136,10 +136,7 @@ internal sealed class LoadField
     }
 
     /// <summary>The same without the steps that begin at a moment or later; the first step stays.</summary>
-    public LoadField Until(DateTimeOffset end) => Part(0, Math.Max(1, Starts.Count(s => s < end)));
-
-    /// <summary>The same without the steps that begin before a moment, null where none is left.</summary>
-    public LoadField? From(DateTimeOffset start) => Starts.Count(s => s < start) is var first && first < StepCount ? Part(first, StepCount - first) : null;
+    public LoadField Until(DateTimeOffset end) => First(Math.Max(1, Starts.Count(s => s < end)));
 
     /// <summary>The same with the load of all segments of a group in its first, and none in the others.</summary>
     public LoadField Joined(IEnumerable<IReadOnlyList<int>> groups)
@@ -217,11 +214,11 @@ internal sealed class LoadField
         }
     }
 
-    private LoadField Part(int first, int count)
+    private LoadField First(int count)
     {
-        var part = new LoadField(Starts[first..(first + count)], Spans[first..(first + count)], SegmentCount, FactorCount, Deviations)
+        var part = new LoadField(Starts[..count], Spans[..count], SegmentCount, FactorCount, Deviations)
         {
-            Beside = [.. Beside.Select(r => r with { Field = r.Field.Part(first, count) })],
+            Beside = [.. Beside.Select(r => r with { Field = r.Field.First(count) })],
         };
         for (var role = 0; role < 2; role++)
         {
@@ -236,7 +233,7 @@ internal sealed class LoadField
         {
             for (var s = 0; s < SegmentCount; s++)
             {
-                Array.Copy(from, ((s * StepCount) + first) * width, to, s * count * width, count * width);
+                Array.Copy(from, s * StepCount * width, to, s * count * width, count * width);
             }
         }
     }

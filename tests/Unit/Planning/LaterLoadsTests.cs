@@ -35,6 +35,18 @@ public sealed class LaterLoadsTests
         Assert.Equal(3, move.Segment.Value);
     }
 
+    [Theory]
+    [MemberData(nameof(Searches))]
+    public void A_target_that_would_just_fit_at_noon_is_left_for_one_with_room_to_spare(int exactAssignments)
+    {
+        // Segment 3 has 10 mcore now and 58 at noon: with 40 more its shard would have 98 of 100.
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Course = (s, k) => s == 3 && k >= Noon ? 5.8 : 1 }.With(1, 40, 40, 40).With(2, 10).With(3, 30).Plan();
+
+        var move = Assert.Single(Planner.Run(input, new PlanningOptions { ExactAssignments = exactAssignments }).Plan!.Moves);
+
+        Assert.Equal(ClusterCase.Shard(3), move.To);
+    }
+
     [Fact]
     public void A_much_larger_segment_is_not_copied_for_that()
     {
