@@ -14,6 +14,9 @@ internal sealed class PlanWording
     /// <summary>Targets looked at for a refusal: the emptiest.</summary>
     private const int ExplainedTargets = 64;
 
+    /// <summary>Shards and nodes that a plan's reason names as still over their limits.</summary>
+    private const int NamedLeft = 8;
+
     private readonly PlanningInput input;
     private readonly PlanningOptions options;
     private readonly PlanSearch search;
@@ -47,7 +50,7 @@ internal sealed class PlanWording
         var more = relieved.Length > 3 ? $" {relieved.Length - 3} more are relieved too." : "";
         var count = search.Transfers.Count > 0 ? Words.Actions(search.Moves.Count, search.Transfers.Count) : search.Moves.Count == 1 ? "One move" : $"{search.Moves.Count} moves";
         var left = layout.All.Where(l => l.MinutesOver(l.Sum.Score) > 0).Select(l => l.Resource is null ? l.Name : $"{l.Name} ({Words.Of(l.Resource)})").ToArray();
-        var rest = left.Length == 0 ? "" : $" Still over the limit: {string.Join(", ", left)}{(search.StoppedBy is null ? "" : ", because " + search.StoppedBy)}.";
+        var rest = left.Length == 0 ? "" : $" Still over the limit: {string.Join(", ", left.Take(NamedLeft))}{(left.Length > NamedLeft ? $" and {left.Length - NamedLeft} more" : "")}{(search.StoppedBy is null ? "" : ", because " + search.StoppedBy)}.";
         return $"{string.Join(' ', sentences)}{more} {count}, {(search.Moves.Count == 0 ? "nothing is copied" : Words.Bytes(search.Bytes))}.{rest}";
     }
 
