@@ -15,6 +15,9 @@ internal sealed class ApprovalOptions
     /// <summary>Entries "nothing to do" that are kept, 1..10000; older ones are deleted.</summary>
     public int KeptNothingToDo { get; set; } = 50;
 
+    /// <summary>Ended plans of steering that are kept, 1..100; older ones are deleted, or they would crowd all others out of the list. The audit keeps every transfer.</summary>
+    public int KeptSteering { get; set; } = 20;
+
     /// <summary>Moves of the past that the planner is told of, model hours.</summary>
     public double PastHours { get; set; } = 12;
 
@@ -32,6 +35,11 @@ internal sealed class ApprovalOptions
         if (KeptNothingToDo is < 1 or > 10_000)
         {
             yield return $"Approval:KeptNothingToDo {KeptNothingToDo} is outside 1..10000.";
+        }
+
+        if (KeptSteering is < 1 or > 100)
+        {
+            yield return $"Approval:KeptSteering {KeptSteering} is outside 1..100.";
         }
 
         if (ReplaceDeadAfterSeconds is not (>= 1 and <= 86_400))

@@ -9,6 +9,6 @@ internal static class ApprovalRegistration
     /// <summary>Adds <see cref="IPlanDesk"/> and the job that plans after each forecast.</summary>
     public static IServiceCollection AddApproval(this IServiceCollection services, ApprovalOptions options, PlanningOptions planning) => services
         .AddSingleton(options).AddSingleton(planning).AddSingleton<PlanStore>().AddSingleton<PlanMaker>().AddSingleton<ReplacementPlans>().AddSingleton<MembershipPlans>().AddSingleton<PlanCheck>().AddSingleton<ICourseDesk, CourseDesk>()
-        .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>()).AddHostedService<PlanJob>()
-        .AddHostedService<MembershipJob>();
+        .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
+        .AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
 }

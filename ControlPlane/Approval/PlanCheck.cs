@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Fleet;
 using ShardConsole.ControlPlane.Planning;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Scoring;
 using ShardConsole.ControlPlane.Settings;
 using ShardConsole.Shared.Cluster;
@@ -43,10 +44,10 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
     /// <summary>Words of the planner's rules, which know nodes by their ids alone, with the names that people know.</summary>
     public static string Named(string words, FleetState state) => state.Nodes.Aggregate(words, (text, node) => text.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));
 
-    /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for load. One caller at a time.</summary>
+    /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for the hours ahead. One caller at a time.</summary>
     public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)
     {
-        if (plan.Plan.Kind == MembershipPlans.Kind || scores.Current is not { } board)
+        if (plan.Plan.Kind is MembershipPlans.Kind or SteeringPlanner.Kind || scores.Current is not { } board)
         {
             return null;
         }

@@ -8,15 +8,20 @@ using ShardConsole.ControlPlane.Settings;
 
 namespace ShardConsole.ControlPlane.Approval;
 
-/// <summary>After each forecast, and when load over a limit is measured that was not foreseen: keeps what the last plan has brought, looks whether proposed plans still hold, makes a new one, and lets the policies decide. Forecasts that come meanwhile are merged.</summary>
+/// <summary>
+/// After each forecast, and when load over a limit is measured that was not foreseen: keeps what the last plan has brought, looks whether proposed plans still hold, makes a new one, and lets
+/// the policies decide. Forecasts that come meanwhile are merged. In between it steers, and where policies act it plans again for load that stays over a limit.
+/// </summary>
 internal sealed partial class PlanJob(
-    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanDesk desk, PlanCheck check, SettingsStore settings,
-    ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log) : BackgroundService
+    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanDesk desk, PlanCheck check, SteeringDesk steering,
+    SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log) : BackgroundService
 {
     /// <summary>Name under which the planner itself acts.</summary>
     public const string By = "planner";
 
     private readonly SemaphoreSlim due = new(0, 1);
+    private int hasNews;
+    private DateTimeOffset nextLook = DateTimeOffset.MinValue;
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -25,12 +30,13 @@ internal sealed partial class PlanJob(
     {
         forecasts.Changed += OnForecast;
         scores.Surprised += OnForecast;
+        scores.Refreshed += Wake;
         try
         {
             while (true)
             {
                 await due.WaitAsync(stopping);
-                await TurnAsync(stopping);
+                await (Interlocked.Exchange(ref hasNews, 0) == 1 ? TurnAsync(stopping) : LookAsync(stopping));
             }
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
@@ -41,6 +47,27 @@ internal sealed partial class PlanJob(
         {
             forecasts.Changed -= OnForecast;
             scores.Surprised -= OnForecast;
+            scores.Refreshed -= Wake;
+        }
+    }
+
+    /// <summary>What is done when scores were made anew without a new forecast. Where only people approve, no plan comes of it: they could not follow one a minute.</summary>
+    internal async Task LookAsync(CancellationToken stopping)
+    {
+        var values = settings.Now.Values;
+        if (values is { AutoApply: true, PlanAfterForecast: true } && values.Policies.Any(p => p.Enabled) && scores.Newest is { IsOverNow: true } && clock.GetUtcNow() >= nextLook)
+        {
+            await TurnAsync(stopping);
+            return;
+        }
+
+        try
+        {
+            await steering.TurnAsync(stopping);
+        }
+        catch (Exception e) when (IsOfDatabase(e))
+        {
+            Failed(log, e);
         }
     }
 
@@ -49,7 +76,11 @@ internal sealed partial class PlanJob(
     {
         try
         {
+            nextLook = clock.GetUtcNow().AddSeconds(settings.Now.Planning.LookSeconds);
             await scores.RefreshAsync(stopping);
+
+            // The cheapest first: what steering takes off a node is not copied.
+            await steering.TurnAsync(stopping);
             if (scores.Newest is { } board)
             {
                 await plans.ObserveAsync(board, clock.GetUtcNow(), stopping);
@@ -76,7 +107,7 @@ internal sealed partial class PlanJob(
                 await AutoApplyAsync(plan, stopping);
             }
         }
-        catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException)
+        catch (Exception e) when (IsOfDatabase(e))
         {
             // The next forecast brings the next turn; this one's plan is lost, which costs one interval.
             Failed(log, e);
@@ -122,7 +153,15 @@ internal sealed partial class PlanJob(
         await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, $"policy {verdict.Policy}", verdict.Verdict, stopping);
     }
 
+    private static bool IsOfDatabase(Exception e) => e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException;
+
     private void OnForecast()
+    {
+        Volatile.Write(ref hasNews, 1);
+        Wake();
+    }
+
+    private void Wake()
     {
         try
         {

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Approval.Core;
 using ShardConsole.ControlPlane.Data;
 using ShardConsole.ControlPlane.Planning;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Scoring;
 using ShardConsole.ControlPlane.Security;
 using ShardConsole.Shared.Plans;
@@ -84,6 +85,17 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         }
 
         await audit.SaveWithAsync(db, entries, cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps a plan of steering as Approved, beside whatever waits. Of those that have ended only the newest stay (<see cref="ApprovalOptions.KeptSteering"/>).</summary>
+    public async Task SteerAsync(Plan plan, PlanFindings findings, CancellationToken cancellation)
+    {
+        var old = (await ListAsync(cancellation)).Where(p => p.Plan.Kind == SteeringPlanner.Kind && !PlanStates.Going.Contains(p.State)).Skip(options.KeptSteering).Select(p => p.Id).ToList();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        db.Plans.RemoveRange(await db.Plans.Where(p => old.Contains(p.Hash)).ToListAsync(cancellation));
+        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings, SteeringDesk.By, plan.Reason));
+        await audit.SaveWithAsync(db, [new AuditEntry(SteeringDesk.By, "steering-approved", plan.Hash, plan.Reason, plan.Hash)], cancellation);
         Tell();
     }
 
@@ -218,7 +230,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
     public async Task ObserveAsync(ScoreBoard board, DateTimeOffset now, CancellationToken cancellation)
     {
         var newest = (await ListAsync(cancellation))
-            .Where(p => p.State == PlanState.Done && p.Plan.Kind != MembershipPlans.Kind).MaxBy(EndOf);
+            .Where(p => p.State == PlanState.Done && p.Plan.Kind is not (MembershipPlans.Kind or SteeringPlanner.Kind)).MaxBy(EndOf);
         var seen = newest is null ? null : newest.Aftermath ?? PlanAftermath.Begin(EndOf(newest));
         if (seen?.IsOpen(now) != true)
         {
@@ -262,16 +274,13 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var ended = await db.PlanMoves.AsNoTracking().Where(m => m.EndedAt >= since).ToListAsync(cancellation);
         var bodies = new Dictionary<string, Plan>();
-        var ahead = new HashSet<string>();
+        var causes = new Dictionary<string, TransferCause>();
         foreach (var hash in ended.Select(m => m.PlanHash).Distinct())
         {
             if (await db.Plans.AsNoTracking().FirstOrDefaultAsync(p => p.Hash == hash, cancellation) is { } row)
             {
                 (bodies[hash], var findings, _) = PlanRecord.Contents(row);
-                if (findings.Basis is { IsMeasured: false })
-                {
-                    ahead.Add(hash);
-                }
+                causes[hash] = bodies[hash].Kind == SteeringPlanner.Kind ? TransferCause.Steering : findings.Basis is { IsMeasured: false } ? TransferCause.Forecast : TransferCause.Measured;
             }
         }
 
@@ -280,7 +289,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
             [.. known.Where(m => m.Number <= m.Plan.Moves.Length).Select(m => (Move: m.Plan.Moves[m.Number - 1], m.EndedAt, m.IsDone))
                 .Select(m => new PastMove(m.Move.Segment, m.Move.From, m.Move.To, m.EndedAt) { WasCancelled = !m.IsDone })],
             [.. known.Where(m => m.IsDone).Select(m => (Transfer: m.Plan.TransferOf(m.Number), m.EndedAt, m.Plan.Hash)).Where(m => m.Transfer is not null)
-                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, ahead.Contains(m.Hash)))]);
+                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, causes[m.Hash]))]);
     }
 
     private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.Last(l => l.State == PlanState.Done).At;

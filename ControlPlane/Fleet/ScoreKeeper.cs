@@ -66,6 +66,9 @@ internal sealed class ScoreKeeper(
     /// <summary>Raised when load over a limit is measured that the forecast does not see. Handlers must not block.</summary>
     public event Action? Surprised;
 
+    /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
+    public event Action? Refreshed;
+
     /// <summary>The limits that scores are judged by.</summary>
     public ScoringOptions Options => settings.Now.Scoring;
 
@@ -89,6 +92,7 @@ internal sealed class ScoreKeeper(
             Surprised?.Invoke();
         }
 
+        Refreshed?.Invoke();
         outlook = newest is { Reactive: not null } ? Score(map, show: true) ?? newest : newest;
         var plan = await NewestPlanAsync(cancellation);
         afterPlan = plan is null || outlook is not { } now || InputOf(After(map, plan), show: true) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);

@@ -1,4 +1,5 @@
 using MathNet.Numerics.Distributions;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -188,13 +189,16 @@ internal static class PlanVerifier
                 && !input.ReplicasChanging.Contains(transfer.Shard) && !input.LeadersStay && input.Only is null && !string.IsNullOrWhiteSpace(transfer.Reason)
                 && input.TransfersUnderWay.All(t => t.Shard != transfer.Shard) && plan.Preconditions.MembersUsed.Contains(transfer.To) && plan.Preconditions.ShardsUsed.Contains(transfer.Shard);
             holds &= transfer.StartAt is null || (transfer.StartAt > input.Now && input.Scores.Reactive is null && plan.Moves.All(m => m.StartAt >= transfer.StartAt));
-            holds &= input.PastTransfers.Where(p => p.Shard == transfer.Shard).All(p => (input.Now - p.EndedAt).TotalMinutes >= options.CoolDownMinutes);
-            holds &= input.PastTransfers.Where(p => p.Shard == transfer.Shard && p.From == transfer.To).All(p => (input.Now - p.EndedAt).TotalMinutes >= options.ReturnTransferMinutes);
+            holds &= input.PastTransfers.Where(p => p.Shard == transfer.Shard).All(p => (input.Now - p.EndedAt).TotalMinutes >= RestAfter(p, transfer));
             if (!holds)
             {
                 found.Add($"transfer {transfer.Number} of {transfer.Shard} to {transfer.To} is not allowed");
             }
         }
+
+        double RestAfter(PastTransfer past, LeaderTransfer next) => plan.Kind == SteeringPlanner.Kind ? options.SteeringRestMinutes
+            : past.Cause == TransferCause.Steering ? 0
+            : Math.Max(options.CoolDownMinutes, past.From == next.To ? options.ReturnTransferMinutes : 0);
     }
 
     private static void CheckHash(Plan plan, List<string> found)
@@ -205,7 +209,8 @@ internal static class PlanVerifier
             found.Add("the same plan has another hash");
         }
 
-        if (plan.Preconditions.ShardsUsed.Length != plan.Preconditions.ShardPeaks.Length
+        // Steering rests on no peak of the day, and no newer forecast makes it stale.
+        if (plan.Preconditions.ShardPeaks.Length != (plan.Kind == SteeringPlanner.Kind ? 0 : plan.Preconditions.ShardsUsed.Length)
             || plan.Moves.Any(m => !plan.Preconditions.ShardsUsed.Contains(m.From) || !plan.Preconditions.ShardsUsed.Contains(m.To)))
         {
             found.Add("the preconditions do not name every shard that is used");

@@ -20,9 +20,21 @@ internal sealed record PastMove(SegmentId Segment, ShardId From, ShardId To, Dat
 /// <summary>A transfer of leadership that is approved and not made yet. It counts as made.</summary>
 internal sealed record TransferUnderWay(ShardId Shard, NodeId To);
 
-/// <summary>A transfer of leadership that was made: the shard rests for the cool-down and is not led by the former node again for the longer one.</summary>
-/// <param name="WasAhead">It was made on a forecast; see <see cref="PlanningInput.ForMeasuredLoad"/>.</param>
-internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateTimeOffset EndedAt, bool WasAhead = false);
+/// <summary>Why leadership was transferred. That decides how long it rests.</summary>
+internal enum TransferCause
+{
+    /// <summary>A plan for measured load: the shard rests for the cool-down, and is not led by the former node again for the longer one.</summary>
+    Measured,
+
+    /// <summary>A plan on a forecast: the same, unless overload is measured (<see cref="PlanningInput.ForMeasuredLoad"/>).</summary>
+    Forecast,
+
+    /// <summary>Steering: it was for some minutes, and keeps no other plan from anything, which would have to copy data instead.</summary>
+    Steering,
+}
+
+/// <summary>A transfer of leadership that was made.</summary>
+internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateTimeOffset EndedAt, TransferCause Cause = TransferCause.Measured);
 
 /// <summary>A time in which nothing may begin; <paramref name="End"/> is exclusive.</summary>
 internal readonly record struct FrozenTime(DateTimeOffset Start, DateTimeOffset End)
@@ -56,7 +68,7 @@ internal sealed record SegmentLink(SegmentId One, SegmentId Other, double PerSec
 /// <param name="SegmentBytes">Bytes of keys and values per segment; its length is the segment count.</param>
 internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IReadOnlyList<long> SegmentBytes)
 {
-    /// <summary>Load after the time that is planned for: it triggers nothing, but of placements that do for now one is taken that lasts. Null: nothing is known of it.</summary>
+    /// <summary>Load of the whole horizon where a shorter time is planned for: it triggers nothing, but of placements that do for now one is taken that lasts. Null: nothing is known of it.</summary>
     public LoadField? Later { get; init; }
 
     /// <summary>Moves that run or wait in approved plans.</summary>
@@ -123,5 +135,5 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// The same for a plan that answers measured load. Leadership that went somewhere on a forecast does not rest then, or a wrong forecast would use up the quickest answer to what
     /// really comes. After that answer it rests as usual, so it cannot go to and fro.
     /// </summary>
-    public PlanningInput ForMeasuredLoad() => this with { PastTransfers = [.. PastTransfers.Where(t => !t.WasAhead)] };
+    public PlanningInput ForMeasuredLoad() => this with { PastTransfers = [.. PastTransfers.Where(t => t.Cause != TransferCause.Forecast)] };
 }

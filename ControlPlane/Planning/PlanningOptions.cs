@@ -30,6 +30,15 @@ internal sealed record PlanningOptions
     /// <summary>Leadership of a shard does not go back to the node that it came from for this long. Nothing is copied for it, so it may follow the course of a day.</summary>
     public double ReturnTransferMinutes { get; init; } = 120;
 
+    /// <summary>Least time between two plans of steering, and between two plans for load that stays over a limit, 1..3600 s.</summary>
+    public int LookSeconds { get; init; } = 60;
+
+    /// <summary>Steering leaves a shard alone this long after its leadership has moved, for whatever cause, so that it cannot go to and fro from one look to the next.</summary>
+    public double SteeringRestMinutes { get; init; } = 2;
+
+    /// <summary>Expected overload that each transfer of steering has to save, minutes × ratio over the comfort zone, above 0: the clients of its shard feel it. That of a shard which fills a node has to save twice as much.</summary>
+    public double MinReliefPerSteering { get; init; } = 0.008;
+
     /// <summary>How far a used shard's newest peak may be from the planned one, to the side on which the plan would be wrong, before the plan is stale; ratio of the sharding threshold.</summary>
     public double ForecastTolerance { get; init; } = 0.35;
 
@@ -90,6 +99,16 @@ internal sealed record PlanningOptions
         if (!(MinGainMinutes >= 0) || !(CoolDownMinutes >= 0) || !(ReturnCoolDownMinutes >= 0) || !(ReturnTransferMinutes >= 0))
         {
             problems.Add("Planning:MinGainMinutes, CoolDownMinutes, ReturnCoolDownMinutes and ReturnTransferMinutes must not be negative.");
+        }
+
+        if (LookSeconds is < 1 or > 3600)
+        {
+            problems.Add($"Planning:LookSeconds is {LookSeconds}; it must be 1..3600.");
+        }
+
+        if (!(SteeringRestMinutes >= 0) || !(MinReliefPerSteering > 0))
+        {
+            problems.Add($"Planning:SteeringRestMinutes is {SteeringRestMinutes} and MinReliefPerSteering {MinReliefPerSteering}; the first must not be negative, the second must be above 0.");
         }
 
         if (MaxEvaluations is < 1000 or > 10_000_000 || ExactAssignments is < 0 or > 1_000_000_000)

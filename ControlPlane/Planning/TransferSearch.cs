@@ -17,6 +17,7 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
     private readonly Layout layout = search.Layout;
     private readonly HashSet<int> stuck = [];
     private readonly Dictionary<(int Shard, int Leader), int[]> takers = [];
+    private readonly UnrelievedNodes? unrelieved = UnrelievedNodes.Of(input, search.Layout);
     private ILookup<ShardId, PastTransfer>? past;
 
     /// <summary>Takes transfers while one helps.</summary>
@@ -32,11 +33,11 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
         {
             if (Best(nodes) is { } transfer)
             {
-                search.Take(transfer);
+                Take(transfer);
             }
             else if (chains.Best(nodes) is { } chain && search.HasRoomFor(chain.Length))
             {
-                Array.ForEach(chain, search.Take);
+                Array.ForEach(chain, Take);
             }
             else
             {
@@ -52,45 +53,19 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
     private int[] Worst() => [.. Enumerable.Range(0, layout.Nodes.Length).Where(n => layout.Nodes[n].ExcessNow > 1e-9 && !stuck.Contains(n))
         .OrderByDescending(n => layout.Nodes[n].ExcessNow).ThenBy(n => n).Take(NodesPerRound)];
 
-    /// <summary>Why a node can not take over a shard's leadership, load aside; null when it can.</summary>
+    /// <summary>Why a node can not take over a shard's leadership, predicted load aside; null when it can.</summary>
     public string? WhyNot(int shard, int to)
     {
         var info = layout.Map.Shards[shard];
-        var (leader, member) = (layout.LeaderOf(shard), input.Scores.Members[to]);
-        if (leader < 0 || input.Scores.Members[leader].Member.Id != (input.TransfersUnderWay.FirstOrDefault(t => t.Shard == info.Id)?.To ?? info.PreferredLeader))
+        if (TransferRules.WhyNot(input, search.Eligibility.Constraints, info, layout.LeaderOf(shard), to) is { } forbidden)
         {
-            return "its preferred leader is away; leadership returns to it";
+            return forbidden;
         }
 
-        if (input.TransfersUnderWay.Any(t => t.Shard == info.Id))
+        var member = input.Scores.Members[to];
+        if (unrelieved?.HasNoRoomYet(shard, to) == true)
         {
-            return "its leadership is on its way already";
-        }
-
-        if (input.ReplicasChanging.Contains(info.Id))
-        {
-            return "its replicas are being changed";
-        }
-
-        if (!member.Alive)
-        {
-            return $"{member.Member.Name} is not alive";
-        }
-
-        if (input.Excluded.Contains(member.Member.Id))
-        {
-            return $"{member.Member.Name} takes nothing on";
-        }
-
-        if (search.Eligibility.Constraints.WhyExcluded(member.Member.Id) is { } excluded)
-        {
-            return $"{member.Member.Name} {excluded}";
-        }
-
-        var score = input.Scores.Nodes[to];
-        if (score.DiskHeadroom < 0 || score.NetworkHeadroom < 0)
-        {
-            return $"{member.Member.Name} is outside its comfort zone in {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}";
+            return $"{member.Member.Name} has no room for it before the moves under way have ended";
         }
 
         var last = PastOf(info.Id).MaxBy(p => p.EndedAt);
@@ -100,14 +75,24 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
             : null;
     }
 
-    // Who may take a shard's leadership over. Chains ask thousands of times, and the answer changes with the leader alone.
+    private void Take(PickedTransfer transfer)
+    {
+        search.Take(transfer);
+        if (unrelieved is not null)
+        {
+            unrelieved.Transfer(transfer.Shard, transfer.To);
+            takers.Clear();
+        }
+    }
+
+    // Who may take a shard's leadership over. Chains ask thousands of times, and the answer changes only with the leader, or with what is taken while moves are under way.
     private int[] TakersOf(int shard)
     {
         var led = (shard, layout.LeaderOf(shard));
         return takers.TryGetValue(led, out var known) ? known : takers[led] = [.. layout.FollowersOf(shard).Where(to => WhyNot(shard, to) is null)];
     }
 
-    private IEnumerable<PastTransfer> PastOf(ShardId shard) => (past ??= input.PastTransfers.ToLookup(p => p.Shard))[shard];
+    private IEnumerable<PastTransfer> PastOf(ShardId shard) => (past ??= input.PastTransfers.Where(p => p.Cause != TransferCause.Steering).ToLookup(p => p.Shard))[shard];
 
     // Minutes since a node last gave a shard's leadership away, be it by way of others; null where it did not.
     private double? LedAgo(ShardId shard, NodeId node) =>

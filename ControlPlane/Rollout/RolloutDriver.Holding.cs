@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Approval;
 using ShardConsole.ControlPlane.Approval.Core;
 using ShardConsole.ControlPlane.Data;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Settings.Core;
 
 namespace ShardConsole.ControlPlane.Rollout;
@@ -37,11 +38,16 @@ internal sealed partial class RolloutDriver
             return $"node {lost.Member.Name} is lost";
         }
 
-        var p99 = clientP99Ms();
+        // Steering copies nothing, and is what helps slow clients soonest.
+        var p99 = plan.Plan.Kind == SteeringPlanner.Kind ? 0 : clientP99Ms();
         return values.BackOffP99Ms > 0 && p99 > values.BackOffP99Ms
             ? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"clients' 99th percentile is above {values.BackOffP99Ms:0.#} ms")
             : null;
     }
+
+    /// <summary>Why nothing more of a plan of steering begins, whatever has held it up; null while its time lasts, and of other plans.</summary>
+    private string? WhyOutdated(StoredPlan plan) =>
+        plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the minutes that it was for are over" : null;
 
     private bool HasCome(StoredPlan plan, PlanMoveRow row)
     {
@@ -58,6 +64,12 @@ internal sealed partial class RolloutDriver
         if (check.WhyForbidden(plan, row.Number) is { } forbidden)
         {
             await EndAsync(plan, row, $"refused: {forbidden}", cancellation);
+            return true;
+        }
+
+        if (WhyOutdated(plan) is { } outdated)
+        {
+            await EndAsync(plan, row, $"{MoveOutcome.NotNeeded}: {outdated}", cancellation);
             return true;
         }
 

@@ -84,6 +84,12 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        if (WhyOutdated(plan) is { } outdated)
+        {
+            await plans.ChangeAsync(plan, PlanState.Stale, now, By, outdated, null, cancellation);
+            return;
+        }
+
         if (WhyHeld(plan) is { } held)
         {
             await plans.HoldAsync(plan, held, now, By, cancellation);

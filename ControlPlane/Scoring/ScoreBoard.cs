@@ -32,6 +32,12 @@ internal sealed record ScoreBoard(
     /// <summary>Load as it is measured, where that is over somebody's limit now and the scores are predicted; else null. What a plan on the forecast leaves of it is answered as without one.</summary>
     public LoadField? Present { get; init; }
 
+    /// <summary>Whether a shard or node is over its limit by what is measured.</summary>
+    public bool IsOverNow => Present is not null || (Reactive is not null && (Shards.Any(s => s.CrossesAt is not null) || Nodes.Any(n => n.CrossesAt is not null)));
+
+    /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
+    public Nowcast? Nowcast { get; init; }
+
     /// <summary>Segments whose own forecast was worse than repeating yesterday over the last day: their <see cref="ReactiveEstimate"/> is taken. Ascending.</summary>
     public IReadOnlyList<SegmentId> ReactiveSegments { get; init; } = [];
 

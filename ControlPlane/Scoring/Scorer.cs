@@ -59,6 +59,7 @@ internal static class Scorer
         {
             Unforeseen = surprises.MaxBy(s => s.Ratio)?.Words,
             Present = present,
+            Nowcast = maxAgeMinutes is { } age ? Nowcast.Of(input, age) : null,
             SurprisedShards = surprised,
             Resources = resources,
         };

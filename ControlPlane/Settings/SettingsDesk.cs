@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Approval;
 using ShardConsole.ControlPlane.Approval.Core;
 using ShardConsole.ControlPlane.Jobs;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Settings.Core;
 
 namespace ShardConsole.ControlPlane.Settings;
@@ -94,7 +95,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
     private async Task<PolicyDryRun> DryRunAsync(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, int days, CancellationToken cancellation)
     {
         var since = clock.GetUtcNow().AddDays(-days);
-        var past = (await plans.ListAsync(cancellation)).Where(p => p.Plan.MadeAt >= since && p.State != PlanState.NothingToDo).ToList();
+        var past = (await plans.ListAsync(cancellation)).Where(p => p.Plan.MadeAt >= since && p.State != PlanState.NothingToDo && p.Plan.Kind != SteeringPlanner.Kind).ToList();
         var verdicts = past.ConvertAll(p => (p.Id, Verdict: AutoApply.Decide(policy with { Enabled = true }, windows, p.Facts, p.Plan.MadeAt)));
         return new PolicyDryRun(past.Count, verdicts.Count(v => v.Verdict.Approves), [.. verdicts.Select(v => $"{v.Id[..4]} {v.Verdict.Verdict}")]);
     }

@@ -77,7 +77,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var draining = fleet.State.Draining.ToHashSet();
         PlannedPolicy Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, forecasts is null ? 60 : 300, forecasts)
         {
-            Pinned = pinned, Excluded = draining, Constraints = constraints,
+            Pinned = pinned, Excluded = draining, Constraints = constraints, Steers = values.Values.Steering,
         };
         static (IPaperPolicy, Func<double?>) Plain(IPaperPolicy policy) => (policy, () => null);
         List<(string, Func<(IPaperPolicy, Func<double?>)>)> all =
@@ -100,7 +100,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
 
         if (change.Foresight)
         {
-            all.Add(("foresight", () => Plain(Planned(m => Foresight.Of(loads, m.Now)))));
+            all.Add(("foresight", () => Plain(Planned(Foresight.Along(loads)))));
         }
 
         return all;

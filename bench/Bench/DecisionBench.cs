@@ -58,7 +58,7 @@ internal static class DecisionBench
         return new StringBuilder("RESULT decision")
             .Append(c, $" reactive_violation_min={Minutes(o => o.Reactive):0} predictive_violation_min={Minutes(o => o.Predictive):0} oracle_violation_min={Minutes(o => o.Foresight):0}")
             .Append(c, $" bytes_ratio={Ratio(seasonal, r => r.BytesMoved):0.00} nonseasonal_ratio={Ratio(other, r => r.ViolationMinutes):0.00} nomove_violation_min={Minutes(o => o.NoMoves):0}")
-            .Append(c, $" seed={options.Seed} clusters={options.Clusters} nodes={options.Nodes} segments={options.Segments} days={options.Days} forecast_min={options.ForecastMinutes} threshold={options.Threshold}")
+            .Append(c, $" seed={options.Seed} clusters={options.Clusters} nodes={options.Nodes} segments={options.Segments} days={options.Days} forecast_min={options.ForecastMinutes} threshold={options.Threshold} steering={(options.Steers ? "on" : "off")}")
             .ToString();
     }
 

@@ -69,6 +69,9 @@ internal sealed record DecisionOptions
     /// </summary>
     public double LargestBurst { get; private init; } = 10;
 
+    /// <summary>Whether leadership is steered, by all policies alike, each on what it knows.</summary>
+    public bool Steers { get; private init; } = true;
+
     /// <summary>The command.</summary>
     /// <param name="run">Runs it; the exit code.</param>
     public static Command Command(Func<DecisionOptions, int> run)
@@ -94,9 +97,10 @@ internal sealed record DecisionOptions
         var vague = Given.Number("--most-vague", usual.MostVague, "Largest standard deviation of the nodes' loads that is decided on, as a ratio of the loads; 0: any");
         var spread = Given.Number("--spread", usual.Spread, "How much segments differ in weight: standard deviation of its logarithm");
         var burst = Given.Number("--largest-burst", usual.LargestBurst, "Series are cut off at so many times their mean", least: 1);
+        var unsteered = new Option<bool>("--no-steering") { Description = "No policy steers leadership: the planner alone" };
         var command = new Command("decision", "What deciding ahead is worth: clusters from real series under four policies.")
         {
-            data, sets, others, nodes, segments, seed, clusters, days, known, minutes, gigabytes, peak, threshold, evaluations, quantile, horizon, hysteresis, vague, spread, burst,
+            data, sets, others, nodes, segments, seed, clusters, days, known, minutes, gigabytes, peak, threshold, evaluations, quantile, horizon, hysteresis, vague, spread, burst, unsteered,
         };
         command.SetAction(given => run(new DecisionOptions
         {
@@ -120,6 +124,7 @@ internal sealed record DecisionOptions
             MostVague = given.GetValue(vague),
             Spread = given.GetValue(spread),
             LargestBurst = given.GetValue(burst),
+            Steers = !given.GetValue(unsteered),
         }));
         return command;
     }

@@ -118,6 +118,14 @@ public sealed class SettingsTests : ConsoleContext
     }
 
     [Fact]
+    public async Task With_steering_on_the_page_does_not_say_that_nothing_runs_by_itself()
+    {
+        await Settings.SaveAsync(Settings.Values with { AutoApply = true, Steering = true, Policies = [] }, null, "ann", "", default);
+
+        Assert.Contains("Plans run by themselves only under steering.", TextOf(RenderAs<SettingsPage>("administrator")), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_field_that_is_left_as_it_was_found_is_a_change_where_something_else_was_saved_meanwhile()
     {
         var page = RenderAs<SettingsPage>("administrator");

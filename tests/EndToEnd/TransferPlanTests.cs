@@ -4,13 +4,13 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.EndToEnd;
 
-/// <summary>A plan that hands leadership over, on real nodes: proposed because a node is over its comfort zone, approved over REST, carried out by the meta group while clients write.</summary>
+/// <summary>A plan that hands leadership over, on real nodes: proposed because a node is over its comfort zone, approved over REST, carried out by the meta group while clients write. Then steering does the same by itself.</summary>
 public sealed class TransferPlanTests
 {
     private const int Readers = 2;
 
     [Fact]
-    public async Task A_node_over_its_comfort_zone_hands_a_shard_over_by_an_approved_plan_and_no_write_is_lost()
+    public async Task A_node_over_its_comfort_zone_hands_a_shard_over_by_an_approved_plan_then_by_steering_and_no_write_is_lost()
     {
         await using var console = await ConsoleProcess.StartAsync();
         using var rest = await RestClient.SignInAsync(console);
@@ -57,6 +57,7 @@ public sealed class TransferPlanTests
                 && (await NodesAsync(rest)).Single(n => n.GetProperty("id").GetString() == to).GetProperty("leads").EnumerateArray().Any(s => s.GetString() == shard),
             () => console.Output);
 
+        await SteeredAsync(rest, console);
         await writer.WaitForMoreAsync(50);
         await stop.CancelAsync();
         await Task.WhenAll(readers);
@@ -93,6 +94,18 @@ public sealed class TransferPlanTests
             }
 
             return null;
+        },
+        () => console.Output);
+
+    /// <summary>Waits until steering has carried a plan out. The comfort zone is kept just below the busiest node, which still leads three of the shards that are read.</summary>
+    private static Task SteeredAsync(RestClient rest, ConsoleProcess console) => Eventually.TrueAsync(
+        "steering has handed a shard over",
+        async () =>
+        {
+            var busiest = (await NodesAsync(rest)).Max(Cpu);
+            await rest.PutAsync("/api/v1/settings", new { steering = true, comfortZone = Math.Clamp(0.9 * busiest, 0.05, 1), reason = "test" });
+            return Items(await rest.GetAsync("/api/v1/plans")).Exists(
+                p => p.GetProperty("kind").GetString() == "steering" && p.GetProperty("state").GetString() == "Done" && p.GetProperty("movesDone").GetInt32() > 0);
         },
         () => console.Output);
 

@@ -64,7 +64,7 @@ internal sealed record PlanSummary(
     /// <summary>The plan that this one was made from by an edit or a refresh, or that it takes back.</summary>
     public string? MadeFrom { get; init; }
 
-    /// <summary>"load"; "reactive", made from what is measured; "none", nothing to do; or "membership": for what a member brings or takes away, or to take a plan back. Such a one promises nothing about load.</summary>
+    /// <summary>"load"; "reactive", made from what is measured; "none", nothing to do; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
     /// <summary>"Too small: …" or "Too large: …", with figures, where the whole cluster was so for its forecast when this was made; null where the size fits.</summary>
@@ -77,7 +77,7 @@ internal sealed record PlanSummary(
     public Approval.Core.PlanAftermath? Came { get; init; }
 
     /// <summary>It promises to bring down what is predicted.</summary>
-    internal bool IsForLoad => Kind != Approval.MembershipPlans.Kind;
+    internal bool IsForLoad => Kind is not (Approval.MembershipPlans.Kind or Planning.Steering.SteeringPlanner.Kind);
 
     /// <summary>What it is for is still to come, and can be held against what would be without it.</summary>
     internal bool IsAhead => IsForLoad && State is (PlanState.Proposed or PlanState.Approved or PlanState.Scheduled);

@@ -96,6 +96,8 @@ internal sealed record SettingsValues
 
     public bool AutoApply { get; init; }
 
+    public bool Steering { get; init; }
+
     public FourEyes FourEyes { get; init; }
 
     public int FourEyesAboveMoves { get; init; }

@@ -10,7 +10,7 @@ internal sealed record SettingsBody(
     double? ReturnCoolDownMinutes, double? ForecastTolerance, bool? PlanAfterForecast, bool? AutoApply, FourEyes? FourEyes, int? FourEyesAboveMoves,
     long? FourEyesAboveBytes, int? MovesPerNode, double? BackOffP99Ms, double? ExpireMinutes, IReadOnlyList<WindowRule>? Windows,
     IReadOnlyList<AutoApplyPolicy>? Policies, string? Reason, IReadOnlyList<ConstraintRule>? Constraints = null, string? ForecastModel = null,
-    LoosenedFourEyes? LoosenedFourEyes = null) : IBody
+    LoosenedFourEyes? LoosenedFourEyes = null, bool? Steering = null) : IBody
 {
     /// <summary>The settings <paramref name="now"/> with what this body says.</summary>
     public SettingsValues Over(SettingsValues now) => now with
@@ -29,6 +29,7 @@ internal sealed record SettingsBody(
         ForecastModel = ForecastModel ?? now.ForecastModel,
         PlanAfterForecast = PlanAfterForecast ?? now.PlanAfterForecast,
         AutoApply = AutoApply ?? now.AutoApply,
+        Steering = Steering ?? now.Steering,
         FourEyes = FourEyes ?? now.FourEyes,
         LoosenedFourEyes = FourEyes is not null && LoosenedFourEyes is null ? null : now.LoosenedFourEyes,
         FourEyesAboveMoves = FourEyesAboveMoves ?? now.FourEyesAboveMoves,

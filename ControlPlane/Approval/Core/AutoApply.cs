@@ -1,6 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Planning;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Settings.Core;
 using ShardConsole.Shared.Plans;
 
@@ -46,7 +47,7 @@ internal static class AutoApply
     /// <summary>The verdict of the first policy that approves, else of the first enabled one, else of the first. A freeze, the switch for all policies, and four eyes go before.</summary>
     public static AutoApplyVerdict Decide(SettingsValues settings, PolicyFacts facts, DateTimeOffset now)
     {
-        if (!settings.AutoApply && settings.Policies.Count > 0)
+        if (!settings.AutoApply && (settings.Policies.Count > 0 || settings.Steering))
         {
             return new AutoApplyVerdict(false, "policies are off");
         }
@@ -67,6 +68,12 @@ internal static class AutoApply
         if (WhyFourEyes(FourEyesRules.For(settings, person: null), facts) is { } why)
         {
             return new AutoApplyVerdict(false, $"no, two people are needed: {why}");
+        }
+
+        // Steering has a switch of its own: what policies ask for, a least gain above all, does not fit a plan for some minutes.
+        if (facts.Kind == SteeringPlanner.Kind)
+        {
+            return new AutoApplyVerdict(settings.Steering, settings.Steering ? "steering: approves" : "steering is off", SteeringPlanner.Kind);
         }
 
         var verdicts = settings.Policies.Select(p => (Policy: p, Verdict: Decide(p, settings.Windows, facts, now))).ToList();

@@ -54,7 +54,7 @@ public sealed partial class PlansPage
 
     private List<PastRow> Ended => [.. Shown.Where(p => !IsCard(p)).Select(p => new PastRow(
         Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.Moves + p.Transfers + p.Replacements, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
-        p.PeakAfter, p.IsForLoad, p.DecidedBy ?? Show.Nothing, p.Came))];
+        p.PeakAfter, p.IsForLoad, p.Kind, p.DecidedBy ?? Show.Nothing, p.Came))];
 
     private List<NamedCall> Calls => !CanOperate ? [] :
     [
@@ -174,7 +174,7 @@ public sealed partial class PlansPage
     private static string MovesText(PlanSummary plan) =>
         plan.State is PlanState.Halted or PlanState.Failed ? $"{plan.MovesDone} of {plan.Moves + plan.Transfers + plan.Replacements}" : Show.Count(plan.Moves + plan.Transfers + plan.Replacements);
 
-    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string By, PlanAftermath? Came)
+    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string Kind, string By, PlanAftermath? Came)
     {
         public bool IsNothing => State == PlanState.NothingToDo.Label();
     }

@@ -179,6 +179,10 @@ public sealed partial class SettingsPage
         await LookAheadAsync(cancellation);
     }
 
+    // What approves plans without a person, as it is saved.
+    private List<string> Acting => form!.View.Values is { AutoApply: true } saved
+        ? [.. saved.Policies.Where(p => p.Enabled).Select(p => p.Name), .. saved.Steering ? ["steering"] : Array.Empty<string>()] : [];
+
     private async Task PreviewAsync()
     {
         await LookAheadAsync(Gone);

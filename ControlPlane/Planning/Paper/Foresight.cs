@@ -9,6 +9,13 @@ internal static class Foresight
     /// <summary>What will come, as a forecast that is certain.</summary>
     public static PaperForecast Of(PaperLoads loads, DateTimeOffset now) => new(Of(loads, LoadRole.Lead, now), Of(loads, LoadRole.Follow, now));
 
+    /// <summary>The same for one run, made anew every five minutes, as forecasts are: steering asks each minute. Moments may only go forward.</summary>
+    public static Func<PaperMoment, PaperForecast?> Along(PaperLoads loads)
+    {
+        PaperForecast? newest = null;
+        return moment => moment.Now - newest?.Cpu.Frame.MadeAt < ForecastInput.Bucket ? newest : newest = Of(loads, moment.Now);
+    }
+
     private static ForecastResult Of(PaperLoads loads, LoadRole role, DateTimeOffset now)
     {
         var (starts, spans) = (ForecastSteps.Starts(now), ForecastSteps.Spans());

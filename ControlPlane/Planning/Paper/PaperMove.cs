@@ -6,8 +6,7 @@ namespace ShardConsole.ControlPlane.Planning.Paper;
 internal readonly record struct WantedMove(SegmentId Segment, ShardId From, ShardId To);
 
 /// <summary>A transfer of leadership that a policy asks for.</summary>
-/// <param name="IsAhead">It rests on a forecast.</param>
-internal readonly record struct WantedTransfer(ShardId Shard, NodeId To, bool IsAhead = false);
+internal readonly record struct WantedTransfer(ShardId Shard, NodeId To, TransferCause Cause = TransferCause.Measured);
 
 /// <summary>A move that was made.</summary>
 /// <param name="AskedAt">When the policy asked for it.</param>

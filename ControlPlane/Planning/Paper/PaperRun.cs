@@ -141,11 +141,11 @@ internal sealed class PaperRun
     private void Lead(IReadOnlyList<WantedTransfer> wanted)
     {
         var before = map;
-        foreach (var (id, to, isAhead) in wanted)
+        foreach (var (id, to, cause) in wanted)
         {
             if (map.Find(id) is { } shard && shard.PreferredLeader != to && shard.Replicas.Contains(to) && alive.Contains(to))
             {
-                transfers.Add(new PastTransfer(id, shard.PreferredLeader, to, now, isAhead));
+                transfers.Add(new PastTransfer(id, shard.PreferredLeader, to, now, cause));
                 map = map.Apply(new ReplicasChanged(id, shard.Replicas, to));
             }
         }

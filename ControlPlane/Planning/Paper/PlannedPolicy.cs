@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Forecasting;
+using ShardConsole.ControlPlane.Planning.Steering;
 using ShardConsole.ControlPlane.Scoring;
 using ShardConsole.Shared.Cluster;
 
@@ -16,16 +17,17 @@ internal readonly record struct PaperForecast(ForecastResult Cpu, ForecastResult
 /// <param name="forecasts">The newest forecast at a moment; null where there is none (yet).</param>
 internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions planning, int everySeconds, Func<PaperMoment, PaperForecast?>? forecasts) : IPaperPolicy
 {
-    /// <summary>How often measured load is looked at, whatever the forecast says.</summary>
-    private const int LookSeconds = 60;
-
     // Nobody reads on paper why something does not move; finding it out takes as long as planning.
     private readonly PlanningOptions planning = planning with { MaxRefusals = 0 };
     private readonly List<(DateTimeOffset At, WantedMove Move)> moves = [];
     private readonly List<(DateTimeOffset At, WantedTransfer Transfer)> leaders = [];
     private DateTimeOffset next = DateTimeOffset.MinValue;
     private DateTimeOffset look = DateTimeOffset.MinValue;
+    private DateTimeOffset steer = DateTimeOffset.MinValue;
     private (ImmutableArray<ShardInfo> Shards, PaperBurden Burden)? known;
+
+    /// <summary>Whether leadership is steered as well, before the planner is asked (<see cref="SteeringPlanner"/>).</summary>
+    public bool Steers { get; init; }
 
     /// <summary>Segments that must stay where they are.</summary>
     public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
@@ -42,35 +44,72 @@ internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions plan
     /// <inheritdoc/>
     public PaperOrders Decide(PaperMoment moment)
     {
-        // With forecasts a plan is made every so often, and in between as soon as measured load is over a limit.
-        if (moment.Now < next && (forecasts is null || moment.Now < look || IsQuiet(moment)))
+        var steered = Steer(moment);
+        if (steered.Length == 0)
         {
+            Plan(moment, []);
             return Due(moment.Now);
         }
 
-        look = moment.Now.AddSeconds(LookSeconds);
+        // What an older plan was to do with the leadership of these shards rests on who led them before.
+        leaders.RemoveAll(l => Array.Exists(steered, t => t.Shard == l.Transfer.Shard));
+        Plan(moment, steered);
+        var due = Due(moment.Now);
+        return due with { Transfers = [.. steered.Select(t => new WantedTransfer(t.Shard, t.To, TransferCause.Steering)), .. due.Transfers] };
+    }
+
+    // Scores take longer than all else, and are only made where somebody is at risk.
+    private TransferUnderWay[] Steer(PaperMoment moment)
+    {
+        if (!Steers || moment.Now < steer)
+        {
+            return [];
+        }
+
+        steer = moment.Now.AddSeconds(planning.LookSeconds);
+        var measured = Measured(moment);
+        return !new NodeRisks(Nowcast.Of(measured, scoring.ForecastMaxAgeMinutes), moment.Map, moment.Members, scoring.ComfortZone).AtRisk().Any() ? []
+            : [.. (SteeringPlanner.Run(InputOf(moment, measured), planning)?.Plan!.Transfers ?? []).Select(t => new TransferUnderWay(t.Shard, t.To))];
+    }
+
+    // With forecasts a plan is made every so often, and in between as soon as measured load is over a limit.
+    private void Plan(PaperMoment moment, TransferUnderWay[] steered)
+    {
+        if (moment.Now < next && (forecasts is null || moment.Now < look || IsQuiet(moment)))
+        {
+            return;
+        }
+
+        look = moment.Now.AddSeconds(planning.LookSeconds);
         next = moment.Now < next ? next : moment.Now.AddSeconds(everySeconds);
         if (forecasts is null && IsQuiet(moment))
         {
-            return PaperOrders.None;
+            return;
         }
 
-        var forecast = forecasts?.Invoke(moment);
-        var board = Scorer.Run(new ScoreInput(moment.Now, moment.Map, moment.Members, moment.Measured, forecast?.Cpu, forecast?.FollowerCpu) { MeasuredOver = PaperRun.Recent }, scoring);
-        var limits = moment.Limits;
-        var result = Planner.Run(
-            new PlanningInput(moment.Now, board, moment.SegmentBytes)
-            {
-                UnderWay = moment.UnderWay, Past = moment.Past, PastTransfers = moment.PastTransfers, Pinned = Pinned, Excluded = Excluded, Constraints = Constraints, Frozen = limits.Frozen,
-                MovesAtOnce = limits.MovesAtOnce, MovesPerNode = limits.MovesPerNode, ClockFactor = limits.ClockFactor,
-                NodeBytesPerSecond = limits.ClockFactor * limits.NodeBytesPerSecond, ClusterBytesPerSecond = limits.ClockFactor * limits.ClusterBytesPerSecond,
-            },
-            planning);
+        var result = Planner.Run(InputOf(moment, Measured(moment)) with { TransfersUnderWay = steered }, planning);
+        var cause = result.Basis.IsMeasured ? TransferCause.Measured : TransferCause.Forecast;
         moves.Clear();
         leaders.Clear();
-        leaders.AddRange((result.Plan?.Transfers ?? []).Select(t => (t.StartAt ?? moment.Now, new WantedTransfer(t.Shard, t.To, IsAhead: !result.Basis.IsMeasured))));
+        leaders.AddRange((result.Plan?.Transfers ?? []).Select(t => (t.StartAt ?? moment.Now, new WantedTransfer(t.Shard, t.To, cause))));
         moves.AddRange((result.Plan?.Moves ?? []).Select(m => (m.StartAt ?? moment.Now, new WantedMove(m.Segment, m.From, m.To))));
-        return Due(moment.Now);
+    }
+
+    private ScoreInput Measured(PaperMoment moment)
+    {
+        var forecast = forecasts?.Invoke(moment);
+        return new ScoreInput(moment.Now, moment.Map, moment.Members, moment.Measured, forecast?.Cpu, forecast?.FollowerCpu) { MeasuredOver = PaperRun.Recent };
+    }
+
+    private PlanningInput InputOf(PaperMoment moment, ScoreInput measured)
+    {
+        var limits = moment.Limits;
+        return new PlanningInput(moment.Now, Scorer.Run(measured, scoring), moment.SegmentBytes)
+        {
+            UnderWay = moment.UnderWay, Past = moment.Past, PastTransfers = moment.PastTransfers, Pinned = Pinned, Excluded = Excluded, Constraints = Constraints, Frozen = limits.Frozen,
+            MovesAtOnce = limits.MovesAtOnce, MovesPerNode = limits.MovesPerNode, ClockFactor = limits.ClockFactor,
+            NodeBytesPerSecond = limits.ClockFactor * limits.NodeBytesPerSecond, ClusterBytesPerSecond = limits.ClockFactor * limits.ClusterBytesPerSecond,
+        };
     }
 
     // What the newest plan begins by now.

@@ -42,6 +42,8 @@ internal static class SettingsCatalog
             "A plan is stale when the forecast of a shard that it relieves has fallen by more, or that of one that takes on has risen by more."),
         Switch("planAfterForecast", "Approval", "Plan after each forecast", "Off: plans are made only when somebody asks."),
         Switch("autoApply", "Approval", "Policies may approve", "Off: no policy approves anything, whatever the policies say."),
+        Switch("steering", "Approval", "Steer leadership",
+            "On: a node that may leave its comfort zone within five minutes hands leadership to followers that have room, without anybody's approval. Nothing is copied. It counts as a policy: a freeze, the halt and four eyes stop it."),
         new("fourEyes", "Approval", "Four eyes", "", "word", 0, 0, [.. Enum.GetValues<FourEyes>().Select(Word)], "",
             "Where it asks for it, a plan needs two people: one who asks for it and another who approves. Policies do not approve such plans. It is about plans: what an operator does by hand, such as a drain, needs one person. Whoever loosens this stays bound by it as it was, until another person sets it.", false),
         Number("fourEyesAboveMoves", "Approval", "Large above", "moves", "whole", 0, 1024, "With \"large\": plans with more moves need two people."),

@@ -86,6 +86,9 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     private Process Launch()
     {
         var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
+
+        // On the real clock a look that found nothing would cost a test a minute.
+        start.Environment["SHARDCONSOLE_Planning__LookSeconds"] = "2";
         var launched = Process.Start(start)!;
         launched.OutputDataReceived += (_, e) => output.Enqueue(e.Data ?? "");
         launched.ErrorDataReceived += (_, e) => output.Enqueue(e.Data ?? "");

@@ -12,6 +12,7 @@ namespace ShardConsole.Unit.Approval;
 public sealed class PlanJobTests : IDisposable
 {
     private readonly PlanWorld world = new();
+    private readonly int[] hot = [0, 2, 4, 6];
 
     public void Dispose() => world.Dispose();
 
@@ -62,18 +63,41 @@ public sealed class PlanJobTests : IDisposable
         Assert.True(courses.NoMove.MinutesOver > courses.Reacting.MinutesOver && courses.Reacting.MinutesOver > courses.WithPlan.MinutesOver, $"{courses.NoMove.MinutesOver}, {courses.Reacting.MinutesOver}, {courses.WithPlan.MinutesOver}");
     }
 
-    private async Task TurnAsync()
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Where_a_policy_acts_measured_overload_does_not_wait_for_the_next_forecast(bool isEnabled, int plans)
     {
-        int[] hot = [0, 2, 4, 6];
+        await world.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", isEnabled, 100, long.MaxValue, 0, 0)] });
+        await MeasureAsync();
+        await world.Scores.RefreshAsync(default);
+        using var job = Job();
+
+        // The second look comes within the same minute.
+        await job.LookAsync(default);
+        await job.LookAsync(default);
+
+        Assert.Equal(Enumerable.Repeat(PlanState.Approved, plans), (await world.Plans.ListAsync(default)).Select(p => p.State));
+    }
+
+    private PlanJob Job() => new(world.Forecasts, world.Scores, world.Plans, world.Maker, world.Desk, world.Check, world.Steering, world.Settings, world.Clock, world.Real, NullLogger<PlanJob>.Instance);
+
+    private async Task MeasureAsync()
+    {
         await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
         await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, [.. hot.Select(s => Reports.Load(s, 1000, 0, 70_000))]), default);
+    }
+
+    private async Task TurnAsync()
+    {
+        await MeasureAsync();
         float[][] Loads(float ratio) => [.. Enumerable.Range(0, ForecastSteps.Count)
             .Select(k => Enumerable.Range(0, 64).Select(s => hot.Contains(s) ? ratio * (k < 12 ? 70 : 105) : 0).ToArray())];
         var frame = new ForecastFrame(
             TestClock.Start, LoadMetric.Cpu, ForecastSteps.Starts(TestClock.Start), ForecastSteps.Spans(), Loads(1), Loads(1), Loads(1), Loads(1),
             [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);
         await world.Forecasts.SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(0), []), new ForecastSkill(0.4, 0.4), [.. Enumerable.Repeat(0.8f, 64)], 14)], default);
-        using var job = new PlanJob(world.Forecasts, world.Scores, world.Plans, world.Maker, world.Desk, world.Check, world.Settings, world.Clock, world.Real, NullLogger<PlanJob>.Instance);
+        using var job = Job();
         await job.TurnAsync(default);
     }
 }

@@ -40,6 +40,7 @@ internal sealed class PlanWorld : IDisposable
         Check = new PlanCheck(fleet, scores, Maker, Settings);
         Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Maker, new ApprovalOptions()), Plans, Clock);
         Desk = new PlanDesk(Plans, Maker, Membership, Check, Settings, fleet, Clock);
+        Steering = new SteeringDesk(fleet, scores, Maker, Plans, Settings, Clock);
         SettingsDesk = new SettingsDesk(Settings, Maker, Plans, Clock);
         Fleet.State = Reports.State();
         driven = fleet;
@@ -68,6 +69,8 @@ internal sealed class PlanWorld : IDisposable
     public AuditTrail Audit { get; }
 
     public PlanDesk Desk { get; }
+
+    public SteeringDesk Steering { get; }
 
     public PlanMaker Maker { get; }
 

@@ -64,6 +64,13 @@ internal sealed class ClusterCase
         return this;
     }
 
+    /// <summary>Adds one segment to each shard, in their order.</summary>
+    public ClusterCase Loaded(params double[] millicores)
+    {
+        segments.AddRange(millicores.Select((m, i) => (i + 1, m)));
+        return this;
+    }
+
     public ShardMap Map() => new()
     {
         Epoch = 7,

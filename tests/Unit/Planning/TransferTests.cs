@@ -103,7 +103,7 @@ public sealed class TransferTests
     [InlineData(false, 1, -1, 0)]
     public void Only_measured_overload_ends_the_rest_and_only_after_a_transfer_on_a_forecast(bool wasAhead, double measured, double skill, int transfers)
     {
-        PastTransfer Before(int shard) => new(ClusterCase.Shard(shard), ClusterCase.Node(2), ClusterCase.Node(1), ClusterCase.Now.AddMinutes(-10), wasAhead);
+        PastTransfer Before(int shard) => new(ClusterCase.Shard(shard), ClusterCase.Node(2), ClusterCase.Node(1), ClusterCase.Now.AddMinutes(-10), wasAhead ? TransferCause.Forecast : TransferCause.Measured);
 
         var result = Run(Busy(measured, skill).Plan() with { PastTransfers = [Before(1), Before(3)], Pinned = All() });
 

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Fleet;
+using ShardConsole.ControlPlane.Planning;
 using ShardConsole.ControlPlane.Rollout;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -57,7 +58,7 @@ public sealed class TransferRolloutTests : IDisposable
         ShowLed(named: true, leads: true);
         await TurnsAsync(driver, 2);
 
-        Assert.Equal(wasAhead, Assert.Single((await world.Plans.PastAsync(TestClock.Start.AddHours(-1), default)).Transfers).WasAhead);
+        Assert.Equal(wasAhead ? TransferCause.Forecast : TransferCause.Measured, Assert.Single((await world.Plans.PastAsync(TestClock.Start.AddHours(-1), default)).Transfers).Cause);
     }
 
     [Fact]
@@ -135,7 +136,7 @@ public sealed class TransferRolloutTests : IDisposable
 
     private sealed record PastTransferOf(ShardId Shard, NodeId From, NodeId To);
 
-    private static PastTransferOf Of(ControlPlane.Planning.PastTransfer t) => new(t.Shard, t.From, t.To);
+    private static PastTransferOf Of(PastTransfer t) => new(t.Shard, t.From, t.To);
 
     private void ShowLed(bool named, bool leads)
     {
@@ -148,7 +149,7 @@ public sealed class TransferRolloutTests : IDisposable
         world.Fleet.State = state with { Map = map, Nodes = nodes, Migrations = world.Fleet.State.Migrations };
     }
 
-    private async Task ApproveAsync(ControlPlane.Planning.PlanBasis? basis = null)
+    private async Task ApproveAsync(PlanBasis? basis = null)
     {
         await world.ProposeAsync(plan, basis);
         Assert.True((await world.Desk.ApproveAsync(plan.Hash, null, null, "ann", "", default)).Done);
