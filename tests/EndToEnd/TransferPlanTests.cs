@@ -4,13 +4,19 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.EndToEnd;
 
-/// <summary>A plan that hands leadership over, on real nodes: proposed because a node is over its comfort zone, approved over REST, carried out by the meta group while clients write. Then steering does the same by itself.</summary>
+/// <summary>A plan that hands leadership over, on real nodes: proposed because a node is over its comfort zone, approved over REST or by steering, carried out by the meta group while clients write.</summary>
 public sealed class TransferPlanTests
 {
     private const int Readers = 2;
 
     [Fact]
-    public async Task A_node_over_its_comfort_zone_hands_a_shard_over_by_an_approved_plan_then_by_steering_and_no_write_is_lost()
+    public Task A_node_over_its_comfort_zone_hands_a_shard_over_by_an_approved_plan_and_no_write_is_lost() => HandOverAsync(ApprovedAsync);
+
+    [Fact]
+    public Task With_steering_it_does_so_without_anybody_s_approval() => HandOverAsync(SteeredAsync);
+
+    /// <param name="transferred">Gets leadership off the busy node; the transfer, when it has ended.</param>
+    private static async Task HandOverAsync(Func<RestClient, string, ConsoleProcess, Task<JsonElement>> transferred)
     {
         await using var console = await ConsoleProcess.StartAsync();
         using var rest = await RestClient.SignInAsync(console);
@@ -29,12 +35,29 @@ public sealed class TransferPlanTests
         var writer = LoadWriter.Start(ports, keys, writers: 1);
         var readers = Enumerable.Range(0, Readers).Select(r => Task.Run(() => ReadAsync(ports, [.. keys.Where((_, i) => i % Readers == r)], stop.Token))).ToArray();
 
+        var transfer = await transferred(rest, busy!, console);
+        Assert.True(transfer.GetProperty("outcome").GetString() == "done", $"{transfer}");
+        var (shard, to) = (transfer.GetProperty("transfer").GetProperty("shard").GetString(), transfer.GetProperty("transfer").GetProperty("to").GetString());
+        await Eventually.TrueAsync(
+            "the map and the nodes name the new leader",
+            async () => (await rest.GetAsync("/api/v1/map")).GetProperty("shards").EnumerateArray().Single(s => s.GetProperty("id").GetString() == shard).GetProperty("preferredLeader").GetString() == to
+                && (await NodesAsync(rest)).Single(n => n.GetProperty("id").GetString() == to).GetProperty("leads").EnumerateArray().Any(s => s.GetString() == shard),
+            () => console.Output);
+
+        await writer.WaitForMoreAsync(50);
+        await stop.CancelAsync();
+        await Task.WhenAll(readers);
+        await writer.StopAndVerifyAsync();
+    }
+
+    private static async Task<JsonElement> ApprovedAsync(RestClient rest, string busy, ConsoleProcess console)
+    {
         // What the nodes carry goes up and down with the machine: a plan that it has overtaken cannot be approved, a transfer that would do harm at the moment when it is due is refused, and the next plan is another try.
         JsonElement transfer;
         var begin = TimeProvider.System.GetTimestamp();
         do
         {
-            var id = await ProposedAsync(rest, busy!, console);
+            var id = await ProposedAsync(rest, busy, console);
             transfer = (await rest.GetAsync($"/api/v1/plans/{id}")).GetProperty("transfers")[0];
             Assert.Contains("nothing is copied", transfer.GetProperty("transfer").GetProperty("reason").GetString(), StringComparison.Ordinal);
             if (!await rest.ApproveAsync(id))
@@ -49,37 +72,44 @@ public sealed class TransferPlanTests
         }
         while (transfer.GetProperty("outcome").GetString() != "done" && TimeProvider.System.GetElapsedTime(begin) < Eventually.Guard);
 
-        Assert.True(transfer.GetProperty("outcome").GetString() == "done", $"{transfer}");
-        var (shard, to) = (transfer.GetProperty("transfer").GetProperty("shard").GetString(), transfer.GetProperty("transfer").GetProperty("to").GetString());
-        await Eventually.TrueAsync(
-            "the map and the nodes name the new leader",
-            async () => (await rest.GetAsync("/api/v1/map")).GetProperty("shards").EnumerateArray().Single(s => s.GetProperty("id").GetString() == shard).GetProperty("preferredLeader").GetString() == to
-                && (await NodesAsync(rest)).Single(n => n.GetProperty("id").GetString() == to).GetProperty("leads").EnumerateArray().Any(s => s.GetString() == shard),
-            () => console.Output);
-
-        await SteeredAsync(rest, console);
-        await writer.WaitForMoreAsync(50);
-        await stop.CancelAsync();
-        await Task.WhenAll(readers);
-        await writer.StopAndVerifyAsync();
+        return transfer;
     }
 
-    /// <summary>Id of a plan with a transfer off the busy node. How much that carries depends on the machine: the comfort zone is put between it and the others until a plan comes of it.</summary>
+    // Steering is switched off again at once, or it might hand the shard on before the test has seen who leads it.
+    private static async Task<JsonElement> SteeredAsync(RestClient rest, string busy, ConsoleProcess console)
+    {
+        await rest.PutAsync("/api/v1/settings", new { steering = true, reason = "test" });
+        var id = await Eventually.ValueAsync(
+            "steering has handed a shard over",
+            async () => !await SqueezeAsync(rest, busy) ? null
+                : Items(await rest.GetAsync("/api/v1/plans")).Where(p => p.GetProperty("kind").GetString() == "steering" && p.GetProperty("movesDone").GetInt32() > 0)
+                    .Select(p => p.GetProperty("id").GetString()).FirstOrDefault(),
+            () => console.Output);
+        await rest.PutAsync("/api/v1/settings", new { steering = false, reason = "test" });
+        return (await rest.GetAsync($"/api/v1/plans/{id}")).GetProperty("transfers").EnumerateArray().First(t => t.GetProperty("outcome").GetString() == "done");
+    }
+
+    /// <summary>Puts the comfort zone between the busy node and the others, if it stands out: how much it carries depends on the machine. False while nothing was measured.</summary>
+    private static async Task<bool> SqueezeAsync(RestClient rest, string busy)
+    {
+        var use = (await NodesAsync(rest)).ToDictionary(n => n.GetProperty("id").GetString()!, Cpu);
+        var others = use.Where(u => u.Key != busy).Max(u => u.Value);
+        if (use[busy] > 1.3 * others)
+        {
+            await rest.PutAsync("/api/v1/settings", new { comfortZone = Math.Clamp((use[busy] + others) / 2, 0.05, 1), thresholdMillicores = 1e6, minGainMinutes = 0, reason = "test" });
+        }
+
+        return use.Values.Any(u => u > 0);
+    }
+
+    /// <summary>Id of a plan with a transfer off the busy node.</summary>
     private static Task<string> ProposedAsync(RestClient rest, string busy, ConsoleProcess console) => Eventually.ValueAsync(
         "a plan that takes leadership off the busy node",
         async () =>
         {
-            var use = (await NodesAsync(rest)).ToDictionary(n => n.GetProperty("id").GetString()!, Cpu);
-            if (use.Values.All(u => u == 0))
+            if (!await SqueezeAsync(rest, busy))
             {
-                // Nothing was measured yet, and no plan can be made.
                 return null;
-            }
-
-            var others = use.Where(u => u.Key != busy).Max(u => u.Value);
-            if (use[busy] > 1.3 * others)
-            {
-                await rest.PutAsync("/api/v1/settings", new { comfortZone = Math.Clamp((use[busy] + others) / 2, 0.05, 1), thresholdMillicores = 1e6, minGainMinutes = 0, reason = "test" });
             }
 
             // Until the busy one stands out, somebody else may be over the zone on a busy machine: that plan is for another day.
@@ -94,18 +124,6 @@ public sealed class TransferPlanTests
             }
 
             return null;
-        },
-        () => console.Output);
-
-    /// <summary>Waits until steering has carried a plan out. The comfort zone is kept just below the busiest node, which still leads three of the shards that are read.</summary>
-    private static Task SteeredAsync(RestClient rest, ConsoleProcess console) => Eventually.TrueAsync(
-        "steering has handed a shard over",
-        async () =>
-        {
-            var busiest = (await NodesAsync(rest)).Max(Cpu);
-            await rest.PutAsync("/api/v1/settings", new { steering = true, comfortZone = Math.Clamp(0.9 * busiest, 0.05, 1), reason = "test" });
-            return Items(await rest.GetAsync("/api/v1/plans")).Exists(
-                p => p.GetProperty("kind").GetString() == "steering" && p.GetProperty("state").GetString() == "Done" && p.GetProperty("movesDone").GetInt32() > 0);
         },
         () => console.Output);
 
