@@ -32,12 +32,16 @@ internal sealed class Limited
         tight = relief;
         Sum = sum;
         Before = sum.Scores();
-        BeforeLow = [.. Before.Select((score, k) => (2 * sum.Mean(k)) - score)];
-        scores = (double[])Before.Clone();
+        (BeforeLow, scores) = (new double[Before.Length], new double[Before.Length]);
+        Triggered = pricedFrom is not null;
+        for (var k = 0; k < Before.Length; k++)
+        {
+            (BeforeLow[k], scores[k]) = ((2 * sum.Mean(k)) - Before[k], Before[k]);
+            Triggered |= IsLikelyOver(k);
+        }
 
         // What a forecast moves data for is likely, and then even the judged quantile is brought inside: that is the distance which the hysteresis keeps where load is measured.
         Relief = (pricedFrom * limit) ?? (field.Deviations > 0 ? limit : relief);
-        Triggered = pricedFrom is not null || Enumerable.Range(0, Before.Length).Any(IsLikelyOver);
         judged = new bool[field.StepCount];
         Array.Fill(judged, true);
         ExcessNow = Excess(scores);

@@ -109,7 +109,7 @@ internal static class Planner
     // The same plan with shard peaks of the whole horizon as preconditions, since later checks compare with those.
     private static PlanningResult Comparable(PlanningInput input, PlanningResult shorter)
     {
-        var (plan, peaks) = (shorter.Plan!, ShardPeaks(input));
+        var (plan, peaks) = (shorter.Plan!, ShardPeaks(input, shorter.Plan!.Preconditions.ShardsUsed));
         var conditions = plan.Preconditions with { ShardPeaks = [.. plan.Preconditions.ShardsUsed.Select(s => peaks[s])] };
         return shorter with { Plan = new Plan(plan.Kind, plan.MadeAt, plan.Epoch, plan.Reason, plan.Moves, conditions, plan.Transfers) };
     }
@@ -121,10 +121,23 @@ internal static class Planner
         ShardPeaks(new PlanningInput(board.MadeAt, board, []) { UnderWay = underWay });
 
     /// <inheritdoc cref="ShardPeaks(ScoreBoard, IReadOnlyList{MoveUnderWay})"/>
-    public static IReadOnlyDictionary<ShardId, double> ShardPeaks(PlanningInput input)
+    /// <param name="only">The shards that are asked for, each once; null: all.</param>
+    public static IReadOnlyDictionary<ShardId, double> ShardPeaks(PlanningInput input, IEnumerable<ShardId>? only = null)
     {
-        var layout = new Layout(input, new PlanningOptions());
-        return layout.Shards.Select((s, i) => (layout.Map.Shards[i].Id, Peak: s.Before.Max())).ToDictionary(p => p.Id, p => p.Peak);
+        var (map, field) = (input.Scores.Map, input.Scores.Field);
+        var sums = (only ?? map.Shards.Select(s => s.Id)).ToDictionary(id => id, _ => new LoadSum(field));
+        var owners = map.Owners.ToArray();
+        foreach (var move in input.UnderWay.Where(m => m.Segment.Value < owners.Length && map.Find(m.To) is not null))
+        {
+            owners[move.Segment.Value] = move.To;
+        }
+
+        for (var s = 0; s < owners.Length; s++)
+        {
+            sums.GetValueOrDefault(owners[s])?.Add(LoadRole.Lead, s);
+        }
+
+        return sums.ToDictionary(p => p.Key, p => Limited.PeakOf(p.Value.Scores()));
     }
 
     private static Found Find(PlanningInput whole, PlanningOptions options, DateTimeOffset? until)
