@@ -1,3 +1,3 @@
-using ShardConsole.ControlPlane.Commands;
+using ShardConsole.ControlPlane.Hosting;
 
 return await CommandLine.RunAsync(args, Console.Error);

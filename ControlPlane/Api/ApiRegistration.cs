@@ -7,7 +7,8 @@ using ShardConsole.ControlPlane.Api.Live;
 using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api;
 

@@ -2,10 +2,10 @@ using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.Extensions.FileProviders;
 using MudBlazor;
 using MudBlazor.Services;
-using ShardConsole.ControlPlane.Dashboard.Heatmap;
+using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Dashboard.Live;
+using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Security;
 
 namespace ShardConsole.ControlPlane.Dashboard;
 

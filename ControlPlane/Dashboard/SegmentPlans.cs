@@ -1,5 +1,5 @@
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Cluster;
 

@@ -1,4 +1,4 @@
-using ShardConsole.NodeAgent.Admin;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Load;

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics.X86;
-using ShardConsole.NodeAgent.Routing;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Load;

@@ -1,6 +1,5 @@
-using ShardConsole.NodeAgent.Admin;
-using ShardConsole.NodeAgent.Options;
-using ShardConsole.NodeAgent.Routing;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Load;

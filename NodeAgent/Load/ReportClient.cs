@@ -2,7 +2,7 @@ using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
-using ShardConsole.NodeAgent.Admin;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Load;

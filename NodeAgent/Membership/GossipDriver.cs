@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
-using ShardConsole.NodeAgent.Admin;
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 

@@ -1,8 +1,11 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 
@@ -13,7 +16,7 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
     private static readonly TimeSpan PauseWhenFull = TimeSpan.FromMilliseconds(100);
 
     private readonly SwimSeal seal = new(options.Key);
-    private readonly WireWriter writer = new();
+    private readonly ArrayBufferWriter<byte> writer = new();
     private readonly HostAddresses hosts = new(Dns.GetHostAddressesAsync, options.Bind.AddressFamily, time);
     private readonly SemaphoreSlim incoming = new(options.PushPullLimit);
     private Socket? udp;
@@ -46,7 +49,7 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
     /// <summary>Sends at once or not at all. Gossip loop only.</summary>
     public void Send(GossipAddress to, Datagram datagram)
     {
-        writer.Reset();
+        writer.ResetWrittenCount();
         SwimCodec.Write(writer, datagram);
         seal.Close(writer);
         if (Resolve(to) is not { } end)
@@ -57,8 +60,8 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
 
         try
         {
-            udp!.SendTo(writer.Written, SocketFlags.None, end);
-            network.Add(writer.Length);
+            udp!.SendTo(writer.WrittenSpan, SocketFlags.None, end);
+            network.Add(writer.WrittenCount);
             Interlocked.Increment(ref counters.Sent);
         }
         catch (SocketException)
@@ -221,12 +224,12 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
 
     private async Task WriteAsync(Socket socket, PushPull message, CancellationToken cancellation)
     {
-        var body = new WireWriter();
+        var body = new ArrayBufferWriter<byte>();
         SwimCodec.Write(body, message, options.Swim.MaxMembers);
         seal.Close(body);
-        var frame = new byte[LengthBytes + body.Length];
-        BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);
-        body.Written.CopyTo(frame.AsSpan(LengthBytes));
+        var frame = new byte[LengthBytes + body.WrittenCount];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, body.WrittenCount);
+        body.WrittenSpan.CopyTo(frame.AsSpan(LengthBytes));
         await SendAsync(socket, frame, cancellation);
         network.Add(frame.Length);
     }

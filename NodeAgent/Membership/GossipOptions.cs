@@ -1,6 +1,6 @@
 using System.Net;
 using ShardConsole.NodeAgent.Membership.Core;
-using ShardConsole.NodeAgent.Options;
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership;

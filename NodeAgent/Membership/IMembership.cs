@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
 
 namespace ShardConsole.NodeAgent.Membership;
 

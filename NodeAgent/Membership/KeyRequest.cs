@@ -2,8 +2,9 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using ShardConsole.NodeAgent.Membership.Core;
-using ShardConsole.NodeAgent.Options;
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Security;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.NodeAgent.Store.Wal;
 
 namespace ShardConsole.NodeAgent.Membership;
 

@@ -1,5 +1,5 @@
-using ShardConsole.NodeAgent.Admin;
-using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 

@@ -1,6 +1,8 @@
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 

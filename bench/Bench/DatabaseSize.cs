@@ -1,5 +1,5 @@
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.History;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Load.History;
 
 namespace ShardConsole.Bench;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
 
 namespace ShardConsole.Bench;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.IO.Compression;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;

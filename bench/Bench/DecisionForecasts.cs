@@ -1,5 +1,5 @@
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
 
 namespace ShardConsole.Bench;
 

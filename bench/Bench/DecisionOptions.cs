@@ -1,6 +1,6 @@
 using System.CommandLine;
-using ShardConsole.ControlPlane.Planning;
-using ShardConsole.ControlPlane.Scoring;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.Bench;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using ShardConsole.ControlPlane.Planning;
-using ShardConsole.ControlPlane.Planning.Paper;
-using ShardConsole.ControlPlane.Scoring;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.Bench;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.IO.Compression;
-using ShardConsole.ControlPlane.Forecasting.Events;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Bench;
 

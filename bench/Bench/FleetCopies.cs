@@ -1,5 +1,5 @@
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Bench;
 

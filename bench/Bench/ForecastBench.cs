@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
-using ShardConsole.ControlPlane.History;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Load.History;
 
 namespace ShardConsole.Bench;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using ShardConsole.Unit.Membership;
+using ShardConsole.Unit.NodeAgent.Membership;
 
 namespace ShardConsole.Bench;
 

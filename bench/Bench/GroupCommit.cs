@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;

@@ -1,6 +1,6 @@
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Forecasting.Models;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Models;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Bench;
 

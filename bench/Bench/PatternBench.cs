@@ -3,8 +3,8 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
-using ShardConsole.ControlPlane.Patterns;
-using ShardConsole.ControlPlane.Replay;
+using ShardConsole.ControlPlane.Core.Patterns;
+using ShardConsole.ControlPlane.Platform.QueryLogs;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;

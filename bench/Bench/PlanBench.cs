@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Planning;
-using ShardConsole.ControlPlane.Scoring;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;

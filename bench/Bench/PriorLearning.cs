@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.IO.Compression;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Bench;
 
@@ -18,7 +18,7 @@ internal static class PriorLearning
     public static Command Create()
     {
         var data = Given.Data("Folder of the series");
-        var output = new Option<string>("--out") { Description = "The file that is written, ControlPlane/Forecasting/Streaming/PriorTable.cs", Required = true };
+        var output = new Option<string>("--out") { Description = "The file that is written, ControlPlane/Core/Forecasting/Streaming/PriorTable.cs", Required = true };
         var command = new Command("learn-prior", "Learns the regressions' prior anew.") { data, output };
         command.SetAction(given => Run(given.GetValue(data)!.FullName, given.GetValue(output)!));
         return command;
@@ -119,7 +119,7 @@ internal static class PriorLearning
 
     private static string Source(List<string> lines) =>
         $$"""
-        namespace ShardConsole.ControlPlane.Forecasting.Streaming;
+        namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
         /// <summary>Learnt constants; written by bench/run learn-prior, not by hand.</summary>
         internal static class PriorTable

@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Forecasting.Streaming;
-using ShardConsole.ControlPlane.Scoring;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.Bench;
 

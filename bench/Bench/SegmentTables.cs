@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.State.Tables;
 
 namespace ShardConsole.Bench;
 

@@ -2,7 +2,14 @@ using System.Reflection;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Audit;
+using ShardConsole.ControlPlane.Dashboard.Pages.Errors;
+using ShardConsole.ControlPlane.Dashboard.Pages.Events;
+using ShardConsole.ControlPlane.Dashboard.Pages.Home;
+using ShardConsole.ControlPlane.Dashboard.Pages.Integrity;
+using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
+using ShardConsole.ControlPlane.Dashboard.Pages.Settings;
 
 namespace ShardConsole.Components;
 

@@ -1,9 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Web;
 using MudBlazor;
-using ShardConsole.ControlPlane.Dashboard.FirstSteps;
 using ShardConsole.ControlPlane.Dashboard.Layout;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Home;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 namespace ShardConsole.Components;
 

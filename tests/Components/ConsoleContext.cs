@@ -8,14 +8,15 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor.Services;
 using ShardConsole.Components.Fakes;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Dashboard.Heatmap;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Api.Webhooks;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Live;
+using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Data;
-using ShardConsole.ControlPlane.Jobs;
-using ShardConsole.ControlPlane.Security;
-using ShardConsole.ControlPlane.Webhooks;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Components;
@@ -72,17 +73,17 @@ public abstract class ConsoleContext : BunitContext
     [ModuleInitializer]
     internal static void WaitPatiently() => DefaultWaitTimeout = TimeSpan.FromMinutes(3);
 
-    private protected ShardConsole.Unit.Api.FakeHorizons Horizons { get; } = new();
+    private protected FakeHorizons Horizons { get; } = new();
 
-    private protected ShardConsole.Unit.Api.FakeQuality Quality { get; } = new();
+    private protected FakeQuality Quality { get; } = new();
 
-    private protected ShardConsole.Unit.Api.FakeScores Scores { get; } = new();
+    private protected FakeScores Scores { get; } = new();
 
     private protected FakeEvents Events { get; } = new();
 
     private protected FakePatterns Patterns { get; } = new();
 
-    private protected ShardConsole.Unit.Webhooks.Receiver Receiver { get; } = new();
+    private protected ShardConsole.Unit.ControlPlane.Api.Webhooks.Receiver Receiver { get; } = new();
 
     private protected FakeSettings Settings { get; } = new();
 

@@ -2,10 +2,14 @@ using System.Globalization;
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
-using ShardConsole.ControlPlane.Dashboard.Pages;
-using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
+using ShardConsole.ControlPlane.Dashboard.Pages.Home;
+using ShardConsole.ControlPlane.Dashboard.Pages.Import;
+using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
+using ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 

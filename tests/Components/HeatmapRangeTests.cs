@@ -1,7 +1,7 @@
 using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 namespace ShardConsole.Components;
 

@@ -1,9 +1,9 @@
 using Bunit;
 using Microsoft.AspNetCore.Components.Forms;
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Import;
 
 namespace ShardConsole.Components;
 

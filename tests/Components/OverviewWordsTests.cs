@@ -1,7 +1,7 @@
 using Bunit;
-using ShardConsole.ControlPlane.Dashboard.Integrity;
 using ShardConsole.ControlPlane.Dashboard.Layout;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Home;
+using ShardConsole.ControlPlane.Dashboard.Pages.Integrity;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Contracts;
 

@@ -1,7 +1,7 @@
 using Bunit;
-using ShardConsole.ControlPlane.Dashboard;
-using ShardConsole.ControlPlane.Dashboard.Pages;
-using ShardConsole.ControlPlane.Planning;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
 
 namespace ShardConsole.Components;
 

@@ -1,6 +1,6 @@
 using Bunit;
-using ShardConsole.ControlPlane.Dashboard.Pages;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 namespace ShardConsole.Components;
 

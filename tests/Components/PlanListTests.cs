@@ -2,9 +2,9 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Approval.Core;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 namespace ShardConsole.Components;
 

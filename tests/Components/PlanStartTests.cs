@@ -1,8 +1,8 @@
 using System.Globalization;
 using Bunit;
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 namespace ShardConsole.Components;
 

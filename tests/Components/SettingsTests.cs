@@ -2,10 +2,9 @@ using Bunit;
 using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Layout;
-using ShardConsole.ControlPlane.Dashboard.Pages;
-using ShardConsole.ControlPlane.Dashboard.Settings;
+using ShardConsole.ControlPlane.Dashboard.Pages.Settings;
 
 namespace ShardConsole.Components;
 

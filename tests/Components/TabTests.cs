@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Live;
-using ShardConsole.ControlPlane.Dashboard.Pages;
+using ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 namespace ShardConsole.Components;
 

@@ -3,9 +3,15 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using ShardConsole.Components.Fakes;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Pages;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Dashboard.Pages.Access;
+using ShardConsole.ControlPlane.Dashboard.Pages.Audit;
+using ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
+using ShardConsole.ControlPlane.Dashboard.Pages.Quality;
 using TestContext = Xunit.TestContext;
 
 namespace ShardConsole.Components;

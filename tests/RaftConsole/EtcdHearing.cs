@@ -1,4 +1,4 @@
-using ShardConsole.NodeAgent.Consensus.Core;
+using ShardConsole.NodeAgent.Raft;
 
 namespace ShardConsole.RaftConsole;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using ShardConsole.NodeAgent.Consensus.Core;
+using ShardConsole.NodeAgent.Raft;
 
 namespace ShardConsole.RaftConsole;
 

@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using ShardConsole.NodeAgent.Consensus.Core;
+using ShardConsole.NodeAgent.Raft;
 
 namespace ShardConsole.RaftConsole;
 

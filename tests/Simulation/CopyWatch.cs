@@ -1,5 +1,5 @@
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

@@ -1,5 +1,5 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
+using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.Raft;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 
 namespace ShardConsole.Simulation;
 

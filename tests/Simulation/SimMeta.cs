@@ -1,6 +1,7 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
+using ShardConsole.NodeAgent.Coordination.Migration;
+using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 

@@ -1,7 +1,9 @@
 using System.Buffers;
-using ShardConsole.NodeAgent.AntiEntropy.Core;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
+using ShardConsole.NodeAgent.Coordination.Migration;
+using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.State.Machines.Meta;
+using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Simulation.Disk;
 

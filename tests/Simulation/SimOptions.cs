@@ -1,7 +1,9 @@
-using ShardConsole.NodeAgent.AntiEntropy.Core;
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
+using ShardConsole.NodeAgent.Coordination.Migration;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Meta;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 
 namespace ShardConsole.Simulation;
 
@@ -167,7 +169,7 @@ internal sealed record SimOptions(int Seed)
         public override bool MayRepair(SegmentReplica segment, ulong lastIndex) =>
             planted.HasFlag(Planted.RepairUnderWrites) ? Serves(segment) : base.MayRepair(segment, lastIndex);
 
-        public override bool Differs(NodeAgent.Storage.BucketDigest held, NodeAgent.Storage.BucketDigest named) =>
+        public override bool Differs(BucketDigest held, BucketDigest named) =>
             !planted.HasFlag(Planted.GapAcceptedWithoutDigest) && base.Differs(held, named);
     }
 

@@ -1,6 +1,6 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

@@ -1,9 +1,9 @@
 using System.Text;
-using ShardConsole.NodeAgent.AntiEntropy.Core;
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
+using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

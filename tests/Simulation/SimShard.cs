@@ -1,6 +1,7 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Coordination.Migration;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

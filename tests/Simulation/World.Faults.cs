@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;
@@ -152,7 +154,7 @@ internal sealed partial class World
     }
 
     /// <summary>An entry has just been applied for the first time: whoever lacks it must be unable to win an election by the disks of all.</summary>
-    public void CheckSurvivesElection(GroupId group, in NodeAgent.Consensus.Core.Entry entry)
+    public void CheckSurvivesElection(GroupId group, in Entry entry)
     {
         if (Options.Replaces)
         {
@@ -216,7 +218,7 @@ internal sealed partial class World
     {
         if (!Reference.Meta.State.Members.Contains(member))
         {
-            ProposeToMeta(new NodeAgent.Replicas.Core.MemberJoined(UnixMs, member) { Shards = shards });
+            ProposeToMeta(new MemberJoined(UnixMs, member) { Shards = shards });
             After(200, () => Join(member, shards));
         }
     }

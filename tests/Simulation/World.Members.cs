@@ -1,5 +1,4 @@
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Replicas.Core;
+using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 
@@ -26,13 +27,6 @@ internal static class CsvTable
         return text.ToString();
     }
 
-    /// <summary>A text as a cell. What a spreadsheet would take for a formula is made harmless.</summary>
-    public static string Quoted(string text)
-    {
-        var safe = text.Length > 0 && "=+-@\t\r".Contains(text[0], StringComparison.Ordinal) ? $"'{text}" : text;
-        return safe.AsSpan().ContainsAny(",\"\r\n") ? $"\"{safe.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : safe;
-    }
-
     private static IEnumerable<(string Name, Func<object?, string> Cell)> ColumnsOf(Type type, string prefix, Func<object?, object?> of, JsonSerializerOptions json, int depth)
     {
         foreach (var field in json.GetTypeInfo(type).Properties.Where(p => p.Get is not null))
@@ -52,7 +46,7 @@ internal static class CsvTable
 
                     break;
                 case JsonTypeInfoKind.Enumerable when info.ElementType is { } element && IsWord(element, json):
-                    yield return (name, row => Quoted(string.Join(' ', WordsOf(Value(row), json.GetTypeInfo(element)))));
+                    yield return (name, row => CsvCell.Quoted(string.Join(' ', WordsOf(Value(row), json.GetTypeInfo(element)))));
                     break;
                 default:
                     break;
@@ -76,7 +70,7 @@ internal static class CsvTable
         return json.ValueKind switch
         {
             JsonValueKind.Undefined or JsonValueKind.Null => "",
-            JsonValueKind.String => Quoted(json.GetString()!),
+            JsonValueKind.String => CsvCell.Quoted(json.GetString()!),
             _ => json.GetRawText(),
         };
     }

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.Extensions.Options;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 
@@ -93,7 +94,7 @@ internal static partial class ErrorAnswers
     private static string Needed(HttpContext context)
     {
         var roles = context.Features.Get<IEndpointFeature>()?.Endpoint?.Metadata.GetOrderedMetadata<Microsoft.AspNetCore.Authorization.IAuthorizeData>() ?? [];
-        var highest = roles.Select(r => r.Policy).Where(Security.Roles.IsRole).OrderBy(p => Security.Roles.All.ToList().IndexOf(p!)).LastOrDefault();
+        var highest = roles.Select(r => r.Policy).Where(Roles.IsRole).OrderBy(p => Roles.All.ToList().IndexOf(p!)).LastOrDefault();
         return highest is null ? "another role is needed" : $"the role \"{highest}\" is needed";
     }
 

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 

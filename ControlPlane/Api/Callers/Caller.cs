@@ -1,6 +1,6 @@
 using System.Security.Claims;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Callers;
 

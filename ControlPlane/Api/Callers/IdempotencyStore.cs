@@ -5,7 +5,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.EntityFrameworkCore;
-using ShardConsole.ControlPlane.Data;
+using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Api.Callers;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json;
+using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Data;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

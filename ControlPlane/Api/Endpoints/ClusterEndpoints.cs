@@ -1,7 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;

@@ -1,10 +1,9 @@
 using Microsoft.AspNetCore.Mvc;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
-using ShardConsole.ControlPlane.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Forecasting;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

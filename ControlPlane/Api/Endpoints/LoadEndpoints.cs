@@ -1,12 +1,11 @@
 using System.Globalization;
+using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Jobs;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;

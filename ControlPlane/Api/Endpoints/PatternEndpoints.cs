@@ -1,6 +1,6 @@
 using ShardConsole.ControlPlane.Api.Answers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

@@ -1,9 +1,8 @@
 using Microsoft.AspNetCore.Mvc;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

@@ -1,12 +1,10 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Import;
-using ShardConsole.ControlPlane.Replay;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.QueryLogs;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 

@@ -1,10 +1,9 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;

@@ -1,9 +1,9 @@
 using Microsoft.AspNetCore.Mvc;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -50,7 +50,7 @@ internal static class SettingsEndpoints
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 0, MaxReason);
-        if (check.Refusal is null && Settings.Core.SettingsCatalog.Problems(body.Over(desk.Current().Values)) is { Count: > 0 } problems)
+        if (check.Refusal is null && SettingsCatalog.Problems(body.Over(desk.Current().Values)) is { Count: > 0 } problems)
         {
             return Refusals.Invalid(problems.ToDictionary());
         }

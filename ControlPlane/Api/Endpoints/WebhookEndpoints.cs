@@ -1,10 +1,10 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
-using ShardConsole.ControlPlane.Api.Model;
 using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Api.Webhooks.Core;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -47,7 +47,7 @@ internal static class WebhookEndpoints
 
     private static async Task<IResult> AddAsync(WebhookInput body, HttpContext http, IWebhookDesk desk, CancellationToken cancellation)
     {
-        var problems = Webhooks.Core.WebhookCheck.Problems(body, isNew: true);
+        var problems = WebhookCheck.Problems(body, isNew: true);
         if (problems.Count > 0)
         {
             return Refusals.Invalid(problems.ToDictionary());
@@ -59,7 +59,7 @@ internal static class WebhookEndpoints
 
     private static async Task<IResult> ChangeAsync(long id, WebhookInput body, HttpContext http, IWebhookDesk desk, CancellationToken cancellation)
     {
-        var problems = Webhooks.Core.WebhookCheck.Problems(body, isNew: false);
+        var problems = WebhookCheck.Problems(body, isNew: false);
         if (problems.Count > 0)
         {
             return Refusals.Invalid(problems.ToDictionary());

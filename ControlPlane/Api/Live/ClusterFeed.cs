@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.SignalR;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Jobs;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Api.Live;
 

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
 using Microsoft.AspNetCore.SignalR;
-using ShardConsole.ControlPlane.Jobs;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Api.Live;
 

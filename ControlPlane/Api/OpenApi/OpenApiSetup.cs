@@ -1,5 +1,5 @@
 using Microsoft.OpenApi;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 using Swashbuckle.AspNetCore.SwaggerGen;
 

@@ -4,7 +4,8 @@ using Microsoft.OpenApi;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Requests;
-using ShardConsole.ControlPlane.Security;
+using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Contracts;
 using Swashbuckle.AspNetCore.SwaggerGen;
 
 namespace ShardConsole.ControlPlane.Api.OpenApi;

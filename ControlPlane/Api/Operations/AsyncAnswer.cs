@@ -1,5 +1,5 @@
 using ShardConsole.ControlPlane.Api.Answers;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Operations;
 

@@ -1,5 +1,5 @@
 using System.Globalization;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Operations;

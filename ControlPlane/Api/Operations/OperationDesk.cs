@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Operations;
 

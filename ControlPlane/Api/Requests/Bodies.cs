@@ -1,9 +1,7 @@
-using ShardConsole.ControlPlane.Planning;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
-
-/// <summary>A JSON body. Every field may be left out where its description does not say otherwise.</summary>
-internal interface IBody;
 
 /// <summary>Makes a plan.</summary>
 /// <param name="Segments">Only these segments may move; all where it is left out.</param>
@@ -76,7 +74,7 @@ internal sealed record WhatIfBody(
     IReadOnlyList<int>? Pinned, bool? Foresight, string? Plan) : IBody
 {
     /// <summary>The change that is asked for.</summary>
-    public Model.WhatIfChange Change() => new()
+    public WhatIfChange Change() => new()
     {
         Days = Days ?? 7, ThresholdMillicores = ThresholdMillicores, ComfortZone = ComfortZone, Quantile = Quantile, HorizonHours = HorizonHours, Traffic = Traffic ?? 1, MovesAtOnce = MovesAtOnce,
         ClusterBytesPerSecond = ClusterBytesPerSecond, Without = Without ?? [], Added = Added ?? 0, Pinned = Pinned ?? [], Foresight = Foresight ?? false, Plan = Plan,

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Api.Answers;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
 

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Contracts;
+
 namespace ShardConsole.ControlPlane.Api.Requests;
 
 /// <summary>Starts one more node of a local cluster.</summary>

@@ -1,5 +1,6 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Forecasting;
 
 namespace ShardConsole.ControlPlane.Dashboard.Controls;
 

@@ -1,6 +1,5 @@
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
 
 namespace ShardConsole.ControlPlane.Dashboard.Controls;
 

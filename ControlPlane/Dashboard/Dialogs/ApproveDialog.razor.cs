@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Cluster;

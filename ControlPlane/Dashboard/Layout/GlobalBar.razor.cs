@@ -1,7 +1,7 @@
 using Microsoft.AspNetCore.Components;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Settings.Core;
 
 namespace ShardConsole.ControlPlane.Dashboard.Layout;
 

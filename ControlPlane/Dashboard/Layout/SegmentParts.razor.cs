@@ -1,5 +1,5 @@
 using Microsoft.AspNetCore.Components;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Layout;

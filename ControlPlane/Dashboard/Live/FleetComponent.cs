@@ -1,7 +1,5 @@
 using Microsoft.AspNetCore.Components;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Dashboard.Text;
-using ShardConsole.ControlPlane.Jobs;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Live;

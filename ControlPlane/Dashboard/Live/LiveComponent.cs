@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Text;
 
 namespace ShardConsole.ControlPlane.Dashboard.Live;

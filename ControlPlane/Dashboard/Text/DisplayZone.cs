@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 

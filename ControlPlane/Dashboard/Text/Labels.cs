@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Forecasting;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 

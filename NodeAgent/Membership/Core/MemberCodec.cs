@@ -1,4 +1,7 @@
+using System.Buffers;
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -8,39 +11,33 @@ namespace ShardConsole.NodeAgent.Membership.Core;
 /// <summary>Binary form of what a node says of itself. On the wire: append-only, never renumber.</summary>
 internal static class MemberCodec
 {
-    /// <summary>Longest name, zone and cluster id, bytes of UTF-8.</summary>
-    public const int MaxNameBytes = 64;
-
-    /// <summary>Longest host, bytes of UTF-8: the longest DNS name.</summary>
-    public const int MaxHostBytes = 253;
-
-    public static void Write(WireWriter writer, NodeMeta meta)
+    public static void Write(IBufferWriter<byte> writer, NodeMeta meta)
     {
         var member = meta.Member;
         writer.Node(member.Id);
-        writer.Text(member.Name);
-        writer.Text(member.Zone);
-        writer.Text(meta.ClusterId);
-        writer.Varint(member.Capacity.CpuMillicores);
-        writer.Varint(member.Capacity.MemoryBytes);
-        writer.Varint(member.Capacity.DiskBytesPerSecond);
-        writer.Varint(member.Capacity.NetworkBytesPerSecond);
-        writer.Text(member.Addresses.Host);
-        writer.Varint(member.Addresses.ClientPort);
-        writer.Varint(member.Addresses.PeerPort);
-        writer.Varint(member.Addresses.GossipPort);
-        writer.Varint(member.Addresses.AdminPort);
+        writer.ShortText(member.Name);
+        writer.ShortText(member.Zone);
+        writer.ShortText(meta.ClusterId);
+        writer.Number(member.Capacity.CpuMillicores);
+        writer.Number(member.Capacity.MemoryBytes);
+        writer.Number(member.Capacity.DiskBytesPerSecond);
+        writer.Number(member.Capacity.NetworkBytesPerSecond);
+        writer.ShortText(member.Addresses.Host);
+        writer.Number(member.Addresses.ClientPort);
+        writer.Number(member.Addresses.PeerPort);
+        writer.Number(member.Addresses.GossipPort);
+        writer.Number(member.Addresses.AdminPort);
     }
 
     public static NodeMeta ReadMeta(ref WireReader reader)
     {
         var id = reader.Node();
-        var name = reader.Text(MaxNameBytes);
-        var zone = reader.Text(MaxNameBytes);
-        var cluster = reader.Text(MaxNameBytes);
+        var name = reader.ShortText(NameLimits.MaxNameBytes);
+        var zone = reader.ShortText(NameLimits.MaxNameBytes);
+        var cluster = reader.ShortText(NameLimits.MaxNameBytes);
         var capacity = new NodeCapacity(
             (int)reader.Number(0, int.MaxValue), reader.Number(0, long.MaxValue), reader.Number(0, long.MaxValue), reader.Number(0, long.MaxValue));
-        var host = reader.Text(MaxHostBytes);
+        var host = reader.ShortText(NameLimits.MaxHostBytes);
         if (host.Length == 0)
         {
             reader.Fail();
@@ -50,44 +47,44 @@ internal static class MemberCodec
         return new NodeMeta(new Member(id, name, zone, capacity, addresses), cluster);
     }
 
-    public static void Write(WireWriter writer, NodeGossip gossip)
+    public static void Write(IBufferWriter<byte> writer, NodeGossip gossip)
     {
         writer.Varint(gossip.Epoch);
-        writer.Fixed(gossip.MapDigest);
+        writer.U64(gossip.MapDigest);
         writer.Figure(gossip.Use.CpuMillicores);
-        writer.Varint(gossip.Use.MemoryBytes);
+        writer.Number(gossip.Use.MemoryBytes);
         writer.Figure(gossip.Use.DiskBytesPerSecond);
         writer.Figure(gossip.Use.NetworkBytesPerSecond);
         writer.Node(gossip.MetaLeader);
         writer.Varint(gossip.MetaTerm);
-        writer.Varint(gossip.Leads.Length);
+        writer.Number(gossip.Leads.Length);
         foreach (var led in gossip.Leads)
         {
             writer.Varint((ulong)led.Shard.Value);
             writer.Varint(led.Term);
-            writer.Varint(led.PredictedMillicores);
+            writer.Number(led.PredictedMillicores);
         }
 
-        writer.Varint(gossip.Migrations.Length);
+        writer.Number(gossip.Migrations.Length);
         foreach (var migration in gossip.Migrations)
         {
             writer.Varint(migration.Id);
-            writer.Byte((byte)migration.Phase);
-            writer.Varint(migration.CopiedBytes);
+            writer.U8((byte)migration.Phase);
+            writer.Number(migration.CopiedBytes);
         }
 
-        writer.Varint(gossip.Hottest.Length);
+        writer.Number(gossip.Hottest.Length);
         foreach (var heat in gossip.Hottest)
         {
             writer.Varint((ulong)heat.Segment.Value);
-            writer.Varint(heat.Millicores);
+            writer.Number(heat.Millicores);
         }
     }
 
     public static NodeGossip ReadGossip(ref WireReader reader)
     {
         var epoch = reader.Varint();
-        var digest = reader.Fixed();
+        var digest = reader.U64();
         var use = new NodeUse(
             reader.Number(0, long.MaxValue), reader.Number(0, long.MaxValue), reader.Number(0, long.MaxValue), reader.Number(0, long.MaxValue));
         var metaLeader = reader.OptionalNode();
@@ -101,7 +98,7 @@ internal static class MemberCodec
         var migrations = ImmutableArray.CreateBuilder<MigrationGossip>();
         for (var count = reader.Number(0, NodeGossip.MaxMigrations); count > 0 && !reader.Failed; count--)
         {
-            migrations.Add(new MigrationGossip(reader.Varint(), (MigrationPhase)reader.Byte(), reader.Number(0, long.MaxValue)));
+            migrations.Add(new MigrationGossip(reader.Varint(), (MigrationPhase)reader.U8(), reader.Number(0, long.MaxValue)));
         }
 
         var hottest = ImmutableArray.CreateBuilder<SegmentHeat>();

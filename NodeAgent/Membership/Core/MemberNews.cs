@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Options;
+
 namespace ShardConsole.NodeAgent.Membership.Core;
 
 /// <summary>What a <see cref="MemberTable"/> has to tell since it was last asked.</summary>

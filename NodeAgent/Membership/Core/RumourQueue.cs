@@ -1,3 +1,4 @@
+using System.Buffers;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership.Core;
@@ -12,7 +13,7 @@ internal sealed class RumourQueue(SwimOptions options)
 
     // In the order in which they are taken: sorting a thousand of them for each datagram would be most of what gossip costs.
     private readonly SortedSet<Item> waiting = new(Turn.Instance);
-    private readonly WireWriter measure = new();
+    private readonly ArrayBufferWriter<byte> measure = new();
     private long order;
 
     // No rumour that waits is smaller; behind it nothing fits any more.
@@ -28,17 +29,17 @@ internal sealed class RumourQueue(SwimOptions options)
     /// <summary>Adds a rumour. False when it is too large for datagrams: only push/pull carries it.</summary>
     public bool Add(Rumour rumour)
     {
-        measure.Reset();
+        measure.ResetWrittenCount();
         SwimCodec.Write(measure, rumour);
         var key = (rumour.Subject, rumour is PayloadRumour);
         Remove(key);
-        if (measure.Length > options.MaxRumourBytes)
+        if (measure.WrittenCount > options.MaxRumourBytes)
         {
             return false;
         }
 
-        leastBytes = waiting.Count == 0 ? measure.Length : Math.Min(leastBytes, measure.Length);
-        var item = items[key] = new Item(rumour, measure.Length, ++order);
+        leastBytes = waiting.Count == 0 ? measure.WrittenCount : Math.Min(leastBytes, measure.WrittenCount);
+        var item = items[key] = new Item(rumour, measure.WrittenCount, ++order);
         waiting.Add(item);
         return true;
     }

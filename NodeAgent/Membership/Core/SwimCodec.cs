@@ -1,4 +1,7 @@
+using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership.Core;
@@ -24,7 +27,7 @@ internal static class SwimCodec
     private const byte AliveKind = 1, SuspectKind = 2, DeadKind = 3, PayloadKind = 4;
     private const int MaxRumours = 256;
 
-    public static void Write(WireWriter writer, Datagram datagram)
+    public static void Write(IBufferWriter<byte> writer, Datagram datagram)
     {
         WriteHeader(writer, datagram.From, datagram.ClusterTag, datagram.Body switch
         {
@@ -49,39 +52,39 @@ internal static class SwimCodec
             case IndirectPing indirect:
                 writer.Varint((ulong)indirect.Sequence);
                 writer.Node(indirect.Target);
-                writer.Text(indirect.Address.Host);
-                writer.Varint(indirect.Address.Port);
+                writer.ShortText(indirect.Address.Host);
+                writer.Number(indirect.Address.Port);
                 break;
         }
 
-        writer.Varint(datagram.Rumours.Count);
+        writer.Number(datagram.Rumours.Count);
         foreach (var rumour in datagram.Rumours)
         {
             Write(writer, rumour);
         }
     }
 
-    public static void Write(WireWriter writer, PushPull message, int maxMembers)
+    public static void Write(IBufferWriter<byte> writer, PushPull message, int maxMembers)
     {
         WriteHeader(writer, message.From, message.ClusterTag, message.IsReply ? PullKind : PushKind);
         var count = Math.Min(message.Members.Count, maxMembers);
-        writer.Varint(count);
+        writer.Number(count);
         foreach (var member in message.Members.Take(count))
         {
             MemberCodec.Write(writer, member.Meta);
             writer.Varint(member.Incarnation);
-            writer.Byte((byte)member.State);
+            writer.U8((byte)member.State);
             writer.Varint(member.GossipVersion);
             MemberCodec.Write(writer, member.Gossip);
         }
     }
 
-    public static void Write(WireWriter writer, Rumour rumour)
+    public static void Write(IBufferWriter<byte> writer, Rumour rumour)
     {
         switch (rumour)
         {
             case AliveRumour alive:
-                writer.Byte(AliveKind);
+                writer.U8(AliveKind);
                 MemberCodec.Write(writer, alive.Meta);
                 writer.Varint(alive.Incarnation);
                 break;
@@ -92,7 +95,7 @@ internal static class SwimCodec
                 WriteAccusation(writer, DeadKind, dead.Subject, dead.Incarnation, dead.By);
                 break;
             case PayloadRumour payload:
-                writer.Byte(PayloadKind);
+                writer.U8(PayloadKind);
                 writer.Node(payload.Subject);
                 writer.Varint(payload.Version);
                 MemberCodec.Write(writer, payload.Gossip);
@@ -119,7 +122,7 @@ internal static class SwimCodec
                 body = new Ack((uint)reader.Number(0, uint.MaxValue));
                 break;
             case IndirectPingKind:
-                body = new IndirectPing((uint)reader.Number(0, uint.MaxValue), reader.Node(), new GossipAddress(reader.Text(MemberCodec.MaxHostBytes), (int)reader.Number(1, 65535)));
+                body = new IndirectPing((uint)reader.Number(0, uint.MaxValue), reader.Node(), new GossipAddress(reader.ShortText(NameLimits.MaxHostBytes), (int)reader.Number(1, 65535)));
                 break;
             case NackKind:
                 body = new Nack((uint)reader.Number(0, uint.MaxValue));
@@ -173,7 +176,7 @@ internal static class SwimCodec
 
     private static Rumour? ReadRumour(ref WireReader reader)
     {
-        switch (reader.Byte())
+        switch (reader.U8())
         {
             case AliveKind:
                 return new AliveRumour(MemberCodec.ReadMeta(ref reader), reader.Varint());
@@ -189,29 +192,29 @@ internal static class SwimCodec
         }
     }
 
-    private static void WriteAccusation(WireWriter writer, byte kind, NodeId subject, ulong incarnation, NodeId by)
+    private static void WriteAccusation(IBufferWriter<byte> writer, byte kind, NodeId subject, ulong incarnation, NodeId by)
     {
-        writer.Byte(kind);
+        writer.U8(kind);
         writer.Node(subject);
         writer.Varint(incarnation);
         writer.Node(by);
     }
 
-    private static void WriteHeader(WireWriter writer, NodeId from, ulong tag, byte kind)
+    private static void WriteHeader(IBufferWriter<byte> writer, NodeId from, ulong tag, byte kind)
     {
-        writer.Byte(Magic);
-        writer.Byte(Version);
-        writer.Byte(kind);
+        writer.U8(Magic);
+        writer.U8(Version);
+        writer.U8(kind);
         writer.Node(from);
-        writer.Fixed(tag);
+        writer.U64(tag);
     }
 
     private static bool TryReadHeader(ref WireReader reader, out byte kind, out NodeId from, out ulong tag)
     {
-        var known = reader.Byte() == Magic && reader.Byte() == Version;
-        kind = reader.Byte();
+        var known = reader.U8() == Magic && reader.U8() == Version;
+        kind = reader.U8();
         from = reader.Node();
-        tag = reader.Fixed();
+        tag = reader.U64();
         return known && !reader.Failed;
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership.Core;

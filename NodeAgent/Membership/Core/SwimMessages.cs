@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership.Core;

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Membership.Core;

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Security.Cryptography;
 
 namespace ShardConsole.NodeAgent.Membership.Core;
@@ -12,11 +13,11 @@ internal sealed class SwimSeal(ReadOnlyMemory<byte> key)
     public const int Bytes = 16;
 
     /// <summary>Appends the seal to what was written.</summary>
-    public void Close(WireWriter writer)
+    public void Close(ArrayBufferWriter<byte> writer)
     {
         Span<byte> code = stackalloc byte[HMACSHA256.HashSizeInBytes];
-        HMACSHA256.HashData(key.Span, writer.Written, code);
-        writer.Bytes(code[..Bytes]);
+        HMACSHA256.HashData(key.Span, writer.WrittenSpan, code);
+        writer.Write(code[..Bytes]);
     }
 
     /// <summary>The message without its seal; false where the seal is missing or made with another key.</summary>

@@ -1,6 +1,6 @@
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Forecasting.Quality;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 
 namespace ShardConsole.Components.Fakes;
 

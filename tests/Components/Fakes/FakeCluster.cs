@@ -1,6 +1,5 @@
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Forecasting;
-using ShardConsole.ControlPlane.Jobs;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;

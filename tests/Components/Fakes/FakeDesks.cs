@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Import;
-using ShardConsole.ControlPlane.Planning.Paper;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -92,7 +91,7 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
 
     public Task<Outcome> SavePolicyAsync(AutoApplyPolicy policy, string? etag, string by, CancellationToken cancellation) => Ask($"policy {policy.Name} by {by}", null);
 
-    public Task<Outcome> ChangeAsync(ulong migration, ControlPlane.Fleet.MoveChange change, string by, string reason, CancellationToken cancellation) => Ask($"{change.ToString().ToLowerInvariant()} {migration} by {by}: {reason}", null);
+    public Task<Outcome> ChangeAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) => Ask($"{change.ToString().ToLowerInvariant()} {migration} by {by}: {reason}", null);
 
     public Task<Outcome> SetHaltAsync(bool halted, string by, string reason, CancellationToken cancellation)
     {

@@ -1,4 +1,4 @@
-using ShardConsole.ControlPlane.Api.Model;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 

@@ -1,5 +1,5 @@
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Patterns;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Components.Fakes;

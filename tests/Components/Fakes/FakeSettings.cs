@@ -1,5 +1,5 @@
-using ShardConsole.ControlPlane.Api.Model;
-using ShardConsole.ControlPlane.Settings.Core;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.Components.Fakes;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Store;
 
 namespace ShardConsole.Simulation.Disk;
 

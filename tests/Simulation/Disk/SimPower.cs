@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using ShardConsole.NodeAgent.Failpoints;
+using ShardConsole.NodeAgent.Store.Failpoints;
 
 namespace ShardConsole.Simulation.Disk;
 

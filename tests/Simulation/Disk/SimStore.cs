@@ -1,5 +1,5 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation.Disk;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation.Disk;

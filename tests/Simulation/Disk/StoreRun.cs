@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation.Disk;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using ShardConsole.NodeAgent.Migration.Core;
-using ShardConsole.NodeAgent.Storage;
+using ShardConsole.NodeAgent.State.Machines.Meta;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Simulation.Traces;

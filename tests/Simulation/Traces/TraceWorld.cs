@@ -1,5 +1,7 @@
-using ShardConsole.NodeAgent.Consensus.Core;
-using ShardConsole.NodeAgent.Migration.Core;
+using ShardConsole.NodeAgent.Coordination.Migration;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Meta;
+using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 

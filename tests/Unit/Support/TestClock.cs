@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Time.Testing;
-using ShardConsole.ControlPlane.Jobs;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.Unit.Support;
 

@@ -1,6 +1,6 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
-using ShardConsole.ControlPlane.Data;
+using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.Unit.Support;
 

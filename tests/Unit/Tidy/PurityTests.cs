@@ -6,12 +6,15 @@ namespace ShardConsole.Unit.Tidy;
 public sealed partial class PurityTests
 {
     private static readonly string[] PureFolders =
-        ["Shared/", "ControlPlane/Forecasting/", "ControlPlane/Patterns/", "ControlPlane/Scoring/", "ControlPlane/Planning/"];
+    [
+        "Shared/Cluster/", "Shared/Contracts/", "Shared/Plans/", "Shared/Security/",
+        "NodeAgent/Raft/", "NodeAgent/State/Machines/", "NodeAgent/Coordination/", "NodeAgent/Platform/Primitives/Wire",
+    ];
 
     /// <summary>What a file may use all the same, and why.</summary>
     private static readonly (string File, string[] Words, string Why)[] Exceptions =
     [
-        ("ControlPlane/Forecasting/FleetForecaster.cs", ["Parallel", "Interlocked", "Environment"],
+        ("ControlPlane/Core/Forecasting/FleetForecaster.cs", ["Parallel", "Interlocked", "Environment"],
             "Series are learnt independently of each other, so they are shared out among the cores: the result is the same for any number of them."),
     ];
 

@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Data;
+
+namespace ShardConsole.ControlPlane.Administration.Identity;
+
+/// <summary>An API key without the key.</summary>
+/// <param name="Scopes">Areas that it may use within its role; empty: all that the role may.</param>
+/// <param name="Person">The person for whom it acts.</param>
+internal sealed record ApiKey(
+    long Id, string Name, string Role, string CreatedBy, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsedAt, IReadOnlyList<string> Scopes, string Person);
+
+/// <summary>Keys by which programs sign in. Only SHA-256 of a key is kept (keys are 256 random bits, so no salt is needed).</summary>
+internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimeProvider time)
+{
+    /// <summary>What every key begins with, so that it can be found in the wrong places.</summary>
+    public const string Prefix = "sck_";
+
+    private const int MaxCached = 1000;
+    private static readonly TimeSpan CacheTime = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UseResolution = TimeSpan.FromMinutes(1);
+    private readonly ConcurrentDictionary<string, (ApiKey Key, DateTimeOffset Until)> cache = new();
+
+    /// <summary>All keys, newest first.</summary>
+    public async Task<IReadOnlyList<ApiKey>> ListAsync(CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        return [.. (await db.ApiKeys.AsNoTracking().OrderByDescending(k => k.Id).ToListAsync(cancellation)).Select(ToKey)];
+    }
+
+    /// <summary>Makes a key. The secret is answered once and never again; the key is null where the person has a valid one of this name, also in other capitals.</summary>
+    public Task<(ApiKey? Key, string Secret)> CreateAsync(string name, string role, string by, TimeSpan life, CancellationToken cancellation) =>
+        CreateAsync(name, role, [], by, life, null, cancellation);
+
+    /// <inheritdoc cref="CreateAsync(string, string, string, TimeSpan, CancellationToken)"/>
+    /// <param name="latest">When it expires at the latest, whatever its life: with the key that makes it, which else could renew itself for ever. Null: no such limit.</param>
+    public async Task<(ApiKey? Key, string Secret)> CreateAsync(
+        string name, string role, IReadOnlyList<string> scopes, Actor by, TimeSpan life, DateTimeOffset? latest, CancellationToken cancellation)
+    {
+        var secret = Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+        var now = time.GetUtcNow();
+        var row = new ApiKeyRow { Name = name, Hash = Hash(secret), Role = role, Scopes = string.Join(' ', scopes), Person = by.Person, CreatedBy = by.Name, CreatedAt = now, ExpiresAt = latest < now + life ? latest : now + life };
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        await using var transaction = await db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable, cancellation);
+        var names = await db.ApiKeys.Where(k => (k.Person == by.Person || (k.Person == "" && k.CreatedBy == by.Person)) && (k.ExpiresAt == null || k.ExpiresAt > now)).Select(k => k.Name).ToListAsync(cancellation);
+        if (names.Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            return (null, "");
+        }
+
+        db.ApiKeys.Add(row);
+        await db.SaveChangesAsync(cancellation);
+        await transaction.CommitAsync(cancellation);
+        return (ToKey(row), secret);
+    }
+
+    /// <summary>Revokes a key at once; false when there is none of this id.</summary>
+    public async Task<bool> RevokeAsync(long id, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var revoked = await db.ApiKeys.Where(k => k.Id == id).ExecuteDeleteAsync(cancellation) > 0;
+        cache.Clear();
+        return revoked;
+    }
+
+    /// <summary>Looks every key up again at its next use: a person was changed or removed.</summary>
+    public void Forget() => cache.Clear();
+
+    /// <summary>The key of a secret, if it exists, has not expired, and the person for whom it acts is not disabled. Its role is that person's where that one is the lesser.</summary>
+    public async Task<ApiKey?> FindAsync(string secret, CancellationToken cancellation)
+    {
+        if (!secret.StartsWith(Prefix, StringComparison.Ordinal) || secret.Length != Prefix.Length + 64)
+        {
+            return null;
+        }
+
+        var now = time.GetUtcNow();
+        var hash = Hash(secret);
+        if (cache.TryGetValue(hash, out var cached) && cached.Until > now)
+        {
+            return cached.Key.ExpiresAt > now ? cached.Key : null;
+        }
+
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var row = await db.ApiKeys.FirstOrDefaultAsync(k => k.Hash == hash, cancellation);
+        if (row is null || row.ExpiresAt <= now)
+        {
+            return null;
+        }
+
+        var person = row.Person.Length > 0 ? row.Person : row.CreatedBy;
+        var user = await db.Users.AsNoTracking().FirstOrDefaultAsync(u => u.Name == person, cancellation);
+        if (user?.Disabled == true)
+        {
+            return null;
+        }
+
+        if (row.LastUsedAt is null || now - row.LastUsedAt > UseResolution)
+        {
+            row.LastUsedAt = now;
+            await db.SaveChangesAsync(cancellation);
+        }
+
+        if (cache.Count >= MaxCached)
+        {
+            cache.Clear();
+        }
+
+        // Who was an administrator once would else remain one by a key.
+        var key = ToKey(row) with { Role = user is null ? row.Role : Roles.Lesser(row.Role, user.Role) };
+        cache[hash] = (key, now + CacheTime);
+        return key;
+    }
+
+    /// <summary>Why no key was made.</summary>
+    public static string Taken(string person, string name) => $"{person} has a valid key \"{name}\" already, and the audit could not tell the two. Choose another name, or revoke that one first.";
+
+    /// <summary>What the audit tells of a new key.</summary>
+    public static string WordsOf(ApiKey key) => $"{key.Role}, works until {key.ExpiresAt:u}, {(key.Scopes.Count == 0 ? "all areas" : string.Join(' ', key.Scopes))}";
+
+    private static string Hash(string secret) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
+
+    private static ApiKey ToKey(ApiKeyRow row) => new(row.Id, row.Name, row.Role, row.CreatedBy, row.CreatedAt, row.ExpiresAt, row.LastUsedAt,
+        row.Scopes.Split(' ', StringSplitOptions.RemoveEmptyEntries), row.Person.Length > 0 ? row.Person : row.CreatedBy);
+}

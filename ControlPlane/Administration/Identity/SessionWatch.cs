@@ -1,0 +1,34 @@
+using System.Data.Common;
+using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.AspNetCore.Components.Server;
+
+namespace ShardConsole.ControlPlane.Administration.Identity;
+
+/// <summary>
+/// Ends what is open in a browser when its session has ended. A page's circuit asks for no cookie again: without this, who was signed out or disabled could go on with an open page.
+/// </summary>
+internal sealed class SessionWatch(ILoggerFactory logs, SessionStore sessions) : RevalidatingServerAuthenticationStateProvider(logs)
+{
+    /// <summary>How long an open page may outlast its session.</summary>
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    /// <inheritdoc/>
+    protected override TimeSpan RevalidationInterval => Interval;
+
+    /// <inheritdoc/>
+    protected override Task<bool> ValidateAuthenticationStateAsync(AuthenticationState authenticationState, CancellationToken cancellationToken) => LookAsync(authenticationState, cancellationToken);
+
+    /// <summary>Whether what is open may stay open.</summary>
+    internal async Task<bool> LookAsync(AuthenticationState state, CancellationToken cancellation)
+    {
+        try
+        {
+            return await sessions.HoldsAsync(state.User, cancellation);
+        }
+        catch (DbException)
+        {
+            // A full disk must not sign out whoever is to put it right; the next look decides.
+            return true;
+        }
+    }
+}

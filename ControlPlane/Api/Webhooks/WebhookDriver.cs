@@ -1,0 +1,112 @@
+using ShardConsole.ControlPlane.Api.Webhooks.Core;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+
+namespace ShardConsole.ControlPlane.Api.Webhooks;
+
+/// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
+internal sealed partial class WebhookDriver(
+    WebhookStore store, WebhookSender sender, IFleet fleet, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log) : BackgroundService
+{
+    private readonly Dictionary<long, Task> lines = [];
+
+    /// <summary>One look: queues what came to be, and begins to send what is due. One caller at a time.</summary>
+    public async Task TurnAsync(CancellationToken cancellation)
+    {
+        await store.GatherAsync(Sight(), time.GetUtcNow(), cancellation);
+        foreach (var (webhook, delivery) in await store.HeadsAsync(time.GetUtcNow(), cancellation))
+        {
+            if (!lines.TryGetValue(webhook.Id, out var line) || line.IsCompleted)
+            {
+                lines[webhook.Id] = SendLineAsync(webhook, delivery, cancellation);
+            }
+        }
+    }
+
+    /// <summary>Ends when no attempt is under way.</summary>
+    public Task IdleAsync() => Task.WhenAll(lines.Values);
+
+    /// <inheritdoc/>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.PollMs), time);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(stopping))
+            {
+                try
+                {
+                    await TurnAsync(stopping);
+                }
+                catch (Exception e) when (e is System.Data.Common.DbException or Microsoft.EntityFrameworkCore.DbUpdateException)
+                {
+                    NotKept(log, e.Message);
+                }
+            }
+        }
+        finally
+        {
+            await IdleAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    // One after the other for as long as they are taken: what waits for the next look is late by as many looks as there are messages before it.
+    private async Task SendLineAsync(WebhookRow webhook, WebhookDeliveryRow delivery, CancellationToken cancellation)
+    {
+        try
+        {
+            while (await SendAsync(webhook, delivery, cancellation) && await store.HeadsAsync(time.GetUtcNow(), cancellation, webhook.Id) is [var next])
+            {
+                (webhook, delivery) = next;
+            }
+        }
+#pragma warning disable CA1031 // Whatever it was: nobody waits for this task, so it has to be said here.
+        catch (Exception e) when (!cancellation.IsCancellationRequested)
+        {
+            // The row still waits: it is sent again, under the same number.
+            NotKept(log, e.Message);
+        }
+#pragma warning restore CA1031
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // The program stops; the row still waits.
+        }
+    }
+
+    // Answers whether it was taken.
+    private async Task<bool> SendAsync(WebhookRow webhook, WebhookDeliveryRow delivery, CancellationToken cancellation)
+    {
+        var attempt = await sender.SendAsync(webhook, delivery, cancellation);
+        delivery.Attempts++;
+        (delivery.Status, delivery.Error, delivery.TriedAt) = (attempt.Status, attempt.Error, time.GetUtcNow());
+        var wait = attempt.Taken ? null : Backoff.Next(delivery.Attempts, attempt.Status, attempt.RetryAfter, random.NextDouble(), options);
+        delivery.State = attempt.Taken ? WebhookStore.Delivered : wait is null ? WebhookStore.Failed : WebhookStore.Waiting;
+        delivery.NextAt = delivery.TriedAt + wait;
+        await store.SaveAsync(delivery, cancellation);
+        if (delivery.State == WebhookStore.Failed)
+        {
+            GaveUp(log, webhook.Name, delivery.Kind, delivery.Attempts, attempt.Error);
+        }
+
+        return attempt.Taken;
+    }
+
+    // Before a node has answered nothing is known of any.
+    private WebhookSight? Sight()
+    {
+        var state = fleet.State;
+        return state.AnsweredAt is null ? null
+            : new WebhookSight([.. state.Nodes.Where(n => n.Health is "dead" or "unknown").Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead);
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": {Kind} was given up after {Attempts} attempts. {Error}")]
+    private static partial void GaveUp(ILogger logger, string name, string kind, int attempts, string error);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "What webhooks are to tell could not be read or kept ({Reason}); it is tried again")]
+    private static partial void NotKept(ILogger logger, string reason);
+}

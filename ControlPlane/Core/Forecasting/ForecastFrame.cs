@@ -1,0 +1,32 @@
+namespace ShardConsole.ControlPlane.Core.Forecasting;
+
+/// <summary>One kept forecast: for each step mean and quantiles per segment. Arrays are [step][segment].</summary>
+/// <param name="Starts">Step k covers [Starts[k], Starts[k] + Spans[k]): 12 steps of 5 min, then 23 steps of 1 h.</param>
+/// <param name="Models">Name of the model chosen for each segment.</param>
+/// <param name="Errors">Recent error of that model, relative to seasonal naive (below 1 is better); NaN unknown.</param>
+internal sealed record ForecastFrame(
+    DateTimeOffset MadeAt, LoadMetric Metric, IReadOnlyList<DateTimeOffset> Starts, IReadOnlyList<TimeSpan> Spans,
+    IReadOnlyList<float[]> Mean, IReadOnlyList<float[]> Q10, IReadOnlyList<float[]> Q50, IReadOnlyList<float[]> Q90, IReadOnlyList<string> Models, float[] Errors)
+{
+    /// <summary>The other quantiles, as those above; empty in a forecast that was kept before there were these.</summary>
+    public IReadOnlyList<float[]> Q05 { get; init; } = [];
+
+    /// <inheritdoc cref="Q05"/>
+    public IReadOnlyList<float[]> Q25 { get; init; } = [];
+
+    /// <inheritdoc cref="Q05"/>
+    public IReadOnlyList<float[]> Q75 { get; init; } = [];
+
+    /// <inheritdoc cref="Q05"/>
+    public IReadOnlyList<float[]> Q95 { get; init; } = [];
+
+    /// <summary>Everything that is in the metric's unit (mean and quantiles), each step changed by <paramref name="change"/>.</summary>
+    public ForecastFrame With(Func<float[], float[]> change)
+    {
+        IReadOnlyList<float[]> All(IReadOnlyList<float[]> columns) => [.. columns.Select(change)];
+        return this with
+        {
+            Mean = All(Mean), Q05 = All(Q05), Q10 = All(Q10), Q25 = All(Q25), Q50 = All(Q50), Q75 = All(Q75), Q90 = All(Q90), Q95 = All(Q95),
+        };
+    }
+}

@@ -1,0 +1,47 @@
+namespace ShardConsole.ControlPlane.Core.Forecasting;
+
+/// <summary>Settings of the forecaster. The defaults need no tuning; times are model time.</summary>
+internal sealed class ForecastOptions
+{
+    /// <summary>Oldest history that is looked at, days, 1..28.</summary>
+    public int HistoryDays { get; init; } = 28;
+
+    /// <summary>The operator's time zone, an IANA name such as Europe/Berlin: its day and week are the seasons that are learnt, and rules of recurring spikes are proposed in it.</summary>
+    public string TimeZone { get; init; } = "UTC";
+
+    /// <summary>Metrics that are learnt by themselves beside CPU, separated by commas: reads, writes, bytesIn, bytesOut. Each costs the time and memory of CPU again; the others follow CPU by their ratio to it.</summary>
+    public string Metrics { get; init; } = "";
+
+    /// <summary>Those of <see cref="Metrics"/> that there are, each once.</summary>
+    public IReadOnlyList<LoadMetric> LearntMetrics => [.. MetricWords.Select(MetricOf).OfType<LoadMetric>().Distinct()];
+
+    /// <summary><see cref="TimeZone"/>; UTC where there is no such zone.</summary>
+    public TimeZoneInfo Zone => TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone, out var zone) ? zone : TimeZoneInfo.Utc;
+
+    /// <summary>All problems of these settings, in words; empty when they are usable.</summary>
+    public IReadOnlyList<string> Problems()
+    {
+        var problems = new List<string>();
+        if (HistoryDays is < 1 or > 28)
+        {
+            problems.Add($"Forecasting:HistoryDays is {HistoryDays}; it must be 1..28.");
+        }
+
+        if (!TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone, out _))
+        {
+            problems.Add($"Forecasting:TimeZone \"{TimeZone}\" is no time zone; use an IANA name such as Europe/Berlin.");
+        }
+
+        foreach (var word in MetricWords.Where(w => MetricOf(w) is null))
+        {
+            problems.Add($"Forecasting:Metrics names \"{word}\"; reads, writes, bytesIn and bytesOut can be learnt beside CPU.");
+        }
+
+        return problems;
+    }
+
+    private string[] MetricWords => Metrics.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static LoadMetric? MetricOf(string word) =>
+        Array.Find([LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut], m => m.ToString().Equals(word, StringComparison.OrdinalIgnoreCase)) is var metric and not 0 ? metric : null;
+}

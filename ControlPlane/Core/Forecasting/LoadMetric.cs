@@ -1,0 +1,17 @@
+namespace ShardConsole.ControlPlane.Core.Forecasting;
+
+/// <summary>What can be measured per segment. Persisted, append-only, never renumber.</summary>
+internal enum LoadMetric : byte
+{
+    /// <summary>mcore: CPU of the leader.</summary>
+    Cpu = 1,
+    Reads = 2,
+    Writes = 3,
+    BytesIn = 4,
+    BytesOut = 5,
+
+    /// <summary>mcore: CPU of one follower.</summary>
+    FollowerCpu = 6,
+    Keys = 7,
+    DataBytes = 8,
+}

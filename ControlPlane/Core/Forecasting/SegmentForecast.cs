@@ -1,0 +1,188 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Models;
+using ShardConsole.ControlPlane.Core.Forecasting.Quality;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+
+namespace ShardConsole.ControlPlane.Core.Forecasting;
+
+/// <summary>Forecast of one segment: one value per step of <see cref="ForecastSteps"/>.</summary>
+internal sealed class SegmentForecast
+{
+    /// <summary>Steps whose errors are looked at together when it comes to what is shared: the next hour, then up to 4 h, 13 h and 24 h ahead.</summary>
+    public const int Groups = 4;
+
+    /// <summary>Moments at which errors of different segments are compared, per group.</summary>
+    private const int Moments = 168;
+
+    /// <summary>Residuals from which on a share of them is told.</summary>
+    private const int FewErrors = 24;
+
+    // Grid horizons (steps of 5 minutes) whose errors stand for the groups.
+    private static readonly int[] GroupHorizons = [12, 48, 144, 270];
+
+    private readonly HourBand[] hours = new HourBand[Groups];
+
+    public double[] Mean { get; } = new double[ForecastSteps.Count];
+
+    /// <summary>Per level of <see cref="ForecastPath.Levels"/>.</summary>
+    public double[][] Quantiles { get; } = [.. ForecastPath.Levels.Select(_ => new double[ForecastSteps.Count])];
+
+    public double[] Q10 => Quantiles[1];
+
+    public double[] Q90 => Quantiles[5];
+
+    public double[] Sd { get; } = new double[ForecastSteps.Count];
+
+    /// <summary>Expert that weighs most an hour ahead.</summary>
+    public string Model { get; private set; } = "none";
+
+    /// <summary>Past errors per group, newest first, for <see cref="SharedError"/>; null where there are none.</summary>
+    public float[]?[] Errors { get; } = new float[Groups][];
+
+    /// <summary>How good what was issued was, an hour ahead, then about 23 h ahead.</summary>
+    public JudgedErrors[] Judged { get; } = new JudgedErrors[2];
+
+    /// <summary>Share of the newer half of the errors inside the band of the older half; NaN unknown.</summary>
+    public float Coverage { get; private set; } = float.NaN;
+
+    /// <summary>The group of a step.</summary>
+    public static int GroupOf(int step) => step < ForecastSteps.Fine ? 0 : step < ForecastSteps.Fine + 3 ? 1 : step < ForecastSteps.Fine + 12 ? 2 : 3;
+
+    /// <summary>The forecast from what was learnt. Without a measured value everything is NaN.</summary>
+    /// <param name="path">Of at least the farthest of <paramref name="ahead"/>.</param>
+    /// <param name="ahead">The step of the path, from 1 on, that each of the next buckets is.</param>
+    /// <param name="fleet">What a segment younger than a day borrows; null: nothing.</param>
+    public static SegmentForecast Of(SeriesState state, StreamCore core, ForecastPath path, int[] ahead, FleetShape? fleet = null)
+    {
+        var forecast = new SegmentForecast();
+        if (state.Length == 0)
+        {
+            foreach (var values in forecast.Quantiles.Append(forecast.Mean).Append(forecast.Sd))
+            {
+                Array.Fill(values, double.NaN);
+            }
+
+            return forecast;
+        }
+
+        if (state.Largest <= 0)
+        {
+            forecast.Model = "zero";
+            return forecast;
+        }
+
+        core.Forecast(state, path, fleet);
+        forecast.Model = Experts.Names[path.Best[Array.IndexOf(state.Cadence.Grid, 12)]];
+        if (!state.Waits)
+        {
+            forecast.Judge(state, core, path);
+        }
+
+        for (var k = 0; k < ForecastSteps.Count; k++)
+        {
+            var (from, count) = k < ForecastSteps.Fine ? (k, 1) : (12 * (k - ForecastSteps.Fine + 1), 12);
+            forecast.Set(k, path, ahead.AsSpan(from, count));
+            if (count > 1 && !state.Waits)
+            {
+                forecast.Calm(k, state.Offset);
+            }
+        }
+
+        return forecast;
+    }
+
+    /// <summary>Multiplies a step, for an announced event.</summary>
+    public void Multiply(int step, double factor)
+    {
+        foreach (var values in Quantiles.Append(Mean).Append(Sd))
+        {
+            values[step] *= factor;
+        }
+    }
+
+    // The mean over a step's buckets, of the quantiles too, as if the errors within an hour were one.
+    private void Set(int step, ForecastPath path, ReadOnlySpan<int> ahead)
+    {
+        var share = 1.0 / ahead.Length;
+        foreach (var h in ahead)
+        {
+            Mean[step] += share * path.Mean[h - 1];
+            Sd[step] += share * path.Sd[h - 1];
+            for (var q = 0; q < Quantiles.Length; q++)
+            {
+                Quantiles[q][step] += share * path.Quantile(h, q);
+            }
+        }
+    }
+
+    // But they are not: what the hours of the last week erred by is less.
+    private void Calm(int step, double offset)
+    {
+        var band = hours[GroupOf(step)];
+        var root = Math.Sqrt(Mean[step] + offset);
+        Sd[step] *= band.Calm;
+        double previous = 0;
+        for (var q = 0; q < band.Shifts.Length; q++)
+        {
+            previous = Quantiles[q][step] = Math.Max(previous, Quantiles[q][step] + (root * band.Shifts[q]));
+        }
+    }
+
+    private void Judge(SeriesState state, StreamCore core, ForecastPath path)
+    {
+        var cadence = state.Cadence;
+        var level = path.Mean.Average();
+        var scale = Math.Sqrt(level + state.Offset);
+        Span<float> whole = stackalloc float[Moments];
+        for (var group = 0; group < Groups; group++)
+        {
+            var g = Array.IndexOf(cadence.Grid, GroupHorizons[group]);
+            Errors[group] = new float[Moments];
+            for (var k = 0; k < Moments; k++)
+            {
+                Errors[group]![k] = Residual(state, g, k * Math.Max(1, 12 / cadence.ResidualEvery[g]));
+            }
+
+            if (group > 0)
+            {
+                core.HourErrors(state, g, whole);
+                hours[group] = HourBand.Of(Errors[group], whole);
+                whole.CopyTo(Errors[group]);
+            }
+
+            foreach (ref var error in Errors[group].AsSpan())
+            {
+                error = (float)(scale * error);
+            }
+
+            if (group is 0 or Groups - 1)
+            {
+                Judged[group == 0 ? 0 : 1] = JudgedErrors.Of(state, g);
+            }
+        }
+
+        var hour = Array.IndexOf(cadence.Grid, 12);
+        Coverage = CoverageOf([.. Enumerable.Range(0, 336).Select(k => Residual(state, hour, k)).Where(r => !float.IsNaN(r))]);
+    }
+
+    // The error that is age × ResidualEvery steps old, in units of √(forecast + c); NaN = none.
+    private static float Residual(SeriesState state, int g, int age)
+    {
+        var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
+        var slot = ((state.First + state.Length - 1) / every) - age;
+        return age < kept && slot >= 0 ? (float)state.Residuals[state.Cadence.ResidualAt[g] + (int)(slot % kept)] : float.NaN;
+    }
+
+    private static float CoverageOf(float[] newestFirst)
+    {
+        if (newestFirst.Length < FewErrors)
+        {
+            return float.NaN;
+        }
+
+        var half = newestFirst.Length / 2;
+        var older = newestFirst[half..];
+        Array.Sort(older);
+        var (low, high) = (older[older.Length / 10], older[older.Length - 1 - (older.Length / 10)]);
+        return newestFirst.AsSpan(0, half).ToArray().Count(r => r >= low && r <= high) / (float)half;
+    }
+}

@@ -1,0 +1,324 @@
+using MathNet.Numerics.Distributions;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Checks;
+
+/// <summary>Checks a planner's result from scratch: it adds up all loads anew and shares no code with the search.</summary>
+internal static class PlanVerifier
+{
+    /// <summary>Every property that does not hold, in words; empty when the result is sound.</summary>
+    public static IReadOnlyList<string> Violations(PlanningInput input, PlanningResult result, PlanningOptions options)
+    {
+        var found = new List<string>();
+        if (string.IsNullOrWhiteSpace(result.Reason))
+        {
+            found.Add("the result gives no reason");
+        }
+
+        if (result.Plan is not { } plan)
+        {
+            if (result.Figures.Moves != 0 || Math.Abs(result.Figures.GainMinutes) > 1e-9)
+            {
+                found.Add("there is no plan, yet the figures show one");
+            }
+
+            return found;
+        }
+
+        found.AddRange(BrokenRules(input, plan, result.Basis, options));
+        CheckLoads(input with { Scores = input.Scores with { Field = result.PlannedFor ?? input.Scores.Field } }, result, plan, options, found);
+        return found;
+    }
+
+    /// <summary>Every rule that a plan breaks, in words: of the map, of what is under way, rests, is pinned, excluded or frozen, of limits and memory. Cheap: no loads are added up.</summary>
+    public static IReadOnlyList<string> BrokenRules(PlanningInput input, Plan plan, PlanBasis basis, PlanningOptions options)
+    {
+        var found = new List<string>();
+        CheckMoves(basis.IsMeasured ? input.ForMeasuredLoad() : input, plan, options, found);
+        CheckHash(plan, found);
+        return found;
+    }
+
+    /// <summary>The result, or one without a plan and with the reason where its plan breaks a rule: what a fault of the search brings is never offered to anybody.</summary>
+    public static PlanningResult WithoutBrokenPlan(PlanningInput input, PlanningResult result, PlanningOptions options)
+    {
+        if (result.Plan is not { } plan || BrokenRules(input, plan, result.Basis, options) is not [var first, ..] broken)
+        {
+            return result;
+        }
+
+        var figures = result.Figures;
+        return result with
+        {
+            Plan = null,
+            Reason = $"A plan of {Words.Actions(plan)} was found and is not offered, for it breaks {broken.Count} of the rules that hold here: {first}. This is a fault of the planner: please report it.",
+            Figures = figures with
+            {
+                Moves = 0, Bytes = 0, BalanceAfter = figures.BalanceBefore, MinutesOverAfter = figures.MinutesOverBefore, NodeMinutesOverAfter = figures.NodeMinutesOverBefore,
+                LatestStart = null, SuggestedStart = null,
+            },
+            Shards = [.. result.Shards.Select(s => s with { AfterMillicores = s.BeforeMillicores })],
+            Nodes = [.. result.Nodes.Select(n => n with { After = n.Before })],
+        };
+    }
+
+    private static void CheckMoves(PlanningInput input, Plan plan, PlanningOptions options, List<string> found)
+    {
+        var map = input.Scores.Map;
+        var alive = input.Scores.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
+        CheckTransfers(input, plan, alive, options, found);
+        if (plan.ActionCount == 0 || plan.ActionCount > options.MaxMoves || plan.Moves.Sum(m => m.Bytes) > options.MaxBytes)
+        {
+            found.Add($"{plan.Moves.Length} moves of {plan.Moves.Sum(m => m.Bytes)} bytes are outside the limits");
+        }
+
+        if (plan.Moves.Select(m => m.Segment).Distinct().Count() != plan.Moves.Length)
+        {
+            found.Add("a segment moves twice");
+        }
+
+        var zones = map.Shards.Zip(Placement.Zones(map, input.Scores.Members)).ToDictionary(z => z.First.Id, z => z.Second);
+        CheckApart(input, plan, found);
+        CheckTogether(input, plan, found);
+        CheckMemory(input, plan, found);
+        for (var i = 0; i < plan.Moves.Length; i++)
+        {
+            var move = plan.Moves[i];
+            void Require(bool holds, string what)
+            {
+                if (!holds)
+                {
+                    found.Add($"move {move.Number} of segment {move.Segment}: {what}");
+                }
+            }
+
+            Require(move.Number == i + 1, "out of order");
+            Require(map.OwnerOf(move.Segment) == move.From, "it does not own it");
+            Require(move.To != move.From && map.Find(move.To) is not null, "no other shard of the map");
+            Require(move.Bytes == input.SegmentBytes[move.Segment.Value], "wrong size");
+            Require(!string.IsNullOrWhiteSpace(move.Reason), "no reason");
+            Require(move.StartAt is null == (input.Scores.Reactive is not null), "only moves that rest on a forecast have a start of their own");
+            Require(move.StartAt is null || (move.StartAt >= input.Now && (i == 0 || move.StartAt >= plan.Moves[i - 1].StartAt)), "it begins before now or before the move before it");
+            Require(move.StartAt is null || move.StartAt == input.Now || !input.Frozen.Any(f => f.Start <= move.StartAt && move.StartAt < f.End), "it begins in a freeze");
+            Require(!input.Pinned.Contains(move.Segment), "pinned");
+            Require(!input.Constraints.Any(c => c.Kind == ConstraintKind.Pin && c.Segments.Contains(move.Segment)), "pinned by a constraint");
+            Require(input.Only?.Contains(move.Segment) != false, "not asked for");
+            Require(input.UnderWay.All(m => m.Segment != move.Segment), "already under way");
+            var target = map.Find(move.To)?.Replicas ?? [];
+            Require(target.Count(alive.Contains) * 2 > target.Length, "the target has no living majority");
+            Require(!target.Any(input.Excluded.Contains), "the target is excluded");
+            Require(zones.GetValueOrDefault(move.To) >= zones.GetValueOrDefault(move.From), "the target is in fewer zones");
+            Require(!input.Constraints.Any(c => c.Kind == ConstraintKind.Exclude && target.Any(c.Nodes.Contains)), "the target is excluded by a constraint");
+            foreach (var past in input.Past.Where(p => p.Segment == move.Segment))
+            {
+                var minutes = (input.Now - past.EndedAt).TotalMinutes;
+                Require(minutes >= options.CoolDownMinutes, "it rests");
+                Require(past.From != move.To || past.WasCancelled || minutes >= options.ReturnCoolDownMinutes, "it goes back");
+            }
+        }
+    }
+
+    // Who is moved to a shard finds nobody there that it is to be apart from, when all is done.
+    private static void CheckApart(PlanningInput input, Plan plan, List<string> found)
+    {
+        var owners = input.Scores.Map.Owners.ToArray();
+        foreach (var (segment, to) in input.UnderWay.Select(m => (m.Segment, m.To)).Concat(plan.Moves.Select(m => (m.Segment, m.To))))
+        {
+            owners[segment.Value] = to;
+        }
+
+        foreach (var constraint in input.Constraints.Where(c => c.Kind == ConstraintKind.Apart))
+        {
+            found.AddRange(plan.Moves.Where(m => constraint.Segments.Contains(m.Segment)
+                && constraint.Segments.Any(o => o != m.Segment && o.Value < owners.Length && owners[o.Value] == m.To)).Select(m => $"move {m.Number} of segment {m.Segment}: not apart"));
+        }
+    }
+
+    // What was in one shard is in one shard when all is done, and goes there at one time.
+    private static void CheckTogether(PlanningInput input, Plan plan, List<string> found)
+    {
+        var before = input.Scores.Map.Owners.ToArray();
+        foreach (var move in input.UnderWay)
+        {
+            before[move.Segment.Value] = move.To;
+        }
+
+        foreach (var constraint in input.Constraints.Where(c => c.Kind == ConstraintKind.Together))
+        {
+            foreach (var move in plan.Moves.Where(m => constraint.Segments.Contains(m.Segment)))
+            {
+                found.AddRange(constraint.Segments.Where(o => o.Value < before.Length && o != move.Segment && before[o.Value] == move.From && !plan.Moves.Any(m => m.Segment == o && m.To == move.To && m.StartAt == move.StartAt))
+                    .Select(o => $"move {move.Number} of segment {move.Segment}: not together with segment {o}"));
+            }
+        }
+    }
+
+    // Whoever takes something on has room for all that comes: by the plan, and by what is under way.
+    private static void CheckMemory(PlanningInput input, Plan plan, List<string> found)
+    {
+        for (var i = 0; i < input.Scores.Members.Count; i++)
+        {
+            var (member, room) = (input.Scores.Members[i].Member, input.Scores.Nodes[i].MemoryHeadroomBytes);
+            bool Holds(ShardId shard) => input.Scores.Map.Find(shard)?.Replicas.Contains(member.Id) == true;
+            var planned = plan.Moves.Where(m => Holds(m.To)).Sum(m => m.Bytes);
+            var coming = planned + input.UnderWay.Where(m => !m.HasArrived && Holds(m.To)).DistinctBy(m => m.Segment).Sum(m => input.SegmentBytes[m.Segment.Value]);
+            if (planned > 0 && coming > room)
+            {
+                found.Add($"{member.Name} has room for {room:0} bytes and gets {coming}");
+            }
+        }
+    }
+
+    private static void CheckTransfers(PlanningInput input, Plan plan, HashSet<NodeId> alive, PlanningOptions options, List<string> found)
+    {
+        if (plan.Transfers.Select(t => t.Shard).Distinct().Count() != plan.Transfers.Length)
+        {
+            found.Add("the leadership of a shard goes twice");
+        }
+
+        for (var i = 0; i < plan.Transfers.Length; i++)
+        {
+            var transfer = plan.Transfers[i];
+            var shard = input.Scores.Map.Find(transfer.Shard);
+            bool holds = transfer.Number == plan.Moves.Length + i + 1 && shard is not null && shard.PreferredLeader == transfer.From && transfer.From != transfer.To
+                && shard.Replicas.Contains(transfer.To) && alive.Contains(transfer.From) && alive.Contains(transfer.To) && !input.Excluded.Contains(transfer.To)
+                && !input.Constraints.Any(c => c.Kind == ConstraintKind.Exclude && c.Nodes.Contains(transfer.To))
+                && !input.ReplicasChanging.Contains(transfer.Shard) && !input.LeadersStay && input.Only is null && !string.IsNullOrWhiteSpace(transfer.Reason)
+                && input.TransfersUnderWay.All(t => t.Shard != transfer.Shard) && plan.Preconditions.MembersUsed.Contains(transfer.To) && plan.Preconditions.ShardsUsed.Contains(transfer.Shard);
+            holds &= transfer.StartAt is null || (transfer.StartAt > input.Now && input.Scores.Reactive is null && plan.Moves.All(m => m.StartAt >= transfer.StartAt));
+            holds &= input.PastTransfers.Where(p => p.Shard == transfer.Shard).All(p => (input.Now - p.EndedAt).TotalMinutes >= RestAfter(p, transfer));
+            if (!holds)
+            {
+                found.Add($"transfer {transfer.Number} of {transfer.Shard} to {transfer.To} is not allowed");
+            }
+        }
+
+        double RestAfter(PastTransfer past, LeaderTransfer next) => plan.Kind == SteeringPlanner.Kind ? options.SteeringRestMinutes
+            : past.Cause == TransferCause.Steering ? 0
+            : Math.Max(options.CoolDownMinutes, past.From == next.To ? options.ReturnTransferMinutes : 0);
+    }
+
+    private static void CheckHash(Plan plan, List<string> found)
+    {
+        var again = new Plan(plan.Kind, plan.MadeAt, plan.Epoch, plan.Reason, plan.Moves, plan.Preconditions, plan.Transfers);
+        if (again.Hash != plan.Hash)
+        {
+            found.Add("the same plan has another hash");
+        }
+
+        // Steering rests on no peak of the day, and no newer forecast makes it stale.
+        if (plan.Preconditions.ShardPeaks.Length != (plan.Kind == SteeringPlanner.Kind ? 0 : plan.Preconditions.ShardsUsed.Length)
+            || plan.Moves.Any(m => !plan.Preconditions.ShardsUsed.Contains(m.From) || !plan.Preconditions.ShardsUsed.Contains(m.To)))
+        {
+            found.Add("the preconditions do not name every shard that is used");
+        }
+    }
+
+    private static void CheckLoads(PlanningInput input, PlanningResult result, Plan plan, PlanningOptions options, List<string> found)
+    {
+        var board = input.Scores;
+        var before = board.Map.Owners.ToArray();
+        foreach (var move in input.UnderWay)
+        {
+            before[move.Segment.Value] = move.To;
+        }
+
+        var after = (ShardId[])before.Clone();
+        foreach (var move in plan.Moves)
+        {
+            after[move.Segment.Value] = move.To;
+        }
+
+        double minutesBefore = 0, minutesAfter = 0;
+        void Compare(string name, LoadField field, double limit, double fixedLoad, Func<ShardId, LoadRole?> oldRole, Func<ShardId, LoadRole?> newRole)
+        {
+            var room = field.Deviations > 0 ? limit : (1 - options.Hysteresis) * limit;
+            for (var k = 0; k < board.Field.StepCount; k++)
+            {
+                var old = Score(field, board.Quantile, before, oldRole, k, fixedLoad);
+                var now = Score(field, board.Quantile, after, newRole, k, fixedLoad);
+                minutesBefore += old > limit ? board.Field.Spans[k].TotalMinutes : 0;
+                minutesAfter += now > limit ? board.Field.Spans[k].TotalMinutes : 0;
+                if (now > (room * (1 + 1e-5)) + 1e-3 && now > (old * (1 + 1e-5)) + 1e-3)
+                {
+                    found.Add($"the plan pushes {name} from {old:0.###} to {now:0.###} in step {k}, limit {limit:0.###}");
+                }
+            }
+        }
+
+        foreach (var shard in board.Map.Shards)
+        {
+            LoadRole? Own(ShardId id) => id == shard.Id ? LoadRole.Lead : null;
+            Compare(shard.Id.ToString(), board.Field, board.ThresholdMillicores, 0, Own, Own);
+        }
+
+        var alive = board.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
+        for (var i = 0; i < board.Members.Count; i++)
+        {
+            var (member, fixedLoad) = (board.Members[i], board.Nodes[i].BaseMillicores);
+            Dictionary<ShardId, LoadRole?> Roles(bool planned) => board.Map.Shards.ToDictionary(s => s.Id, s => RoleOf(Led(s, input, planned ? plan : null, alive), member.Member.Id, alive));
+            var (oldRoles, newRoles) = (Roles(false), Roles(true));
+            void CompareNode(LoadField field, double capacity, double basis) => Compare(
+                member.Member.Name, field, board.ComfortZone * (member.Alive && capacity > 0 ? capacity : double.PositiveInfinity), basis, id => oldRoles.GetValueOrDefault(id), id => newRoles.GetValueOrDefault(id));
+            CompareNode(board.Field, member.Member.Capacity.CpuMillicores, fixedLoad);
+            foreach (var resource in board.Field.Beside)
+            {
+                CompareNode(resource.Field, resource.Capacities[i], resource.Base);
+            }
+        }
+
+        var claimed = result.Figures;
+        if (Math.Abs(claimed.MinutesOverBefore + claimed.NodeMinutesOverBefore - minutesBefore) > 0.01
+            || Math.Abs(claimed.MinutesOverAfter + claimed.NodeMinutesOverAfter - minutesAfter) > 0.01)
+        {
+            found.Add($"minutes over the limits are {minutesBefore:0} and {minutesAfter:0}, the figures say something else");
+        }
+
+        if (minutesBefore - minutesAfter < options.MinGainMinutes - 1e-6)
+        {
+            found.Add($"the plan saves {minutesBefore - minutesAfter:0} minutes, less than {options.MinGainMinutes:0}");
+        }
+    }
+
+    // The shard with the leader that it has once what is under way, and then the plan, is carried out.
+    private static ShardInfo Led(ShardInfo shard, PlanningInput input, Plan? plan, HashSet<NodeId> alive)
+    {
+        var underWay = input.TransfersUnderWay.FirstOrDefault(t => t.Shard == shard.Id && alive.Contains(t.To) && shard.Replicas.Contains(t.To));
+        var led = underWay is null ? shard : shard with { PreferredLeader = underWay.To };
+        return plan?.Transfers.FirstOrDefault(t => t.Shard == shard.Id) is { } transfer ? led with { PreferredLeader = transfer.To } : led;
+    }
+
+    private static LoadRole? RoleOf(ShardInfo shard, NodeId node, HashSet<NodeId> alive)
+    {
+        var leads = alive.Contains(shard.PreferredLeader) || !shard.Replicas.Any(alive.Contains)
+            ? shard.PreferredLeader
+            : shard.Replicas.First(alive.Contains);
+        return node == leads ? LoadRole.Lead : shard.Replicas.Contains(node) ? LoadRole.Follow : null;
+    }
+
+    private static double Score(LoadField field, double quantile, ShardId[] owners, Func<ShardId, LoadRole?> role, int step, double fixedLoad)
+    {
+        double mean = fixedLoad, variance = 0;
+        var loadings = new double[field.FactorCount];
+        for (var s = 0; s < owners.Length; s++)
+        {
+            if (role(owners[s]) is not { } carried)
+            {
+                continue;
+            }
+
+            mean += field.Means(carried, s)[step];
+            variance += field.OwnVariances(carried, s)[step];
+            for (var f = 0; f < loadings.Length; f++)
+            {
+                loadings[f] += field.Loadings(carried, s)[(step * loadings.Length) + f];
+            }
+        }
+
+        return Math.Max(0, mean + (Normal.InvCDF(0, 1, quantile) * Math.Sqrt(variance + loadings.Sum(l => l * l))));
+    }
+}

@@ -1,0 +1,81 @@
+using System.Globalization;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Explaining;
+
+/// <summary>Figures as they stand in reasons.</summary>
+internal static class Words
+{
+    /// <summary>"640 B", "12.4 MB", "2.1 GB".</summary>
+    public static string Bytes(long bytes)
+    {
+        var c = CultureInfo.InvariantCulture;
+        return bytes switch
+        {
+            >= 1_000_000_000 => (bytes / 1e9).ToString("0.0", c) + " GB",
+            >= 1_000_000 => (bytes / 1e6).ToString("0.0", c) + " MB",
+            >= 1_000 => (bytes / 1e3).ToString("0.0", c) + " kB",
+            _ => bytes.ToString(c) + " B",
+        };
+    }
+
+    /// <summary>"137 mcore", one digit below 10.</summary>
+    public static string Millicores(double value) => Number(value) + " mcore";
+
+    /// <summary>"CPU", "memory", "disk I/O", "network".</summary>
+    /// <param name="resource">Null: CPU.</param>
+    public static string Of(NodeResource? resource) => resource switch { null => "CPU", NodeResource.Memory => "memory", NodeResource.Disk => "disk I/O", _ => "network" };
+
+    /// <summary>"137 mcore", "2.1 GB", "8.0 MB/s": so much of a resource.</summary>
+    /// <param name="resource">Null: CPU.</param>
+    public static string Amount(NodeResource? resource, double value) =>
+        resource switch { null => Millicores(value), NodeResource.Memory => Bytes((long)value), _ => Bytes((long)value) + "/s" };
+
+    /// <summary>A load of a shard ("137 mcore") or of a node ("83 % of its CPU").</summary>
+    public static string Figure(Limited limited, double score, double comfortZone) =>
+        limited.IsNode ? $"{Percent(score / limited.Limit * comfortZone)} of its {Of(limited.Resource)}" : Millicores(score);
+
+    /// <summary>"threshold 250", "comfort zone 70 %".</summary>
+    public static string Limit(Limited limited, double comfortZone) => limited.IsNode ? $"comfort zone {Percent(comfortZone)}" : $"threshold {Number(limited.Limit)}";
+
+    /// <summary>" less 5 %": what is kept free below the limit; empty where nothing is.</summary>
+    public static string Kept(Limited limited) => 1 - (limited.Relief / limited.Limit) is >= 0.005 and var kept ? $" less {Percent(kept)}" : "";
+
+    /// <summary>Whole from 10 on, one digit below.</summary>
+    public static string Number(double value) => value.ToString(Math.Abs(value) < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
+
+    /// <summary>"3 moves", "1 transfer of leadership", "1 transfer of leadership, 3 moves and 2 replacements of replicas".</summary>
+    public static string Actions(int moves, int transfers, int replacements = 0)
+    {
+        var c = CultureInfo.InvariantCulture;
+        List<string> parts = [];
+        if (transfers > 0)
+        {
+            parts.Add(string.Create(c, $"{transfers} {(transfers == 1 ? "transfer" : "transfers")} of leadership"));
+        }
+
+        if (moves > 0 || transfers + replacements == 0)
+        {
+            parts.Add(string.Create(c, $"{moves} {(moves == 1 ? "move" : "moves")}"));
+        }
+
+        if (replacements > 0)
+        {
+            parts.Add(replacements == 1 ? "1 replacement of a replica" : string.Create(c, $"{replacements} replacements of replicas"));
+        }
+
+        return parts.Count == 1 ? parts[0] : $"{string.Join(", ", parts[..^1])} and {parts[^1]}";
+    }
+
+    /// <summary>What a whole plan does.</summary>
+    public static string Actions(Plan plan) => Actions(plan.Moves.Length, plan.Transfers.Length, plan.Replacements.Length);
+
+    /// <summary>"73 %".</summary>
+    public static string Percent(double ratio) => (100 * ratio).ToString("0", CultureInfo.InvariantCulture) + " %";
+
+    /// <summary>"08:55", with the day where it is not <paramref name="now"/>'s.</summary>
+    public static string Time(DateTimeOffset at, DateTimeOffset now) =>
+        at.ToString(at.Date == now.Date ? "HH:mm" : "d MMM HH:mm", CultureInfo.InvariantCulture);
+}

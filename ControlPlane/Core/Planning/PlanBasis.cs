@@ -1,0 +1,10 @@
+namespace ShardConsole.ControlPlane.Core.Planning;
+
+/// <summary>Which loads a plan was made for. Whoever judges it later has to take the same.</summary>
+/// <param name="Ahead">How far ahead it prevents harm: what comes later is for later plans.</param>
+/// <param name="IsMeasured">It answers load that was measured, whatever the forecast says.</param>
+internal readonly record struct PlanBasis(TimeSpan Ahead, bool IsMeasured)
+{
+    /// <summary>The forecast of the next hours.</summary>
+    public static readonly PlanBasis Forecast = new(Planner.Near, false);
+}

@@ -1,0 +1,189 @@
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Simulation;
+
+/// <summary>
+/// Follows the coming hours without a move, with a plan, and under the reactive policy. What that one sees is the forecast come true: the load that plans are judged by, not the one that is
+/// expected. All three are then judged alike, by the quantile of the forecast, as the plan was.
+/// </summary>
+internal sealed class CourseRun
+{
+    /// <summary>The reactive policy looks this often, and sees what was measured since.</summary>
+    private static readonly TimeSpan Tick = PaperRun.Recent;
+
+    private readonly PlanningInput input;
+    private readonly ScoringOptions scoring;
+    private readonly DateTimeOffset until;
+    private readonly CancellationToken cancellation;
+    private readonly IReadOnlySet<NodeId> alive;
+    private readonly LoadField ahead;
+    private (ShardMap Map, double[] Busiest, int[] Over)? judged;
+
+    private CourseRun(PlanningInput input, ScoringOptions scoring, DateTimeOffset until, CancellationToken cancellation)
+    {
+        (this.input, this.scoring, this.until, this.cancellation) = (input, scoring, until, cancellation);
+        (ahead, alive) = (input.Scores.Field, Placement.Alive(input.Scores.Members));
+    }
+
+    private DateTimeOffset End => ahead.Starts[^1] + ahead.Spans[^1];
+
+    /// <summary>The three courses.</summary>
+    /// <param name="input">Its scores have to rest on a forecast.</param>
+    /// <param name="withPlan">What the plan makes of a map.</param>
+    /// <param name="until">Minutes over a limit are counted of the steps that begin before, as they are of a plan; null: of all.</param>
+    public static PlanCourses Of(PlanningInput input, Func<ShardMap, ShardMap> withPlan, DateTimeOffset? until, ScoringOptions scoring, PlanningOptions planning, CancellationToken cancellation)
+    {
+        var run = new CourseRun(input, scoring, until ?? DateTimeOffset.MaxValue, cancellation);
+        var now = After(input.Scores.Map, input.UnderWay);
+        var (after, paper) = (withPlan(now), run.Reactive(now, planning));
+        return new PlanCourses(
+            input.Scores.ForecastAt ?? input.Now, input.Scores.Field.Starts, run.Follow(() => now),
+            run.Follow(() =>
+            {
+                var map = paper.Map;
+                paper.Step();
+                return map;
+            }),
+            run.Follow(() => after));
+    }
+
+    // Moves under way count as done, as in every plan.
+    private static ShardMap After(ShardMap map, IReadOnlyList<MoveUnderWay> underWay)
+    {
+        var owners = map.Owners.ToBuilder();
+        foreach (var move in underWay)
+        {
+            owners[move.Segment.Value] = move.To;
+        }
+
+        return map with { Owners = owners.ToImmutable() };
+    }
+
+    private Course Follow(Func<ShardMap> next)
+    {
+        var (busiest, minutes) = (new double[ahead.StepCount], 0.0);
+        Array.Fill(busiest, double.NaN);
+        for (var at = input.Now; at < End; at += Tick)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var (_, cpu, over) = Judge(next());
+            var step = StepAt(at);
+            busiest[step] = double.IsNaN(busiest[step]) ? cpu[step] : Math.Max(busiest[step], cpu[step]);
+            minutes += ahead.Starts[step] < until ? over[step] * Tick.TotalMinutes : 0;
+        }
+
+        return new Course(busiest, minutes);
+    }
+
+    private int StepAt(DateTimeOffset at) => Math.Max(0, Array.FindLastIndex(ahead.Starts, s => s <= at));
+
+    // How busy the busiest node is in each step under a map, and how many limits are passed.
+    private (ShardMap Map, double[] Busiest, int[] Over) Judge(ShardMap map)
+    {
+        if (judged is { } known && ReferenceEquals(known.Map, map))
+        {
+            return known;
+        }
+
+        var (shards, nodes) = Sums(map);
+        var (busiest, over) = (new double[ahead.StepCount], new int[ahead.StepCount]);
+        for (var k = 0; k < busiest.Length; k++)
+        {
+            var used = input.Scores.Members.Select((m, n) => m.Alive && m.Member.Capacity.CpuMillicores > 0 ? nodes[n].Score(k) / m.Member.Capacity.CpuMillicores : double.NaN).Where(double.IsFinite).ToArray();
+            busiest[k] = used.Length == 0 ? double.NaN : used.Max();
+            over[k] = shards.Count(s => s.Score(k) > scoring.ThresholdMillicores) + used.Count(u => u > scoring.ComfortZone);
+        }
+
+        judged = (map, busiest, over);
+        return judged.Value;
+    }
+
+    private (LoadSum[] Shards, LoadSum[] Nodes) Sums(ShardMap map)
+    {
+        LoadSum[] lead = [.. map.Shards.Select(_ => new LoadSum(ahead))], follow = [.. map.Shards.Select(_ => new LoadSum(ahead))];
+        var places = map.Shards.Select((s, i) => (s.Id, i)).ToDictionary(s => s.Id, s => s.i);
+        for (var s = 0; s < map.SegmentCount; s++)
+        {
+            lead[places[map.Owners[s]]].Add(LoadRole.Lead, s);
+            follow[places[map.Owners[s]]].Add(LoadRole.Follow, s);
+        }
+
+        return (lead, [.. input.Scores.Members.Select(member =>
+        {
+            var sum = new LoadSum(ahead, member.BaseMillicores);
+            for (var i = 0; i < map.Shards.Length; i++)
+            {
+                if (Placement.RoleOf(member.Member.Id, map.Shards[i], alive) is { } role)
+                {
+                    sum.Add(role == LoadRole.Lead ? lead[i] : follow[i]);
+                }
+            }
+
+            return sum;
+        })]);
+    }
+
+    private PaperRun Reactive(ShardMap map, PlanningOptions planning)
+    {
+        // What a process takes beside its segments leaves them less room: the comfort zone ends where it does.
+        Member Room(MemberLoad m) => m.Member.Capacity.CpuMillicores <= 0 ? m.Member
+            : m.Member with { Capacity = m.Member.Capacity with { CpuMillicores = Math.Max(1, m.Member.Capacity.CpuMillicores - (int)(m.BaseMillicores / scoring.ComfortZone)) } };
+        var cluster = new PaperCluster(map, [.. input.Scores.Members.Select(Room)], input.Scores.Members.Where(m => !m.Alive).Select(m => m.Member.Id).ToHashSet(), input.SegmentBytes);
+        var policy = new PlannedPolicy(scoring, planning, (int)Tick.TotalSeconds, null) { Pinned = input.Pinned, Excluded = input.Excluded, Constraints = input.Constraints };
+        var options = new PaperOptions
+        {
+            TickSeconds = (int)Tick.TotalSeconds, MovesAtOnce = input.MovesAtOnce, MovesPerNode = input.MovesPerNode, NodeBytesPerSecond = input.NodeBytesPerSecond ?? planning.CopyBytesPerSecond,
+            ClusterBytesPerSecond = input.ClusterBytesPerSecond ?? double.PositiveInfinity, SecondsPerMove = planning.SecondsPerMove, CopyMillisecondsPerMegabyte = planning.CopyMillisecondsPerMegabyte,
+            ComfortZone = scoring.ComfortZone, Frozen = input.Frozen,
+        };
+        return new PaperRun(cluster, Loads(map), new OncePerStep(policy, at => StepAt(at - Tick)), options.AtClock(input.ClockFactor), input.Now, End);
+    }
+
+    // The load that a node is judged by, spread over its segments like what is expected of them. A shard that is judged to pass its threshold does so on paper too.
+    private PaperLoads Loads(ShardMap map)
+    {
+        var (shards, nodes) = Sums(map);
+        var leaders = map.Shards.Select(s => Placement.LeaderOf(s, alive)).Select(id => input.Scores.Members.ToList().FindIndex(m => m.Member.Id == id)).ToArray();
+        double Factor(int shard, int step)
+        {
+            static double Ratio(LoadSum sum, int step, double fixedLoad) => sum.Mean(step) > fixedLoad ? (sum.Score(step) - fixedLoad) / (sum.Mean(step) - fixedLoad) : 1;
+            return shards[shard].Score(step) > scoring.ThresholdMillicores || leaders[shard] < 0 ? Ratio(shards[shard], step, 0)
+                : Ratio(nodes[leaders[shard]], step, input.Scores.Members[leaders[shard]].BaseMillicores);
+        }
+
+        var places = map.Shards.Select((s, i) => (s.Id, i)).ToDictionary(s => s.Id, s => s.i);
+        float[][] Steps(LoadRole role) =>
+        [
+            .. Enumerable.Range(0, ahead.StepCount).Select(k =>
+            {
+                var factors = Enumerable.Range(0, shards.Length).Select(i => Factor(i, k)).ToArray();
+                return map.Owners.Select((owner, s) => (float)(factors[places[owner]] * ahead.Means(role, s)[k])).ToArray();
+            }),
+        ];
+        var (lead, follow) = (Steps(LoadRole.Lead), Steps(LoadRole.Follow));
+        var ticks = Enumerable.Range(0, (int)Math.Ceiling((End - input.Now) / Tick)).Select(i => StepAt(input.Now + (i * Tick))).ToArray();
+        return new PaperLoads(input.Now, Tick, [.. ticks.Select(k => lead[k])], [.. ticks.Select(k => follow[k])], 0);
+    }
+
+    /// <summary>Within a step of the forecast the load stays as it is: what was refused would be refused again.</summary>
+    /// <param name="stepSeen">The step whose load is measured at a moment.</param>
+    private sealed class OncePerStep(IPaperPolicy policy, Func<DateTimeOffset, int> stepSeen) : IPaperPolicy
+    {
+        private (ShardMap Map, int Step)? refused;
+
+        /// <inheritdoc/>
+        public PaperOrders Decide(PaperMoment moment)
+        {
+            var step = stepSeen(moment.Now);
+            if (refused is { } last && ReferenceEquals(last.Map, moment.Map) && last.Step == step)
+            {
+                return PaperOrders.None;
+            }
+
+            var orders = policy.Decide(moment);
+            refused = orders.Moves.Count + orders.Transfers.Count + moment.UnderWay.Count == 0 ? (moment.Map, step) : null;
+            return orders;
+        }
+    }
+}

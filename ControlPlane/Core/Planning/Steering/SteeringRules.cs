@@ -1,0 +1,51 @@
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Steering;
+
+/// <summary>What steering may do beside the CPU that it is for. Every no has its words.</summary>
+internal sealed class SteeringRules(PlanningInput input, PlanningOptions options, NodeRisks risks)
+{
+    private readonly PlanConstraints constraints = new(input.Constraints);
+    private readonly ILookup<ShardId, PastTransfer> resting = input.PastTransfers.Where(p => (input.Now - p.EndedAt).TotalMinutes < options.SteeringRestMinutes).ToLookup(p => p.Shard);
+    private readonly int[] leaders = [.. input.Scores.Map.Shards.Select((_, shard) => risks.LeaderOf(shard))];
+    private readonly Dictionary<(int Shard, int To), string?> known = [];
+    private Layout? layout;
+
+    /// <summary>Why a member can not take a shard over from the one that led it at the beginning, load aside; null when it can.</summary>
+    public string? WhyNot(int shard, int to)
+    {
+        if (!known.TryGetValue((shard, to), out var why))
+        {
+            var info = input.Scores.Map.Shards[shard];
+            known[(shard, to)] = why = TransferRules.WhyNot(input, constraints, info, leaders[shard], to)
+                ?? (resting.Contains(info.Id) ? $"its leadership was moved less than {Words.Number(options.SteeringRestMinutes)} minutes ago" : null);
+        }
+
+        return why;
+    }
+
+    /// <summary>Who would be pushed out of its comfort zone in network or disk I/O by these transfers together; null where nobody would.</summary>
+    public Limited? Short(IReadOnlyList<PickedTransfer> transfers)
+    {
+        if (input.Scores.Field.Beside.Count == 0)
+        {
+            return null;
+        }
+
+        var now = layout ??= new Layout(input with { UnderWay = [], TransfersUnderWay = [], Scores = input.Scores with { Field = input.Scores.Field.Until(input.Now) } }, options);
+        foreach (var transfer in transfers)
+        {
+            now.Transfer(transfer.Shard, transfer.To);
+        }
+
+        var harmed = transfers.SelectMany(t => now.FacesOf(t.To)).FirstOrDefault(face => face.Resource is not null && face.FirstHarm(face.Scores) >= 0);
+        foreach (var transfer in transfers)
+        {
+            now.Transfer(transfer.Shard, transfer.From);
+        }
+
+        return harmed;
+    }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Steering;
+
+/// <summary>What steering does and what it leaves, in plain words with figures.</summary>
+/// <param name="before">Without the transfers.</param>
+/// <param name="after">With them.</param>
+internal sealed class SteeringWording(ScoreBoard board, NodeRisks before, NodeRisks after, IReadOnlyList<PickedTransfer> picked)
+{
+    /// <summary>Nodes that a plan's reason names.</summary>
+    private const int Named = 3;
+
+    /// <summary>Why there is a plan: who is at risk, and where the plan brings them.</summary>
+    public string Reason()
+    {
+        int[] relieved = [.. before.AtRisk().Where(n => after.Overload(n) < before.Overload(n))];
+        var sentences = relieved.Take(Named).Select(n => $"{Risk(n)}; with the plan {Use(after.Measured(n))}. ");
+        var more = relieved.Length > Named ? $"{relieved.Length - Named} more are relieved too. " : "";
+        return $"{string.Concat(sentences)}{more}{Words.Actions(0, picked.Count)}, nothing is copied.";
+    }
+
+    /// <summary>The transfers with their reasons.</summary>
+    public ImmutableArray<LeaderTransfer> Transfers() => [.. picked.Select((t, i) =>
+    {
+        var (shard, leading) = (board.Map.Shards[t.Shard].Id, board.Nowcast!.Leading[t.Shard]);
+        var why = before.Reach(t.From) <= 1 && picked.Where(o => o.To == t.From).ToArray() is [var other, ..]
+            ? $"{Name(t.From)} is to lead {board.Map.Shards[other.Shard].Id} and makes room for it" : Risk(t.From);
+        var there = after.Measured(t.To) > 0 ? $", and then carries {Use(after.Measured(t.To))}." : ".";
+        return new LeaderTransfer(
+            i + 1, shard, board.Members[t.From].Member.Id, board.Members[t.To].Member.Id, leading.Expected,
+            $"{why}; leading {shard} costs it {Words.Millicores(leading.Measured)}. {Name(t.To)} follows {shard} already, so nothing is copied{there}");
+    })];
+
+    /// <summary>Of the nodes that are still at risk, each shard that they lead, with its emptiest follower and what stands against that.</summary>
+    public IEnumerable<TransferRefusal> Refusals(SteeringRules rules) =>
+        from node in after.AtRisk().ToArray()
+        from shard in after.HeldBy(node).ToArray()
+        where after.LeaderOf(shard) == node && before.LeaderOf(shard) == node
+        from to in after.HoldersOf(shard).ToArray().Where(n => n != node).OrderBy(n => rules.WhyNot(shard, n) is not null).ThenBy(after.Expected).Take(1)
+        select new TransferRefusal(
+            board.Map.Shards[shard].Id, board.Members[node].Member.Id, board.Members[to].Member.Id, rules.WhyNot(shard, to) ?? WhyNoHelp(new PickedTransfer(shard, node, to), rules));
+
+    private string WhyNoHelp(PickedTransfer transfer, SteeringRules rules)
+    {
+        var saved = after.Transfer(transfer.Shard, transfer.To);
+        var (isHarmed, use) = (after.IsHarmed(transfer.To), Use(after.Expected(transfer.To)));
+        after.Transfer(transfer.Shard, transfer.From);
+        return isHarmed ? $"{Name(transfer.To)} would reach {use}, comfort zone {Words.Percent(board.ComfortZone)}"
+            : rules.Short([.. picked, transfer]) is { } other ? $"{other.Name} would leave its comfort zone in {Words.Of(other.Resource)}"
+            : saved <= 0 ? $"it would only shift the risk: {Name(transfer.To)} would reach {use}"
+            : "it would help, but too little for one more transfer";
+    }
+
+    private string Risk(int node) => before.Measured(node) > 1
+        ? $"{Name(node)} carries {Use(before.Measured(node))} of its CPU, comfort zone {Words.Percent(board.ComfortZone)}"
+        : $"{Name(node)} carries {Use(before.Measured(node))} of its CPU and may reach {Use(before.Reach(node))} within {Nowcast.Span.Minutes} minutes, comfort zone {Words.Percent(board.ComfortZone)}";
+
+    private string Use(double ofLimit) => Words.Percent(ofLimit * board.ComfortZone);
+
+    private string Name(int node) => board.Members[node].Member.Name;
+}

@@ -1,0 +1,53 @@
+namespace ShardConsole.ControlPlane.Core.Scoring;
+
+/// <summary>Score of a node: what it leads and follows, and the rest of its process.</summary>
+internal static class NodeScoring
+{
+    /// <summary>The score of one member.</summary>
+    /// <param name="hosted">What it carries, see <see cref="Placement.Hosted"/>.</param>
+    public static NodeScore Score(ScoreInput input, ScoringOptions options, LoadField field, float[] trust, MemberLoad member, IEnumerable<(int Segment, LoadRole Role)> hosted)
+    {
+        var node = member.Member.Id;
+        var sum = new LoadSum(field, member.BaseMillicores);
+        double trustedLoad = 0, load = 0;
+        foreach (var (segment, role) in hosted)
+        {
+            sum.Add(role, segment);
+            var weight = field.Means(role, segment)[0] + 1e-9;
+            trustedLoad += weight * trust[segment];
+            load += weight;
+        }
+
+        var capacity = member.Member.Capacity;
+        var comfort = capacity.CpuMillicores > 0 ? options.ComfortZone * capacity.CpuMillicores : double.NaN;
+        var scores = sum.Scores();
+        var peak = Scorer.PeakStep(sum, field.StepCount);
+        var (crosses, minutes) = Scorer.Over(field, scores, comfort);
+        return new NodeScore(
+            node, member.BaseMillicores, member.Use?.CpuMillicores ?? Attributed(input, hosted), scores, scores[peak],
+            capacity.CpuMillicores > 0 ? scores[peak] / capacity.CpuMillicores : double.NaN, field.Starts[peak], crosses, minutes, comfort - scores[peak],
+            Headroom(options, capacity.MemoryBytes, member.Use?.MemoryBytes),
+            Headroom(options, capacity.DiskBytesPerSecond, member.Use?.DiskBytesPerSecond),
+            Headroom(options, capacity.NetworkBytesPerSecond, member.Use?.NetworkBytesPerSecond),
+            Scorer.Confidence(sum, peak, load > 0 ? trustedLoad / load : 1));
+    }
+
+    private static double Headroom(ScoringOptions options, double capacity, double? use) =>
+        capacity > 0 && use is not null ? (options.ComfortZone * capacity) - use.Value : double.NaN;
+
+    // Measured load of what a node hosts.
+    private static double Attributed(ScoreInput input, IEnumerable<(int Segment, LoadRole Role)> hosted)
+    {
+        double sum = 0;
+        foreach (var (segment, role) in hosted)
+        {
+            var values = role == LoadRole.Lead ? input.Measured.Cpu : input.Measured.FollowerCpu;
+            if (segment < values.Length && float.IsFinite(values[segment]))
+            {
+                sum += values[segment];
+            }
+        }
+
+        return sum;
+    }
+}

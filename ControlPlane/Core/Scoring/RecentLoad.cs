@@ -1,0 +1,46 @@
+namespace ShardConsole.ControlPlane.Core.Scoring;
+
+/// <summary>
+/// The last hour of all segments in buckets, with what it tells of each. That is found when it is first asked for, and once: scores are made every few seconds, a bucket lasts minutes.
+/// Who asks at the same moment finds the same.
+/// </summary>
+/// <param name="columns">[time][segment], oldest first; NaN is a gap.</param>
+internal sealed class RecentLoad(IReadOnlyList<float[]> columns)
+{
+    /// <summary>Buckets that are looked at, the newest.</summary>
+    private const int MostBuckets = 12;
+
+    private readonly Past?[] known = new Past?[columns.Count == 0 ? 0 : columns.Max(c => c.Length)];
+
+    /// <summary>The buckets.</summary>
+    public IReadOnlyList<float[]> Columns => columns;
+
+    /// <summary>What is expected of a segment by this hour and by what is measured now.</summary>
+    /// <param name="now">mcore; NaN unknown.</param>
+    /// <param name="bucketMinutes">Length of a bucket.</param>
+    public ReactiveEstimate Estimate(int segment, float now, double bucketMinutes)
+    {
+        if (segment >= known.Length)
+        {
+            return ReactiveEstimate.Of(now, [], bucketMinutes);
+        }
+
+        var past = known[segment] ??= new Past(Look(segment));
+        return double.IsNaN(past.Estimate.Peak) ? new ReactiveEstimate(now, now, 0) : past.Estimate with { Now = now, Slope = past.Estimate.Slope / bucketMinutes };
+    }
+
+    private ReactiveEstimate Look(int segment)
+    {
+        Span<float> own = stackalloc float[Math.Min(columns.Count, MostBuckets)];
+        for (var i = 0; i < own.Length; i++)
+        {
+            var column = columns[columns.Count - own.Length + i];
+            own[i] = segment < column.Length ? column[segment] : float.NaN;
+        }
+
+        return ReactiveEstimate.Of(float.NaN, own, 1);
+    }
+
+    // A class, so that who reads it finds all of it or none.
+    private sealed record Past(ReactiveEstimate Estimate);
+}

@@ -1,0 +1,67 @@
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Core.Scoring;
+
+/// <summary>A member with what is known of it at the moment.</summary>
+/// <param name="Member">The member.</param>
+/// <param name="Alive">Gossip and reports say that it is there.</param>
+/// <param name="Use">Its process's own use over the last minute; null while unknown.</param>
+internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
+{
+    /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
+    public double BaseMillicores { get; init; }
+}
+
+/// <summary>Load of the last minutes per segment, mcore; NaN = not measured.</summary>
+/// <param name="Cpu">CPU of the leader.</param>
+/// <param name="FollowerCpu">CPU of one follower.</param>
+internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
+{
+    private readonly RecentLoad lead = new([]);
+    private readonly RecentLoad follow = new([]);
+
+    /// <summary>How it came to that: the last hour in buckets of <see cref="BucketMinutes"/>, [time][segment], oldest first; NaN is a gap. Empty: not known, and what is measured now is all there is.</summary>
+    public IReadOnlyList<float[]> RecentCpu { get => lead.Columns; init => lead = new RecentLoad(value); }
+
+    /// <inheritdoc cref="RecentCpu"/>
+    public IReadOnlyList<float[]> RecentFollowerCpu { get => follow.Columns; init => follow = new RecentLoad(value); }
+
+    /// <summary>Length of a recent bucket, minutes.</summary>
+    public double BucketMinutes { get; init; } = 5;
+
+    /// <summary>Load of a segment, 0 or more, mcore; null where it was not measured.</summary>
+    public float? Of(LoadRole role, int segment) =>
+        (role == LoadRole.Lead ? Cpu : FollowerCpu) is var values && segment < values.Length && float.IsFinite(values[segment]) ? Math.Max(0, values[segment]) : null;
+
+    /// <summary>What is expected of a segment without a forecast.</summary>
+    public ReactiveEstimate Estimate(LoadRole role, int segment)
+    {
+        var (measured, recent) = role == LoadRole.Lead ? (Cpu, lead) : (FollowerCpu, follow);
+        return recent.Estimate(segment, segment < measured.Length ? measured[segment] : float.NaN, BucketMinutes);
+    }
+}
+
+/// <summary>What the scores are made from.</summary>
+/// <param name="Now">Model time.</param>
+/// <param name="Map">The map in force.</param>
+/// <param name="Members">All members.</param>
+/// <param name="Measured">The last minutes (five, say).</param>
+/// <param name="Cpu">Newest forecast of the leader's CPU; null before the first.</param>
+/// <param name="FollowerCpu">Newest forecast of one follower's CPU; null: a follower costs nothing.</param>
+internal sealed record ScoreInput(
+    DateTimeOffset Now, ShardMap Map, IReadOnlyList<MemberLoad> Members, MeasuredLoad Measured, ForecastResult? Cpu, ForecastResult? FollowerCpu)
+{
+    /// <summary>Over which model time <see cref="Measured"/> is a mean; null: not known, and the forecast is not compared with it.</summary>
+    public TimeSpan? MeasuredOver { get; init; }
+
+    /// <summary>A forecast from before the last start is kept: it can be shown, and without its spread it cannot be planned with.</summary>
+    public bool HasKeptForecast { get; init; }
+
+    /// <summary>What segments hold and exchange; null: not known, and only CPU is judged.</summary>
+    public MeasuredBytes? Bytes { get; init; }
+
+    /// <summary>What that costs the nodes; null: as it looks at this moment.</summary>
+    public ResourcePrices? Prices { get; init; }
+}

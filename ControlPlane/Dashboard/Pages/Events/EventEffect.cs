@@ -1,0 +1,35 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Events;
+
+/// <summary>What an event does to the forecast: the load of what it concerns with it, and as it would be without. Pure.</summary>
+internal static class EventEffect
+{
+    private const double MillicoresPerCore = 1000;
+
+    /// <summary>The chart; null where the newest forecast does not know the event yet or does not reach it, or nothing is known of its factor.</summary>
+    /// <param name="forecast">Of CPU.</param>
+    public static ChartModel? Of(EventView view, ForecastFrame? forecast)
+    {
+        if (forecast is null || view.IsNew || view.FactorInForce is not { } factor || view.Next.Count == 0 || view.Next[0] >= forecast.Starts[^1] + forecast.Spans[^1]
+            || EventScope.Parse(view.Scope, forecast.Models.Count).Scope is not { } scope)
+        {
+            return null;
+        }
+
+        var (from, to) = (view.Next[0], view.Next[0].AddMinutes(view.Minutes));
+        var known = new AnnouncedEvent(view.Name, from, to, factor, scope.Segments);
+        double[] expected = [.. forecast.Mean.Select(column => (scope.Segments?.Select(s => column[s.Value]) ?? column).Where(float.IsFinite).Sum(v => v / MillicoresPerCore))];
+        var without = expected.Select((load, k) => (double?)(load / known.FactorOf(forecast.Starts[k], forecast.Spans[k]))).ToArray();
+        var times = ChartModels.Millis(forecast.Starts);
+        var peak = Array.IndexOf(expected, expected.Max());
+        return new ChartModel($"effect|{view.Id}|{factor}|{forecast.MadeAt.ToUnixTimeSeconds()}", $"Forecast with {view.Name}, up to {Show.Number(expected[peak])} cores, and without it, {Show.Number(without[peak]!.Value)} then.", "cores")
+        {
+            Series = [new ChartSeries("without it", "text3", "line", times, without, 1.3, true), new ChartSeries("with it", "forecast", "line", times, [.. expected.Select(v => (double?)v)], 2)],
+            Spans = [new ChartSpan(from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds(), EventMonth.Times(factor), "accent")],
+        };
+    }
+}

@@ -1,0 +1,40 @@
+using Microsoft.JSInterop;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
+
+/// <summary>A part of the fleet instead of all: what one node or one shard carries, or the segments that were selected on the map.</summary>
+public sealed partial class HeatmapPage
+{
+    // Of the map's selection, for the table; null: all segments of the view.
+    private HashSet<int>? chosen;
+
+    private string? Part => View.Node ?? (View.Shard == 0 ? null : new ShardId((ushort)View.Shard).ToString());
+
+    private IEnumerable<string> Parts => Nodes.Select(n => n.Name).Concat(Shards.Select(s => s.Id.ToString()));
+
+    /// <summary>Opens what was selected: one segment's drawer, or the table with the forecast of each.</summary>
+    [JSInvokable]
+    public async Task OpenAll(int[] segments)
+    {
+        if (segments.Length == 1)
+        {
+            Open(segments[0]);
+            return;
+        }
+
+        chosen = [.. segments];
+        asTable = false;
+        await ToggleTable();
+    }
+
+    // A name that neither has is left to the map's answer, which says so.
+    private void ShowPart(string? name)
+    {
+        var isShard = ShardId.TryParse(name?.Trim(), out var shard) && Nodes.All(n => n.Name != name!.Trim());
+        Go(View with { Node = isShard || string.IsNullOrWhiteSpace(name) ? null : name.Trim(), Shard = isShard ? shard.Value : 0 });
+    }
+
+    private bool IsShown(int segment, ShardId shard) =>
+        chosen?.Contains(segment) != false && (View.Node is null || NameOf(LeaderOf(shard)) == View.Node) && (View.Shard == 0 || View.Shard == shard.Value);
+}

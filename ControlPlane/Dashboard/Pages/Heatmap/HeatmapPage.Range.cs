@@ -1,0 +1,35 @@
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
+
+/// <summary>Which time the heatmap shows: one of the usual ranges that end with the forecast, or a span by its two ends.</summary>
+public sealed partial class HeatmapPage
+{
+    private const string CustomRange = "custom";
+
+    private bool choosingRange;
+
+    private static string RangeText(string word) => word == CustomRange ? "Custom…" : word[..^1] + "\u00A0" + word[^1];
+
+    // What is shown, as the form's first answer.
+    private (DateTimeOffset From, DateTimeOffset To) Span =>
+        View is { From: { } from, To: { } to } ? (from, to) : (Queries.Summary().Now - View.Range, Queries.Summary().Now.AddHours(View.AheadHours));
+
+    private DateTimeOffset ForecastEnd =>
+        Forecasts.Latest(View.Metric) is { Starts.Count: > 0 } frame && frame.Starts[^1] + frame.Spans[^1] is var end && end > Queries.Summary().Now ? end : Queries.Summary().Now;
+
+    private void PickRange(string word)
+    {
+        choosingRange = word == CustomRange && !choosingRange;
+        if (word != CustomRange)
+        {
+            Go(View with { Range = RangeOf(word), From = null, To = null });
+        }
+    }
+
+    private void ShowRange((DateTimeOffset From, DateTimeOffset To) span)
+    {
+        choosingRange = false;
+        Go(View with { From = span.From, To = span.To });
+    }
+
+    private static TimeSpan RangeOf(string word) => HeatmapView.Parse(n => n == "range" ? word : null).View!.Range;
+}

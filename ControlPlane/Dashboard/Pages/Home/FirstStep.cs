@@ -1,0 +1,25 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
+
+/// <summary>One thing that a new cluster has to come to before the console can say what will be hot.</summary>
+/// <param name="Name">"A forecast".</param>
+/// <param name="Detail">What there is, or what it waits for.</param>
+internal sealed record FirstStep(string Name, bool Done, string Detail)
+{
+    /// <summary>All of them, in the order in which they come. A cluster that has come to all needs no list.</summary>
+    /// <param name="operations">Of all clients in a second; NaN unknown.</param>
+    /// <param name="learnt">Part of the segments whose history is learnt, 0..1.</param>
+    /// <param name="looked">The planner has looked: there is a plan, or an entry that says why there is none.</param>
+    public static IReadOnlyList<FirstStep> Of(ClusterSummary summary, int nodes, double operations, double learnt, bool looked)
+    {
+        var (founded, forecast, loaded) = (summary.ClusterId.Length > 0 && nodes > 0, summary.ForecastAt is not null, operations > 0);
+        return
+        [
+            new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} of {summary.Name}" : "waits for the first nodes to join"),
+            new("Load", loaded || forecast, loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "seen before" : "waits for a client, or for a log of the past"),
+            new("A forecast", forecast, forecast ? "made, and made anew every few minutes" : learnt < 1 ? $"the history is being learnt, {Show.Percent(learnt)} of it so far" : loaded ? "waits for some minutes of load" : "waits for load"),
+            new("A look at the plan", looked, looked ? "the planner looks after each forecast" : "follows the first forecast"),
+        ];
+    }
+}

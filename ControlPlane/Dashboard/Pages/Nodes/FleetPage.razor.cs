@@ -1,0 +1,240 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Dialogs;
+using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.ControlPlane.Dashboard.Theme;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
+
+/// <summary>Who leaves the comfort zone, in which dimension, when?</summary>
+public sealed partial class FleetPage
+{
+    private const int OneScreen = 16;
+    private const string MembersName = "members";
+    private const string ZonesName = "zones";
+
+    /// <summary>Lines that can be told apart in one chart: as many as there are colours.</summary>
+    private const int MostLines = 8;
+
+    private static readonly string[] Views = ["nodes", "shards", ZonesName, MembersName];
+    private static readonly string[] DimensionOrder = ["cpu", "memory", "disk", "network"];
+    private ChartModel? ring;
+    private ChartModel? comfort;
+
+    /// <summary>"nodes", "shards", "zones" or "members".</summary>
+    [SupplyParameterFromQuery(Name = "view")]
+    public string? ViewName { get; set; }
+
+    /// <summary>The node whose row is open.</summary>
+    [SupplyParameterFromQuery(Name = "node")]
+    public string? Node { get; set; }
+
+    /// <summary>Start of the step of the forecast at which the bars stand, ISO 8601; null: now.</summary>
+    [SupplyParameterFromQuery(Name = "at")]
+    public string? AtText { get; set; }
+
+    /// <summary>Only nodes, or shards, of which a column holds this.</summary>
+    [SupplyParameterFromQuery(Name = "find")]
+    public string? Find { get; set; }
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Inject]
+    private IForecastReader Forecasts { get; set; } = null!;
+
+    [Inject]
+    private IMemberQueries MemberQueries { get; set; } = null!;
+
+    [Inject]
+    private IRolloutDesk Rollout { get; set; } = null!;
+
+    [Inject]
+    private IMemberDesk Desk { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private ISnackbar Snackbar { get; set; } = null!;
+
+    private string View => ViewName is "shards" or ZonesName or MembersName ? ViewName : "nodes";
+
+    private List<ZoneRow> Zones => [.. Nodes.GroupBy(n => n.Zone.Length > 0 ? n.Zone : "no zone").OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => ZoneOf(g.Key, [.. g]))];
+
+    private IEnumerable<NodeRow> Lines => Nodes.Count <= MostLines ? Nodes : Nodes.OrderByDescending(n => Dimension(n, "cpu").Peak).Take(MostLines);
+
+    private bool ShowsShards => View == "shards";
+
+    private IReadOnlyList<DateTimeOffset> Steps => Nodes.Select(n => n.CpuStarts.Take(n.CpuPeaks.Count).ToList()).FirstOrDefault(s => s.Count > 0) ?? [];
+
+    // The slider's place while it is dragged, and until the address, which then keeps it, has come back with what was asked for last: an older one would put the slider back.
+    private int? dragged;
+    private string? asked;
+
+    /// <summary>0: now; else the number of the step.</summary>
+    private int AtStep => dragged is { } d ? Math.Clamp(d, 0, Steps.Count)
+        : DateTimeOffset.TryParse(AtText, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? Steps.Count(s => s <= at) : 0;
+
+    private DateTimeOffset? At => AtStep is > 0 and var step ? Steps[step - 1] : null;
+
+    // By name, as everywhere; where they do not fit on a screen, those over a limit come before the others.
+    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, n.State, .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
+
+    private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && s.Peak > s.Threshold)];
+
+    private IReadOnlyList<ShardRow> Crossing => ThresholdWords.Crossing(Shards);
+
+    /// <inheritdoc />
+    protected override void OnParametersSet() => Settle();
+
+    private protected override Task LoadAsync(CancellationToken cancellation)
+    {
+        TakeFleet();
+        var map = Queries.Map();
+        ring = MakeRing(map);
+        comfort = MakeComfort(Forecasts.Latest(LoadMetric.Cpu));
+        return Task.CompletedTask;
+    }
+
+    private ChartModel MakeRing(ShardMap map)
+    {
+        var moved = map.Exceptions.Where(e => e.Segment.Value < map.SegmentCount && map.OwnerOf(e.Segment) == e.Shard).GroupBy(e => e.Shard).ToDictionary(g => g.Key, g => g.Count());
+        var bound = (1 + PlacementRing.DefaultEpsilon) * map.SegmentCount / Math.Max(1, Shards.Count);
+        return new ChartModel($"ring|{map.Epoch}|{Shards.Count}", $"Segments per shard; {Show.Of(moved.Values.Sum(), "segment")} moved for load.", "count")
+        {
+            Categories = [.. Shards.Select(s => s.Id.ToString())],
+            Series =
+            [
+                new ChartSeries("by ring", "text3", "bar", [], [.. Shards.Select(s => (double?)(s.Segments - moved.GetValueOrDefault(s.Id)))]),
+                new ChartSeries("moved for load", "after", "bar", [], [.. Shards.Select(s => (double?)moved.GetValueOrDefault(s.Id))]),
+            ],
+            Limits = [new ChartLimit(bound, "bound", "text2")],
+        };
+    }
+
+    private ChartModel? MakeComfort(ForecastFrame? frame)
+    {
+        if (frame is null || Nodes.All(n => n.CpuPeaks.Count == 0))
+        {
+            return null;
+        }
+
+        var limit = Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).FirstOrDefault(0.7);
+        var highest = Nodes.MaxBy(n => Dimension(n, "cpu").Peak);
+        return new ChartModel($"comfort|{frame.MadeAt.ToUnixTimeSeconds()}|{Nodes.Count}", "Predicted CPU of each node within the planning horizon against the comfort zone.", "percent")
+        {
+            Max = Math.Max(1, Nodes.Max(n => n.CpuPeaks.Count == 0 ? 0 : n.CpuPeaks.Max() / n.Capacity.CpuMillicores)),
+            Limits = [new ChartLimit(limit, Show.Percent(limit), "text2")],
+            Series = [.. Lines.Select(n => new ChartSeries(
+                n.Name, $"node{(IndexOf(n.Id) % Tokens.NodeColours) + 1}", "line", [.. ChartModels.Millis(n.CpuStarts)],
+                [.. n.CpuPeaks.Take(n.CpuStarts.Count).Select(p => ChartModels.Known(p / n.Capacity.CpuMillicores))], ComfortWords.Over(n).Count > 0 ? 2.5 : 1.25)
+            {
+                Tip = n == highest ? $"{n.Name} {Show.Percent(Dimension(n, "cpu").Peak)}" : null,
+            })],
+        };
+    }
+
+    private ZoneRow ZoneOf(string name, List<NodeRow> nodes)
+    {
+        double Mean(Func<NodeRow, double> use)
+        {
+            var known = nodes.FindAll(n => double.IsFinite(use(n)));
+            return known.Count == 0 ? double.NaN : known.Sum(n => use(n) * n.Capacity.CpuMillicores) / Math.Max(1, known.Sum(n => (double)n.Capacity.CpuMillicores));
+        }
+
+        var peaks = Enumerable.Range(0, nodes.Min(n => n.CpuPeaks.Count)).Select(step => nodes.Sum(n => n.CpuPeaks[step])).DefaultIfEmpty(double.NaN).Max();
+        var ids = nodes.ConvertAll(n => n.Id);
+        return new ZoneRow(
+            name, nodes, Mean(n => Dimension(n, "cpu").Now), peaks / Math.Max(1, nodes.Sum(n => (double)n.Capacity.CpuMillicores)), nodes.MaxBy(n => Dimension(n, "cpu").Peak)!,
+            Shards.Count(s => s.Replicas.Count(ids.Contains) * 2 >= s.Replicas.Count && s.Replicas.Count > 0));
+    }
+
+    private string Helps(NodeRow node)
+    {
+        var cpu = Dimension(node, "cpu");
+        return cpu.PeakAfterPlan < cpu.Peak ? $"The plan that waits brings its peak from {Show.Percent(cpu.Peak)} to {Show.Percent(cpu.PeakAfterPlan)}."
+            : ComfortWords.Over(node).Count > 0 ? "No plan that waits relieves it: the planner found no better place within the limits, or has not looked yet."
+            : double.IsFinite(cpu.Peak) ? $"Nothing is needed: it stays at {Show.Percent(cpu.Peak)} or less." : "There is no forecast to judge it by.";
+    }
+
+    private static string TripsOf(NodeRow node) => node.RoundTripMicros.Count == 0 ? "not measured yet"
+        : $"{Show.Duration(TimeSpan.FromMicroseconds(node.RoundTripMicros.Values.Min()))} – {Show.Duration(TimeSpan.FromMicroseconds(node.RoundTripMicros.Values.Max()))}";
+
+    private bool IsOver(int step) => Nodes.Any(n => n.Dimensions.Any(d => step < d.PerStep.Count && d.PerStep[step] > d.ComfortZone));
+
+    // What is not predicted stays at what is measured.
+    private double AtOf(DimensionUse use) => AtStep > 0 && AtStep <= use.PerStep.Count ? use.PerStep[AtStep - 1] : use.Now;
+
+    private static string? RateOf(NodeRow node, string name) => name switch
+    {
+        _ when node.Use == new NodeUse(0, 0, 0, 0) => null,
+        "memory" => Show.Bytes(node.Use.MemoryBytes),
+        "disk" => Show.ByteRate(node.Use.DiskBytesPerSecond),
+        "network" => Show.ByteRate(node.Use.NetworkBytesPerSecond),
+        _ => null,
+    };
+
+    private void KeepAt(ChangeEventArgs e)
+    {
+        dragged = int.TryParse(e.Value as string, CultureInfo.InvariantCulture, out var step) ? step : 0;
+        var at = At?.ToString("yyyy-MM-ddTHH:mmZ", CultureInfo.InvariantCulture);
+        asked = at ?? "";
+        Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("at", at), new NavigationOptions { ReplaceHistoryEntry = true });
+        Settle();
+    }
+
+    private void Settle()
+    {
+        if (asked == (AtText ?? ""))
+        {
+            (dragged, asked) = (null, null);
+        }
+    }
+
+    private void Go(string? view, string? node) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(
+        new Dictionary<string, object?> { ["view"] = (view ?? View) is "nodes" ? null : view ?? View, ["node"] = node }));
+
+    private async Task AddAsync()
+    {
+        var parameters = new DialogParameters<AddNodeDialog>
+        {
+            { x => x.Do, async (zone, reason) => await Desk.AddAsync(zone, UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
+            { x => x.Administrator, IsAdministrator ? UserName : null },
+        };
+        var dialog = await Dialogs.ShowAsync<AddNodeDialog>("Add a node", parameters, DialogLook.Form);
+        if (await dialog.Result is { Canceled: false })
+        {
+            Snackbar.Tell("A node starts and joins by itself");
+        }
+    }
+
+    private async Task ReplicasAsync(ShardId shard)
+    {
+        var parameters = new DialogParameters<ReplicaDialog>
+        {
+            { x => x.Shard, shard },
+            { x => x.Lead, async (to, reason) => await Rollout.LeadAsync(shard, MemberQueries.Replicas(GroupId.Of(shard))?.FirstOrDefault(r => r.IsPreferredLeader)?.Node ?? default, IdOf(to), UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
+            { x => x.Do, async (from, to, reason) => await Desk.ReplaceAsync(GroupId.Of(shard), IdOf(from), IdOf(to), UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
+        };
+        var dialog = await Dialogs.ShowAsync<ReplicaDialog>($"Replicas of {shard}", parameters, DialogLook.Form);
+        if (await dialog.Result is { Canceled: false })
+        {
+            Snackbar.Tell($"The replicas of {shard} are being changed");
+        }
+
+        NodeId IdOf(string name) => name.Length > 0 ? MemberQueries.Member(name)?.Id ?? default : default;
+    }
+
+    private static DimensionUse Dimension(NodeRow node, string name) =>
+        node.Dimensions.FirstOrDefault(d => d.Name == name) ?? new DimensionUse(name, double.NaN, double.NaN, null, double.NaN, 0.7);
+
+    /// <summary>The nodes of a zone together. Use is the share of their whole CPU; Stranded counts shards without a majority if the zone were lost.</summary>
+    private sealed record ZoneRow(string Name, List<NodeRow> Nodes, double Now, double Peak, NodeRow Highest, int Stranded);
+}

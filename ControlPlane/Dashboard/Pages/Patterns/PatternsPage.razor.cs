@@ -1,0 +1,127 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Components;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Patterns;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
+
+/// <summary>What must stay together, which keys are hot, and how does the traffic repeat?</summary>
+public sealed partial class PatternsPage
+{
+    private const int Rows = 20;
+
+    /// <summary>Room that a digit of a segment's number takes in a cell of the matrix.</summary>
+    private const double DigitWidth = 6.5;
+
+    /// <summary>Free space above and below the shards of the graph.</summary>
+    private const double Air = 8;
+
+    private static readonly string[] DayNames = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+    private static readonly string[] Views = ["graph", "matrix"];
+    private static readonly string[] Kinds = ["pairs", "chains"];
+
+    private PatternSummary? summary;
+    private ShardMap map = ShardMap.Empty;
+    private IReadOnlyList<ClumpView> clumps = [];
+    private IReadOnlyList<ChainView> chains = [];
+    private IReadOnlyList<HotKeyView> keys = [];
+    private PatternGraph pairGraph = new([], [], []);
+    private PatternGraph chainGraph = new([], [], []);
+    private SeasonProfile seasons = new(0, [], double.NaN, double.NaN, -1, -1);
+    private double together = double.NaN;
+    private int cutClumps;
+
+    [Inject]
+    private IPatternQueries PatternQueries { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    /// <summary>"graph" or "matrix".</summary>
+    [SupplyParameterFromQuery(Name = "view")]
+    public string? View { get; set; }
+
+    /// <summary>"pairs" or "chains": what is drawn.</summary>
+    [SupplyParameterFromQuery(Name = "show")]
+    public string? Shown { get; set; }
+
+    [Inject]
+    private ISeasonQueries SeasonQueries { get; set; } = null!;
+
+    // What is found changes with hours, not with seconds.
+    private protected override TimeSpan Throttle => TimeSpan.FromSeconds(5);
+
+    private bool IsChains => Shown == Kinds[1];
+
+    private PatternGraph Graph => IsChains ? chainGraph : pairGraph;
+
+    private string Between => IsChains ? "then" : "and";
+
+    private string Drawn => (IsChains, View == "matrix") switch
+    {
+        (true, true) => "a cell: the segment of its column was used after that of its row",
+        (true, false) => "segments in their shards; an arrow leads to what was used next on the same connection",
+        (false, true) => "segments by segments; a cell is two segments that one connection used within a second",
+        _ => "segments in their shards; a line is two segments that one connection used within a second",
+    };
+
+    private bool IsEmpty => Loaded && summary is { Accesses: <= 0 } && seasons.Peak < 0;
+
+    private protected override async Task LoadAsync(CancellationToken cancellation)
+    {
+        summary = PatternQueries.Summary();
+        map = Queries.Map();
+        clumps = PatternQueries.ClumpViews();
+        chains = PatternQueries.ChainViews(null);
+        keys = PatternQueries.HotKeys(null, Rows);
+        var links = PatternQueries.LinkViews(null);
+        (pairGraph, chainGraph) = (PatternGraph.Of(links, map), PatternGraph.OfChains(chains, map));
+        together = PatternWords.StaysTogether(links, map);
+        cutClumps = clumps.Count(c => PatternWords.ShardCount(c.Segments, map) > 1);
+        seasons = await SeasonQueries.SeasonsAsync(Queries.Summary().Now, Zone.Zone, cancellation);
+    }
+
+    private void Go(string name, string? value) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter(name, value), replace: true);
+
+    private static string N(double value) => value.ToString("0.##", CultureInfo.InvariantCulture);
+
+    private static string SegmentUrl(int segment) => $"{Urls.Patterns}?{Urls.SegmentParameter}={segment.ToString(CultureInfo.InvariantCulture)}";
+
+    /// <summary>The level of a cell for the style sheet: 0 at the quietest hour, 100 % at the busiest one.</summary>
+    private string? LevelOf(double value)
+    {
+        if (double.IsNaN(value))
+        {
+            return null;
+        }
+
+        var (low, high) = (seasons.HourOfWeek[seasons.Trough], seasons.HourOfWeek[seasons.Peak]);
+        return string.Create(CultureInfo.InvariantCulture, $"--level:{(high > low ? 8 + (92 * (value - low) / (high - low)) : 50):0}%");
+    }
+
+    // Razor keeps the tag "text" for itself, so the one of SVG is built here.
+    private static RenderFragment Name(string text, double x, double y) => builder =>
+    {
+        builder.OpenElement(0, "text");
+        builder.AddAttribute(1, "class", "pg-name");
+        builder.AddAttribute(2, "x", N(x));
+        builder.AddAttribute(3, "y", N(y));
+        builder.AddAttribute(4, "text-anchor", "middle");
+        builder.AddContent(5, text);
+        builder.CloseElement();
+    };
+
+    private static RenderFragment SegmentLinks(IReadOnlyList<SegmentId> segments, string between = " ") => builder =>
+    {
+        for (var i = 0; i < segments.Count; i++)
+        {
+            builder.AddContent(0, i == 0 ? "" : between);
+            builder.OpenElement(1, "a");
+            builder.AddAttribute(2, "href", SegmentUrl(segments[i].Value));
+            builder.AddContent(3, segments[i].ToString());
+            builder.CloseElement();
+        }
+    };
+}

@@ -1,0 +1,180 @@
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Calls;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Dialogs;
+using ShardConsole.ControlPlane.Dashboard.Text;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Plans;
+
+/// <summary>What is waiting for me?</summary>
+public sealed partial class PlansPage
+{
+    private static readonly string[] States = ["all", "waiting", "scheduled", "running", "past"];
+    private IReadOnlyList<PlanSummary> plans = [];
+    private IReadOnlyList<AutoApplyPolicy> policies = [];
+    private ChartModel? busiest;
+    private bool making;
+
+    /// <summary>"waiting", "scheduled", "running" or "past"; null: all.</summary>
+    [SupplyParameterFromQuery(Name = "state")]
+    public string? State { get; set; }
+
+    [Inject]
+    private IPlanDesk Plans { get; set; } = null!;
+
+    [Inject]
+    private ISettingsDesk Settings { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private ISnackbar Snackbar { get; set; } = null!;
+
+    private string? StateWord => States.Skip(1).Contains(State) ? State : null;
+
+    private IEnumerable<PlanSummary> Shown => plans.Where(p => StateWord is null || StateOf(p) == StateWord).OrderBy(p => Rank(p.State)).ThenByDescending(p => p.MadeAt);
+
+    // Of looks in a row that found nothing to do for one reason, the newest says it all.
+    private (List<PastRow> Rows, int Alike) Past
+    {
+        get
+        {
+            var all = Ended;
+            var rows = all.Where((row, i) => i == 0 || !row.IsNothing || !all[i - 1].IsNothing || Labels.Headline(row.Why) != Labels.Headline(all[i - 1].Why)).ToList();
+            return (rows, all.Count - rows.Count);
+        }
+    }
+
+    private List<PastRow> Ended => [.. Shown.Where(p => !IsCard(p)).Select(p => new PastRow(
+        Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.Moves + p.Transfers + p.Replacements, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
+        p.PeakAfter, p.IsForLoad, p.Kind, p.DecidedBy ?? Show.Nothing, p.Came))];
+
+    private List<NamedCall> Calls => !CanOperate ? [] :
+    [
+        new("Make a plan now", new ApiCall("POST", "/api/v1/plans", "{}")),
+        .. Shown.Where(p => p.State == PlanState.Scheduled).Select(p => new NamedCall($"Undo schedule of plan {Labels.ShortId(p.Id)}", new ApiCall("POST", $"/api/v1/plans/{p.Id}/unschedule"))),
+    ];
+
+    private string Answer
+    {
+        get
+        {
+            var waiting = plans.Where(p => p.State == PlanState.Proposed).ToArray();
+            var scheduled = plans.Count(p => p.State == PlanState.Scheduled);
+            var running = plans.Count(p => p.State == PlanState.Running);
+            var first = waiting.Length == 0
+                ? "Nothing waits for you."
+                : $"{Show.Sentence(Show.Word(waiting.Length))} {(waiting.Length == 1 ? "plan waits" : "plans wait")} for you{Until(waiting)}.";
+            var others = new List<string>();
+            if (scheduled > 0)
+            {
+                others.Add($"{Show.Word(scheduled)} scheduled");
+            }
+
+            if (running > 0)
+            {
+                others.Add($"{Show.Word(running)} running");
+            }
+
+            return $"{first} {(others.Count == 0 ? "" : $"{Show.Sentence(string.Join(", ", others))}. ")}{Planned}";
+        }
+    }
+
+    // When the last look was: it follows each forecast.
+    private string Planned => !Settings.Current().Values.PlanAfterForecast ? "Plans are made only when somebody asks for one."
+        : Queries.Summary() is { ForecastAt: { } at, Now: var now } ? $"The planner looks after each forecast, the last one: {Zone.Age(at, now)}." : "";
+
+    private string Until(PlanSummary[] waiting)
+    {
+        var (now, it) = (Queries.Summary().Now, waiting.Length == 1 ? "it" : "the first");
+        return waiting.Min(p => p.UsefulUntil) is not { } until ? ""
+            : until > now ? $" until {Zone.When(until, now)}, when {it} would come too late"
+            : $"; what {it} is for was due at {Zone.When(until, now)}";
+    }
+
+    private protected override async Task LoadAsync(CancellationToken cancellation)
+    {
+        plans = await Plans.ListAsync(cancellation);
+        policies = await Plans.PoliciesAsync(cancellation);
+        TakeFleet();
+        busiest = plans.FirstOrDefault(p => p.State == PlanState.Proposed && p.IsForLoad) is { } waits ? PlanCharts.Busiest(Nodes, waits.Id) : null;
+    }
+
+    private string StateText(string state) => state switch
+    {
+        "all" => $"All {plans.Count}",
+        _ => $"{Show.Sentence(state)} {plans.Count(p => StateOf(p) == state)}",
+    };
+
+    private void Go(string state) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("state", state == "all" ? null : state));
+
+    private async Task MakeAsync()
+    {
+        making = true;
+        var outcome = await Plans.MakeAsync(UserName, null, Gone);
+        making = false;
+        await ReloadAsync();
+        var isNeeded = plans.All(p => p.Id != outcome.Id || p.State != PlanState.NothingToDo);
+        Snackbar.Tell(!outcome.Done ? outcome.Detail : isNeeded ? "Made a plan" : "Nothing to do: the newest entry says why", outcome.Done ? Severity.Normal : Severity.Warning);
+    }
+
+    private async Task ApproveAsync(PlanSummary plan, DateTimeOffset? at)
+    {
+        var dialog = await Dialogs.ShowAsync<ApproveDialog>(
+            $"Schedule plan {Labels.ShortId(plan.Id)}", new DialogParameters<ApproveDialog> { { x => x.PlanId, plan.Id }, { x => x.StartAt, at }, { x => x.By, UserName } },
+            new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
+        if (await dialog.Result is { Canceled: false, Data: string done })
+        {
+            Snackbar.Tell($"{done} plan {Labels.ShortId(plan.Id)}");
+        }
+
+        await ReloadAsync();
+    }
+
+    private async Task RejectAsync(PlanSummary plan)
+    {
+        await RejectPlan.AskAsync(Dialogs, Snackbar, Plans, plan, null, UserName, Gone);
+        await ReloadAsync();
+    }
+
+    private async Task UnscheduleAsync(PlanSummary plan)
+    {
+        var outcome = await Plans.UnscheduleAsync(plan.Id, UserName, Gone);
+        Snackbar.Tell(outcome.Done ? $"Plan {Labels.ShortId(plan.Id)} waits again" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
+        await ReloadAsync();
+    }
+
+    // The state beside it says already that there is nothing to do.
+    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText((plan.Drift ?? plan.Reason).Replace("Nothing to do: ", "", StringComparison.Ordinal), plan.MadeAt));
+
+    private string StateWords(PlanSummary plan) => plan.State == PlanState.Scheduled && plan.StartAt is { } at ? $"Scheduled {Zone.When(at, Queries.Summary().Now)}" : plan.State.Label();
+
+    private static bool IsCard(PlanSummary plan) => StateOf(plan) != "past";
+
+    private static string StateOf(PlanSummary plan) => plan.State switch
+    {
+        PlanState.Proposed => "waiting",
+        PlanState.Approved or PlanState.Scheduled => "scheduled",
+        PlanState.Running => "running",
+        _ => "past",
+    };
+
+    private static int Rank(PlanState state) => state switch { PlanState.Proposed => 0, PlanState.Running => 1, PlanState.Approved or PlanState.Scheduled => 2, _ => 3 };
+
+    // A tenth more than promised is more than the forecast's own error.
+    private static bool IsMissed(double? promised, double? came) => came > 1.1 * promised;
+
+    private static string MovesText(PlanSummary plan) =>
+        plan.State is PlanState.Halted or PlanState.Failed ? $"{plan.MovesDone} of {plan.Moves + plan.Transfers + plan.Replacements}" : Show.Count(plan.Moves + plan.Transfers + plan.Replacements);
+
+    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string Kind, string By, PlanAftermath? Came)
+    {
+        public bool IsNothing => State == PlanState.NothingToDo.Label();
+    }
+}

@@ -1,0 +1,243 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Models;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Dashboard.Calls;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Live;
+using ShardConsole.ControlPlane.Dashboard.Text;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Quality;
+
+/// <summary>Can I trust the forecast? Kept forecasts against what came, for the fleet, a node or a shard.</summary>
+public sealed partial class QualityPage
+{
+    private const int WeakRows = 8;
+
+    /// <summary>Hours that must have been compared before anything is said of them: of less a skill is chance.</summary>
+    private const int LeastHours = 6;
+    private static readonly string[] Ranges = ["24h", "7d", "4w"];
+    private static readonly string[] Models = [Experts.Auto, .. Experts.Names.Select(ModelWords.Of)];
+    private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
+    private static readonly string[] MetricNames = [.. Metrics.Select(m => m.Label())];
+
+    private ForecastFrame? frame;
+    private ChartModel? fan;
+    private ChartModel? skillChart;
+    private ChartModel? coverageChart;
+    private ChartModel? weightChart;
+    private HorizonReport? whole;
+    private (LoadMetric Metric, string? Scope) wholeOf;
+    private readonly Dictionary<int, string> habits = [];
+    private QualityReport? kept;
+    private string? keptOf;
+    private IReadOnlyList<int> asked = [];
+    private bool running;
+
+    // Whoever reads what was learnt waits for the forecast that is being made.
+    private bool isForecasting;
+    private (string? Scope, string? Range, string? Metric) shown;
+
+    /// <summary>"24h", "7d" or "4w".</summary>
+    [SupplyParameterFromQuery(Name = "range")]
+    public string? Range { get; set; }
+
+    /// <summary>A shard, a node or the number of a segment; null: the fleet.</summary>
+    [SupplyParameterFromQuery(Name = "scope")]
+    public string? Scope { get; set; }
+
+    /// <summary>A <see cref="LoadMetric"/>; null: CPU.</summary>
+    [SupplyParameterFromQuery(Name = "metric")]
+    public string? MetricName { get; set; }
+
+    [Inject]
+    private IForecastReader Forecasts { get; set; } = null!;
+
+    [Inject]
+    private IHistoryReader Measured { get; set; } = null!;
+
+    [Inject]
+    private IHorizonQueries Horizons { get; set; } = null!;
+
+    [Inject]
+    private IQualityReader Quality { get; set; } = null!;
+
+    [Inject]
+    private ISettingsDesk Settings { get; set; } = null!;
+
+    [Inject]
+    private IEventDesk Calendar { get; set; } = null!;
+
+    [Inject]
+    private ISnackbar Snackbar { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    // It reads days of history: every ten seconds is soon enough for figures that move by the hour, every minute where it is weeks.
+    private protected override TimeSpan Throttle => TimeSpan.FromSeconds(Days == 1 ? 10 : 60);
+
+    private LoadMetric Metric => Enum.TryParse<LoadMetric>(MetricName, true, out var metric) && Metrics.Contains(metric) ? metric : LoadMetric.Cpu;
+
+    private int? Forced => Experts.NumberOf(Settings.Current().Values.ForecastModel);
+
+    private string RangeWord => Ranges.Contains(Range) ? Range! : Ranges[0];
+
+    private int Days => RangeWord switch
+    {
+        "7d" => 7,
+        "4w" => 28,
+        _ => 1,
+    };
+
+    private int? Segment => int.TryParse(Scope, out var number) && number >= 0 && number < Queries.Map().SegmentCount ? number : null;
+
+    private string[] Scopes => ["Fleet", .. Nodes.Select(n => n.Name), .. Shards.Select(s => s.Id.ToString())];
+
+    private bool IsKnown => SegmentScope.Of(Scope, Queries) is not null;
+
+    private string Past => $"the last {RangeWord.Insert(RangeWord.Length - 1, " ")}";
+
+    // What both calls of this page ask about.
+    private string Query => $"metric={Metric.ToString().ToLowerInvariant()}{(Scope is null ? "" : $"&scope={Uri.EscapeDataString(Scope)}")}";
+
+    private string ScopeWord => Segment is { } segment ? $"Segment {segment}" : Scope ?? "Fleet";
+
+    private int Reactive => frame is null ? 0 : asked.Count(s => s < frame.Errors.Length && Scorer.IsWeak(frame.Errors[s]));
+
+    // Of the widest band, an hour ahead.
+    private double Caught => whole?.Horizons.FirstOrDefault(h => h.LeadMinutes == 60)?.Coverage[^1] ?? double.NaN;
+
+    private List<NamedCall> Calls =>
+    [
+        new NamedCall("Against what came", new ApiCall("GET", $"/api/v1/forecasts/quality?{Query}&days={Days}")),
+        .. CanOperate ?
+        [
+            new NamedCall("Forecast now", new ApiCall("POST", "/api/v1/forecasts")),
+            .. BacktestCard.Calls(Metric),
+        ] : (NamedCall[])[],
+        .. IsAdministrator ? [new NamedCall("Model", new ApiCall("PUT", "/api/v1/settings", JsonSerializer.Serialize(new { forecastModel = Settings.Current().Values.ForecastModel }), Settings.Current().Etag))] : (NamedCall[])[],
+    ];
+
+    // The others follow CPU, and their segments are planned as its forecast says.
+    private bool IsLearnt => Metric == LoadMetric.Cpu || whole is not null || isForecasting;
+
+    private string NoHorizons => !IsLearnt
+        ? $"{Metric.Label()} follow CPU by their ratio to it. They are learnt and judged by themselves where the console was started with --forecast-metrics."
+        : whole is null && isForecasting ? "A forecast is being made. What its errors tell is shown when it is done."
+        : "Too little came true yet to judge.";
+
+    private List<WeakRow> Weakest
+    {
+        get
+        {
+            if (frame is not { Q50.Count: > 0 } f)
+            {
+                return [];
+            }
+
+            var rows = asked.Where(s => s < f.Errors.Length && float.IsFinite(f.Errors[s])).Select(s => new WeakRow(s, 1 - f.Errors[s], f.Q50.Max(q => (double)q[s]), Queries.Summary().PlanningReactive is not null || Scorer.IsWeak(f.Errors[s]))).ToList();
+            var floor = rows.Count == 0 ? 0 : rows.Average(r => r.Peak) / 2;
+            return [.. rows.Where(r => r.Peak >= floor).OrderBy(r => r.Skill).ThenBy(r => r.Segment).Take(WeakRows)];
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task OnParametersSetAsync()
+    {
+        // By a control of this page, a link as that of the segment's drawer, or the browser's way back.
+        if (Loaded && (Scope, Range, MetricName) != shown)
+        {
+            await ReloadAsync();
+        }
+    }
+
+    private protected override async Task LoadAsync(CancellationToken cancellation)
+    {
+        shown = (Scope, Range, MetricName);
+        TakeFleet();
+        (frame, asked) = (Forecasts.Latest(Metric), SegmentScope.Of(Scope, Queries) ?? []);
+        if (frame is null || !IsKnown)
+        {
+            fan = null;
+            return;
+        }
+
+        // What is said of another scope is not said of this one while its own is on its way.
+        var report = Horizons.HorizonsAsync(Metric, Scope is null ? null : asked, cancellation);
+        whole = await report.SoonOr(wholeOf == (Metric, Scope) ? whole : null);
+        (wholeOf, isForecasting) = ((Metric, Scope), !report.IsCompleted);
+        int[] weak = [.. Weakest.Select(w => w.Segment)];
+        foreach (var (segment, habit) in weak.Zip(await Horizons.HabitsAsync(Metric, weak, cancellation).SoonOr([])))
+        {
+            habits[segment] = habit;
+        }
+
+        (skillChart, coverageChart, weightChart) = (null, null, null);
+        if (whole is { } learnt && learnt.Horizons.Any(h => double.IsFinite(h.Skill)))
+        {
+            var made = $"{frame.MadeAt.ToUnixTimeSeconds()}|{Scope}|{Metric}";
+            (skillChart, coverageChart, weightChart) = (HorizonCharts.Skill(learnt, made), HorizonCharts.Coverage(learnt, made), HorizonCharts.Weights(learnt, made));
+        }
+
+        await ComparePastAsync(cancellation);
+    }
+
+    private async Task ComparePastAsync(CancellationToken cancellation)
+    {
+        var step = Days > 1 ? TimeSpan.FromHours(1) : ForecastInput.Bucket;
+        var now = Queries.Summary().Now;
+        var to = new DateTimeOffset(now.Ticks - (now.Ticks % step.Ticks), TimeSpan.Zero);
+        var from = to.AddDays(-Days);
+        var history = await Measured.ReadAsync(Metric, from, to, step, cancellation);
+        var day = await Forecasts.ForecastOfThePastAsync(Metric, TimeSpan.FromHours(24), from, to, cancellation);
+        var words = $"Measured {Metric.Label()} of {ScopeWord}, what had been forecast a day before, and the forecast of the next day.";
+        var key = $"{Scope}|{RangeWord}|{Metric}|{now.ToUnixTimeSeconds() / 60}|{frame!.MadeAt.ToUnixTimeSeconds()}";
+        fan = QualityFan.Of(Metric, PastLoad.Of(history, day, asked), frame, Forecasts.LatestResult(Metric), asked, now, key, words) with { Spans = QualityFan.Events(await Calendar.ListAsync(now, cancellation), now) };
+
+        // Only a new forecast brings something new to compare.
+        var compared = $"{Query}|{Days}|{frame.MadeAt.ToUnixTimeSeconds()}";
+        if (compared != keptOf)
+        {
+            var over = now.AddHours(-1);
+            (kept, keptOf) = (await Quality.QualityAsync(Metric, over.AddDays(-Days), over, Scope is null ? null : asked, cancellation), compared);
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        running = true;
+        var made = await Trigger.RunNowAsync(Gone);
+        running = false;
+        Snackbar.Add(made ? "Forecast made" : "There is no history to forecast from yet");
+        await ReloadAsync();
+    }
+
+    private async Task ForceAsync(string model)
+    {
+        var (view, number) = (Settings.Current(), Array.IndexOf(Models, model) - 1);
+        var outcome = await Settings.SaveAsync(
+            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Switches[number] }, view.Etag, UserName, "chosen on the page of forecast quality", Gone);
+        Snackbar.Add(!outcome.Done ? outcome.Detail : number < 0 ? "All models are combined again" : $"Forced {model}: it forecasts alone until it is let go", outcome.Done ? Severity.Normal : Severity.Warning);
+        if (outcome.Done)
+        {
+            await RunAsync();
+        }
+    }
+
+    // Habits are read in a moment, and say nothing of a segment that is not hard.
+    private string WhyWeak(WeakRow row) => habits.GetValueOrDefault(row.Segment) is not { } habit ? Show.Nothing : habit.Length > 0 ? habit : row.Skill > 0 ? "nothing unusual" : "repeating yesterday does as well";
+
+    private static string Better(double skill) => skill >= 0 ? $"{Show.Change(skill)} better" : $"{Show.Percent(-skill)} worse";
+
+    private static LoadMetric MetricOf(string label) => Metrics.First(m => m.Label() == label);
+
+    private static string Tone(double skill) => skill <= 0 ? "warn" : "";
+
+    private void Go(string name, string? value) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter(name, value), replace: true);
+
+    private sealed record WeakRow(int Segment, double Skill, double Peak, bool Reactive);
+}

@@ -1,0 +1,208 @@
+using System.Net.Sockets;
+using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Api.Webhooks;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard;
+using ShardConsole.ControlPlane.Fleets.Agents;
+using ShardConsole.ControlPlane.Fleets.Demo;
+using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.ControlPlane.Hosting.Jobs;
+using ShardConsole.ControlPlane.Load.AccessLog;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Import;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Backtesting;
+using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Rollout;
+using ShardConsole.ControlPlane.Sharding.WhatIf;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Hosting;
+
+/// <summary>Builds and runs the control plane: a list of what it is made of.</summary>
+internal static class ControlPlaneHost
+{
+    /// <summary>Runs until it is stopped. Exit code.</summary>
+    /// <exception cref="StartupException">It cannot start.</exception>
+    public static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, CancellationToken cancellation)
+    {
+        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, WebRootPath = "wwwroot" });
+        HostSettings.AddConfiguration(builder.Configuration, flags);
+        var settings = HostSettings.Read(builder.Configuration);
+        if (RunOptions.Idle(flags, settings.Fleet.IsSimulated) is { } idle)
+        {
+            throw new StartupException(idle);
+        }
+
+        var tls = settings.ControlPlane.HasTls ? TlsFiles.Load(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey, TimeProvider.System.GetUtcNow()) : null;
+        settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
+        ListenCheck.Check(settings.ControlPlane.ListenUrls);
+        using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
+        FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null);
+        DataRegistration.Migrate(folder);
+        var clock = new ModelClock(
+            TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
+
+        AddLogging(builder.Logging);
+        builder.WebHost.UseUrls(settings.ControlPlane.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
+        builder.WebHost.UseStaticWebAssets();
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            if (tls is not null)
+            {
+                kestrel.ConfigureHttpsDefaults(https => (https.ServerCertificate, https.ServerCertificateChain) = (tls.Certificate, tls.Chain));
+            }
+        });
+        AddAll(builder.Services, settings, folder, clock);
+
+        await using var app = builder.Build();
+        UseAll(app, settings.Intake, settings.Security);
+        var started = await HostStart.TryAsync(
+            app,
+            async () =>
+            {
+                await StartAsync(app, settings.ControlPlane, cancellation);
+                await SayWhereAsync(app, settings.Security, cancellation);
+            },
+            cancellation);
+        if (started && !await HostStop.WaitAsync(app, cancellation))
+        {
+            await Console.Error.WriteLineAsync("Not everything had ended in time; the next start continues as after a crash.");
+        }
+
+        return Environment.ExitCode;
+    }
+
+    /// <summary>All that the control plane is made of.</summary>
+    internal static void AddAll(IServiceCollection services, HostSettings settings, DataFolder folder, ModelClock clock)
+    {
+        services.AddSingleton(settings.ControlPlane);
+        services.AddSingleton(settings.Scoring);
+        services.AddSingleton(settings.Forecasting);
+        services.AddModelClock(clock);
+        services.AddData(folder);
+        if (!settings.Fleet.IsSimulated)
+        {
+            services.AddLocalCluster(settings.LocalCluster, folder.Path);
+        }
+
+        services.AddHistory(settings.History);
+        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path));
+        services.AddPatterns(settings.Patterns);
+        services.AddCalendar();
+        services.AddJobs(settings.Jobs);
+        services.AddImport(settings.Import);
+        services.AddDemo(settings.ControlPlane, settings.Demo);
+        services.AddSecurity(settings.Security, folder);
+        services.AddApproval(settings.Approval, settings.Planning);
+        services.AddRollout(settings.Rollout);
+        services.AddSettings();
+        services.AddWhatIf(settings.WhatIf);
+        services.AddBacktests();
+        services.AddWebhooks(settings.Webhooks, settings.ControlPlane.Name);
+        services.AddApi(settings.Api);
+        services.AddDashboard();
+    }
+
+    /// <summary>What a request passes, in this order; each step relies on those before it.</summary>
+    internal static void UseAll(WebApplication app, IntakeOptions intake, SecurityOptions security)
+    {
+        TrustedProxies.Use(app, security.TrustedProxies);
+        SecurityHeaders.Use(app);
+        app.UseExceptionHandler(Urls.Error);
+        app.UseWhen(
+            context => HttpMethods.IsGet(context.Request.Method) && context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
+                && !context.Request.Path.StartsWithSegments("/api"),
+            pages => pages.UseStatusCodePagesWithReExecute(Urls.NotFound));
+        app.UseApiErrors();
+        app.UseDashboardFiles();
+        app.UseWhen(IsPage, pages =>
+        {
+            // Only an unknown address gets the page that says so; other refusals have pages or words of their own.
+            pages.UseStatusCodePagesWithReExecute(Urls.NotFound);
+            pages.Use(async (http, next) =>
+            {
+                await next(http);
+                if (http.Response.StatusCode != StatusCodes.Status404NotFound && http.Features.Get<IStatusCodePagesFeature>() is { } feature)
+                {
+                    feature.Enabled = false;
+                }
+            });
+        });
+
+        // Only here: a route of the packaged files matches every name with an extension, and would keep the console's own files behind the sign-in.
+        app.UseRouting();
+        app.UseIntakeBodies(intake);
+        app.UseAuthentication();
+        app.UseAuthorization();
+        app.UseRateLimiter();
+        app.MapIntake();
+        app.MapSecurity();
+        app.MapApi();
+        app.MapJobs();
+        app.MapDashboard();
+    }
+
+    /// <summary>A person's browser asks for a page, not a program for an answer.</summary>
+    private static bool IsPage(HttpContext http) =>
+        HttpMethods.IsGet(http.Request.Method) && !http.Request.Path.StartsWithSegments("/api")
+        && http.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.Ordinal);
+
+    private static void AddLogging(ILoggingBuilder logging)
+    {
+        logging.ClearProviders();
+        logging.AddSimpleConsole(console =>
+        {
+            console.SingleLine = true;
+            console.UseUtcTimestamp = true;
+            console.TimestampFormat = "HH:mm:ss ";
+        });
+
+        // Why a host does not start it logs with the whole stack, and throws it too: that is told, in one line where it is foreseen.
+        logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
+
+        // It warns that the keys of the sign-in cookie are not encrypted where they lie. They lie in the data folder, beside the cluster key and the
+        // password hashes: who may read that folder needs no cookie.
+        logging.AddFilter("Microsoft.AspNetCore.DataProtection.KeyManagement.XmlKeyManager", LogLevel.Error);
+
+        // A browser that still has the cookie of a former data folder is answered with a new one; nothing failed.
+        logging.AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.None);
+    }
+
+    /// <summary>Prints the console's address, and while there is no administrator the link that creates one.</summary>
+    private static async Task SayWhereAsync(WebApplication app, SecurityOptions security, CancellationToken cancellation)
+    {
+        var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
+        foreach (var address in addresses)
+        {
+            Console.WriteLine($"Console at {address}");
+        }
+
+        if (await SecurityRegistration.SetupLinkAsync(app.Services, addresses.FirstOrDefault() ?? "", cancellation) is { } link)
+        {
+            Console.WriteLine($"First sign-in (works once, for {security.SetupLinkMinutes} min): {link}");
+        }
+    }
+
+    private static async Task StartAsync(WebApplication app, ControlPlaneOptions options, CancellationToken cancellation)
+    {
+        try
+        {
+            await app.StartAsync(cancellation);
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            throw new StartupException($"{options.ListenUrls} cannot be listened at: {e.Message} Stop what uses it, or choose another with --port or --bind.");
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using ShardConsole.ControlPlane.Fleets.Simulated;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Hosting;
+
+/// <summary>Looks whether a data folder is of the kind that is asked for before anything is started, so that a game day in a real cluster's folder, or the other way round, is one clear line.</summary>
+internal static class FolderCheck
+{
+    /// <summary>Returns where nothing is wrong; which real cluster it is shows only when its nodes answer.</summary>
+    /// <param name="simulated">The simulated fleet that is to be started; null for real nodes.</param>
+    /// <exception cref="StartupException">The folder is another fleet's.</exception>
+    public static void Check(DataFolder folder, SimulatedOptions? simulated)
+    {
+        var isGameDay = folder.ClusterId.StartsWith(SimulatedOptions.ClusterIdPrefix, StringComparison.Ordinal);
+        if (folder.ClusterId.Length == 0 || (simulated is null ? !isGameDay : folder.ClusterId == simulated.ClusterId))
+        {
+            return;
+        }
+
+        throw new StartupException(
+            simulated is null ? $"{folder.Path} holds a game day. Start it with --fleet simulated, or name another folder with --data."
+            : isGameDay ? $"{folder.Path} holds a game day of other nodes or segments ({folder.ClusterId}). Name another folder with --data, or say the same --nodes and --segments."
+            : $"{folder.Path} holds the history of a real cluster ({folder.ClusterId}). Name another folder for the game day with --data.");
+    }
+}

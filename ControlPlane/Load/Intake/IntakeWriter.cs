@@ -1,0 +1,29 @@
+using System.Data.Common;
+using ShardConsole.ControlPlane.Load.History;
+
+namespace ShardConsole.ControlPlane.Load.Intake;
+
+/// <summary>Writes what the intake took to the history, every <see cref="HistoryOptions.FlushSeconds"/>.</summary>
+internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions options, TimeProvider realTime, ILogger<IntakeWriter> log)
+{
+    /// <summary>Goes on until it is cancelled. What comes after that is the caller's to write.</summary>
+    public async Task KeepWritingAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(options.FlushSeconds), realTime);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            try
+            {
+                await intake.FlushAsync(stopping);
+            }
+            catch (DbException e)
+            {
+                // Nothing is lost yet: all of it is written with the next turn.
+                NotWritten(log, e.Message);
+            }
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The history could not be written ({Reason}); it is tried again")]
+    private static partial void NotWritten(ILogger logger, string reason);
+}

@@ -1,0 +1,260 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Load.Intake;
+
+/// <summary>
+/// The load of the last moments (a moving mean over <see cref="IntakeOptions.LiveSeconds"/> real seconds), hot keys and the measured cost of
+/// operations. Safe for concurrent use.
+/// </summary>
+internal sealed class LiveLoad(int segments, IntakeOptions options)
+{
+    private readonly Lock gate = new();
+    private readonly Dictionary<LoadMetric, float[]> rates = [];
+    private readonly float[] scanned = [.. Enumerable.Repeat(float.NaN, segments)];
+    private readonly HotKeySketch?[] hotKeys = new HotKeySketch?[segments];
+    private readonly OperationCost cost = new();
+    private readonly CostModel prices = new(segments);
+    private readonly Dictionary<NodeId, NodeUse> uses = [];
+    private readonly Dictionary<NodeId, NodeBase> bases = [];
+    private double p99Micros;
+    private (double Requests, double CpuMicros) total;
+
+    /// <summary>Last known keys and bytes.</summary>
+    public SegmentLevels Levels { get; } = new(segments);
+
+    /// <summary>Number of segments.</summary>
+    public int Segments => segments;
+
+    /// <summary>Real seconds that the present load is a mean over.</summary>
+    public double Seconds => options.LiveSeconds;
+
+    /// <summary>What operations of a segment cost, by the regression over all reports.</summary>
+    public OperationPrices PricesOf(SegmentId segment)
+    {
+        lock (gate)
+        {
+            return prices.Of(segment.Value);
+        }
+    }
+
+    /// <summary>The 99th percentile of service time, ms: of the segments' own, weighted by their operations. NaN while nothing was served.</summary>
+    public double ClientP99Ms
+    {
+        get
+        {
+            lock (gate)
+            {
+                return p99Micros > 0 ? p99Micros / 1000 : double.NaN;
+            }
+        }
+    }
+
+    /// <summary>Costs of operations, µs.</summary>
+    public (double Read, double Write, double Follow) Cost
+    {
+        get
+        {
+            lock (gate)
+            {
+                return cost.Current();
+            }
+        }
+    }
+
+    /// <summary>Requests of all reports so far, and what they cost the leaders.</summary>
+    public (double Requests, double CpuMicros) Total
+    {
+        get
+        {
+            lock (gate)
+            {
+                return total;
+            }
+        }
+    }
+
+    /// <summary>Takes a report that was turned into a slice.</summary>
+    public void Add(LoadReport report, LoadSlice slice)
+    {
+        lock (gate)
+        {
+            var weight = 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
+            foreach (var (metric, values) in slice.Metrics)
+            {
+                AddRates(Of(metric), values, weight);
+            }
+
+            AddScanned(report, slice, weight);
+
+            AddCost(report);
+            AddLatency(report, weight);
+            AddUse(report, weight);
+            AddBase(report);
+            foreach (var sample in report.Samples)
+            {
+                if (sample.Segment.Value < segments && sample.Key is { Length: > 0 } key)
+                {
+                    (hotKeys[sample.Segment.Value] ??= new HotKeySketch(options.HotKeys, options.HotKeySamples)).Add(key);
+                }
+            }
+        }
+    }
+
+    /// <summary>Present rate (level for Keys and DataBytes) per segment; NaN where nothing was reported.</summary>
+    public float[] Now(LoadMetric metric)
+    {
+        lock (gate)
+        {
+            return (float[])Of(metric).Clone();
+        }
+    }
+
+    /// <summary>Keys a second that scans walk in a segment, now; 0 where nothing was reported.</summary>
+    public double ScannedNow(SegmentId segment)
+    {
+        lock (gate)
+        {
+            return scanned[segment.Value] is var rate && float.IsNaN(rate) ? 0 : rate;
+        }
+    }
+
+    /// <summary>A node's own use, as a moving mean; null before its first report.</summary>
+    public NodeUse? UseOf(NodeId node)
+    {
+        lock (gate)
+        {
+            return uses.GetValueOrDefault(node);
+        }
+    }
+
+    /// <summary>What a node's process uses beside its segments as a rule, mcore; 0 while unknown.</summary>
+    public double BaseOf(NodeId node)
+    {
+        lock (gate)
+        {
+            return bases.GetValueOrDefault(node)?.Millicores ?? 0;
+        }
+    }
+
+    /// <summary>The hottest keys of a segment.</summary>
+    public IReadOnlyList<HotKey> HotKeys(SegmentId segment, int count)
+    {
+        lock (gate)
+        {
+            return hotKeys[segment.Value]?.Top(count) ?? [];
+        }
+    }
+
+    private static void AddRates(float[] means, Dictionary<int, SegmentRate> values, double weight)
+    {
+        foreach (var (segment, (rate, covers)) in values)
+        {
+            if (covers)
+            {
+                AddRate(ref means[segment], rate, weight);
+            }
+        }
+    }
+
+    private static void AddRate(ref float mean, float rate, double weight) => mean = float.IsNaN(mean) ? rate : mean + (float)(weight * (rate - mean));
+
+    // Of all segments that the node serves: one that the report does not list was not scanned.
+    private void AddScanned(LoadReport report, LoadSlice slice, double weight)
+    {
+        var walked = new Dictionary<int, float>();
+        foreach (var load in report.Segments.Where(l => l.ScannedKeys > 0))
+        {
+            walked[load.Segment.Value] = load.ScannedKeys * 1000f / report.BucketMs;
+        }
+
+        foreach (var (segment, (_, covers)) in slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [])
+        {
+            if (covers)
+            {
+                AddRate(ref scanned[segment], walked.GetValueOrDefault(segment), weight);
+            }
+        }
+    }
+
+    private void AddCost(LoadReport report)
+    {
+        var (read, written, micros) = (report.Segments.Sum(s => s.Reads), report.Segments.Sum(s => s.Writes), report.Segments.Sum(s => s.CpuMicros));
+        total = (total.Requests + read + written, total.CpuMicros + micros);
+        cost.Add(read, written, micros);
+        foreach (var load in report.Segments)
+        {
+            if (load.Segment.Value < segments)
+            {
+                prices.Add(load.Segment.Value, new Operations(load.Reads, load.Writes, (load.BytesIn + load.BytesOut) / 1024.0, load.ScannedKeys), load.CpuMicros);
+            }
+        }
+
+        var writes = Of(LoadMetric.Writes);
+        double followed = 0, spent = 0;
+        foreach (var load in report.Segments)
+        {
+            if (load.FollowerCpuMicros > 0 && writes[load.Segment.Value] > 0)
+            {
+                followed += writes[load.Segment.Value] * report.BucketMs / 1000.0;
+                spent += load.FollowerCpuMicros;
+            }
+        }
+
+        if (followed > 0)
+        {
+            cost.AddFollower(followed, spent);
+        }
+    }
+
+    private void AddUse(LoadReport report, double weight)
+    {
+        var use = report.Status.Use;
+        uses[report.Node] = !uses.TryGetValue(report.Node, out var mean) ? use : new NodeUse(
+            mean.CpuMillicores + (weight * (use.CpuMillicores - mean.CpuMillicores)),
+            use.MemoryBytes,
+            mean.DiskBytesPerSecond + (weight * (use.DiskBytesPerSecond - mean.DiskBytesPerSecond)),
+            mean.NetworkBytesPerSecond + (weight * (use.NetworkBytesPerSecond - mean.NetworkBytesPerSecond)));
+    }
+
+    private void AddBase(LoadReport report)
+    {
+        if (!bases.TryGetValue(report.Node, out var usual))
+        {
+            usual = bases[report.Node] = new NodeBase();
+        }
+
+        var attributed = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
+        usual.Add(report.Sequence * report.BucketMs, report.BucketMs, report.Status.Use.CpuMillicores - attributed);
+    }
+
+    private void AddLatency(LoadReport report, double weight)
+    {
+        double operations = 0, sum = 0;
+        foreach (var load in report.Segments)
+        {
+            operations += load.Reads + load.Writes;
+            sum += (load.Reads + load.Writes) * (double)load.LatencyP99Micros;
+        }
+
+        if (operations > 0)
+        {
+            p99Micros = p99Micros == 0 ? sum / operations : p99Micros + (weight * ((sum / operations) - p99Micros));
+        }
+    }
+
+    private float[] Of(LoadMetric metric)
+    {
+        if (!rates.TryGetValue(metric, out var means))
+        {
+            means = rates[metric] = new float[segments];
+            Array.Fill(means, float.NaN);
+        }
+
+        return means;
+    }
+}

@@ -1,0 +1,209 @@
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Prediction.Scores;
+
+/// <summary>
+/// Keeps the newest scores: as the cluster stands, and as it would be after the newest plan that waits or runs. Safe for concurrent use;
+/// the cluster's watch refreshes it.
+/// </summary>
+internal sealed class ScoreKeeper(
+    IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, HistoryStore history, ModelClock clock,
+    Func<PlanRow, Plan> planOf)
+{
+    /// <summary>However slow forecasts come, none is planned by that is older than this, model minutes.</summary>
+    private const double MostMinutes = 360;
+
+    /// <summary>Part that one look has in what nodes are taken to need of their resources: what they write in a moment says little.</summary>
+    private const double PriceWeight = 0.02;
+
+    private volatile ScoreBoard? newest;
+    private volatile ScoreBoard? afterPlan;
+    private volatile ScoreBoard? outlook;
+    private volatile MeasuredLoad recent = new([], []);
+    private volatile float[] dataDayAgo = [];
+    private volatile ResourcePrices? prices;
+    private DateTimeOffset recentUntil;
+    private DateTimeOffset? seen;
+    private double achievedMinutes;
+
+    /// <summary>The newest scores; null until the cluster was measured.</summary>
+    public ScoreBoard? Newest => newest;
+
+    /// <summary>
+    /// The newest scores by the limits in force. They are made anew where a limit has changed since the last: a plan that was made for the new one would be judged by the old. Null until
+    /// the cluster was measured.
+    /// </summary>
+    public ScoreBoard? Current
+    {
+        get
+        {
+            var limits = settings.Now.Scoring;
+            return newest is { } board && board.ThresholdMillicores == limits.ThresholdMillicores && board.ComfortZone == limits.ComfortZone ? board : newest = Score();
+        }
+    }
+
+    /// <summary>
+    /// What the newest forecast says, as far as it reaches, even where it is too old or too poor to plan by: for showing, not for deciding. The same as
+    /// <see cref="Newest"/> where that is predicted, or where there is no forecast of the time ahead.
+    /// </summary>
+    public ScoreBoard? Outlook => outlook;
+
+    /// <summary>The same after the newest plan that is proposed, approved, scheduled or running; null where there is none.</summary>
+    public ScoreBoard? AfterPlan => afterPlan;
+
+    /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
+    public ResourcePrices? Prices => prices;
+
+    /// <summary>Raised when load over a limit is measured that the forecast does not see. Handlers must not block.</summary>
+    public event Action? Surprised;
+
+    /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
+    public event Action? Refreshed;
+
+    /// <summary>The limits that scores are judged by.</summary>
+    public ScoringOptions Options => settings.Now.Scoring;
+
+    /// <summary>Scores made now from the present map and load; null until the cluster was measured.</summary>
+    public ScoreBoard? Score() => Score(fleet.State.Map);
+
+    /// <summary>The same under other limits, for asking what they would change.</summary>
+    public ScoreBoard? Score(ScoringOptions limits) => Score(fleet.State.Map, limits: limits);
+
+    /// <summary>Makes the scores anew.</summary>
+    public async Task RefreshAsync(CancellationToken cancellation)
+    {
+        var map = fleet.State.Map;
+        ObservePace();
+        await ReadRecentAsync(cancellation);
+        ObservePrices(map);
+        var before = newest?.Unforeseen;
+        newest = Score(map);
+        if (before is null && newest?.Unforeseen is not null)
+        {
+            Surprised?.Invoke();
+        }
+
+        Refreshed?.Invoke();
+        outlook = newest is { Reactive: not null } ? Score(map, show: true) ?? newest : newest;
+        var plan = await NewestPlanAsync(cancellation);
+        afterPlan = plan is null || outlook is not { } now || InputOf(After(map, plan), show: true) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
+    }
+
+    // What a segment's load is taken to be where no forecast speaks for it: the hour before now, read again when a bucket is over.
+    private async Task ReadRecentAsync(CancellationToken cancellation)
+    {
+        var until = ForecastInput.Floor(clock.GetUtcNow());
+        if (until == recentUntil)
+        {
+            return;
+        }
+
+        var lead = await history.ReadAsync(LoadMetric.Cpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
+        var follow = await history.ReadAsync(LoadMetric.FollowerCpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
+        recent = new MeasuredLoad([], []) { RecentCpu = lead.Values, RecentFollowerCpu = follow.Values, BucketMinutes = ForecastInput.Bucket.TotalMinutes };
+        var (dayAgo, hour) = (until.AddDays(-1), TimeSpan.FromHours(1));
+        dataDayAgo = (await history.ReadAsync(LoadMetric.DataBytes, dayAgo, dayAgo + hour, hour, cancellation)).Values.FirstOrDefault() ?? [];
+        recentUntil = until;
+    }
+
+    private void ObservePrices(ShardMap map)
+    {
+        if (InputOf(map) is { } input && ResourcePrices.Of(input, Placement.Alive(input.Members)) is { } now)
+        {
+            prices = prices?.Toward(now, PriceWeight) ?? now;
+        }
+    }
+
+    /// <summary>
+    /// How old a forecast really gets before the next one comes. On a slow or busy machine that is more than the schedule says, and a limit that no
+    /// forecast can keep would make planning reactive for ever.
+    /// </summary>
+    private void ObservePace()
+    {
+        if (forecasts.Latest(LoadMetric.Cpu)?.MadeAt is not { } made || seen == made)
+        {
+            return;
+        }
+
+        var now = clock.GetUtcNow();
+        achievedMinutes = Math.Min(MostMinutes, 1.25 * ((now - (seen ?? made)).TotalMinutes + (now - made).TotalMinutes));
+        seen = made;
+    }
+
+    /// <summary>Who owns and leads what when a plan is carried out.</summary>
+    public static ShardMap After(ShardMap map, Plan plan)
+    {
+        foreach (var transfer in plan.Transfers)
+        {
+            if (map.Find(transfer.Shard) is { } shard && shard.Replicas.Contains(transfer.To))
+            {
+                map = map.Apply(new ReplicasChanged(shard.Id, shard.Replicas, transfer.To));
+            }
+        }
+
+        foreach (var one in plan.Replacements)
+        {
+            if (map.Find(one.Shard) is { } shard && shard.Replicas.Contains(one.From) && !shard.Replicas.Contains(one.To))
+            {
+                map = map.Apply(new ReplicasChanged(shard.Id, [.. shard.Replicas.Where(r => r != one.From).Append(one.To).Order()], shard.PreferredLeader == one.From ? one.To : shard.PreferredLeader));
+            }
+        }
+
+        foreach (var move in plan.Moves)
+        {
+            if (move.Segment.Value < map.SegmentCount && map.Find(move.To) is not null)
+            {
+                map = map.Apply(new SegmentMoved(move.Segment, move.To, move.Reason));
+            }
+        }
+
+        return map;
+    }
+
+    private ScoreBoard? Score(ShardMap map, bool show = false, ScoringOptions? limits = null)
+    {
+        var options = limits ?? settings.Now.Scoring;
+        return InputOf(map, show) is { } input ? Scorer.Run(input, options, show ? null : Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes)) : null;
+    }
+
+    // After a restart the forecast that was kept is shown until the next one is there, here as on the heatmap.
+    private ForecastResult? Shown(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
+
+    private ScoreInput? InputOf(ShardMap map, bool show = false)
+    {
+        if (intake.Live is not { } live || map.SegmentCount != live.Segments)
+        {
+            return null;
+        }
+
+        var members = fleet.State.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id)) { BaseMillicores = live.BaseOf(n.Id) }).ToList();
+        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu) };
+        Func<LoadMetric, ForecastResult?> forecastOf = show ? Shown : forecasts.LatestResult;
+        return new ScoreInput(clock.GetUtcNow(), map, members, measured, forecastOf(LoadMetric.Cpu), forecastOf(LoadMetric.FollowerCpu))
+        {
+            HasKeptForecast = forecasts.Latest(LoadMetric.Cpu) is not null,
+            MeasuredOver = clock.ToModel(TimeSpan.FromSeconds(live.Seconds)),
+            Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), dataDayAgo),
+            Prices = prices,
+        };
+    }
+
+    private async Task<Plan?> NewestPlanAsync(CancellationToken cancellation)
+    {
+        byte[] open = [(byte)PlanState.Proposed, (byte)PlanState.Approved, (byte)PlanState.Scheduled, (byte)PlanState.Running];
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        var row = await db.Plans.AsNoTracking().Where(p => open.Contains(p.State)).OrderByDescending(p => p.MadeAt).FirstOrDefaultAsync(cancellation);
+        return row is null ? null : planOf(row);
+    }
+}

@@ -1,0 +1,18 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Adds the making, keeping and approving of plans.</summary>
+internal static class ApprovalRegistration
+{
+    /// <summary>Adds <see cref="IPlanDesk"/> and the job that plans after each forecast.</summary>
+    public static IServiceCollection AddApproval(this IServiceCollection services, ApprovalOptions options, PlanningOptions planning) => services
+        .AddSingleton(options).AddSingleton(planning).AddSingleton<PlanStore>().AddSingleton<PlanMaker>().AddSingleton<ReplacementPlans>().AddSingleton<MembershipPlans>().AddSingleton<PlanCheck>().AddSingleton<ICourseDesk, CourseDesk>()
+        .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
+        .AddSingleton<ISettingsDesk, SettingsDesk>().AddSingleton<Func<PlanRow, Plan>>(row => PlanRecord.Contents(row).Plan)
+        .AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
+}

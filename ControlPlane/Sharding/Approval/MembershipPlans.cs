@@ -1,0 +1,262 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Members.Core;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>
+/// Proposes plans of kind "membership": the segments that the placement ring gives to the shards of a member that joined, or takes from those that go with one. They are approved,
+/// scheduled, carried out and looked at as plans for load are; the cluster itself never moves a segment. The replicas of a member that is dead, or that somebody wants empty, get such a
+/// plan too.
+/// </summary>
+internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, ModelClock clock)
+{
+    /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
+    private const int CertainLooks = 3;
+
+    private readonly Dictionary<string, int> looksOver = [];
+
+    /// <summary>Proposes the plan of a member that waits to be filled, or is to be emptied. Id of the outcome is the plan's.</summary>
+    /// <param name="replicas">Its replicas go to others; so they do where it is dead.</param>
+    public async Task<Outcome> MakeAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        if (replicas || state.Find(node) is not { IsServing: true })
+        {
+            return await ReplaceAsync(state, node, by, cancellation);
+        }
+
+        var (name, empties) = (state.Find(node)?.Member.Name ?? node.ToString(), state.Draining.Contains(node));
+        IReadOnlyList<RingMove> Ring(MemoryLeft? left) => empties ? RingPlanner.Empty(state, node, left) : RingPlanner.Fill(state, node, left);
+        var ring = Ring(Memory());
+        var (moves, whyNot) = Allowed(state, ring, empties);
+        var full = Ring(null).Count - ring.Count is > 0 and var stay ? $"no node has memory left for {stay} {(stay == 1 ? "segment" : "segments")}" : null;
+        if (moves.Count == 0)
+        {
+            return new Outcome("nothing-to-do", $"No segment is to go to {name} or from it: {whyNot ?? full ?? "its shards have their share, or none of them is to go"}.", name);
+        }
+
+        var kept = (whyNot is null ? "" : $", as far as constraints let it ({whyNot})") + (full is null ? "" : $", but {full}");
+        var plan = empties
+            ? PlanOf(state, moves, $"Empties the shards that go with {name}{kept}", emptied: node)
+            : PlanOf(state, moves, $"Fills the shards that came with {name}{kept}");
+        if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
+        {
+            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+        }
+
+        await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], ""), by, cancellation);
+        return new Outcome(null, plan.Reason, plan.Hash);
+    }
+
+    /// <summary>The plan of the same member as an older one was for, from what is known now.</summary>
+    public Task<Outcome> RefreshAsync(StoredPlan old, Actor by, CancellationToken cancellation)
+    {
+        var plan = old.Plan;
+        var member = !plan.Preconditions.Emptied.IsNone ? plan.Preconditions.Emptied
+            : plan.Replacements.Length > 0 ? plan.Replacements[0].From
+            : fleet.State.Map.Find(plan.Moves[0].To)?.PreferredLeader ?? default;
+        return MakeAsync(member, plan.Replacements.Length > 0, by, cancellation);
+    }
+
+    /// <summary>
+    /// Proposes by itself what a look shows to be due: for a member whose shards own nothing yet, and for a drained one whose shards still own something. What a person rejected is not
+    /// proposed again by itself; one who wants it after all asks.
+    /// </summary>
+    public async Task LookAsync(CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        await EndAsync(state, cancellation);
+        foreach (var node in state.Nodes.Where(n => n.IsServing).Select(n => n.Id))
+        {
+            var empties = state.Draining.Contains(node);
+            var due = empties ? RingPlanner.Leaving(state, node).Count > 0 : OwnsNothing(state, node) && RingPlanner.Waiting(state, node).Count > 0;
+            if (due && !await IsKnownAsync(state, node, empties, cancellation))
+            {
+                await MakeAsync(node, false, PlanJob.By, cancellation);
+            }
+        }
+
+        foreach (var dead in replacements.Due(state))
+        {
+            if (!await IsReplacedAsync(state, dead, cancellation))
+            {
+                await ReplaceAsync(state, dead, PlanJob.By, cancellation);
+            }
+        }
+    }
+
+    /// <summary>The segments and replicas that a plan moved go back to where they came from, as a plan of its own. Id of the outcome is that plan's.</summary>
+    public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        var ended = done.Moves.Where(m => m.Outcome == "done").Select(m => m.Number).ToHashSet();
+        var back = done.Plan.Moves.Where(m => ended.Contains(m.Number) && state.Map.OwnerOf(m.Segment) == m.To && state.Map.Find(m.From) is not null)
+            .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved it from {m.From}; that is taken back.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
+        var replicas = replacements.Back(state, done);
+        if (done.State is not (PlanState.Done or PlanState.Failed or PlanState.Halted) || back.Count + replicas.Count == 0)
+        {
+            return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}, and {back.Count + replicas.Count} of its segments and replicas are where it moved them: only what an ended plan has moved can be taken back, replicas only to members that serve.", done.Id);
+        }
+
+        var plan = PlanOf(state, back, $"Takes back plan {done.Id[..4]}", replicas);
+        var bytes = plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes);
+        await plans.ProposeAsync(plan, new PlanFindings(bytes, null, null, 0, 0, 1, null, null, [], [], "") { MadeFrom = done.Id }, by, cancellation);
+        return new Outcome(null, plan.Reason, plan.Hash);
+    }
+
+    /// <summary>Proposes the moves that bring segments together in one shard. Id of the outcome is the plan's.</summary>
+    public async Task<Outcome> GatherAsync(Gathered found, IReadOnlyList<SegmentId> segments, Actor by, CancellationToken cancellation)
+    {
+        if (found.Moves.Count == 0)
+        {
+            return new Outcome("nothing-to-do", found.Why);
+        }
+
+        var plan = PlanOf(fleet.State, [.. found.Moves.Select(m => new RingMove(m.Segment, m.From, found.To, $"It is to be in one shard with the others of segments {string.Join(", ", segments.Order())}; {found.To} takes all of them."))],
+            $"Brings segments {string.Join(", ", segments.Order())} together in {found.To}");
+        if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
+        {
+            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+        }
+
+        await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], "") { Only = [.. segments.Select(s => (int)s.Value)] }, by, cancellation);
+        return new Outcome(null, plan.Reason, plan.Hash);
+    }
+
+    /// <summary>The plan without some of its moves and replacements, in its place. Id of the outcome is the new plan's.</summary>
+    public async Task<Outcome> EditAsync(StoredPlan from, IReadOnlyList<Move> kept, IReadOnlyList<ReplicaReplacement> replicas, string reason, Actor by, CancellationToken cancellation)
+    {
+        var plan = new Plan(
+            PlanKinds.Membership, clock.GetUtcNow(), fleet.State.Map.Epoch, reason, [.. kept.Select((m, i) => m with { Number = i + 1 })], from.Plan.Preconditions,
+            Replacements: [.. replicas.Select((r, i) => r with { Number = kept.Count + i + 1 })]);
+        await plans.ProposeAsync(plan, from.Findings with { Bytes = plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes), MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
+        return new Outcome(null, plan.Reason, plan.Hash);
+    }
+
+    /// <summary>Ends plans for drains that are over, and those that fill shards which are to go: what they would still move is to stay.</summary>
+    private async Task EndAsync(FleetState state, CancellationToken cancellation)
+    {
+        var over = (await OpenAsync(cancellation)).Where(p => WhyOver(state, p) is not null).ToList();
+        foreach (var id in looksOver.Keys.Except(over.Select(p => p.Id)).ToList())
+        {
+            looksOver.Remove(id);
+        }
+
+        foreach (var plan in over.Where(p => (looksOver[p.Id] = looksOver.GetValueOrDefault(p.Id) + 1) >= CertainLooks))
+        {
+            await plans.ChangeAsync(plan, plan.State == PlanState.Running ? PlanState.Halted : PlanState.Stale, clock.GetUtcNow(), PlanJob.By, WhyOver(state, plan)!, null, cancellation);
+        }
+    }
+
+    /// <summary>Why a plan has lost what it was for; null: it goes on.</summary>
+    private static string? WhyOver(FleetState state, StoredPlan plan)
+    {
+        // What a running plan has moved is done, also where the rollout has not looked yet: a member that is to leave may be quicker.
+        var left = plan.Moves.Where(m => m.Outcome is null && m.Number <= plan.Plan.Moves.Length).Select(m => plan.Plan.Moves[m.Number - 1])
+            .Where(m => plan.State != PlanState.Running || state.Map.OwnerOf(m.Segment) != m.To).ToList();
+        var (node, open) = (plan.Plan.Preconditions.Emptied, left.Select(m => m.From).ToHashSet());
+        return left.Count == 0 ? null
+            : left.TrueForAll(m => state.Map.Find(m.To) is null || state.Retiring.Contains(m.To)) ? "the shards that it fills go with their member"
+            : node.IsNone ? null
+            : state.Find(node) is not { Member.Name: var name } ? "the member has left"
+            : !state.Draining.Contains(node) ? $"the drain of {name} has ended"
+            : open.Overlaps(state.Retiring) ? null : $"the shards of {name} stay: others hold their replicas now";
+    }
+
+    private async Task<Outcome> ReplaceAsync(FleetState state, NodeId node, Actor by, CancellationToken cancellation)
+    {
+        var name = state.Find(node)?.Member.Name ?? node.ToString();
+        var found = replacements.Search(state, node);
+        if (found.Replacements.Count == 0)
+        {
+            var why = found.Refusals.Count > 0 ? $": {found.Refusals[0].Shard}: {found.Refusals[0].Reason}" : ": it holds none";
+            return new Outcome("nothing-to-do", $"No replica of {name} can go to another member{why}.", name);
+        }
+
+        var plan = new Plan(
+            PlanKinds.Membership, clock.GetUtcNow(), state.Map.Epoch, $"{(found.Replacements[0].Cause == ReplacementCause.Dead ? "Replaces the replicas of" : "Empties")} {name}: {Words.Actions(0, 0, found.Replacements.Count)} on {found.Replacements.Select(r => r.To).Distinct().Count()} others.",
+            [], ReplacementPlans.Preconditions(state, found.Replacements), Replacements: [.. found.Replacements]);
+        if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
+        {
+            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+        }
+
+        await plans.ProposeAsync(plan, PlanFindings.Of(found), by, cancellation);
+        return new Outcome(null, plan.Reason, plan.Hash);
+    }
+
+    // What constraints forbid is left out; where the shards are to be empty it goes to another place that they allow.
+    private (IReadOnlyList<RingMove> Moves, string? WhyNot) Allowed(FleetState state, IReadOnlyList<RingMove> moves, bool empties)
+    {
+        if (replacements.Constraints is not { Count: > 0 } constraints)
+        {
+            return (moves, null);
+        }
+
+        var owned = state.Map.Owners.CountBy(o => o).ToDictionary();
+        IReadOnlyList<ShardId> others = !empties ? [] : [.. state.Map.Shards.Where(s => !state.Retiring.Contains(s.Id) && state.Find(s.PreferredLeader) is { IsServing: true } && !state.Draining.Contains(s.PreferredLeader))
+            .OrderBy(s => owned.GetValueOrDefault(s.Id)).ThenBy(s => s.Id).Select(s => s.Id)];
+        var (allowed, whyNot) = AllowedMoves.Of(state.Map, moves.ToDictionary(m => m.Segment, m => m.To), constraints, others);
+        return ([.. moves.Where(m => allowed.ContainsKey(m.Segment)).Select(m => m with { To = allowed[m.Segment] })], whyNot);
+    }
+
+    private Plan PlanOf(FleetState state, IReadOnlyList<RingMove> moves, string reason, IReadOnlyList<ReplicaReplacement>? replicas = null, NodeId emptied = default)
+    {
+        var back = replicas ?? [];
+        var peaks = (scores.Newest?.Segments ?? []).ToDictionary(s => s.Segment, s => s.Peak);
+        var bytes = intake.Live?.Now(LoadMetric.DataBytes);
+        var shards = moves.SelectMany(m => new[] { m.From, m.To }).Distinct().Order().ToImmutableArray();
+        ImmutableArray<NodeId> members = [.. shards.Select(s => state.Map.Find(s)!.PreferredLeader).Distinct().Order()];
+
+        // What a member brings or takes away does not hang on a forecast: no peak is a precondition.
+        var givers = moves.Select(m => m.From).Distinct().Count();
+        var segments = $"{moves.Count} {(moves.Count == 1 ? "segment" : "segments")} from {givers} {(givers == 1 ? "shard" : "shards")} to {moves.Select(m => m.To).Distinct().Count()}";
+        string[] parts = [.. moves.Count > 0 || back.Count == 0 ? new[] { segments } : [], .. back.Count > 0 ? new[] { Words.Actions(0, 0, back.Count) } : []];
+        return new Plan(
+            PlanKinds.Membership, clock.GetUtcNow(), state.Map.Epoch, $"{reason}: {string.Join("; ", parts)}.",
+            [.. moves.Select((m, i) => new Move(i + 1, m.Segment, m.From, m.To, Known(peaks.GetValueOrDefault(m.Segment)), BytesOf(bytes, m.Segment), m.Reason))],
+            ReplacementPlans.Preconditions(state, back, new PlanPreconditions(shards, members, 1, [])) with { Emptied = emptied },
+            Replacements: [.. back.Select((r, i) => r with { Number = moves.Count + i + 1 })]);
+    }
+
+    private MemoryLeft? Memory() => scores.Newest is { } board && intake.Live?.Now(LoadMetric.DataBytes) is { } bytes && bytes.Length == fleet.State.Map.SegmentCount
+        ? new MemoryLeft(board.Nodes.ToDictionary(n => n.Node, n => n.MemoryHeadroomBytes), s => BytesOf(bytes, s)) : null;
+
+    private static double Known(double value) => double.IsFinite(value) ? value : 0;
+
+    private static long BytesOf(float[]? bytes, SegmentId segment) => bytes is null || float.IsNaN(bytes[segment.Value]) ? 0 : (long)bytes[segment.Value];
+
+    private static bool OwnsNothing(FleetState state, NodeId node) => !state.Map.Owners.Any(o => state.Map.Find(o)?.PreferredLeader == node);
+
+    private async Task<IReadOnlyList<StoredPlan>> OpenAsync(CancellationToken cancellation) =>
+        [.. (await plans.InAsync([PlanState.Proposed, .. PlanStates.Going], cancellation)).Where(p => p.Plan.Kind == PlanKinds.Membership)];
+
+    // After a restart too: a plan that is open, or that somebody rejected, speaks for the shards that it names.
+    private async Task<bool> IsKnownAsync(FleetState state, NodeId node, bool empties, CancellationToken cancellation)
+    {
+        var shards = (empties ? RingPlanner.Leaving(state, node) : RingPlanner.Waiting(state, node)).ToHashSet();
+        return (await plans.InAsync([PlanState.Proposed, PlanState.Rejected, .. PlanStates.Going], cancellation))
+            .Any(p => p.Plan.Kind == PlanKinds.Membership && p.Plan.Moves.Any(m => shards.Contains(empties ? m.From : m.To)));
+    }
+
+    // What somebody rejected since the member was last heard stays rejected; a later death is another matter.
+    private async Task<bool> IsReplacedAsync(FleetState state, NodeId dead, CancellationToken cancellation)
+    {
+        var died = state.Find(dead) is { } node && ReplacementPlans.DeadFor(state, node) is { } time ? clock.GetUtcNow() - clock.ToModel(time) : DateTimeOffset.MinValue;
+        return (await plans.InAsync([PlanState.Proposed, PlanState.Rejected, .. PlanStates.Going], cancellation))
+            .Any(p => p.Plan.Replacements.Any(r => r.From == dead) && (p.State != PlanState.Rejected || p.Plan.MadeAt >= died));
+    }
+
+    private static bool SameMoves(Plan one, Plan other) => one.Moves.Select(m => (m.Segment, m.From, m.To)).SequenceEqual(other.Moves.Select(m => (m.Segment, m.From, m.To)))
+        && one.Replacements.Select(r => (r.Shard, r.From, r.To)).SequenceEqual(other.Replacements.Select(r => (r.Shard, r.From, r.To)));
+}

@@ -1,0 +1,73 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Whether a kept plan still holds, with the cluster as it is now.</summary>
+internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker maker, SettingsStore settings)
+{
+    private (string Plan, int Left, ScoreBoard? Scores, IReadOnlyDictionary<int, Objection> Found) looked = ("", 0, null, new Dictionary<int, Objection>());
+
+    /// <summary>The failed preconditions in words; empty when the plan holds.</summary>
+    public async Task<IReadOnlyList<string>> FailuresAsync(StoredPlan plan, CancellationToken cancellation)
+    {
+        if (plan.Damage is { } damage)
+        {
+            return [damage];
+        }
+
+        var state = fleet.State;
+        var alive = state.Nodes.Where(n => n.IsServing).Select(n => n.Id).ToHashSet();
+        var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
+
+        // By the limits in force, as the plan was made: who changes one and approves the plan that follows would be told that it is stale.
+        var board = scores.Current;
+
+        // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
+        var peaks = board is not null ? Planner.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
+        var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
+        return
+        [
+            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, maker.ConstraintsOf(null)).Select(f => Named(f, state)),
+            .. board is not null && plan.Plan.Kind != PlanKinds.Membership ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
+        ];
+    }
+
+    /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>
+    public string? WhyForbidden(StoredPlan plan, int number) =>
+        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(maker.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State) : null;
+
+    /// <summary>Words of the planner's rules, which know nodes by their ids alone, with the names that people know.</summary>
+    public static string Named(string words, FleetState state) => state.Nodes.Aggregate(words, (text, node) => text.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));
+
+    /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for the hours ahead. One caller at a time.</summary>
+    public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)
+    {
+        if (plan.Plan.Kind is PlanKinds.Membership or SteeringPlanner.Kind || scores.Current is not { } board)
+        {
+            return null;
+        }
+
+        var left = plan.Moves.Where(m => m is { MigrationId: 0, StartedAt: null, Outcome: null }).Select(m => m.Number).ToHashSet();
+        if (looked.Plan != plan.Id || looked.Left != left.Count || !ReferenceEquals(looked.Scores, board))
+        {
+            var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
+            var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])
+            {
+                UnderWay = [.. await maker.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
+                Constraints = maker.ConstraintsOf(null),
+                TransfersUnderWay = [.. plan.Plan.Transfers.Where(t => begun.Contains(t.Number)).Select(t => new TransferUnderWay(t.Shard, t.To))],
+            };
+            looked = (plan.Id, left.Count, board, SecondLook.At(input, settings.Now.Planning, plan.Plan, left, plan.Findings.Basis ?? PlanBasis.Forecast));
+        }
+
+        return looked.Found.GetValueOrDefault(number);
+    }
+}

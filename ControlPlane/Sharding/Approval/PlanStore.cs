@@ -1,0 +1,334 @@
+using System.Text.Json;
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>A plan as it is kept.</summary>
+internal sealed record StoredPlan(
+    string Id, PlanState State, long Version, Plan Plan, PlanFindings Findings, DateTimeOffset? StartAt, IReadOnlyList<PlanLogEntry> Log, IReadOnlyList<PlanMoveRow> Moves,
+    string? RequestedBy = null, string? Held = null, PlanAftermath? Aftermath = null)
+{
+    /// <summary>What policies decide by.</summary>
+    public PolicyFacts Facts => PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter) with { CutFrom = Findings.CutFrom };
+
+    /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
+    public PlanSize Largest => new(Math.Max(Plan.ActionCount, Findings.CutFrom.Actions), Math.Max(Findings.Bytes, Findings.CutFrom.Bytes));
+
+    /// <summary>Why what was planned cannot be read, in words; null where it can. Such a plan has no actions and is never carried out.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>Changes with every change of state.</summary>
+    public string Etag => $"\"{Id[..8]}-{Version}\"";
+
+    /// <summary>
+    /// When an action that was planned for a time begins by itself; null: with the plan. Actions keep their starts while nobody has decided, and where the plan was scheduled for its own time; where a
+    /// person named the time, or a window did, they begin with the plan.
+    /// </summary>
+    /// <param name="planned">Start of a move or of a transfer of leadership, as planned.</param>
+    public DateTimeOffset? OwnStartOf(DateTimeOffset? planned)
+    {
+        if (State == PlanState.Proposed || planned is null)
+        {
+            return planned;
+        }
+
+        if (Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled) is not { State: PlanState.Scheduled } scheduled)
+        {
+            return null;
+        }
+
+        var own = Findings.SuggestedStart is { } suggested && suggested > scheduled.At ? suggested : scheduled.At;
+        return StartAt is { } at && (at - own).Duration() <= TimeSpan.FromSeconds(1) ? planned : null;
+    }
+}
+
+/// <summary>
+/// Plans and their lives. A change of state is refused where the plan has changed meanwhile. Each change is kept together with its row of the audit, in one
+/// transaction: after a crash there is neither a change that nobody made nor an entry of something that did not happen. Times are model time.
+/// </summary>
+internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit)
+{
+    /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
+    private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
+
+    private volatile Listed? listed;
+    private int changes;
+
+    /// <summary>Raised after anything was changed. Handlers must not block.</summary>
+    public event Action? Changed;
+
+    /// <summary>Keeps a new plan as Proposed; other proposed plans expire where the newer one takes their place. Those for load and those of members leave each other alone, and so do those of members that touch no segment and no replica in common.</summary>
+    public async Task ProposeAsync(Plan plan, PlanFindings findings, Actor by, CancellationToken cancellation)
+    {
+        var entries = new List<AuditEntry>();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed && p.Hash != plan.Hash).ToListAsync(cancellation);
+        foreach (var row in older.Where(p => TakesPlaceOf(plan, PlanRecord.Contents(p).Plan)))
+        {
+            entries.Add(Change(db, row, PlanState.Expired, plan.MadeAt, PlanJob.By, $"plan {plan.Hash[..4]} took its place"));
+        }
+
+        if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
+        {
+            var row = NewRow(plan.Hash, PlanState.Proposed, plan, findings, by.Name, plan.Reason);
+            row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
+            db.Plans.Add(row);
+            entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, findings.ForecastAt is { } made ? $"{plan.Reason} (forecast of {made:u})" : plan.Reason, plan.Hash));
+        }
+
+        await audit.SaveWithAsync(db, entries, cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps a plan of steering as Approved, beside whatever waits. Of those that have ended only the newest stay (<see cref="ApprovalOptions.KeptSteering"/>).</summary>
+    public async Task SteerAsync(Plan plan, PlanFindings findings, CancellationToken cancellation)
+    {
+        var old = (await ListAsync(cancellation)).Where(p => p.Plan.Kind == SteeringPlanner.Kind && !PlanStates.Going.Contains(p.State)).Skip(options.KeptSteering).Select(p => p.Id).ToList();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        db.Plans.RemoveRange(await db.Plans.Where(p => old.Contains(p.Hash)).ToListAsync(cancellation));
+        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings, SteeringDesk.By, plan.Reason));
+        await audit.SaveWithAsync(db, [new AuditEntry(SteeringDesk.By, "steering-approved", plan.Hash, plan.Reason, plan.Hash)], cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps that there was nothing to do, and why; a repetition of the newest entry is not kept again. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at.</summary>
+    public async Task<string> NothingToDoAsync(DateTimeOffset at, ulong epoch, string reason, PlanFindings findings, string by, CancellationToken cancellation)
+    {
+        var entries = new List<AuditEntry>();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).ToListAsync(cancellation);
+        foreach (var row in older.Where(p => findings.Only is null && !IsOfMembers(p)))
+        {
+            entries.Add(Change(db, row, PlanState.Expired, at, PlanJob.By, $"no longer needed: {reason}"));
+        }
+
+        var kept = await db.Plans.Where(p => p.State == (byte)PlanState.NothingToDo).OrderByDescending(p => p.MadeAt).ToListAsync(cancellation);
+        var plan = new Plan("none", at, epoch, reason, [], new PlanPreconditions([], [], 0, []));
+        db.Plans.RemoveRange(kept.Where((p, i) => i >= options.KeptNothingToDo - 1 || (i == 0 && PlanRecord.Contents(p).Plan.Reason == reason)));
+
+        db.Plans.Add(NewRow(plan.Hash, PlanState.NothingToDo, plan, findings, by, reason));
+        await audit.SaveWithAsync(db, entries, cancellation);
+        Tell();
+        return plan.Hash;
+    }
+
+    /// <summary>The newest plans first.</summary>
+    public async Task<IReadOnlyList<StoredPlan>> ListAsync(CancellationToken cancellation)
+    {
+        // Every open page asks once a second. Who reads while something changes keeps the list under the old number, which nobody takes any more.
+        var now = Volatile.Read(ref changes);
+        if (listed is { } kept && kept.Changes == now && TimeProvider.System.GetElapsedTime(kept.At) < ListedFor)
+        {
+            return kept.Plans;
+        }
+
+        var at = TimeProvider.System.GetTimestamp();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
+            .OrderByDescending(p => p.MadeAt).Take(options.MaxListed).ToListAsync(cancellation);
+        var plans = rows.ConvertAll(PlanRecord.Read);
+        listed = new Listed(plans, now, at);
+        return plans;
+    }
+
+    /// <summary>Plans in one of some states, oldest first.</summary>
+    public async Task<IReadOnlyList<StoredPlan>> InAsync(IReadOnlyList<PlanState> states, CancellationToken cancellation)
+    {
+        var wanted = states.Select(s => (byte)s).ToArray();
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
+            .Where(p => wanted.Contains(p.State)).OrderBy(p => p.MadeAt).ToListAsync(cancellation);
+        return rows.ConvertAll(PlanRecord.Read);
+    }
+
+    /// <summary>Plans that were stopped, or failed as a whole, and of which something has not ended yet, oldest first.</summary>
+    public async Task<IReadOnlyList<StoredPlan>> StoppingAsync(CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
+            .Where(p => (p.State == (byte)PlanState.Halted || p.State == (byte)PlanState.Failed) && p.Moves.Any(m => m.Outcome == null)).OrderBy(p => p.MadeAt).ToListAsync(cancellation);
+        return rows.ConvertAll(PlanRecord.Read);
+    }
+
+    /// <summary>By hash, or by an unambiguous beginning of at least four digits; null where there is none.</summary>
+    public async Task<StoredPlan?> FindAsync(string id, CancellationToken cancellation)
+    {
+        if (id.Length < 4 || !id.All(char.IsAsciiHexDigit))
+        {
+            return null;
+        }
+
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var found = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
+            .Where(p => p.Hash.StartsWith(id)).OrderBy(p => p.Hash).Take(2).ToListAsync(cancellation);
+        return found.Count == 1 ? PlanRecord.Read(found[0]) : null;
+    }
+
+    /// <summary>Changes the state; false when the plan is no longer as <paramref name="seen"/>, or the state may not follow.</summary>
+    public async Task<bool> ChangeAsync(
+        StoredPlan seen, PlanState to, DateTimeOffset at, string by, string reason, DateTimeOffset? startAt, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == seen.Id, cancellation);
+        if (row is null || row.Version != seen.Version || !PlanStates.MayFollow((PlanState)row.State, to))
+        {
+            return false;
+        }
+
+        // Off the schedule the start that was found for it counts again.
+        row.StartAt = to == PlanState.Proposed ? PlanRecord.Contents(row).Findings.SuggestedStart : startAt ?? row.StartAt;
+
+        row.Held = null;
+        var entry = Change(db, row, to, at, by, reason);
+        try
+        {
+            await audit.SaveWithAsync(db, [entry], cancellation);
+        }
+        catch (DbUpdateConcurrencyException)
+        {
+            return false;
+        }
+
+        Tell();
+        return true;
+    }
+
+    /// <summary>Keeps what became of a move, with its row of the audit where there is one.</summary>
+    public async Task SaveMoveAsync(PlanMoveRow move, AuditEntry? entry, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        db.PlanMoves.Update(move);
+        await audit.SaveWithAsync(db, entry is null ? [] : [entry], cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps why the rollout waits (null: it goes on), with a row in the plan's life; nothing where it is so already.</summary>
+    public async Task HoldAsync(StoredPlan plan, string? held, DateTimeOffset at, string by, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == plan.Id, cancellation);
+        if (row is null || row.Held == held)
+        {
+            return;
+        }
+
+        row.Held = held;
+        var entry = Change(db, row, (PlanState)row.State, at, by, held is null ? "goes on" : $"waits: {held}");
+        await audit.SaveWithAsync(db, [entry with { Action = held is null ? "rollout-resumed" : "rollout-held" }], cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps what is measured now for the plan for load that ended last, if it ended within <see cref="PlanAftermath.Length"/>. No change of the plan itself.</summary>
+    public async Task ObserveAsync(ScoreBoard board, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var newest = (await ListAsync(cancellation))
+            .Where(p => p.State == PlanState.Done && p.Plan.Kind is not (PlanKinds.Membership or SteeringPlanner.Kind)).MaxBy(EndOf);
+        var seen = newest is null ? null : newest.Aftermath ?? PlanAftermath.Begin(EndOf(newest));
+        if (seen?.IsOpen(now) != true)
+        {
+            return;
+        }
+
+        var (id, grown) = (newest!.Id, JsonSerializer.Serialize(seen.Add(board, now), PlanRecord.Json));
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        await db.Plans.Where(p => p.Hash == id).ExecuteUpdateAsync(set => set.SetProperty(p => p.Aftermath, grown), cancellation);
+        Tell();
+    }
+
+    /// <summary>Keeps who asks for a second person's approval; false when the plan is no longer as <paramref name="seen"/>.</summary>
+    public async Task<bool> RequestAsync(StoredPlan seen, Actor by, string reason, DateTimeOffset at, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var row = await db.Plans.FirstOrDefaultAsync(p => p.Hash == seen.Id, cancellation);
+        if (row is null || row.Version != seen.Version || row.RequestedBy is not null)
+        {
+            return false;
+        }
+
+        row.RequestedBy = by.Person;
+        var entry = Change(db, row, (PlanState)row.State, at, by.Name, $"asks for a second person's approval{(reason.Length > 0 ? $": {reason}" : "")}");
+        try
+        {
+            await audit.SaveWithAsync(db, [entry with { Action = "approval-requested" }], cancellation);
+        }
+        catch (DbUpdateConcurrencyException)
+        {
+            return false;
+        }
+
+        Tell();
+        return true;
+    }
+
+    /// <summary>Moves and transfers that ended at or after a moment as planned, and moves that were begun and cancelled.</summary>
+    public async Task<(IReadOnlyList<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(DateTimeOffset since, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var ended = await db.PlanMoves.AsNoTracking().Where(m => m.EndedAt >= since).ToListAsync(cancellation);
+        var bodies = new Dictionary<string, Plan>();
+        var causes = new Dictionary<string, TransferCause>();
+        foreach (var hash in ended.Select(m => m.PlanHash).Distinct())
+        {
+            if (await db.Plans.AsNoTracking().FirstOrDefaultAsync(p => p.Hash == hash, cancellation) is { } row)
+            {
+                (bodies[hash], var findings, _) = PlanRecord.Contents(row);
+                causes[hash] = bodies[hash].Kind == SteeringPlanner.Kind ? TransferCause.Steering : findings.Basis is { IsMeasured: false } ? TransferCause.Forecast : TransferCause.Measured;
+            }
+        }
+
+        var known = ended.Where(m => bodies.ContainsKey(m.PlanHash) && (m.Outcome is "done" or "cancelled")).Select(m => (Plan: bodies[m.PlanHash], m.Number, EndedAt: m.EndedAt!.Value, IsDone: m.Outcome == "done")).ToList();
+        return (
+            [.. known.Where(m => m.Number <= m.Plan.Moves.Length).Select(m => (Move: m.Plan.Moves[m.Number - 1], m.EndedAt, m.IsDone))
+                .Select(m => new PastMove(m.Move.Segment, m.Move.From, m.Move.To, m.EndedAt) { WasCancelled = !m.IsDone })],
+            [.. known.Where(m => m.IsDone).Select(m => (Transfer: m.Plan.TransferOf(m.Number), m.EndedAt, m.Plan.Hash)).Where(m => m.Transfer is not null)
+                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, causes[m.Hash]))]);
+    }
+
+    private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.Last(l => l.State == PlanState.Done).At;
+
+    private void Tell()
+    {
+        Interlocked.Increment(ref changes);
+        Changed?.Invoke();
+    }
+
+    private static bool IsOfMembers(PlanRow row) => PlanRecord.Contents(row).Plan.Kind == PlanKinds.Membership;
+
+    // Two members that wait at once each have their own plan.
+    private static bool TakesPlaceOf(Plan newer, Plan older) => (newer.Kind == PlanKinds.Membership) == (older.Kind == PlanKinds.Membership)
+        && (newer.Kind != PlanKinds.Membership || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
+            || newer.Replacements.Select(r => (r.Shard, r.From)).Intersect(older.Replacements.Select(r => (r.Shard, r.From))).Any());
+
+    private static PlanRow NewRow(string hash, PlanState state, Plan plan, PlanFindings findings, string by, string reason) => new()
+    {
+        Hash = hash,
+        State = (byte)state,
+        Version = 1,
+        MadeAt = plan.MadeAt,
+        Body = JsonSerializer.Serialize(plan, PlanRecord.Json),
+        Findings = JsonSerializer.Serialize(findings, PlanRecord.Json),
+        StartAt = findings.SuggestedStart,
+        UsefulUntil = findings.CrossesAt,
+        Log = [new PlanLogRow { At = plan.MadeAt, State = (byte)state, By = by, Reason = reason }],
+        Moves = [.. plan.Moves.Select(m => m.Number).Concat(plan.Transfers.Select(t => t.Number)).Concat(plan.Replacements.Select(r => r.Number)).Select(n => new PlanMoveRow { Number = n })],
+    };
+
+    private static AuditEntry Change(ControlPlaneDb db, PlanRow row, PlanState to, DateTimeOffset at, string by, string reason)
+    {
+        row.State = (byte)to;
+        row.Version++;
+        db.PlanLog.Add(new PlanLogRow { PlanHash = row.Hash, At = at, State = (byte)to, By = by, Reason = reason });
+        return new AuditEntry(by, to == PlanState.Proposed ? "plan-unscheduled" : $"plan-{to.ToString().ToLowerInvariant()}", row.Hash, reason, row.Hash);
+    }
+
+    private sealed record Listed(IReadOnlyList<StoredPlan> Plans, int Changes, long At);
+}

@@ -1,0 +1,69 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Plans as console and REST show them.</summary>
+internal static class PlanViews
+{
+    /// <summary>A plan in a list, as it stands under the settings and limits in force.</summary>
+    public static PlanSummary Summary(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
+    {
+        var f = plan.Findings;
+        var last = plan.Log.Count > 0 ? plan.Log[^1] : null;
+        return new PlanSummary(
+            plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
+            PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), f.BalanceBefore ?? double.NaN,
+            f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
+            plan.State == PlanState.Proposed ? AutoApply.Decide(settings.Values, plan.Facts, now).Verdict : f.PolicyVerdict,
+            plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(m => MoveOutcome.IsFailure(m.Outcome)),
+            plan.State is PlanState.Stale or PlanState.Expired or PlanState.Failed or PlanState.Halted ? last?.Reason : null)
+        {
+            PlannedUntil = f.PlannedUntil,
+            Transfers = plan.Plan.Transfers.Length,
+            Replacements = plan.Plan.Replacements.Length,
+            Held = plan.Held,
+            DecidedBy = plan.Log.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
+            RequestedBy = plan.RequestedBy,
+            MadeFrom = f.MadeFrom,
+            Kind = plan.Plan.Kind,
+            Sizing = f.Sizing,
+            PeakAfter = f.Nodes.Max(n => n.After),
+            Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
+            FourEyes = plan.State == PlanState.Proposed ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
+        };
+    }
+
+    /// <summary>A whole plan with its migrations.</summary>
+    public static PlanDetail Detail(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
+    {
+        var running = fleet.Migrations.Where(m => m.PlanHash == plan.Id).ToLookup(m => m.MoveNumber);
+        var moves = plan.Plan.Moves.Select(move =>
+        {
+            var row = plan.Moves.FirstOrDefault(m => m.Number == move.Number);
+            var attempts = running[move.Number].OrderBy(m => m.Id).Select(m => new PlanAttempt(m.Id, m.Phase, ClusterMoves.WhyCancelled(m))).ToList();
+            var phase = attempts.Count > 0 ? attempts[^1].Phase : (MigrationPhase?)row?.Phase;
+            return new PlanMove(move, fleet.LeaderOf(move.From), fleet.LeaderOf(move.To), (ulong)(row?.MigrationId ?? 0), phase, row?.Outcome) { Attempts = attempts, BeginsAt = row?.StartedAt ?? plan.OwnStartOf(move.StartAt) };
+        });
+        var nodes = plan.Findings.Nodes.Select(n =>
+        {
+            _ = NodeId.TryParse(n.Node, out var id);
+            return new NodeEffect(id, fleet.Find(id)?.Member.Name ?? n.Node, n.Before ?? double.NaN, n.After ?? double.NaN);
+        });
+        string NameOf(NodeId node) => fleet.Find(node)?.Member.Name ?? node.ToString();
+        return new PlanDetail(Summary(plan, fleet, settings, now), plan.Plan, plan.Etag, [.. moves], [.. nodes], plan.Findings.Refused, plan.Log)
+        {
+            Transfers = [.. plan.Plan.Transfers.Select(t => (Transfer: t, Row: plan.Moves.FirstOrDefault(m => m.Number == t.Number)))
+                .Select(t => new PlanTransfer(t.Transfer, NameOf(t.Transfer.From), NameOf(t.Transfer.To), t.Row?.StartedAt is not null, t.Row?.Outcome) { BeginsAt = t.Row?.StartedAt ?? plan.OwnStartOf(t.Transfer.StartAt) })],
+            Replacements = [.. plan.Plan.Replacements.Select(r => (Replacement: r, Row: plan.Moves.FirstOrDefault(m => m.Number == r.Number)))
+                .Select(r => new PlanReplacement(r.Replacement, NameOf(r.Replacement.From), NameOf(r.Replacement.To), r.Row?.StartedAt is not null, r.Row?.Outcome))],
+            RefusedReplacements = [.. plan.Findings.RefusedReplacements.Select(r => new RefusedReplacement(r.Shard, NameOf(r.From), r.To is { } to ? NameOf(to) : null, r.Reason))],
+            RefusedTransfers = [.. plan.Findings.RefusedTransfers.Select(r => new RefusedTransfer(r.Shard, NameOf(r.From), NameOf(r.To), r.Reason))],
+        };
+    }
+}

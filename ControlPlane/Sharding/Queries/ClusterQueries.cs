@@ -1,0 +1,199 @@
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Fleets.Simulated;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Queries;
+
+/// <summary>Answers what console and REST ask about the cluster, from fleet, load, history, forecasts and scores. Safe for concurrent use.</summary>
+internal sealed class ClusterQueries(
+    IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
+    ControlPlaneOptions options, FleetOptions fleetOptions, PlanningOptions planning, ModelClock clock, TimeProvider realTime) : IClusterQueries
+{
+    private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan OverviewKept = TimeSpan.FromSeconds(1);
+    private readonly KeptAnswer<IReadOnlyList<NodeRow>> nodeRows = new(realTime, FleetKept);
+    private readonly KeptAnswer<IReadOnlyList<ShardRow>> shardRows = new(realTime, FleetKept);
+    private readonly KeptAnswer<Task<Overview>> overview = new(realTime, OverviewKept);
+    private readonly KeptAnswer<Task<IReadOnlyList<NeedsYou>>> needs = new(realTime, OverviewKept);
+    private readonly RecentRates rates = new();
+    private volatile PlanCounts plans = new(0, 0);
+
+    /// <inheritdoc/>
+    public event Action? Changed;
+
+    /// <inheritdoc/>
+    public ClusterSummary Summary()
+    {
+        var state = fleet.State;
+        var running = state.Migrations.Where(m => !m.Phase.IsEnded()).ToList();
+
+        // What is retained or cleaned takes no turn any more, and what the limits leave no turn yet is only prepared.
+        var busy = running.Count(m => m.Phase is MigrationPhase.Shadowing or MigrationPhase.Verifying or MigrationPhase.CuttingOver or MigrationPhase.Aborting or MigrationPhase.RollingBack);
+        var prepared = running.Count(m => m.Phase == MigrationPhase.Preparing);
+        var beginning = Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
+        return new ClusterSummary(
+            state.ClusterId, options.Name, IsReachable(state), state.Find(state.MetaLeader)?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
+            forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "nothing was measured yet",
+            busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.Factor, options.Demo)
+        {
+            HaltedAt = state.HaltedAt is { } halted ? clock.ToModel(halted) : null,
+            Simulated = fleet is SimulatedFleet,
+            ClientP99Ms = intake.Live?.ClientP99Ms ?? double.NaN,
+        };
+    }
+
+    /// <inheritdoc/>
+    public ShardMap Map() => fleet.State.Map;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NodeRow> Nodes()
+    {
+        var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
+        return nodeRows.Get([state, board, after, options], () => NodeRows.Of(state, board, after, options.ComfortZone));
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ShardRow> Shards()
+    {
+        var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
+        return shardRows.Get([state, intake.Live, board, after, options], () => ShardRows.Of(state, intake.Live, board, options.ThresholdMillicores, after));
+    }
+
+    /// <inheritdoc/>
+    public Task<Overview> OverviewAsync(CancellationToken cancellation) => OnceAsync(overview, MakeOverviewAsync, cancellation);
+
+    /// <inheritdoc/>
+    public async Task<Overview> OverviewAtAsync(DateTimeOffset at, CancellationToken cancellation)
+    {
+        var (step, now) = (TimeSpan.FromMinutes(5), clock.GetUtcNow());
+        var end = at + PastOverview.Side;
+        async Task<double> RateAsync(LoadMetric metric) =>
+            (await history.ReadAsync(metric, at - step, at, step, cancellation)).Values.Select(OverviewBuilder.Known).LastOrDefault(double.NaN);
+        return PastOverview.Of(
+            PastOverview.MapAt(fleet.State, at, clock), at, scores.Options.ThresholdMillicores,
+            await history.ReadAsync(LoadMetric.Cpu, at - PastOverview.Side, end < now ? end : now, step, cancellation),
+            await forecasts.ForecastOfThePastAsync(LoadMetric.Cpu, TimeSpan.FromHours(24), at, end, cancellation),
+            (await RateAsync(LoadMetric.Reads), await RateAsync(LoadMetric.Writes), await RateAsync(LoadMetric.BytesOut)));
+    }
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<NeedsYou>> NeedsAsync(CancellationToken cancellation) => OnceAsync(needs, MakeNeedsAsync, cancellation);
+
+    // Made once for all browsers; who leaves meanwhile does not end it for the others.
+    private static async Task<T> OnceAsync<T>(KeptAnswer<Task<T>> kept, Func<CancellationToken, Task<T>> make, CancellationToken cancellation)
+    {
+        var asked = kept.Get([], () => make(CancellationToken.None));
+        try
+        {
+            return await asked.WaitAsync(cancellation);
+        }
+        catch (Exception) when (asked.IsFaulted)
+        {
+            kept.Forget();
+            throw;
+        }
+    }
+
+    private async Task<Overview> MakeOverviewAsync(CancellationToken cancellation)
+    {
+        var now = clock.GetUtcNow();
+        var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
+        return OverviewBuilder.Build(
+            fleet.State, intake.Live, scores.Outlook, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
+    }
+
+    /// <inheritdoc/>
+    public async Task<SegmentDetail?> SegmentAsync(SegmentId segment, CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        if (segment.Value >= state.Map.SegmentCount)
+        {
+            return null;
+        }
+
+        var now = clock.GetUtcNow();
+        var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
+        return SegmentDetails.Of(segment, state, intake.Live, scores.Outlook, forecasts.Latest(LoadMetric.Cpu), past, patterns.HotKeys(segment.Value, SegmentDetails.ShownKeys));
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<SearchHit>> SearchAsync(string text, CancellationToken cancellation)
+    {
+        text = text.Trim();
+        var hits = ClusterSearch.Find(text, fleet.State).ToList();
+        if (text.Length >= 4 && text.All(char.IsAsciiHexDigitLower))
+        {
+            await using var db = await databases.CreateDbContextAsync(cancellation);
+            var found = await db.Plans.AsNoTracking().Where(p => p.Hash.StartsWith(text)).OrderByDescending(p => p.MadeAt).Take(5)
+                .Select(p => new { p.Hash, p.State }).ToListAsync(cancellation);
+
+            // Every text may be a key; what there is goes before it.
+            hits.InsertRange(hits.Count(h => h.Kind != "key"), found.Select(p => new SearchHit("plan", $"Plan {p.Hash[..4]}", ((PlanState)p.State).ToString(), Urls.Plan(p.Hash))));
+        }
+
+        return hits;
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<MigrationRow> Migrations() => [.. fleet.State.Migrations.Select(m => MigrationRows.Of(m, fleet.State, clock))];
+
+    /// <inheritdoc/>
+    public IReadOnlyList<MoveRate> MoveRates() => rates.All;
+
+    /// <summary>Keeps how moves and clients do at this moment.</summary>
+    public void KeepRates()
+    {
+        var now = Summary();
+        rates.Add(new MoveRate(now.Now, now.CopyBytesPerSecond, now.ClientP99Ms));
+    }
+
+    /// <summary>Reads what the answers that do not wait are made of. Called once a second by the watch.</summary>
+    public async Task RefreshAsync(CancellationToken cancellation)
+    {
+        byte[] going = [(byte)PlanState.Approved, (byte)PlanState.Scheduled, (byte)PlanState.Running];
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        var waiting = await db.Plans.CountAsync(p => p.State == (byte)PlanState.Proposed, cancellation);
+        var moves = await db.PlanMoves.CountAsync(
+            m => m.MigrationId == 0 && m.Outcome == null && db.Plans.Any(p => p.Hash == m.PlanHash && going.Contains(p.State)), cancellation);
+        plans = new PlanCounts(waiting, moves);
+    }
+
+    /// <summary>Tells that something has changed.</summary>
+    public void RaiseChanged() => Changed?.Invoke();
+
+    private bool IsReachable(FleetState state) =>
+        state.AnsweredAt is { } at && realTime.GetUtcNow() - at <= TimeSpan.FromSeconds(fleetOptions.AliveSeconds);
+
+    private async Task<IReadOnlyList<NeedsYou>> MakeNeedsAsync(CancellationToken cancellation)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
+        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning));
+        var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
+        if (failed is { State: "failed" })
+        {
+            found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "Look at it", null));
+        }
+
+        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || forecasts.Latest(LoadMetric.Cpu) is null));
+        var learned = db.EventProposals.AsNoTracking().Where(p => p.State == EventDesk.Open);
+        found.AddRange(Needs.OfEvents(await learned.CountAsync(cancellation), await learned.OrderByDescending(p => p.Id).FirstOrDefaultAsync(cancellation)));
+        var soon = realTime.GetUtcNow().AddDays(7);
+        found.AddRange((await db.ApiKeys.AsNoTracking().Where(k => k.ExpiresAt != null && k.ExpiresAt < soon && k.LastUsedAt != null).ToListAsync(cancellation))
+            .Where(k => k.ExpiresAt > realTime.GetUtcNow()).Select(Needs.OfKey));
+        return found;
+    }
+
+    private sealed record PlanCounts(int Waiting, int MovesWaiting);
+}

@@ -1,0 +1,84 @@
+using ShardConsole.ControlPlane.Administration.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+
+namespace ShardConsole.ControlPlane.Sharding.Rollout;
+
+/// <summary>What keeps a plan, or one of its actions, from beginning: for now, or for good.</summary>
+internal sealed partial class RolloutDriver
+{
+    /// <summary>Why nothing of a plan may begin now; null when it may. It is looked at anew each turn, so what waits goes on by itself.</summary>
+    private string? WhyHeld(StoredPlan plan)
+    {
+        var state = fleet.State;
+        var values = settings.Now.Values;
+        if (state.Halted)
+        {
+            return $"all moves are halted by {state.HaltedBy}";
+        }
+
+        if (WindowCalendar.Open(values.Windows, WindowKind.Freeze, clock.GetUtcNow()) is { } freeze)
+        {
+            return $"frozen by {freeze.Rule.Name} until {freeze.End:u}";
+        }
+
+        if (plan.StartAt is { } at && WindowCalendar.BegunAt(values.Windows, at) is { } own && own.End <= clock.GetUtcNow()
+            && WindowCalendar.Open(values.Windows, WindowKind.Maintenance, clock.GetUtcNow()) is null)
+        {
+            var next = WindowCalendar.Next(values.Windows, clock.GetUtcNow());
+            return $"the window {own.Rule.Name} has closed; {(next is { } later ? $"it goes on at {later.Start:u}" : "no other comes: stop the plan, or add a window")}";
+        }
+
+        // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
+        if (plan.State == PlanState.Running && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
+        {
+            return $"node {lost.Member.Name} is lost";
+        }
+
+        // Steering copies nothing, and is what helps slow clients soonest.
+        var p99 = plan.Plan.Kind == SteeringPlanner.Kind ? 0 : clientP99Ms();
+        return values.BackOffP99Ms > 0 && p99 > values.BackOffP99Ms
+            ? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"clients' 99th percentile is above {values.BackOffP99Ms:0.#} ms")
+            : null;
+    }
+
+    /// <summary>Why nothing more of a plan of steering begins, whatever has held it up; null while its time lasts, and of other plans.</summary>
+    private string? WhyOutdated(StoredPlan plan) =>
+        plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the minutes that it was for are over" : null;
+
+    private bool HasCome(StoredPlan plan, PlanMoveRow row)
+    {
+        var planned = plan.Plan.TransferOf(row.Number) is { } transfer ? transfer.StartAt : plan.Plan.Moves[row.Number - 1].StartAt;
+        return plan.OwnStartOf(planned) is not { } start || start <= clock.GetUtcNow();
+    }
+
+    /// <summary>
+    /// Ends an action that has not begun and should not any more: a plan may run for hours, and meanwhile operators forbid things and forecasts change. False: nothing is against it.
+    /// </summary>
+    /// <param name="isDue">It would begin as soon as it has a place; until then it is not judged by its load.</param>
+    private async Task<bool> SpareAsync(StoredPlan plan, PlanMoveRow row, bool isDue, CancellationToken cancellation)
+    {
+        if (check.WhyForbidden(plan, row.Number) is { } forbidden)
+        {
+            await EndAsync(plan, row, $"refused: {forbidden}", cancellation);
+            return true;
+        }
+
+        if (WhyOutdated(plan) is { } outdated)
+        {
+            await EndAsync(plan, row, $"{MoveOutcome.NotNeeded}: {outdated}", cancellation);
+            return true;
+        }
+
+        if (!isDue || await check.ObjectionAsync(plan, row.Number, cancellation) is not { } objection)
+        {
+            return false;
+        }
+
+        await EndAsync(plan, row, objection.IsNeedless ? $"{MoveOutcome.NotNeeded}: {objection.Reason}" : $"refused: {objection.Reason}", cancellation);
+        return true;
+    }
+}

@@ -1,0 +1,311 @@
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Rollout;
+
+/// <summary>
+/// Carries approved plans out: what is due is a row, so a restart goes on where it was. The cluster knows each move by its id and begins it once,
+/// however often it is asked; it also holds the limits and the halt, so here nothing is counted twice.
+/// </summary>
+internal sealed partial class RolloutDriver(
+    PlanStore plans, PlanCheck check, IFleet fleet, SettingsStore settings, Func<double> clientP99Ms, RolloutOptions options, ModelClock clock, TimeProvider realTime, ILogger<RolloutDriver> log) : BackgroundService
+{
+    /// <summary>Name under which the rollout acts.</summary>
+    public const string By = "rollout";
+
+    private readonly Dictionary<MoveId, int> tries = [];
+    private readonly Dictionary<MoveId, int> missing = [];
+
+    // Moves that were started and that the fleet's snapshot may not show yet.
+    private readonly List<(string Plan, Move Move)> started = [];
+
+    /// <inheritdoc/>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(options.PollMs), realTime);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            try
+            {
+                await TurnAsync(stopping);
+            }
+            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException)
+            {
+                Failed(log, e);
+            }
+        }
+    }
+
+    /// <summary>Begins what is due, starts what may start, notes what has ended. Does nothing before the cluster was heard: what is not known yet is no reason to end anything.</summary>
+    public async Task TurnAsync(CancellationToken cancellation)
+    {
+        if (fleet.State is not { AnsweredAt: not null, Map.SegmentCount: > 0 })
+        {
+            return;
+        }
+
+        foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
+        {
+            await ApartAsync(plan, plan.Damage is not null ? FailDamagedAsync : plan.State == PlanState.Running ? RunAsync : MaybeBeginAsync, cancellation);
+        }
+
+        foreach (var plan in await plans.StoppingAsync(cancellation))
+        {
+            await ApartAsync(plan, WindDownAsync, cancellation);
+        }
+
+        await NoteDropsAsync(cancellation);
+    }
+
+    private async Task MaybeBeginAsync(StoredPlan plan, CancellationToken cancellation)
+    {
+        var now = clock.GetUtcNow();
+        if (plan.StartAt > now)
+        {
+            return;
+        }
+
+        var values = settings.Now.Values;
+        if (plan.State == PlanState.Scheduled && plan.StartAt is { } due && WindowCalendar.Open(values.Windows, WindowKind.Freeze, now) is null
+            && now - WindowCalendar.AfterFreeze(values.Windows, due) > TimeSpan.FromMinutes(values.ExpireMinutes))
+        {
+            await plans.ChangeAsync(plan, PlanState.Expired, now, By, $"could not begin within {values.ExpireMinutes:0} min of its time", null, cancellation);
+            return;
+        }
+
+        if (WhyOutdated(plan) is { } outdated)
+        {
+            await plans.ChangeAsync(plan, PlanState.Stale, now, By, outdated, null, cancellation);
+            return;
+        }
+
+        if (WhyHeld(plan) is { } held)
+        {
+            await plans.HoldAsync(plan, held, now, By, cancellation);
+            return;
+        }
+
+        if (await check.FailuresAsync(plan, cancellation) is { Count: > 0 } failures)
+        {
+            await plans.ChangeAsync(plan, PlanState.Stale, now, By, string.Join("; ", failures), null, cancellation);
+            return;
+        }
+
+        await plans.ChangeAsync(plan, PlanState.Running, now, By, Words.Actions(plan.Plan), null, cancellation);
+    }
+
+    /// <summary>What moves now: what the cluster shows, and what was started and is not shown yet.</summary>
+    private RolloutPlaces Places(FleetState state)
+    {
+        var shown = state.Migrations.Select(m => (m.PlanHash, m.MoveNumber)).ToHashSet();
+        return new RolloutPlaces(
+            state.Migrations.Where(m => m.Phase.TakesPlace() && m.NotBeforeUnixMs == 0).Select(m => (m.From, m.To)).Concat(started.Where(s => !shown.Contains((s.Plan, s.Move.Number))).Select(s => (s.Move.From, s.Move.To))),
+            state.LeaderOf, state.Limits.MaxConcurrentMoves, settings.Now.Values.MovesPerNode, state.Limits.BatchSegments);
+    }
+
+    private async Task RunAsync(StoredPlan plan, CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        var held = WhyHeld(plan);
+        await plans.HoldAsync(plan, held, clock.GetUtcNow(), By, cancellation);
+        var known = ClusterMoves.OfPlan(state.Migrations, plan.Id);
+        var (moving, waiting, places) = (0, 0, Places(state));
+
+        var replacing = plan.Moves.Count(m => m.Outcome is null && m.MigrationId != 0 && plan.Plan.ReplacementOf(m.Number) is not null);
+
+        var begins = new List<PlanMoveRow>();
+
+        // The cheapest first: the moves were planned for the leaders that there are then.
+        var leading = plan.Moves.Any(m => m.Outcome is null && plan.Plan.TransferOf(m.Number) is not null);
+        foreach (var row in plan.Moves.Where(m => m.Outcome is null))
+        {
+            var isMove = row.Number <= plan.Plan.Moves.Length;
+            var isDue = held is null && (isMove ? !leading && HasCome(plan, row) : plan.Plan.TransferOf(row.Number) is not null && HasCome(plan, row));
+            if (row is { StartedAt: null, MigrationId: 0 } && !known.ContainsKey(row.Number) && await SpareAsync(plan, row, isDue, cancellation))
+            {
+                continue;
+            }
+
+            if (plan.Plan.TransferOf(row.Number) is { } transfer)
+            {
+                moving += await TransferAsync(plan, row, transfer, state, isDue, cancellation) ? 1 : 0;
+            }
+            else if (plan.Plan.ReplacementOf(row.Number) is { } replacement)
+            {
+                var mayBegin = held is null && replacing < options.MaxReplicaChanges;
+                replacing += row.MigrationId == 0 && mayBegin ? 1 : 0;
+                waiting += await ReplaceAsync(plan, row, replacement, state, mayBegin, cancellation) ? 1 : 0;
+            }
+            else if (known.TryGetValue(row.Number, out var migration))
+            {
+                missing.Remove(new MoveId(plan.Id, row.Number));
+                moving += await FollowAsync(plan, row, migration, cancellation) ? 1 : 0;
+            }
+            else if (row.MigrationId != 0)
+            {
+                moving += await MissAsync(plan, row, state, cancellation) ? 1 : 0;
+            }
+            else if (isDue && places.TryTake(plan.Plan.Moves[row.Number - 1].From, plan.Plan.Moves[row.Number - 1].To))
+            {
+                // Whether the moves behind it are still needed is judged as if it had begun.
+                moving++;
+                row.StartedAt = clock.GetUtcNow();
+                begins.Add(row);
+            }
+            else
+            {
+                waiting++;
+            }
+        }
+
+        await StartAsync(plan, begins, cancellation);
+        if (moving + waiting == 0)
+        {
+            await FinishAsync(plan, cancellation);
+        }
+    }
+
+    // It waits for its turn, however long that takes, or until the cluster can be reached. What may be in force already is asked again: the answer is then what it was.
+    private bool MayYet(MetaAnswer answer, MoveId id) =>
+        answer.Error is "halted" or "limit" or "not-born" or "replicas-under-way" or "over-comfort"
+        || (answer.Error is "unavailable" or "unknown" or "dead-node" && (tries[id] = tries.GetValueOrDefault(id) + 1) < options.MaxStartTries);
+
+    private static string ApproverOf(StoredPlan plan) => plan.Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By ?? By;
+
+    /// <summary>Notes the phase; true while the move is under way.</summary>
+    private async Task<bool> FollowAsync(StoredPlan plan, PlanMoveRow row, MigrationStatus migration, CancellationToken cancellation)
+    {
+        // From its commit on the move is done; what follows keeps or drops the former owner's copy, and an undoing is a migration of its own.
+        if (migration.Phase.TakesPlace())
+        {
+            if (row.Phase != (byte)migration.Phase || row.MigrationId != (long)migration.Id)
+            {
+                // The cluster itself tries a move again; here it is only told.
+                var again = migration.Attempt > 1 && row.MigrationId != (long)migration.Id && fleet.State.Migrations.FirstOrDefault(m => m.RetriedBy == migration.Id) is { } before
+                    ? new AuditEntry(By, "move-retried", $"move {row.Number}", $"attempt {migration.Attempt}; migration {before.Id}: {ClusterMoves.WhyCancelled(before)}", plan.Id) : null;
+                row.MigrationId = (long)migration.Id;
+                row.Phase = (byte)migration.Phase;
+                row.StartedAt ??= clock.GetUtcNow();
+                await plans.SaveMoveAsync(row, again, cancellation);
+            }
+
+            return true;
+        }
+
+        row.MigrationId = (long)migration.Id;
+
+        // That the former copy is dropped is noted by itself.
+        row.Phase = (byte)(migration.Phase.IsCommitted() ? MigrationPhase.Retaining : migration.Phase);
+        var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? "rolled back" : MoveOutcome.Cancelled;
+        await EndAsync(plan, row, outcome, cancellation);
+        return false;
+    }
+
+    /// <summary>
+    /// A started move that the snapshot does not show: the snapshot is older than the start, or of a node that lags behind, or the cluster has
+    /// forgotten the ended migration. Only after many turns in a row is it the last; then the segment's owner tells how it ended. True while it may yet appear.
+    /// </summary>
+    private async Task<bool> MissAsync(StoredPlan plan, PlanMoveRow row, FleetState state, CancellationToken cancellation)
+    {
+        var id = new MoveId(plan.Id, row.Number);
+        var count = missing[id] = missing.GetValueOrDefault(id) + 1;
+        if (count < options.MaxMissingTurns)
+        {
+            return true;
+        }
+
+        missing.Remove(id);
+        if (row.Number > plan.Plan.Moves.Length)
+        {
+            await EndAsync(plan, row, $"no longer followed: {plan.Damage ?? "the plan does not have it"}", cancellation);
+            return false;
+        }
+
+        var move = plan.Plan.Moves[row.Number - 1];
+        await EndAsync(plan, row, state.Map.SegmentCount > move.Segment.Value && state.Map.OwnerOf(move.Segment) == move.To ? MoveOutcome.Done : MoveOutcome.Cancelled, cancellation);
+        return false;
+    }
+
+    private async Task StartAsync(StoredPlan plan, List<PlanMoveRow> rows, CancellationToken cancellation)
+    {
+        if (rows.Count == 0)
+        {
+            return;
+        }
+
+        var by = ApproverOf(plan);
+        var answers = await fleet.StartMovesAsync(
+            [.. rows.Select(r => plan.Plan.Moves[r.Number - 1]).Select(m => new StartMigration(plan.Id, m.Number, m.Segment, m.From, m.To, by, m.Reason))], cancellation);
+        foreach (var (row, answer) in rows.Zip(answers))
+        {
+            await NoteStartAsync(plan, row, answer, cancellation);
+        }
+    }
+
+    private async Task NoteStartAsync(StoredPlan plan, PlanMoveRow row, MetaAnswer answer, CancellationToken cancellation)
+    {
+        var move = plan.Plan.Moves[row.Number - 1];
+        var id = new MoveId(plan.Id, move.Number);
+        if (answer.Accepted)
+        {
+            tries.Remove(id);
+            row.MigrationId = (long)answer.MigrationId;
+            started.Add((plan.Id, move));
+            var entry = new AuditEntry(By, "move-started", $"move {move.Number}", $"segment {move.Segment} from {move.From} to {move.To}, migration {row.MigrationId}: {move.Reason}", plan.Id);
+            await plans.SaveMoveAsync(row, entry, cancellation);
+            return;
+        }
+
+        row.StartedAt = null;
+        if (!MayYet(answer, id))
+        {
+            tries.Remove(id);
+            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Error}", cancellation);
+        }
+    }
+
+    private async Task EndAsync(StoredPlan plan, PlanMoveRow row, string outcome, CancellationToken cancellation)
+    {
+        row.Outcome = outcome;
+        row.EndedAt = clock.GetUtcNow();
+        started.RemoveAll(s => s.Plan == plan.Id && s.Move.Number == row.Number);
+        var action = outcome == MoveOutcome.Done || MoveOutcome.IsFailure(outcome) ? "move-ended" : "move-spared";
+        var what = plan.Plan.TransferOf(row.Number) is { } t ? $"leadership of {t.Shard}" : plan.Plan.ReplacementOf(row.Number) is { } r ? $"replica of {r.Shard}" : $"migration {row.MigrationId}";
+        var why = WhyCancelled(plan, row) is { } words ? $" ({words})" : "";
+        await plans.SaveMoveAsync(row, new AuditEntry(By, action, $"move {row.Number}", $"{what}: {outcome}{why}", plan.Id), cancellation);
+    }
+
+    private string? WhyCancelled(StoredPlan plan, PlanMoveRow row) =>
+        row.Outcome == MoveOutcome.Cancelled && ClusterMoves.OfPlan(fleet.State.Migrations, plan.Id).TryGetValue(row.Number, out var last) ? ClusterMoves.WhyCancelled(last) : null;
+
+    private async Task FinishAsync(StoredPlan plan, CancellationToken cancellation)
+    {
+        if (await plans.FindAsync(plan.Id, cancellation) is not { State: PlanState.Running } ended || ended.Moves.Any(m => m.Outcome is null))
+        {
+            return;
+        }
+
+        var bad = ended.Moves.Where(m => MoveOutcome.IsFailure(m.Outcome)).ToList();
+        var spared = ended.Moves.Where(m => m.Outcome != MoveOutcome.Done).Except(bad).ToList();
+        var why = bad.Count > 0 && WhyCancelled(ended, bad[0]) is { } words ? $": {words}" : "";
+        var reason = bad.Count > 0 ? $"{bad.Count} of {ended.Moves.Count} moves did not end as planned: move {bad[0].Number} {bad[0].Outcome}{why}"
+            : spared.Count > 0 ? $"{ended.Moves.Count - spared.Count} of {ended.Moves.Count} moves done; move {spared[0].Number} {spared[0].Outcome}"
+            : ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
+        await plans.ChangeAsync(ended, bad.Count == 0 ? PlanState.Done : PlanState.Failed, clock.GetUtcNow(), By, reason, null, cancellation);
+    }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The rollout could not keep its state; it tries again")]
+    private static partial void Failed(ILogger logger, Exception exception);
+}

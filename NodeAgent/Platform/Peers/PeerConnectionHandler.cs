@@ -1,0 +1,155 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Pipelines;
+using System.Net;
+using System.Security.Cryptography;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.NodeAgent.Platform.Peers;
+
+/// <summary>The peer port: proves the cluster key with the caller, then takes its frames until the connection ends. Rubbish ends it.</summary>
+internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : ConnectionHandler
+{
+    /// <inheritdoc/>
+    public override async Task OnConnectedAsync(ConnectionContext connection)
+    {
+        var input = connection.Transport.Input;
+        NodeId? known = null;
+        try
+        {
+            known = await GreetAsync(connection);
+            if (known is not { } caller)
+            {
+                return;
+            }
+
+            // A server that stops asks first and would wait for this connection until it loses its patience with all of them, clients' too. A little later: what clients
+            // are still answered may need a peer's word.
+            using var end = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+            await using var closed = connection.ConnectionClosed.UnsafeRegister(static end => ((CancellationTokenSource)end!).Cancel(), end);
+            var asked = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
+            await using var soon = asked.UnsafeRegister(_ => end.CancelAfter(hub.Options.LateMs), null);
+            while (true)
+            {
+                var read = await input.ReadAsync(end.Token);
+                var buffer = read.Buffer;
+                while (TryReadFrame(ref buffer, out var kind, out var body))
+                {
+                    Dispatch(caller, kind, body);
+                }
+
+                input.AdvanceTo(buffer.Start, buffer.End);
+                if (read.IsCompleted)
+                {
+                    return;
+                }
+            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException or InvalidDataException)
+        {
+            // The peer went away or sent what is no frame: it connects again.
+        }
+        finally
+        {
+            if (known is { } lost)
+            {
+                hub.Lose(lost);
+            }
+        }
+    }
+
+    private async Task<NodeId?> GreetAsync(ConnectionContext connection)
+    {
+        using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(hub.Options.HandshakeMs), time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, connection.ConnectionClosed);
+        var call = await ReadExactlyAsync(connection.Transport.Input, PeerHandshake.CallBytes, both.Token);
+        if (!PeerHandshake.TryReadCall(call, out var caller))
+        {
+            await MaybeRefuseAsync(connection, PeerHandshake.VersionOf(call), both.Token);
+            return null;
+        }
+
+        var answer = PeerHandshake.Answer(hub.ClusterKey, hub.Self, call, RandomNumberGenerator.GetBytes(PeerHandshake.NonceBytes));
+        await connection.Transport.Output.WriteAsync(answer, both.Token);
+        var proof = await ReadExactlyAsync(connection.Transport.Input, PeerHandshake.ProofBytes, both.Token);
+        if (CryptographicOperations.FixedTimeEquals(proof, PeerHandshake.Proof(hub.ClusterKey, (byte)'C', call, answer)))
+        {
+            return caller;
+        }
+
+        hub.Complain($"The node {caller} at {Host(connection)} is refused: it has another cluster key. Compare the key files.");
+        return null;
+    }
+
+    /// <summary>Says to a node of another version why it is refused, and to the own log.</summary>
+    private async Task MaybeRefuseAsync(ConnectionContext connection, byte version, CancellationToken cancellation)
+    {
+        if (version is 0 or PeerHandshake.Version)
+        {
+            return;
+        }
+
+        hub.Complain($"A node at {Host(connection)} is refused: it speaks version {version} between nodes, this one {PeerHandshake.Version}. Bring both to versions that follow each other.");
+        await connection.Transport.Output.WriteAsync(PeerHandshake.Refusal(), cancellation);
+    }
+
+    // Without its port, which is another one at each try.
+    private static string Host(ConnectionContext connection) => (connection.RemoteEndPoint as IPEndPoint)?.Address.ToString() ?? "an unknown address";
+
+    private bool TryReadFrame(ref ReadOnlySequence<byte> buffer, out PeerFrameKind kind, out ReadOnlySequence<byte> body)
+    {
+        (kind, body) = (default, default);
+        if (buffer.Length < 5)
+        {
+            return false;
+        }
+
+        Span<byte> head = stackalloc byte[5];
+        buffer.Slice(0, 5).CopyTo(head);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(head);
+        if (length < 1 || length > hub.Options.MaxFrameBytes)
+        {
+            throw new InvalidDataException($"A frame of {length} bytes is outside 1..{hub.Options.MaxFrameBytes}.");
+        }
+
+        if (buffer.Length < length + 4)
+        {
+            return false;
+        }
+
+        kind = (PeerFrameKind)head[4];
+        body = buffer.Slice(5, length - 1);
+        buffer = buffer.Slice(length + 4);
+        return true;
+    }
+
+    private void Dispatch(NodeId caller, PeerFrameKind kind, ReadOnlySequence<byte> body)
+    {
+        if (body.IsSingleSegment)
+        {
+            hub.Receive(caller, kind, body.FirstSpan);
+            return;
+        }
+
+        var length = (int)body.Length;
+        var rented = ArrayPool<byte>.Shared.Rent(length);
+        body.CopyTo(rented);
+        hub.Receive(caller, kind, rented.AsSpan(0, length));
+        ArrayPool<byte>.Shared.Return(rented);
+    }
+
+    private static async Task<byte[]> ReadExactlyAsync(PipeReader input, int length, CancellationToken cancellation)
+    {
+        var read = await input.ReadAtLeastAsync(length, cancellation);
+        if (read.Buffer.Length < length)
+        {
+            throw new IOException("The caller closed the connection during the handshake.");
+        }
+
+        var bytes = read.Buffer.Slice(0, length).ToArray();
+        input.AdvanceTo(read.Buffer.GetPosition(length));
+        return bytes;
+    }
+}

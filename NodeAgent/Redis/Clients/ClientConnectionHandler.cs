@@ -1,0 +1,34 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using ShardConsole.NodeAgent.Redis.Commands;
+
+namespace ShardConsole.NodeAgent.Redis.Clients;
+
+/// <summary>The data port: one <see cref="ClientConnection"/> per client.</summary>
+internal sealed class ClientConnectionHandler(ClientServices services) : ConnectionHandler
+{
+    /// <inheritdoc/>
+    public override async Task OnConnectedAsync(ConnectionContext connection)
+    {
+        var session = services.Clients.TryAdd(
+            connection.RemoteEndPoint?.ToString() ?? "", connection.LocalEndPoint?.ToString() ?? "", services.Clock.GetUtcNow(), services.Options.MaxClients);
+        if (session is null)
+        {
+            services.Stats.Refused();
+            await connection.Transport.Output.WriteAsync("-ERR max number of clients reached\r\n"u8.ToArray(), connection.ConnectionClosed);
+            return;
+        }
+
+        services.Stats.Connected();
+        try
+        {
+            // A server that stops asks first: then the connection ends behind the commands that are on their way.
+            var asked = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
+            await new ClientConnection(services, session, connection.Transport, DirectSending.Of(connection)).RunAsync(connection.ConnectionClosed, asked);
+        }
+        finally
+        {
+            services.Clients.Remove(session);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using System.Text;
+using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.Replication.Groups;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.NodeAgent.Redis.Clients;
+
+/// <summary>What became of a slot's write so far.</summary>
+internal enum SlotState : byte
+{
+    /// <summary>Proposed; the answer will come from the raft loop thread.</summary>
+    Proposed,
+
+    /// <summary>Answered; the reply can go out when it is its turn.</summary>
+    Answered,
+
+    /// <summary>Certainly not executed, because the segment or the leadership is elsewhere: to be routed again.</summary>
+    Refused,
+}
+
+/// <summary>
+/// The place of one write in the order of a connection's replies. Used again and again by its ring. All members are touched under the ring's gate or by the one
+/// who drains it, except <see cref="Complete"/>.
+/// </summary>
+internal sealed class ReplySlot(ReplyRing ring, ClientServices services) : IProposalWaiter
+{
+    private const int KeptBytes = 512;
+    private const int LargeBytes = 64 * 1024;
+
+    private byte[] reply = new byte[32];
+    private int replyLength;
+
+    /// <summary>Holds the reply where it is larger than <see cref="LargeBytes"/>; else null.</summary>
+    private ReplyBlock? large;
+
+    public SlotState State { get; set; }
+
+    public bool WasApplied { get; private set; }
+
+    public byte[] Command { get; private set; } = [];
+
+    public CommandSpec Spec { get; private set; } = null!;
+
+    public SegmentId Segment { get; private set; }
+
+    /// <summary>The hash slot of its keys.</summary>
+    public int HashSlot { get; private set; }
+
+    /// <summary>How often it was proposed.</summary>
+    public int Proposals { get; set; }
+
+    /// <summary>Whether the client wants no reply.</summary>
+    public bool IsSilent { get; private set; }
+
+    /// <inheritdoc/>
+    public int Protocol { get; private set; }
+
+    private int BytesIn { get; set; }
+
+    private long StartedAt { get; set; }
+
+    /// <summary>Processor time spent before it is proposed, clock ticks; set before it is.</summary>
+    public long CpuTicks { get; set; }
+
+    /// <summary>Takes a write that is about to be proposed.</summary>
+    public void Begin(CommandSpec spec, byte[] command, SegmentId segment, int hashSlot, int protocol, bool isSilent, int bytesIn, long startedAt)
+    {
+        (Spec, Command, Segment, HashSlot, Protocol, IsSilent) = (spec, command, segment, hashSlot, protocol, isSilent);
+        (BytesIn, StartedAt, CpuTicks, Proposals, replyLength) = (bytesIn, startedAt, 0, 1, 0);
+        WasApplied = false;
+        State = SlotState.Proposed;
+    }
+
+    /// <inheritdoc/>
+    public void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
+    {
+        var state = SlotState.Answered;
+        if (outcome == ProposalOutcome.Applied)
+        {
+            WasApplied = true;
+            Keep(reply);
+        }
+        else if (Replies.Of(outcome) is { } error)
+        {
+            KeepError(error);
+        }
+        else
+        {
+            state = SlotState.Refused;
+        }
+
+        ring.OnCompleted(this, state);
+    }
+
+    /// <summary>A hint that <see cref="Count"/> will follow at about this timestamp.</summary>
+    public void ExpectCount(long answeredAt) => services.Load.Expect(Segment, answeredAt - StartedAt);
+
+    /// <summary>Counts the write where it was executed, as answered at this timestamp.</summary>
+    public void Count(long answeredAt)
+    {
+        if (WasApplied)
+        {
+            services.Load.Served(Segment, isWrite: true, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);
+        }
+    }
+
+    /// <summary>Hands the reply over, a large one without copying it.</summary>
+    public void GiveReply(ReplyChain replies)
+    {
+        if (large is null)
+        {
+            replies.Write(reply.AsSpan(0, replyLength));
+            return;
+        }
+
+        replies.Append(large, replyLength);
+        large = null;
+    }
+
+    /// <summary>Makes an error the reply.</summary>
+    public void KeepError(string error)
+    {
+        Span<byte> text = stackalloc byte[512];
+        text[0] = (byte)'-';
+        var length = 1 + Encoding.UTF8.GetBytes(error.AsSpan(0, Math.Min(error.Length, 160)), text[1..]);
+        text[length] = (byte)'\r';
+        text[length + 1] = (byte)'\n';
+        Keep(text[..(length + 2)]);
+    }
+
+    /// <summary>Forgets command and reply.</summary>
+    public void Release()
+    {
+        Command = [];
+        replyLength = 0;
+        reply = reply.Length > KeptBytes ? new byte[32] : reply;
+        DisposeLarge();
+    }
+
+    private void Keep(ReadOnlySpan<byte> bytes)
+    {
+        DisposeLarge();
+        replyLength = bytes.Length;
+        if (bytes.Length > LargeBytes)
+        {
+            large = services.ReplyMemory.Rent(bytes.Length, anyway: true);
+            bytes.CopyTo(large.GetSpan());
+            return;
+        }
+
+        if (bytes.Length > reply.Length)
+        {
+            reply = new byte[Math.Max(KeptBytes, bytes.Length)];
+        }
+
+        bytes.CopyTo(reply);
+    }
+
+    private void DisposeLarge()
+    {
+        ((IDisposable?)large)?.Dispose();
+        large = null;
+    }
+}

@@ -1,0 +1,129 @@
+using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.Replication.Groups;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.NodeAgent.Redis.Commands;
+
+/// <summary>
+/// FLUSHALL: one entry for each shard that this node leads, naming its Owned segments. Copies that are coming in or kept back are never touched. What other nodes lead is
+/// cleared by them, so it is refused here unless it is known of every shard with a replica here that it has a leader, and has had it for a while.
+/// </summary>
+internal static class KeyspaceFlush
+{
+    private const string LeadsNothing = "READONLY You can't write against a read only replica.";
+
+    /// <summary>Null when all is cleared; else the error, which says whether some of it was.</summary>
+    public static async Task<string?> RunAsync(ClientServices services)
+    {
+        var view = services.View;
+        if (view.Map.SegmentCount == 0)
+        {
+            return Replies.NoMap;
+        }
+
+        var hold = new HoldTimer(services);
+        if (await FindShardsAsync(view, hold) is not { } shards)
+        {
+            return Replies.NoLeader;
+        }
+
+        if (shards.SettledFor < services.Options.FlushSettleTime)
+        {
+            return Replies.LeaderChanged;
+        }
+
+        return shards.Leading.Count == 0 ? LeadsNothing : await FlushAsync(view, shards.Leading.Select(l => l.Replica), hold);
+    }
+
+    /// <summary>Null: the time of holding is over, and nobody is known to lead some shard with a replica here.</summary>
+    private static async Task<LedShards?> FindShardsAsync(INodeView view, HoldTimer hold)
+    {
+        while (true)
+        {
+            var change = view.NextChange;
+            var shards = LedShards.Of(view);
+            if (shards.Undecided.Count == 0)
+            {
+                return shards;
+            }
+
+            if (!await hold.WaitAsync(change))
+            {
+                return null;
+            }
+        }
+    }
+
+    private static async Task<string?> FlushAsync(INodeView view, IEnumerable<IShardReplica> leading, HoldTimer hold)
+    {
+        var anyFlushed = false;
+        foreach (var replica in leading)
+        {
+            var outcome = await FlushShardAsync(view, replica, hold);
+            if (outcome == ProposalOutcome.Applied)
+            {
+                anyFlushed = true;
+            }
+            else if (outcome == ProposalOutcome.Unknown)
+            {
+                return Replies.Unknown;
+            }
+            else
+            {
+                return anyFlushed ? Replies.PartlyFlushed : Replies.Of(outcome) ?? Replies.TryAgain;
+            }
+        }
+
+        return null;
+    }
+
+    private static async Task<ProposalOutcome> FlushShardAsync(INodeView view, IShardReplica replica, HoldTimer hold)
+    {
+        while (true)
+        {
+            var change = view.NextChange;
+            var outcome = ProposalOutcome.NotOwned;
+            if (TryCollect(replica, view.Map.SegmentCount, out var owned))
+            {
+                if (owned.Count == 0)
+                {
+                    return ProposalOutcome.Applied;
+                }
+
+                var waiter = new OutcomeWaiter();
+                replica.ProposeFlush(owned, waiter);
+                outcome = await waiter.Outcome;
+            }
+
+            if (outcome != ProposalOutcome.NotOwned || !await hold.WaitAsync(change))
+            {
+                return outcome;
+            }
+        }
+    }
+
+    /// <summary>False while one of the segments that the shard holds, or is given, changes its owner.</summary>
+    private static bool TryCollect(IShardReplica replica, int segmentCount, out List<SegmentId> owned)
+    {
+        owned = [];
+        for (var number = 0; number < segmentCount; number++)
+        {
+            var segment = replica.Segment(new SegmentId((ushort)number));
+            lock (replica.Gate(segment.Id))
+            {
+                if (LedSegments.IsChangingOwner(segment, replica.Shard))
+                {
+                    return false;
+                }
+
+                if (segment.State == SegmentState.Owned)
+                {
+                    owned.Add(segment.Id);
+                }
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,134 @@
+using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.Replication.Groups;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.NodeAgent.Redis.Routing;
+
+/// <summary>
+/// Decides where a command is served. Which group serves a segment is decided by the segment's state in that group's own log; the map only redirects.
+/// So a replica on this node that leads and holds the segment Owned serves it, whatever the map says. A client is never redirected to the node that it has just asked.
+/// Safe for concurrent use; never blocks.
+/// </summary>
+internal sealed class CommandRouter(INodeView view)
+{
+    /// <summary>What <see cref="SlotOf"/> returns if the keys are in several slots.</summary>
+    public const int CrossSlot = -1;
+
+    /// <summary>The one slot of a command's keys, or <see cref="CrossSlot"/>. The command has at least one key.</summary>
+    public static int SlotOf(CommandArgs args, int firstKey, int keyStep, int end)
+    {
+        var slot = Slot.Of(args[firstKey]);
+        for (var i = firstKey + keyStep; i < end; i += keyStep)
+        {
+            if (Slot.Of(args[i]) != slot)
+            {
+                return CrossSlot;
+            }
+        }
+
+        return slot;
+    }
+
+    /// <summary>
+    /// The fast path: true if the shard that owns the slot by the map has a replica on this node that leads. It does not check that the segment is Owned there; the caller
+    /// does so under the segment's lock, and calls <see cref="Resolve"/> if it is not.
+    /// </summary>
+    /// <returns>False: ask <see cref="Resolve"/>.</returns>
+    public bool TryLocate(int slot, out CommandRoute route)
+    {
+        var map = view.Map;
+        if (map.SegmentCount > 0)
+        {
+            var segment = map.SegmentOf(slot);
+            if (view.Replica(map.OwnerOf(segment)) is { ServingTerm: > 0 and var term } replica)
+            {
+                route = CommandRoute.Serve(segment, replica, term);
+                return true;
+            }
+        }
+
+        route = default;
+        return false;
+    }
+
+    /// <summary>The complete decision: serve here, redirect, hold, or refuse.</summary>
+    /// <param name="slot">The slot.</param>
+    /// <param name="mayBeStale">Whether a fresh follower may serve: a read of a READONLY client.</param>
+    /// <param name="holdEnded">Whether the command has been held for as long as it may be: then the answer is never <see cref="RouteKind.Hold"/>.</param>
+    public CommandRoute Resolve(int slot, bool mayBeStale, bool holdEnded)
+    {
+        var map = view.Map;
+        if (map.SegmentCount == 0)
+        {
+            return CommandRoute.Answer(default, Replies.NoMap);
+        }
+
+        var segment = map.SegmentOf(slot);
+        var owner = map.OwnerOf(segment);
+        foreach (var replica in view.Replicas)
+        {
+            if (replica.ServingTerm is not (> 0 and var term))
+            {
+                continue;
+            }
+
+            // The leader here may know that the segment now belongs to its group before this node's map does.
+            if (IsServed(replica, segment))
+            {
+                return CommandRoute.Serve(segment, replica, term);
+            }
+        }
+
+        if (view.Replica(owner) is { } here)
+        {
+            if (here.ServingTerm > 0)
+            {
+                // Or the segment was given to another shard: send the clients there at once.
+                if (StateOf(here, segment) is (SegmentState.Frozen or SegmentState.Retained, { Value: > 0 } taken))
+                {
+                    return Redirect(slot, segment, taken, holdEnded);
+                }
+
+                // Frozen: the owner is being decided. Absent, Importing, Retained: this group does not know yet what the map already says.
+                return holdEnded ? CommandRoute.Answer(segment, Replies.TryAgain) : CommandRoute.Hold(segment);
+            }
+
+            if (mayBeStale && here.FreshFollower && StateOf(here, segment).State == SegmentState.Owned)
+            {
+                return CommandRoute.ServeStale(segment, here);
+            }
+        }
+
+        return Redirect(slot, segment, owner, holdEnded);
+    }
+
+    private CommandRoute Redirect(int slot, SegmentId segment, ShardId owner, bool holdEnded)
+    {
+        var leader = view.LeaderOf(owner);
+        if (!leader.IsNone && leader != view.Self && view.IsAlive(leader) && view.Members.TryGetValue(leader, out var member))
+        {
+            return CommandRoute.Answer(segment, Replies.Moved(slot, member.Addresses));
+        }
+
+        // No leader is known, it is dead, or it is this node, which has not applied an entry of its own term yet. An election will settle it.
+        return holdEnded ? CommandRoute.Answer(segment, Replies.NoLeader) : CommandRoute.Hold(segment);
+    }
+
+    private static bool IsServed(IShardReplica replica, SegmentId segment)
+    {
+        lock (replica.Gate(segment))
+        {
+            return replica.Segment(segment).IsServedBy(replica.Shard);
+        }
+    }
+
+    private static (SegmentState State, ShardId Decided) StateOf(IShardReplica replica, SegmentId segment)
+    {
+        var held = replica.Segment(segment);
+        lock (replica.Gate(segment))
+        {
+            return (held.State, held.DecidedOwner);
+        }
+    }
+}

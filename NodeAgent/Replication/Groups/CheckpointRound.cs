@@ -1,0 +1,179 @@
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.Store.Failpoints;
+
+namespace ShardConsole.NodeAgent.Replication.Groups;
+
+/// <summary>
+/// Keeps a shard's log bounded: when it outgrows the segments that it keeps alive, these are written as checkpoints, a few at a time, each as of the
+/// index at which it is taken; then the mark of the round's beginning becomes the snapshot's and the log before it goes. On the loop's thread.
+/// </summary>
+internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, ShardServices services)
+{
+    private readonly Queue<SegmentReplica> todo = new();
+    private SnapshotMark? mark;
+    private byte[] record = [];
+    private int pending;
+    private long ahead;
+    private int generation;
+    private int replaced;
+
+    /// <summary>Checkpoints written so far.</summary>
+    public long Written { get; private set; }
+
+    /// <summary>Begins a round where one is due; goes on with the one under way.</summary>
+    public void Tick()
+    {
+        if (mark is null && IsDue())
+        {
+            mark = new SnapshotMark(replica.Applied, replica.Log.TermOf(replica.Applied) ?? 0, replica.Core.Configuration);
+            record = replica.RecordNow();
+            foreach (var segment in replica.Machine.Segments.Where(s => s.DirtySince != 0 && s.DirtySince <= replica.Applied).OrderBy(s => s.DirtySince))
+            {
+                todo.Enqueue(segment);
+            }
+        }
+
+        Pump();
+    }
+
+    /// <summary>Gives the round up: a snapshot has replaced what it was about.</summary>
+    public void Abandon()
+    {
+        todo.Clear();
+        mark = null;
+        (pending, ahead) = (0, 0);
+        generation++;
+    }
+
+    /// <summary>
+    /// A snapshot goes into the batch that is being filled, or the copy was closed: what is still queued here is older than that and must not be written over it, nor into a group that is
+    /// deleted. From any thread.
+    /// </summary>
+    public void Replaced() => Interlocked.Increment(ref replaced);
+
+    private bool IsDue()
+    {
+        var held = replica.Log.Bytes;
+        if (held < services.Options.MinLogBytes || replica.Log.Snapshot.Index >= replica.Applied || replica.Log.TermOf(replica.Applied) is null)
+        {
+            return false;
+        }
+
+        var kept = replica.Machine.Segments.Where(s => s.DirtySince != 0).Sum(s => s.Table?.DataBytes ?? 0);
+        return held >= kept;
+    }
+
+    private void Pump()
+    {
+        if (mark is null)
+        {
+            return;
+        }
+
+        while (ahead < services.Options.CheckpointBytesAhead && todo.TryDequeue(out var segment))
+        {
+            Write(replica.Encode(segment, services.Options.CheckpointPieceBytes));
+        }
+
+        if (pending == 0 && todo.Count == 0)
+        {
+            Finish(mark);
+        }
+    }
+
+    /// <summary>Piece by piece, so that no commit of clients waits for a whole segment.</summary>
+    private void Write(SnapshotPart part)
+    {
+        Failpoint.Hit("checkpoint.write");
+        var (round, seen) = (generation, Volatile.Read(ref replaced));
+        var writer = services.Store.BeginCheckpoint(replica.Id, part.Segment);
+        pending++;
+        ahead += part.Bytes;
+        foreach (var chunk in part.Chunks)
+        {
+            loop.Write(new StoreStep(chunk.Length, batch => writer.Stage(batch, chunk), () => ahead -= round == generation ? chunk.Length : 0));
+        }
+
+        loop.Write(new StoreStep(
+            part.State.Length,
+            batch =>
+            {
+                if (seen == Volatile.Read(ref replaced))
+                {
+                    writer.Finish(batch, part.AppliedIndex, part.State);
+                }
+                else
+                {
+                    writer.Abandon(batch);
+                }
+            },
+            () =>
+            {
+                if (round != generation)
+                {
+                    return;
+                }
+
+                Written++;
+                pending--;
+                ahead -= part.State.Length;
+                replica.Machine.Checkpointed(part.Segment, part.AppliedIndex);
+                Pump();
+            }));
+    }
+
+    private void Finish(SnapshotMark finished)
+    {
+        var (round, written) = (generation, record);
+        var firstKept = FirstKept(finished);
+        var termBefore = replica.Log.TermOf(firstKept - 1) ?? finished.Term;
+        var seen = Volatile.Read(ref replaced);
+        mark = null;
+        pending = 0;
+        loop.Write(new StoreStep(
+            written.Length,
+            batch =>
+            {
+                if (seen != Volatile.Read(ref replaced))
+                {
+                    return;
+                }
+
+                batch.SetRecord(replica.Id, written);
+                batch.SetSnapshot(replica.Id, finished);
+                batch.TruncateBefore(replica.Id, firstKept, termBefore);
+            },
+            () =>
+            {
+                if (round == generation)
+                {
+                    replica.UseRecord(written);
+                    replica.Log.SetSnapshot(finished);
+                    replica.Log.TruncateBefore(firstKept);
+                }
+            }));
+    }
+
+    /// <summary>Followers that are only a little behind are spared a snapshot, as long as that keeps no more than a few times the least log.</summary>
+    private ulong FirstKept(SnapshotMark finished)
+    {
+        var first = finished.Index + 1;
+        if (replica.Log.Bytes > services.Options.MinLogBytes * services.Options.MaxLogFactor)
+        {
+            return first;
+        }
+
+        foreach (var peer in replica.Core.Status().Peers)
+        {
+            // Who is being sent a snapshot goes on behind its mark.
+            var held = Math.Max(peer.Match, peer.PendingSnapshot);
+            if (peer.RecentlyActive && held != 0 && peer.Id != replica.Core.Id)
+            {
+                first = Math.Min(first, held + 1);
+            }
+        }
+
+        return Math.Max(first, replica.Log.FirstIndex);
+    }
+}

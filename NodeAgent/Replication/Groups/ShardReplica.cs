@@ -1,0 +1,282 @@
+using System.Buffers;
+using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.Store;
+using ShardConsole.NodeAgent.Store.Failpoints;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.NodeAgent.Replication.Groups;
+
+/// <summary>
+/// A shard's replica on this node. Applying runs on the loop's thread, under the locks of the segments that an entry names; what
+/// <see cref="IShardReplica"/> offers may be called from any thread.
+/// </summary>
+internal sealed partial class ShardReplica : GroupReplica, IShardReplica
+{
+    private const int ReplyBytes = 4096;
+    private const int MostReplyBytes = 1 << 20;
+
+    private readonly RaftLoop loop;
+    private readonly ShardServices services;
+    private readonly ShardMachine machine;
+    private readonly CheckpointRound checkpoints;
+    private readonly LogFetcher fetcher;
+    private readonly List<SegmentReplica> locked = [];
+    private readonly EntrySlab slab = new();
+    private readonly GroupClock clock = new();
+    private readonly Lock[] gates;
+    private ArrayBufferWriter<byte> reply = new(ReplyBytes);
+    private ulong servingTerm;
+
+    // A timestamp, so that a read compares what the clock says and converts nothing.
+    private long leaseEnd;
+    private long leaseMs;
+    private long freshUntil;
+    private long heardUntil;
+    private long followingSince;
+    private (ulong Leader, ulong Term) followed;
+    private ulong leader;
+    private long lastStampMs;
+    private long stampedAt = -1;
+
+    /// <param name="machine">Restored from its checkpoints.</param>
+    /// <param name="core">At the applied index of the machine.</param>
+    /// <param name="log">The persisted log.</param>
+    /// <param name="record">The group record as of the log's snapshot mark.</param>
+    /// <param name="loop">The loop that owns this replica.</param>
+    /// <param name="services">What all shards of the node share.</param>
+    public ShardReplica(ShardMachine machine, RaftCore core, GroupLog log, ReadOnlyMemory<byte> record, RaftLoop loop, ShardServices services)
+        : base(GroupId.Of(machine.Shard), core, log, services.Options)
+    {
+        this.loop = loop;
+        this.services = services;
+        this.machine = machine;
+        this.record = record;
+        gates = [.. machine.Segments.Select(_ => new Lock())];
+        checkpoints = new CheckpointRound(this, loop, services);
+        fetcher = new LogFetcher(this, loop, services.Store, services.Options);
+    }
+
+    /// <inheritdoc/>
+    public ShardId Shard => machine.Shard;
+
+    /// <summary>The replicated state. On the loop's thread; segments under their locks.</summary>
+    public ShardMachine Machine => machine;
+
+    /// <inheritdoc/>
+    public NodeId Leader => new(Volatile.Read(ref leader));
+
+    /// <inheritdoc/>
+    public ulong ServingTerm => Volatile.Read(ref servingTerm);
+
+    /// <inheritdoc/>
+    public long GroupTimeMs => clock.At(machine.GroupTimeMs);
+
+    /// <inheritdoc/>
+    public bool FreshFollower => loop.Now < Volatile.Read(ref freshUntil);
+
+    /// <inheritdoc/>
+    public TimeSpan? Following => loop.Now is var now && now < Volatile.Read(ref heardUntil) ? TimeSpan.FromMilliseconds(now - Volatile.Read(ref followingSince)) : null;
+
+    /// <summary>Does what a leader owes to migrations; null on replicas of a node without them.</summary>
+    public IShardLeading? Leading { get; set; }
+
+    /// <summary>Takes part in comparisons of replicas; null until it is attached.</summary>
+    public IShardChecking? Checking { get; set; }
+
+    /// <inheritdoc/>
+    public bool HoldsLease(ulong term, long timestamp) => term != 0 && Volatile.Read(ref servingTerm) == term && timestamp < Volatile.Read(ref leaseEnd);
+
+    /// <inheritdoc/>
+    public SegmentReplica Segment(SegmentId segment) => machine.Segment(segment);
+
+    /// <inheritdoc/>
+    public Lock Gate(SegmentId segment) => gates[segment.Value];
+
+    /// <inheritdoc/>
+    public void ConfirmLeadership(ulong term, Action<bool> done)
+    {
+        if (loop.HasEnded)
+        {
+            done(false);
+            return;
+        }
+
+        loop.Post(() => Confirm(term, loop.Now, ok => done(ok && IsServing && Core.Term == term)));
+    }
+
+    /// <inheritdoc/>
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter) =>
+        Propose(ShardEntryKind.Command, segment, command, mayAddData, waiter);
+
+    /// <inheritdoc/>
+    public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter) => Propose(ShardEntryKind.Flush, default, ShardEntryCodec.Flush(segments).AsMemory(ShardEntryCodec.HeadBytes), false, waiter);
+
+    /// <inheritdoc/>
+    public void ProposeExpire(SegmentId segment, ReadOnlyMemory<byte> key, IProposalWaiter waiter) =>
+        Propose(ShardEntryKind.Expire, segment, key, false, waiter);
+
+    /// <summary>The group's time is at least this from now on. On the loop's thread.</summary>
+    public void RaiseTime(long toMs) => clock.Raise(toMs);
+
+    /// <summary>Gives an entry the leader's time: never before one that is in the log. On the loop's thread.</summary>
+    public void Stamp(Span<byte> entry) => Stamp(entry, services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    /// <summary>Makes the entry of a client's write and proposes it. On the loop's thread, whose time is <paramref name="now"/>: entries of one millisecond share one look at the clock.</summary>
+    public bool TryPropose(ShardEntryKind kind, SegmentId segment, ReadOnlySpan<byte> body, ShardProposal proposal, long now)
+    {
+        var entry = slab.Take(ShardEntryCodec.HeadBytes + body.Length);
+        ShardEntryCodec.Write(entry.Span, kind, segment, body);
+        Stamp(entry.Span, now == stampedAt ? lastStampMs : services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        stampedAt = now;
+        return TryPropose(entry, proposal);
+    }
+
+    /// <summary>Proposes an entry of a migration; nobody waits, its application is seen by <see cref="Leading"/>. On the loop's thread.</summary>
+    public bool TryProposeControl(byte[] entry)
+    {
+        Stamp(entry);
+        return TryPropose(entry, null);
+    }
+
+    /// <inheritdoc/>
+    public override void OnTick(long now)
+    {
+        clock.Tick(machine.GroupTimeMs, services.Time.GetUtcNow().ToUnixTimeMilliseconds(), now);
+        ExpireActively();
+        MaybeReturnLeadership(now);
+        checkpoints.Tick();
+    }
+
+    /// <inheritdoc/>
+    protected override void Expect(ReadOnlySpan<Entry> entries) => machine.Expect(entries);
+
+    /// <inheritdoc/>
+    protected override void Apply(in Entry entry, IEntryWaiter? waiter)
+    {
+        locked.Clear();
+        machine.SegmentsOf(entry, locked);
+        var proposal = waiter as ShardProposal;
+        reply.ResetWrittenCount();
+        var began = proposal is null ? services.Time.GetTimestamp() : 0;
+        var result = ApplyLocked(entry, proposal, 0);
+        if (proposal is null && locked.Count == 1 && result.Outcome != ApplyOutcome.Nothing)
+        {
+            services.Load.Followed(result.Segment, ProcessorTime.Of(services.Time.GetTimestamp() - began));
+        }
+
+        proposal?.Applied(result.Outcome == ApplyOutcome.Applied, reply);
+        if (reply.Capacity > MostReplyBytes)
+        {
+            // GETDEL and its like answer whole values: one large one would be held for ever, by each shard.
+            reply = new ArrayBufferWriter<byte>(ReplyBytes);
+        }
+
+        if (result.StateChanged)
+        {
+            services.Knowledge.SignalChange();
+        }
+
+        if (Failpoint.IsArmed && MigrationPoints.Of(result) is { } point)
+        {
+            Failpoint.Hit(point);
+        }
+
+        Leading?.OnApplied(entry, result);
+        Checking?.OnApplied(entry, result);
+    }
+
+    /// <inheritdoc/>
+    protected override void OnStepped(long now)
+    {
+        var serving = IsServing ? Core.Term : 0;
+        var known = KnownLeader;
+        var changed = serving != servingTerm || known != leader;
+        if (serving == 0)
+        {
+            Volatile.Write(ref servingTerm, 0);
+        }
+
+        if (serving == 0)
+        {
+            Volatile.Write(ref leaseEnd, long.MinValue);
+        }
+        else if (leaseEnd == long.MinValue || leaseMs != Core.LeaseUntil)
+        {
+            leaseMs = Core.LeaseUntil;
+            Volatile.Write(ref leaseEnd, loop.TimestampAt(leaseMs));
+        }
+
+        Volatile.Write(ref servingTerm, serving);
+        Volatile.Write(ref leader, known);
+        Volatile.Write(ref freshUntil, Core.HeardAt is { } heard && Applied >= Core.HeardCommit ? heard + services.Options.FollowerStalenessMs : 0);
+        NoteFollowing(now);
+        if (changed)
+        {
+            Leading?.OnTerm(serving, now);
+            Checking?.OnTerm(serving, now);
+            services.Knowledge.SignalChange();
+        }
+
+        fetcher.Look();
+        Leading?.OnStepped(now);
+        Checking?.OnStepped(now);
+        BeginHeldBack(now);
+    }
+
+    private void NoteFollowing(long now)
+    {
+        var heard = Core.HeardAt;
+        var follows = heard is null ? default : (Core.Leader, Core.Term);
+
+        // After a break too it begins anew: what a process that was paused reads first are old messages, of a leader that may be none any more.
+        if (follows != followed || now >= heardUntil)
+        {
+            followed = follows;
+            Volatile.Write(ref followingSince, now);
+        }
+
+        Volatile.Write(ref heardUntil, heard is { } at ? at + services.Options.FollowerStalenessMs : 0);
+    }
+
+    private void Stamp(Span<byte> entry, long utcMs)
+    {
+        lastStampMs = Math.Max(Math.Max(lastStampMs, GroupTimeMs), utcMs);
+        ShardEntryCodec.RaiseTime(entry, lastStampMs);
+    }
+
+    private void Propose(ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, bool mayAddData, IProposalWaiter waiter)
+    {
+        if (ServingTerm == 0)
+        {
+            waiter.Complete(ProposalOutcome.NotLeader, default);
+        }
+        else if (services.Writer.IsDiskFull)
+        {
+            waiter.Complete(ProposalOutcome.StorageFailed, default);
+        }
+        else if (mayAddData && services.MaxMemoryBytes > 0 && NativeArena.Shared.BytesInUse > services.MaxMemoryBytes)
+        {
+            waiter.Complete(ProposalOutcome.OutOfMemory, default);
+        }
+        else
+        {
+            loop.Propose(new ShardProposal(this, kind, segment, body, waiter));
+        }
+    }
+
+    private ApplyResult ApplyLocked(in Entry entry, ShardProposal? proposal, int next)
+    {
+        if (next == locked.Count)
+        {
+            return machine.Apply(entry, proposal?.Protocol ?? 2, proposal is null ? null : reply);
+        }
+
+        lock (Gate(locked[next].Id))
+        {
+            return ApplyLocked(entry, proposal, next + 1);
+        }
+    }
+}

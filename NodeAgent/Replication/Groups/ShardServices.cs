@@ -1,0 +1,10 @@
+using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.Store;
+
+namespace ShardConsole.NodeAgent.Replication.Groups;
+
+/// <summary>What all shard replicas of the node share.</summary>
+/// <param name="MaxMemoryBytes">Memory of keys and values beyond which writes that may add data are refused; 0: no limit.</param>
+internal sealed record ShardServices(
+    RaftLoopOptions Options, ClusterKnowledge Knowledge, NodeStore Store, StoreWriter Writer, ILoadRecorder Load, ICommandExecutor Executor, TimeProvider Time, long MaxMemoryBytes);

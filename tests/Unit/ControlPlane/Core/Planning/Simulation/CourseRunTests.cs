@@ -1,0 +1,59 @@
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
+
+/// <summary>What the coming hours are like without a move, reacting, and with a plan.</summary>
+public sealed class CourseRunTests
+{
+    private static readonly ScoringOptions Scoring = new() { ThresholdMillicores = 1e6 };
+
+    [Fact]
+    public void Reacting_leaves_what_passes_before_it_is_seen()
+    {
+        // From the second hour on n1 bears 800 of 1000. A plan moves one of its segments before; whoever reacts does it in the five minutes after it was measured.
+        var input = Hot().Plan();
+
+        var courses = Of(input, new SegmentMoved(new SegmentId(0), ClusterCase.Shard(2), ""));
+
+        Assert.Equal((23 * 60.0, 10.0, 0.0), (courses.NoMove.MinutesOver, courses.Reacting.MinutesOver, courses.WithPlan.MinutesOver));
+        Assert.Equal(0.8, courses.Reacting.Busiest[12], 3);
+        Assert.Equal(0.5, courses.Reacting.Busiest[13], 3);
+        Assert.Equal(courses.NoMove.Busiest.Take(13), courses.Reacting.Busiest.Take(13));
+    }
+
+    [Fact]
+    public void Load_that_is_judged_over_a_limit_is_answered_although_less_is_expected()
+    {
+        // Expected are 600, judged are 600 × (1 + 1.28 × 0.2) = 754.
+        var input = new ClusterCase { Threshold = 1e6, Spread = 0.2, Correlation = 1 }.With(1, 300, 300).With(2, 50).Plan();
+
+        var courses = Of(input);
+
+        Assert.Equal(24 * 60, courses.NoMove.MinutesOver);
+        Assert.InRange(courses.Reacting.MinutesOver, 5, 30);
+    }
+
+    [Fact]
+    public void Minutes_are_counted_as_far_as_was_planned()
+    {
+        var input = Hot().Plan();
+
+        Assert.Equal(120, CourseRun.Of(input, m => m, input.Now.AddHours(3), Scoring, new PlanningOptions(), CancellationToken.None).NoMove.MinutesOver);
+    }
+
+    [Fact]
+    public void What_is_under_way_counts_as_done()
+    {
+        var input = Hot().Plan() with { UnderWay = [new MoveUnderWay(new SegmentId(0), ClusterCase.Shard(1), ClusterCase.Shard(2))] };
+
+        Assert.Equal(0, Of(input).NoMove.MinutesOver);
+    }
+
+    private static ClusterCase Hot() => new ClusterCase { Threshold = 1e6, Course = (s, k) => s < 2 && k >= 12 ? 4 : 1 }.With(1, 100, 100).With(2, 100);
+
+    private static PlanCourses Of(PlanningInput input, params SegmentMoved[] plan) =>
+        CourseRun.Of(input, map => plan.Aggregate(map, (m, change) => m.Apply(change)), null, Scoring, new PlanningOptions(), CancellationToken.None);
+}

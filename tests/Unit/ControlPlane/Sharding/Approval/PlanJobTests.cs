@@ -1,0 +1,103 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
+
+/// <summary>What becomes of a forecast: s-01 has four segments of 70 mcore, half as much more from an hour ahead on, and its threshold is 250. One has to go now and one in an hour.</summary>
+public sealed class PlanJobTests : IDisposable
+{
+    private readonly PlanWorld world = new();
+    private readonly int[] hot = [0, 2, 4, 6];
+
+    public void Dispose() => world.Dispose();
+
+    [Fact]
+    public async Task A_policy_approves_what_is_due_and_leaves_the_rest_to_newer_forecasts()
+    {
+        await world.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", true, 100, long.MaxValue, 0, 0)] });
+
+        await TurnAsync();
+
+        var begun = Assert.Single(await world.Plans.InAsync([PlanState.Scheduled, PlanState.Approved], default));
+        Assert.Single(begun.Plan.Moves);
+        Assert.Contains("newer forecasts decide on the rest (1 move).", begun.Plan.Reason, StringComparison.Ordinal);
+        Assert.Empty(await world.Plans.InAsync([PlanState.Proposed], default));
+    }
+
+    [Fact]
+    public async Task Without_a_policy_the_whole_plan_waits_for_a_person()
+    {
+        await TurnAsync();
+
+        var waiting = Assert.Single(await world.Plans.InAsync([PlanState.Proposed], default));
+        Assert.Equal(2, waiting.Plan.Moves.Length);
+        Assert.Equal(TestClock.Start, waiting.Plan.Moves[0].StartAt);
+        Assert.InRange(waiting.Plan.Moves[1].StartAt!.Value, TestClock.Start.AddMinutes(31), TestClock.Start.AddHours(1));
+    }
+
+    [Fact]
+    public async Task The_audit_names_the_forecast_that_a_plan_was_made_for()
+    {
+        await TurnAsync();
+
+        var row = Assert.Single(await world.Audit.ListAsync(new AuditFilter(What: "plan-proposed"), 0, 9, default));
+        Assert.EndsWith($" (forecast of {TestClock.Start:u})", row.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_would_be_without_the_plan_is_worked_out_while_nobody_waits_for_it()
+    {
+        await TurnAsync();
+        var waiting = (await world.Desk.FindAsync(Assert.Single(await world.Plans.InAsync([PlanState.Proposed], default)).Id, default))!;
+        var desk = new CourseDesk(world.Maker, world.Settings, world.Real, NullLogger<CourseDesk>.Instance);
+
+        Assert.Null(desk.Of(waiting));
+        await desk.Working;
+
+        var courses = desk.Of(waiting)!;
+        Assert.True(courses.NoMove.MinutesOver > courses.Reacting.MinutesOver && courses.Reacting.MinutesOver > courses.WithPlan.MinutesOver, $"{courses.NoMove.MinutesOver}, {courses.Reacting.MinutesOver}, {courses.WithPlan.MinutesOver}");
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Where_a_policy_acts_measured_overload_does_not_wait_for_the_next_forecast(bool isEnabled, int plans)
+    {
+        await world.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", isEnabled, 100, long.MaxValue, 0, 0)] });
+        await MeasureAsync();
+        await world.Scores.RefreshAsync(default);
+        using var job = Job();
+
+        // The second look comes within the same minute.
+        await job.LookAsync(default);
+        await job.LookAsync(default);
+
+        Assert.Equal(Enumerable.Repeat(PlanState.Approved, plans), (await world.Plans.ListAsync(default)).Select(p => p.State));
+    }
+
+    private PlanJob Job() => new(world.Forecasts, world.Scores, world.Plans, world.Maker, world.Desk, world.Check, world.Steering, world.Settings, world.Clock, world.Real, NullLogger<PlanJob>.Instance);
+
+    private async Task MeasureAsync()
+    {
+        await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, [.. hot.Select(s => Reports.Load(s, 1000, 0, 70_000))]), default);
+    }
+
+    private async Task TurnAsync()
+    {
+        await MeasureAsync();
+        float[][] Loads(float ratio) => [.. Enumerable.Range(0, ForecastSteps.Count)
+            .Select(k => Enumerable.Range(0, 64).Select(s => hot.Contains(s) ? ratio * (k < 12 ? 70 : 105) : 0).ToArray())];
+        var frame = new ForecastFrame(
+            TestClock.Start, LoadMetric.Cpu, ForecastSteps.Starts(TestClock.Start), ForecastSteps.Spans(), Loads(1), Loads(1), Loads(1), Loads(1),
+            [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);
+        await world.Forecasts.SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(0), []), new ForecastSkill(0.4, 0.4), [.. Enumerable.Repeat(0.8f, 64)], 14)], default);
+        using var job = Job();
+        await job.TurnAsync(default);
+    }
+}

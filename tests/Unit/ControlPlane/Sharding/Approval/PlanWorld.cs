@@ -1,0 +1,117 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Rollout;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
+
+/// <summary>Everything that keeps, approves and carries out plans, over the two-node cluster of <see cref="Reports"/> and an empty database.</summary>
+internal sealed class PlanWorld : IDisposable
+{
+    private readonly HistoryStore history;
+    private readonly IFleet driven;
+
+    /// <param name="other">The fleet instead of <see cref="Fleet"/>.</param>
+    public PlanWorld(IFleet? other = null)
+    {
+        var fleet = other ?? Fleet;
+        Clock = TestClock.Model(Real);
+        Audit = new AuditTrail(Database, Real);
+        Settings = new SettingsStore(Database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions()), Audit, Real);
+        history = new HistoryStore(new FrameTable(Database), new HistoryOptions(), Clock);
+        Intake = new LoadIntake(fleet, history, Database, new IntakeOptions(), Clock, Real);
+        Forecasts = new ForecastStore(Database, new HistoryOptions());
+        var scores = Scores = new ScoreKeeper(fleet, Intake, Forecasts, Settings, Database, history, Clock, row => PlanRecord.Contents(row).Plan);
+        Plans = new PlanStore(Database, new ApprovalOptions { KeptNothingToDo = 3 }, Audit);
+        Maker = new PlanMaker(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
+        Check = new PlanCheck(fleet, scores, Maker, Settings);
+        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Maker, new ApprovalOptions()), Plans, Clock);
+        Desk = new PlanDesk(Plans, Maker, Membership, Check, Settings, fleet, Clock);
+        Steering = new SteeringDesk(fleet, scores, Maker, Plans, Settings, Clock);
+        SettingsDesk = new SettingsDesk(Settings, Maker, Plans, Clock);
+        Fleet.State = Reports.State();
+        driven = fleet;
+    }
+
+    public TestDatabase Database { get; } = new();
+
+    public FakeTimeProvider Real { get; } = TestClock.Real();
+
+    public ModelClock Clock { get; }
+
+    public ScriptedFleet Fleet { get; } = new();
+
+    public ScriptedPatterns Patterns { get; } = new();
+
+    public LoadIntake Intake { get; }
+
+    public ForecastStore Forecasts { get; }
+
+    public ScoreKeeper Scores { get; }
+
+    public PlanStore Plans { get; }
+
+    public PlanCheck Check { get; }
+
+    public AuditTrail Audit { get; }
+
+    public PlanDesk Desk { get; }
+
+    public SteeringDesk Steering { get; }
+
+    public PlanMaker Maker { get; }
+
+    public MembershipPlans Membership { get; }
+
+    public SettingsStore Settings { get; }
+
+    public SettingsDesk SettingsDesk { get; }
+
+    /// <summary>What the clients' 99th percentile is, milliseconds.</summary>
+    public double ClientP99Ms { get; set; } = double.NaN;
+
+    /// <summary>Puts other settings in force.</summary>
+    public async Task SetAsync(Func<SettingsValues, SettingsValues> change) =>
+        Assert.True((await Settings.ChangeAsync(now => (change(now.Values), null), "root", "", null, default)).Done);
+
+    /// <summary>A plan that moves even segments from shard 1 to shard 2; the reason makes it another plan.</summary>
+    public static Plan Of(string reason, params int[] segments) => new(
+        "load", TestClock.Start, 1, reason,
+        [.. segments.Select((s, i) => new Move(i + 1, new SegmentId((ushort)s), Reports.S1, Reports.S2, 40, 1000, "because"))],
+        new PlanPreconditions([Reports.S1, Reports.S2], [Reports.N1, Reports.N2], 0.3, [100, 100]));
+
+    public async Task<StoredPlan> ProposeAsync(Plan plan, PlanBasis? basis = null)
+    {
+        await Plans.ProposeAsync(plan, new PlanFindings(1000, 1.5, 1.1, 30, 0, 0.9, null, null, [], [], "no policy") { Basis = basis }, "planner", default);
+        return (await Plans.FindAsync(plan.Hash, default))!;
+    }
+
+    public async Task<StoredPlan> FindAsync(Plan plan) => (await Plans.FindAsync(plan.Hash, default))!;
+
+    /// <summary>A driver as after a start of the program.</summary>
+    public RolloutDriver Driver(RolloutOptions? options = null) =>
+        new(Plans, Check, driven, Settings, () => ClientP99Ms, options ?? new RolloutOptions(), Clock, Real, NullLogger<RolloutDriver>.Instance);
+
+    public void Dispose()
+    {
+        Settings.Dispose();
+        Audit.Dispose();
+        history.Dispose();
+        Database.Dispose();
+    }
+}

@@ -1,0 +1,41 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Sharding.Members.Core;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Members;
+
+/// <summary>The command for a new node works as it is copied, as far as the control plane can know.</summary>
+public sealed class JoinCommandTests
+{
+    private const string Program = "/opt/shardconsole/ShardConsole.NodeAgent.dll";
+
+    [Fact]
+    public void Beside_a_cluster_of_one_machine_it_has_free_ports_and_the_program_s_path() =>
+        Assert.Equal(
+            $"dotnet {Program} --name node-1 --data data/node-1 --client-port 7051 --peer-port 7151 --gossip-port 7251 --admin-port 7351 --seed 127.0.0.1:7201 --control-plane http://127.0.0.1:5080",
+            JoinCommand.Of(At("127.0.0.1"), Program, "http://127.0.0.1:5080", isSecured: false));
+
+    [Theory]
+    [InlineData("10.0.0.1", "10.0.0.1:7201")]
+    [InlineData("fd00::1", "[fd00::1]:7201")]
+    public void Elsewhere_it_binds_the_machine_s_address_and_names_the_certificates_that_it_needs(string host, string seed) =>
+        Assert.Equal(
+            $"dotnet ShardConsole.NodeAgent.dll --name node-1 --data data/node-1 --bind ADDRESS --seed {seed} --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane https://console",
+            JoinCommand.Of(At(host), Program, "https://console", isSecured: true));
+
+    [Fact]
+    public void No_name_of_a_member_is_given_again()
+    {
+        var state = At("127.0.0.1");
+        state = state with { Nodes = [.. state.Nodes.Select((n, i) => n with { Member = n.Member with { Name = $"node-{i + 1}" } })] };
+        Assert.Contains($"--name node-{state.Nodes.Count + 1} ", JoinCommand.Of(state, Program, "URL", isSecured: false), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Without_a_node_that_answers_there_is_none() => Assert.Null(JoinCommand.Of(FleetState.Unknown, Program, "URL", isSecured: false));
+
+    private static FleetState At(string host)
+    {
+        var state = MemberWorld.Of(["", "", ""], founders: 3);
+        return state with { Nodes = [.. state.Nodes.Select(n => n with { Member = n.Member with { Addresses = n.Member.Addresses with { Host = host, GossipPort = 7201 } } })] };
+    }
+}

@@ -1,0 +1,73 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Rollout;
+
+/// <summary>Load that is another one than the plan was made for when its moves are due.</summary>
+public sealed class RolloutSecondLookTests : RolloutCase
+{
+    [Fact]
+    public async Task Moves_that_nobody_needs_any_more_are_not_begun_and_the_plan_is_done()
+    {
+        var (plan, ended) = await RunAsync(Planner.Reactive, first: 120, second: 10);
+
+        Assert.Empty(World.Fleet.Started);
+        Assert.Equal((PlanState.Done, "0 of 3 moves done; move 1 not needed: s-01 is now predicted to reach 120 mcore without it, threshold 250"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((0, 0), (PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesDone, PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesFailed));
+        Assert.Equal(3, (await World.Audit.ListAsync(0, 20, default)).Count(a => a.Action == "move-spared" && a.Plan == plan.Hash));
+    }
+
+    [Fact]
+    public async Task Moves_to_a_shard_that_has_become_hot_are_refused_and_the_others_go()
+    {
+        var (_, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100);
+
+        Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
+        Assert.Equal([null, "refused: s-02 would reach 300 mcore at 12:00, threshold 250", "refused: s-02 would reach 300 mcore at 12:00, threshold 250"], ended.Moves.Select(m => m.Outcome));
+    }
+
+    [Fact]
+    public async Task As_much_is_moved_as_is_still_needed()
+    {
+        var (_, ended) = await RunAsync(Planner.Reactive, first: 270, second: 10);
+
+        Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
+        Assert.Equal("not needed: s-01 is now predicted to reach 180 mcore without it, threshold 250", ended.Moves[1].Outcome);
+    }
+
+    [Fact]
+    public async Task They_are_judged_by_the_limit_that_was_set_a_moment_ago()
+    {
+        var (_, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100, threshold: 2000);
+
+        Assert.DoesNotContain(ended.Moves, m => m.Outcome?.StartsWith("refused", StringComparison.Ordinal) == true);
+    }
+
+    // Begins a plan of three moves away from shard 1, then measures what the shards carry, and lets the rollout go on.
+    private async Task<(Plan Plan, StoredPlan Ended)> RunAsync(string kind, int first, int second, double? threshold = null)
+    {
+        var plan = new Plan(kind, Plan.MadeAt, Plan.Epoch, "hot", Plan.Moves, Plan.Preconditions);
+        await World.ProposeAsync(plan);
+        Assert.True((await World.Desk.ApproveAsync(plan.Hash, null, null, "ann", "", default)).Done);
+        var driver = World.Driver();
+        await TurnsAsync(driver, 1);
+
+        await World.Intake.StartAsync(64, default);
+        SegmentLoad Load(int segment, int millicores) => Reports.Load(segment, 1000, 0, 1000 * millicores);
+        await World.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Load(2, first / 3), Load(4, first / 3), Load(6, first / 3)), default);
+        await World.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start, Load(3, second)), default);
+        await World.Scores.RefreshAsync(default);
+        if (threshold is { } changed)
+        {
+            await World.SetAsync(v => v with { ThresholdMillicores = changed, ComfortZone = 1 });
+        }
+
+        await TurnsAsync(driver, 2);
+        return (plan, await World.FindAsync(plan));
+    }
+}

@@ -1,0 +1,36 @@
+using System.Collections.Frozen;
+using ShardConsole.NodeAgent.Membership;
+using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
+
+namespace ShardConsole.Unit.NodeAgent.Platform.Primitives;
+
+/// <summary>Gossip that knows nobody.</summary>
+internal sealed class Alone : IMembership
+{
+    public event Action<MembershipView>? Changed
+    {
+        add { }
+        remove { }
+    }
+
+    public MembershipView View { get; } = new(Reports.N1, FrozenDictionary<NodeId, MemberView>.Empty, 0);
+
+    public string? Trouble => null;
+
+    public void Publish(NodeGossip gossip)
+    {
+    }
+
+    public void SetClusterId(string clusterId)
+    {
+    }
+
+    public void AddSeeds(IEnumerable<GossipAddress> seeds)
+    {
+    }
+
+    public Task LeaveAsync(CancellationToken cancellation) => Task.CompletedTask;
+}
