@@ -11,9 +11,15 @@ internal static class CommandLine
     /// <summary>Parses and runs. Exit code 2 with one line on the standard error for everything that is wrong with how it was started.</summary>
     public static async Task<int> RunAsync(string[] args, TextWriter error)
     {
+        if (args is [NodeCommand.Name, .. var nodeArguments])
+        {
+            return NodeCommand.Run(nodeArguments, error);
+        }
+
         var root = new RootCommand("ShardConsole: a sharded key-value cluster that moves data before it gets hot. Without a command it runs the control plane.");
         var options = new RunOptions(root);
         root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
+        root.Subcommands.Add(NodeCommand.Create());
         root.Subcommands.Add(ReplayCommand.Create());
         root.Subcommands.Add(ImportCommand.Create());
         root.Subcommands.Add(ForecastCommand.Create(error));

@@ -1,19 +1,55 @@
+using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
+using static System.IO.Path;
+
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
-/// <summary>The program of a node, as it was built or published with this one.</summary>
+/// <summary>Locates the node program that was built or published with the control plane.</summary>
 internal static class AgentProgram
 {
-    private const string File = "ShardConsole.NodeAgent.dll";
+    private const string Name = "ShardConsole.NodeAgent";
 
-    /// <summary>Its path on this machine.</summary>
+    /// <summary>Its path: an executable in a self-contained installation, otherwise a .dll. The file may be missing.</summary>
     public static string Path
     {
         get
         {
-            // Build layout: artifacts/bin/ControlPlane/<configuration>; published: the node program stands in a folder beside.
-            var here = new DirectoryInfo(AppContext.BaseDirectory);
-            var published = System.IO.Path.Combine(here.FullName, "NodeAgent", File);
-            return System.IO.File.Exists(published) ? published : System.IO.Path.Combine(here.Parent!.Parent!.FullName, "NodeAgent", here.Name, File);
+            var here = TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+            if (here == TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory()))
+            {
+                return Combine(here, Name);
+            }
+
+            // In a checkout each project has its own output folder: artifacts/bin/<project>/<configuration>.
+            var installed = Combine(here, $"{Name}.dll");
+            var built = GetFullPath(Combine(here, "..", "..", "NodeAgent", GetFileName(here), $"{Name}.dll"));
+            return !File.Exists(installed) && File.Exists(built) ? built : installed;
         }
+    }
+
+    /// <summary>Checks that the files of a node program exist.</summary>
+    /// <exception cref="StartupException">One is missing.</exception>
+    public static void Check(string program)
+    {
+        string[] files = IsLibrary(program) ? [program, ChangeExtension(program, ".runtimeconfig.json")]
+            : GetFileName(program) == Name ? [program, $"{program}.dll", $"{program}.runtimeconfig.json"]
+            : [program];
+        if (files.FirstOrDefault(file => !File.Exists(file)) is { } missing)
+        {
+            var remedy = program == Path ? "Reinstall ShardConsole, or rebuild the checkout." : "Correct or remove LocalCluster:AgentPath.";
+            throw new StartupException($"The node program is missing: there is no file {missing}. {remedy}");
+        }
+    }
+
+    /// <summary>The executable and the leading arguments that start a node program.</summary>
+    public static string[] Command(string program) => IsLibrary(program) ? [DotnetHost(), program] : [program];
+
+    private static bool IsLibrary(string program) => program.EndsWith(".dll", StringComparison.Ordinal);
+
+    // The host of the running runtime (<root>/shared/Microsoft.NETCore.App/<version>), because a service may have none on its PATH.
+    private static string DotnetHost()
+    {
+        var host = GetFullPath(Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet"));
+        return File.Exists(host) ? host : "dotnet";
     }
 }

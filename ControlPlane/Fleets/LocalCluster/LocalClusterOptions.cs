@@ -36,6 +36,9 @@ internal sealed class LocalClusterOptions
     /// <summary>Path of the node program; empty for the one that was built with the control plane.</summary>
     public string AgentPath { get; set; } = "";
 
+    /// <summary>The node program that is started.</summary>
+    public string NodeProgram => AgentPath.Length > 0 ? AgentPath : AgentProgram.Path;
+
     /// <summary>PEM file with the certificate of the console's port, which the nodes trust when they report; empty: the port has no TLS. Set by the host.</summary>
     public string ControlPlaneCertificate { get; set; } = "";
 

@@ -14,6 +14,7 @@ internal static class LocalClusterRegistration
             return services;
         }
 
+        AgentProgram.Check(options.NodeProgram);
         var file = LocalClusterFile.LoadOrCreate(dataFolder, options);
         return services.AddSingleton(file).AddSingleton(options)
             .AddSingleton(provider => new LocalClusterSupervisor(

@@ -183,7 +183,7 @@ internal sealed partial class LocalClusterSupervisor(
     {
         try
         {
-            return NodeProcess.Start(options.AgentPath.Length > 0 ? options.AgentPath : AgentProgram.Path, node.Arguments(options, Current(), dataFolder, controlPlane), line => Forward(nodeLog, NodeLine.Of(line)));
+            return NodeProcess.Start(options.NodeProgram, node.Arguments(options, Current(), dataFolder, controlPlane), line => Forward(nodeLog, NodeLine.Of(line)));
         }
         catch (StartupException e)
         {

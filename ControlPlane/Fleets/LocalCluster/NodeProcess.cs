@@ -31,23 +31,13 @@ internal sealed class NodeProcess : IDisposable
     /// <exception cref="StartupException">The system cannot start it.</exception>
     public static NodeProcess Start(string agentPath, IReadOnlyList<string> arguments, Action<string> log)
     {
-        var isLibrary = agentPath.EndsWith(".dll", StringComparison.Ordinal);
-        var start = new ProcessStartInfo(isLibrary ? DotnetHost() : agentPath)
+        string[] command = [.. AgentProgram.Command(agentPath), .. arguments];
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
         };
-        if (isLibrary)
-        {
-            start.ArgumentList.Add(agentPath);
-        }
-
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
         var process = Begin(start);
         process.OutputDataReceived += (_, e) => Forward(e.Data, log);
         process.ErrorDataReceived += (_, e) => Forward(e.Data, log);
@@ -118,13 +108,9 @@ internal sealed class NodeProcess : IDisposable
         }
         catch (System.ComponentModel.Win32Exception e)
         {
-            throw new StartupException($"{start.FileName} cannot be started ({e.Message}). Put the folder of the program dotnet into PATH, or name the node program in LocalCluster:AgentPath.");
+            throw new StartupException($"{start.FileName} cannot be started ({e.Message}). Reinstall ShardConsole, or name the node program in LocalCluster:AgentPath.");
         }
     }
-
-    private static string DotnetHost() => Environment.ProcessPath is { } path && Path.GetFileNameWithoutExtension(path) == "dotnet"
-        ? path
-        : Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
 
 #pragma warning disable SYSLIB1054, CA5392 // one call without marshalling does not need generated code
     [DllImport("libc", SetLastError = true)]

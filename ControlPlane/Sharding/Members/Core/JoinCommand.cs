@@ -31,7 +31,15 @@ internal static class JoinCommand
             CultureInfo.InvariantCulture, $"--client-port {FirstPort + number} --peer-port {FirstPort + 100 + number} --gossip-port {FirstPort + 200 + number} --admin-port {FirstPort + 300 + number}") : $"--bind {Address}";
         var tls = isSecured ? " --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem" : "";
         var host = seed.Host.Contains(':', StringComparison.Ordinal) ? $"[{seed.Host}]" : seed.Host;
-        return $"dotnet {(isHere ? program : Path.GetFileName(program))} --name {Name(number)} --data data/{Name(number)} {place} --seed {host}:{seed.GossipPort}{tls} --control-plane {controlPlane}";
+        return $"{(isHere ? Start(program) : "shardconsole node")} --name {Name(number)} --data data/{Name(number)} {place} --seed {host}:{seed.GossipPort}{tls} --control-plane {controlPlane}";
+    }
+
+    // By its path, because a checkout has no "shardconsole" command. A self-contained node is an executable.
+    private static string Start(string program)
+    {
+        var isPlain = program.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '.' or '-' or '_');
+        var word = isPlain ? program : $"'{program.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        return program.EndsWith(".dll", StringComparison.Ordinal) ? $"dotnet {word}" : word;
     }
 
     private static string Name(int number) => string.Create(CultureInfo.InvariantCulture, $"node-{number}");

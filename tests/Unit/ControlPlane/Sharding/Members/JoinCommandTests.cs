@@ -19,8 +19,15 @@ public sealed class JoinCommandTests
     [InlineData("fd00::1", "[fd00::1]:7201")]
     public void Elsewhere_it_binds_the_machine_s_address_and_names_the_certificates_that_it_needs(string host, string seed) =>
         Assert.Equal(
-            $"dotnet ShardConsole.NodeAgent.dll --name node-1 --data data/node-1 --bind ADDRESS --seed {seed} --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane https://console",
+            $"shardconsole node --name node-1 --data data/node-1 --bind ADDRESS --seed {seed} --tls-ca CA.pem --tls-certificate CERTIFICATE.pem --tls-key KEY.pem --control-plane https://console",
             JoinCommand.Of(At(host), Program, "https://console", isSecured: true));
+
+    [Theory]
+    [InlineData("/opt/shardconsole/ShardConsole.NodeAgent", "/opt/shardconsole/ShardConsole.NodeAgent --name")]
+    [InlineData("/opt/my tools/node.dll", "dotnet '/opt/my tools/node.dll' --name")]
+    [InlineData("/opt/it's/node", @"'/opt/it'\''s/node' --name")]
+    public void A_self_contained_node_needs_no_dotnet_and_a_path_is_quoted_for_the_shell(string program, string start) =>
+        Assert.StartsWith(start, JoinCommand.Of(At("127.0.0.1"), program, "URL", isSecured: false), StringComparison.Ordinal);
 
     [Fact]
     public void No_name_of_a_member_is_given_again()
