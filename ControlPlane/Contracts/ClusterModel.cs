@@ -24,7 +24,10 @@ internal sealed record ClusterSummary(
     public DateTimeOffset? HaltedAt { get; init; }
 
     /// <summary>The fleet exists on paper only: a game day.</summary>
-    public bool Simulated { get; init; }
+    public bool Simulated => !Capabilities.ServesClients;
+
+    /// <summary>What the fleet offers. Not part of REST.</summary>
+    internal FleetCapabilities Capabilities { get; init; } = FleetCapabilities.All;
 
     /// <summary>99th percentile of service time over the last minute, ms; NaN while nothing is served.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
@@ -38,12 +41,12 @@ internal sealed record DimensionUse(string Name, double Now, double Peak, DateTi
     public IReadOnlyList<double> PerStep { get; init; } = [];
 }
 
-/// <summary>A node as the console shows it. State: "alive", "suspect", "dead", "unknown".</summary>
+/// <summary>A node as the console shows it.</summary>
 /// <param name="Use">What it uses now; all 0 while it is not heard of.</param>
 /// <param name="Dimensions">cpu, memory, disk, network, in this order.</param>
 /// <param name="CpuPeaks">Predicted CPU (the quantile that is judged of the sum of what it leads and follows), mcore, one value per step of the planning horizon; empty without forecast.</param>
 internal sealed record NodeRow(
-    NodeId Id, string Name, string Zone, string State, NodeCapacity Capacity, NodeUse Use, IReadOnlyList<DimensionUse> Dimensions,
+    NodeId Id, string Name, string Zone, NodeHealth State, NodeCapacity Capacity, NodeUse Use, IReadOnlyList<DimensionUse> Dimensions,
     IReadOnlyList<ShardId> Leads, IReadOnlyList<ShardId> Follows, string Version, long ConnectedClients, IReadOnlyList<double> CpuPeaks,
     IReadOnlyDictionary<string, int> RoundTripMicros)
 {

@@ -57,7 +57,7 @@ internal sealed record MemberProgress(string What, int Groups, int Done, int Und
 /// <param name="Progress">Of its drain or its filling; null where neither is under way.</param>
 /// <param name="HeardAt">When it last answered or reported, real time; null where it never did.</param>
 internal sealed record MemberRow(
-    NodeId Id, string Name, string Zone, string Address, string State, MemberStage Stage, IReadOnlyList<string> SuspectedBy, ulong Incarnation, int RoundTripMicros,
+    NodeId Id, string Name, string Zone, string Address, NodeHealth State, MemberStage Stage, IReadOnlyList<string> SuspectedBy, ulong Incarnation, int RoundTripMicros,
     IReadOnlyDictionary<string, int> RoundTrips, int Replicas, int Leads, bool InMetaGroup, bool LeadsMetaGroup, int Share, string Version, MemberProgress? Progress, DateTimeOffset? HeardAt)
 {
     /// <summary>Replicas of shards alone, to be held against <see cref="Share"/>.</summary>
@@ -67,7 +67,7 @@ internal sealed record MemberRow(
 /// <summary>A replica of a group.</summary>
 /// <param name="Role">"leader", "follower", "learner" …; "unknown" while the node does not tell.</param>
 /// <param name="Lag">Entries that it lacks of what its leader has applied; -1 while unknown.</param>
-internal sealed record ReplicaRow(NodeId Node, string Name, string Zone, string State, string Role, bool IsPreferredLeader, ulong Applied, long Lag);
+internal sealed record ReplicaRow(NodeId Node, string Name, string Zone, NodeHealth State, ReplicaRole Role, bool IsPreferredLeader, ulong Applied, long Lag);
 
 /// <summary>A change of a group's replicas, in names.</summary>
 /// <param name="Group">"s-07", or "meta".</param>
@@ -128,6 +128,9 @@ internal interface IMemberQueries
 /// <summary>Issues the tokens by which new nodes get the cluster key.</summary>
 internal interface IJoinDesk
 {
+    /// <summary>The command that starts a node with the cluster key file instead of a token; empty if no node can join.</summary>
+    string KeyFileCommand();
+
     /// <summary>Issues one; no ticket where the outcome says why not.</summary>
     /// <param name="controlPlane">Address to which the new node is to report.</param>
     Task<(JoinTicket? Ticket, Outcome Outcome)> IssueAsync(TimeSpan life, string controlPlane, string by, CancellationToken cancellation);

@@ -22,9 +22,6 @@ internal sealed record PlanAftermath(DateTimeOffset From, DateTimeOffset Until, 
     /// <summary>Time that one look can stand for: of what was longer without one, nothing is known.</summary>
     private static readonly TimeSpan LongestGap = TimeSpan.FromHours(1);
 
-    /// <summary>It was looked at for less than what was promised reaches: the day is not over yet, or another plan came.</summary>
-    internal bool IsShort => Until - From < Length - LongestGap;
-
     /// <summary>What a plan that ended at a moment has brought before anything was measured.</summary>
     public static PlanAftermath Begin(DateTimeOffset ended) => new(ended, ended, null, null, 0);
 

@@ -164,6 +164,9 @@ internal static class Show
     /// <summary>"1 move", "12 moves".</summary>
     public static string Of(long count, string one, string? many = null) => Count(count) + Nbsp + (count == 1 ? one : many ?? one + "s");
 
+    /// <summary>A state as pages and REST spell it: "alive", "leader".</summary>
+    public static string Word(Enum state) => state.ToString().ToLowerInvariant();
+
     /// <summary>One of the things that a plan does: "move", "leader" or "replica" where it does only that, else "action".</summary>
     public static string OneOf(PlanSummary plan) => (plan.Moves > 0, plan.Transfers > 0, plan.Replacements > 0) switch
     {

@@ -20,8 +20,11 @@ internal static class FleetRegistration
     public static IServiceCollection AddFleet(this IServiceCollection services, FleetOptions options, IntakeOptions intake, SimulatedOptions simulated, ClusterKey key)
     {
         services.AddSingleton(options).AddSingleton(intake).AddSingleton(key);
-        services.AddSingleton<LoadIntake>().AddSingleton<IntakeWriter>().AddSingleton<ScoreKeeper>().AddSingleton<ClusterQueries>().AddSingleton<ISegmentList, SegmentList>().AddSingleton<IScoreQueries, ScoreExplainer>();
+        services.AddSingleton<LoadIntake>().AddSingleton<ScoreKeeper>().AddSingleton<ClusterQueries>().AddSingleton<ISegmentList, SegmentList>().AddSingleton<IScoreQueries, ScoreExplainer>();
         services.AddSingleton<IClusterQueries>(provider => provider.GetRequiredService<ClusterQueries>());
+
+        // Registered before the fleet's driver, so it stops after it and its last flush has every report.
+        services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>()).AddHostedService<IntakeWriter>();
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {
@@ -32,7 +35,7 @@ internal static class FleetRegistration
             AddAgents(services, options, key);
         }
 
-        return services.AddMembers().AddSingleton<IJoinDesk, JoinDesk>().AddHostedService<ClusterWatch>();
+        return services.AddMembers().AddHostedService<ClusterWatch>();
     }
 
     private static void AddSimulated(IServiceCollection services, SimulatedOptions simulated)
@@ -43,7 +46,8 @@ internal static class FleetRegistration
             return new SimulatedFleet(simulated, limits, provider.GetRequiredService<TimeProvider>());
         });
         services.AddSingleton<IFleet>(provider => provider.GetRequiredService<SimulatedFleet>())
-            .AddSingleton<INodeStarter>(provider => provider.GetRequiredService<SimulatedFleet>()).AddHostedService<SimulatedFleetDriver>();
+            .AddSingleton<INodeStarter>(provider => provider.GetRequiredService<SimulatedFleet>()).AddHostedService<SimulatedFleetDriver>()
+            .AddSingleton<IJoinDesk, SimulatedJoin>();
     }
 
     private static void AddAgents(IServiceCollection services, FleetOptions options, ClusterKey key)
@@ -51,7 +55,8 @@ internal static class FleetRegistration
         services.AddSingleton(provider => new AgentFleet(
             new AgentClient(Http(options), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));
-        services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>().AddHostedService<ModelRetention>();
+        services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>().AddHostedService<ModelRetention>()
+            .AddSingleton<IJoinDesk, JoinDesk>();
     }
 
     private static HttpClient Http(FleetOptions options)

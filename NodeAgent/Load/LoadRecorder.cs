@@ -111,9 +111,6 @@ internal sealed class LoadRecorder : ILoadRecorder
     /// <summary>Words of <see cref="TakeDirty"/>.</summary>
     internal int DirtyWords => dirty.Length;
 
-    /// <summary>Segments that can be counted.</summary>
-    internal int Capacity => capacity;
-
     /// <summary>Adds the segment's counters of all stripes to <paramref name="line"/> (of length <see cref="Line"/>).</summary>
     internal void Read(int segment, Span<long> line)
     {

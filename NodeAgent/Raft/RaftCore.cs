@@ -61,9 +61,6 @@ internal sealed partial class RaftCore
     /// <summary>The options with which it was made.</summary>
     public RaftOptions Options => options;
 
-    /// <summary>The stable log.</summary>
-    public ILogReader Log => reader;
-
     /// <summary>This replica.</summary>
     public ulong Id => options.Id;
 

@@ -5,9 +5,6 @@ internal sealed class ReadQueue(int limit)
 {
     private readonly Queue<(ulong Round, ReadState Read)> waiting = new();
 
-    /// <summary>Requests that wait.</summary>
-    public int Count => waiting.Count;
-
     /// <summary>Waits for <paramref name="round"/>. False: too many wait.</summary>
     public bool TryAdd(ulong round, ReadState read)
     {

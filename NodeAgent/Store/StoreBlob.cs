@@ -28,9 +28,6 @@ internal sealed class StoreBlobWriter
     private byte[] buffer = new byte[4096];
     private int length;
 
-    /// <summary>Bytes so far.</summary>
-    public int Length => length;
-
     /// <summary>Begins a blob.</summary>
     public void Begin(StoreBlobKind kind)
     {

@@ -30,7 +30,7 @@ public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double Disk
 public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key);
 
 /// <summary>One replica's state on a node.</summary>
-public sealed record ReplicaStatus(ShardId Shard, string Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last);
+public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last);
 
 /// <summary>What a node says of itself with every report.</summary>
 public sealed record NodeStatus(

@@ -28,7 +28,7 @@ public sealed class MembersTests : ConsoleContext
     [Fact]
     public void Suspicion_a_drain_and_a_newcomer_are_told_first()
     {
-        Members.Rows[1] = FakeMembers.Row(2) with { State = "suspect", SuspectedBy = ["n1", "n4"] };
+        Members.Rows[1] = FakeMembers.Row(2) with { State = NodeHealth.Suspect, SuspectedBy = ["n1", "n4"] };
         Members.Rows[2] = FakeMembers.Row(3, MemberStage.Draining) with { Progress = new MemberProgress("drain", 9, 4, 2, "s-07: n5 lacks 300 entries", Members.Now, "ops-1", true) };
         Members.Rows.Add(FakeMembers.Row(7, MemberStage.Joining) with { RoundTrips = new Dictionary<string, int>() });
         var page = Page("viewer");
@@ -56,7 +56,7 @@ public sealed class MembersTests : ConsoleContext
     {
         Members.Rows.Clear();
         Members.Rows.AddRange([
-            FakeMembers.Row(1), FakeMembers.Row(2) with { Replicas = 3 }, FakeMembers.Row(3, MemberStage.Draining), FakeMembers.Row(4, MemberStage.Drained), FakeMembers.Row(5, state: "dead"),
+            FakeMembers.Row(1), FakeMembers.Row(2) with { Replicas = 3 }, FakeMembers.Row(3, MemberStage.Draining), FakeMembers.Row(4, MemberStage.Drained), FakeMembers.Row(5, state: NodeHealth.Dead),
             FakeMembers.Row(6, MemberStage.Left)]);
 
         Assert.Equal(
@@ -73,7 +73,7 @@ public sealed class MembersTests : ConsoleContext
     [InlineData("Give n2 its share", "Empty", "alive", ".btn.filled", "fill 2 by ops-1: old machine")]
     public async Task Each_action_says_what_happens_shows_its_call_and_needs_a_reason(string title, string stage, string state, string button, string asked)
     {
-        Members.Rows[1] = FakeMembers.Row(2, Enum.Parse<MemberStage>(stage), state);
+        Members.Rows[1] = FakeMembers.Row(2, Enum.Parse<MemberStage>(stage), Enum.Parse<NodeHealth>(state, ignoreCase: true));
         var dialogs = Render<MudDialogProvider>();
         var page = Page("operator");
         var opening = page.Find($".btn.small[title='{title}']").ClickAsync(new());

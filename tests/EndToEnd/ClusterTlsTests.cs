@@ -9,6 +9,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>A cluster whose nodes speak TLS on their peer, admin and client ports, steered by a control plane that trusts nobody but their signer.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ClusterTlsTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-tls-");
@@ -37,7 +38,7 @@ public sealed class ClusterTlsTests : IDisposable
         {
             var cluster = await admin.GetFromJsonAsync<ClusterState>($"https://127.0.0.1:{ports[0][3]}{AdminRoutes.Cluster}");
             var states = await Task.WhenAll(ports.Select(p => admin.GetFromJsonAsync<NodeState>($"https://127.0.0.1:{p[3]}{AdminRoutes.State}")));
-            var led = states.SelectMany(s => s!.Status.Replicas).Where(r => string.Equals(r.Role, "leader", StringComparison.OrdinalIgnoreCase)).Select(r => r.Shard).Distinct().Count();
+            var led = states.SelectMany(s => s!.Status.Replicas).Where(r => r.Role == ReplicaRole.Leader).Select(r => r.Shard).Distinct().Count();
             return cluster is { Map.Shards.Length: > 0 } && led == cluster.Map.Shards.Length && cluster.Map.Shards.All(s => s.Replicas.Length == 2);
         }, Output);
 

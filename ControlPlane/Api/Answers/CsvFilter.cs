@@ -7,9 +7,6 @@ namespace ShardConsole.ControlPlane.Api.Answers;
 /// <summary>Answers a list with the rows of a spreadsheet where ?format=csv asks for them. What is no list, and what was refused, stays as it is.</summary>
 internal sealed class CsvFilter(IOptions<JsonOptions> json) : IEndpointFilter
 {
-    /// <summary>What the documents say of it.</summary>
-    public const string Words = "format=csv: the rows as CSV, all of them where no limit is given.";
-
     /// <summary>Whether the caller asks for it.</summary>
     public static bool IsAskedFor(HttpRequest request) => HttpMethods.IsGet(request.Method) && string.Equals(request.Query["format"], "csv", StringComparison.OrdinalIgnoreCase);
 

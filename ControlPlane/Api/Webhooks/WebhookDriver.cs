@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
@@ -101,7 +102,7 @@ internal sealed partial class WebhookDriver(
     {
         var state = fleet.State;
         return state.AnsweredAt is null ? null
-            : new WebhookSight([.. state.Nodes.Where(n => n.Health is "dead" or "unknown").Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead);
+            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": {Kind} was given up after {Attempts} attempts. {Error}")]

@@ -56,7 +56,7 @@ internal static class Banners
             banners.Add(new Banner("warn", $"The forecast is {Show.Duration(summary.Now - summary.ForecastAt!.Value)} old.", $"One is due every {Show.Duration(forecastEvery)}. Until the next one comes, plans rest on this one."));
         }
 
-        if (summary.Simulated)
+        if (!summary.Capabilities.ServesClients)
         {
             banners.Add(new Banner("accent", $"Game day: simulated fleet, {Show.Number(summary.ClockFactor)}× clock.", $"Nothing here is a real node. Model time is {zone.Full(summary.Now)}."));
         }

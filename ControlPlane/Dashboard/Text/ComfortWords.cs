@@ -25,7 +25,7 @@ internal static class ComfortWords
     }
 
     /// <summary>Whether a node neither answers nor reports.</summary>
-    public static bool IsAway(NodeRow node) => node.State is "dead" or "unknown";
+    public static bool IsAway(NodeRow node) => node.State is NodeHealth.Dead or NodeHealth.Unknown;
 
     /// <summary>"n2 is away"; empty where all are there.</summary>
     public static string Away(IReadOnlyList<NodeRow> nodes) => Names([.. nodes.Where(IsAway)], "is away", "are away");

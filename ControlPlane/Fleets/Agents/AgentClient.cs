@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;

@@ -13,7 +13,8 @@ namespace ShardConsole.ControlPlane.Fleets.Agents;
 /// the node that leads the meta group, which is found by its 421 answers; all of them are safe to repeat.
 /// </summary>
 internal sealed partial class AgentFleet(
-    AgentClient client, IReadOnlyList<string> seeds, FleetOptions options, DataFolder folder, TimeProvider realTime, ILogger<AgentFleet> log) : IFleet
+    AgentClient client, IReadOnlyList<string> seeds, FleetOptions options, DataFolder folder, TimeProvider realTime, ILogger<AgentFleet> log)
+    : IFleet, IReplicaControl, IMemberControl, IIntegrity
 {
     private readonly Lock gate = new();
     private readonly Dictionary<NodeId, Heard> heard = [];
@@ -34,6 +35,9 @@ internal sealed partial class AgentFleet(
 
     /// <inheritdoc/>
     public FleetState State => state;
+
+    /// <inheritdoc/>
+    public FleetCapabilities Capabilities => FleetCapabilities.All;
 
     /// <summary>Looks at all nodes once. Null, or why this data folder cannot serve the cluster that was found.</summary>
     public async Task<string?> PollAsync(CancellationToken cancellation)
@@ -96,9 +100,9 @@ internal sealed partial class AgentFleet(
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<MetaAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation)
+    public async Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation)
     {
-        var answers = new List<MetaAnswer>();
+        var answers = new List<FleetAnswer>();
         foreach (var batch in moves.Chunk(StartMigrations.Most))
         {
             // One by one where the leader is another, does not answer, or is of a version that takes no batches: what has begun already is answered as before.
@@ -107,7 +111,7 @@ internal sealed partial class AgentFleet(
                 && together.Length == batch.Length)
             {
                 PollWanted?.Invoke();
-                answers.AddRange(together);
+                answers.AddRange(together.Select(AnswerOf));
                 continue;
             }
 
@@ -121,32 +125,32 @@ internal sealed partial class AgentFleet(
     }
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.Change(migration, Verb(change)), Once(by, reason), cancellation);
 
     /// <inheritdoc/>
-    public async Task<MetaAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => Settle(
+    public async Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => Settle(
         await ChangeAsync(HttpMethod.Post, AdminRoutes.Halt, request, cancellation),
         c => c with { Halted = request.Halted, HaltedBy = request.Halted ? request.By : "", HaltedAtMs = request.Halted ? realTime.GetUtcNow().ToUnixTimeMilliseconds() : 0 });
 
     /// <inheritdoc/>
-    public async Task<MetaAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) =>
+    public async Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) =>
         Settle(await ChangeAsync(HttpMethod.Put, AdminRoutes.Limits, limits, cancellation), c => c with { Limits = limits });
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.Member(node, Verb(change)), Once(by, reason), cancellation);
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.ReplicasOf(group), request, cancellation);
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) =>
+    public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.LeaderOf(shard), request, cancellation);
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) =>
+    public Task<FleetAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.CancelReplicas(change), Once(by, reason), cancellation);
 
     /// <inheritdoc/>
@@ -159,15 +163,18 @@ internal sealed partial class AgentFleet(
     }
 
     /// <inheritdoc/>
-    public async Task<MetaAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
+    public async Task<FleetAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
     {
         var path = AdminRoutes.DropOrphan(segment);
         var taken = await Task.WhenAll(Addresses().Select(a => client.TryPostAsync(a, path, new ChangeMigration(by, reason), cancellation)));
         PollWanted?.Invoke();
-        return taken.Contains(true) ? new MetaAnswer(true, 0, null, null)
-            : taken.Contains(false) ? new MetaAnswer(false, 0, "no-orphan", $"No shard holds segment {segment} as an orphan that can be dropped: look at the list again.")
-            : new MetaAnswer(false, 0, "unavailable", "No node could be asked. Try again when nodes answer.");
+        return taken.Contains(true) ? FleetAnswer.Accept()
+            : taken.Contains(false) ? FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard holds segment {segment} as an orphan that can be dropped: look at the list again.")
+            : FleetAnswer.Refuse(FleetRefusal.Unavailable, "No node could be asked. Try again when nodes answer.");
     }
+
+    private static FleetAnswer AnswerOf(MetaAnswer answer) =>
+        answer.Accepted ? FleetAnswer.Accept(answer.MigrationId) : FleetAnswer.Refuse(answer.Error ?? "refused", answer.Detail);
 
     private static string Verb(MemberChange change) => change switch
     {
@@ -194,25 +201,26 @@ internal sealed partial class AgentFleet(
 
     private static bool IsUsable(ReplicaChangeStatus change) => change is { Before.IsDefault: false, Wanted.IsDefault: false, Voters.IsDefault: false, Learners.IsDefault: false, Log.IsDefaultOrEmpty: false };
 
-    private async Task<MetaAnswer> ChangeAsync<T>(HttpMethod method, string path, T body, CancellationToken cancellation)
+    private async Task<FleetAnswer> ChangeAsync<T>(HttpMethod method, string path, T body, CancellationToken cancellation)
     {
         var started = realTime.GetTimestamp();
         var failure = "no node is known";
-        MetaAnswer? unknown = null;
+        FleetAnswer? unknown = null;
         var next = Addresses().FirstOrDefault();
         for (var attempt = 0; next is not null; attempt++)
         {
             var reply = await client.SendAsync(method, next, path, body, cancellation);
-            if (reply.Answer is { } answer)
+            if (reply.Answer is not null)
             {
+                var answer = AnswerOf(reply.Answer);
                 PollWanted?.Invoke();
-                if (answer.Error is not ("unavailable" or "unknown"))
+                if (answer.Refusal is not (FleetRefusal.Unavailable or FleetRefusal.Unknown))
                 {
                     return answer;
                 }
 
                 // The node has lost the meta group's leadership meanwhile. The next leader is asked the same, and knows what is in force.
-                unknown = answer.Error == "unknown" ? answer : unknown;
+                unknown = answer.Refusal == FleetRefusal.Unknown ? answer : unknown;
             }
 
             failure = reply.Answer?.Detail ?? reply.Failure ?? (reply.Elsewhere?.AdminAddress is { Length: > 0 } a ? $"the meta group is led at {a}" : "the meta group has no leader");
@@ -234,11 +242,11 @@ internal sealed partial class AgentFleet(
         }
 
         Unavailable(log, path, failure);
-        return unknown ?? new MetaAnswer(false, 0, "unavailable", $"The meta group could not be asked: {failure}. Try again when a majority of its nodes runs.");
+        return unknown ?? FleetAnswer.Refuse(FleetRefusal.Unavailable, $"The meta group could not be asked: {failure}. Try again when a majority of its nodes runs.");
     }
 
     /// <summary>Keeps what was just changed, before the nodes are looked at again: who reads it next finds it, and who changes another limit does not take this one back.</summary>
-    private MetaAnswer Settle(MetaAnswer answer, Func<ClusterState, ClusterState> change)
+    private FleetAnswer Settle(FleetAnswer answer, Func<ClusterState, ClusterState> change)
     {
         lock (gate)
         {
@@ -275,7 +283,7 @@ internal sealed partial class AgentFleet(
     {
         var now = state;
         return [.. now.Nodes.OrderBy(n => n.Id == now.MetaLeader ? 0 : 1)
-            .Select(n => $"{n.Member.Addresses.Host}:{n.Member.Addresses.AdminPort}").Concat(now.Nodes.Any(n => n.Health == "alive") ? [] : seeds).Distinct()];
+            .Select(n => $"{n.Member.Addresses.Host}:{n.Member.Addresses.AdminPort}").Concat(now.Nodes.Any(n => n.Health == NodeHealth.Alive) ? [] : seeds).Distinct()];
     }
 
     private void Rebuild_NeedsLock(DateTimeOffset now)

@@ -1,13 +1,12 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;
 
-/// <summary>Looks at the nodes in turn, opens the intake when the cluster is known, and writes what the intake took.</summary>
+/// <summary>Looks at the nodes in turn, and opens the intake when the cluster is known.</summary>
 internal sealed partial class AgentFleetDriver(
-    AgentFleet fleet, LoadIntake intake, FleetOptions options, IntakeWriter writer, IHostApplicationLifetime lifetime,
+    AgentFleet fleet, ILoadSink intake, FleetOptions options, IHostApplicationLifetime lifetime,
     TimeProvider realTime, ILogger<AgentFleetDriver> log) : BackgroundService
 {
     private readonly SemaphoreSlim wanted = new(0, 1);
@@ -31,17 +30,12 @@ internal sealed partial class AgentFleetDriver(
         fleet.PollWanted += OnWanted;
         try
         {
-            await SteadyWork.TogetherAsync(stopping, PollAsync, writer.KeepWritingAsync);
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // Stopping: what the intake holds is written below.
+            await PollAsync(stopping);
         }
         finally
         {
             intake.Taken -= fleet.Reported;
             fleet.PollWanted -= OnWanted;
-            await intake.FlushAsync(CancellationToken.None);
         }
     }
 
@@ -59,9 +53,9 @@ internal sealed partial class AgentFleetDriver(
                 return;
             }
 
-            if (intake.Live is null && fleet.State.Map.SegmentCount > 0)
+            if (!intake.IsStarted && fleet.State.Map.SegmentCount > 0)
             {
-                await intake.StartAsync(fleet.State.Map.SegmentCount, stopping);
+                await intake.StartAsync(fleet.State.Map.SegmentCount, reportSeconds: 1, stopping);
                 Known(log, fleet.State.ClusterId, fleet.State.Nodes.Count, fleet.State.Map.Shards.Length);
             }
 

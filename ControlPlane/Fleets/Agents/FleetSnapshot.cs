@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -61,18 +62,26 @@ internal static class FleetSnapshot
             ? ImmutableDictionary<NodeId, int>.Empty
             : own.Gossip.Where(g => g.RoundTripMicros > 0).GroupBy(g => g.Node).ToImmutableDictionary(g => g.Key, g => g.First().RoundTripMicros);
         return new FleetNode(
-            member, isAlive ? "alive" : ByGossip(member.Id, heard, now, aliveFor), own?.Status.Use ?? NoUse, own?.Status.ConnectedClients ?? 0, own?.Version ?? "",
+            member, isAlive ? NodeHealth.Alive : ByGossip(member.Id, heard, now, aliveFor), own?.Status.Use ?? NoUse, own?.Status.ConnectedClients ?? 0, own?.Version ?? "",
             own?.Status.Replicas ?? [], trips, own?.At)
         {
-            Opinions = [.. Answering(heard, now, aliveFor).SelectMany(h => h.Value.Gossip.Where(g => g.Node == member.Id).Select(g => new MemberOpinion(h.Key, g.State, g.Incarnation)))],
+            Opinions = [.. Answering(heard, now, aliveFor).SelectMany(h => h.Value.Gossip.Where(g => g.Node == member.Id).Select(g => new MemberOpinion(h.Key, HealthOf(g.State), g.Incarnation)))],
         };
     }
 
     /// <summary>What nodes that answer say of one that does not: the worst of it.</summary>
-    private static string ByGossip(NodeId node, IReadOnlyDictionary<NodeId, Heard> heard, DateTimeOffset now, TimeSpan aliveFor)
+    private static NodeHealth ByGossip(NodeId node, IReadOnlyDictionary<NodeId, Heard> heard, DateTimeOffset now, TimeSpan aliveFor)
     {
         var said = Answering(heard, now, aliveFor).Where(h => h.Key != node)
             .SelectMany(h => h.Value.Gossip).Where(g => g.Node == node).Select(g => g.State).ToList();
-        return said.Contains("dead") || said.Contains("left") ? "dead" : said.Contains("suspect") || said.Contains("alive") ? "suspect" : "unknown";
+        return said.Contains("dead") || said.Contains("left") ? NodeHealth.Dead : said.Contains("suspect") || said.Contains("alive") ? NodeHealth.Suspect : NodeHealth.Unknown;
     }
+
+    private static NodeHealth HealthOf(string gossip) => gossip switch
+    {
+        "alive" => NodeHealth.Alive,
+        "suspect" => NodeHealth.Suspect,
+        "dead" => NodeHealth.Dead,
+        _ => NodeHealth.Unknown,
+    };
 }

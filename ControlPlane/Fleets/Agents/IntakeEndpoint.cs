@@ -40,7 +40,7 @@ internal static class IntakeEndpoint
         });
 
     /// <summary>200 taken (or taken before), with what is expected of the shards that the node leads; 204 the same without a forecast, 400 rubbish, 401 wrong key, 409 foreign, 413 too large, 503 not ready.</summary>
-    public static async Task<IResult> AcceptAsync(HttpContext http, LoadIntake intake, ClusterKey key, [FromServices] ScoreKeeper? scores = null)
+    public static async Task<IResult> AcceptAsync(HttpContext http, ILoadSink intake, ClusterKey key, [FromServices] ScoreKeeper? scores = null)
     {
         if (!key.Matches(http.Request.Headers[AdminRoutes.KeyHeader]))
         {

@@ -13,13 +13,13 @@ namespace ShardConsole.ControlPlane.Fleets.Agents;
 internal sealed class JoinDesk(IFleet fleet, ClusterKey key, FleetOptions options, AuditTrail audit, TimeProvider realTime) : IJoinDesk
 {
     /// <inheritdoc/>
+    public string KeyFileCommand() => (JoinCommand.Of(fleet.State, AgentProgram.Path, "URL", options.NodeCa.Length > 0)
+        ?? "shardconsole node --name NAME --data FOLDER --bind ADDRESS --seed HOST:GOSSIPPORT --control-plane URL")
+        + " --cluster-key-file cluster.key";
+
+    /// <inheritdoc/>
     public async Task<(JoinTicket? Ticket, Outcome Outcome)> IssueAsync(TimeSpan life, string controlPlane, string by, CancellationToken cancellation)
     {
-        if (options.IsSimulated)
-        {
-            return (null, new Outcome("simulated", "This fleet is simulated: no node can join it. Start the control plane without --fleet simulated to steer a real cluster."));
-        }
-
         if (JoinCommand.Of(fleet.State, AgentProgram.Path, controlPlane, options.NodeCa.Length > 0) is not { } command)
         {
             return (null, new Outcome("unavailable", "No node answers that a new one could ask for the cluster key. Try again when one does."));

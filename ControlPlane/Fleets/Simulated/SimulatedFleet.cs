@@ -8,7 +8,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Simulated;
 
 /// <summary>A fleet that exists on paper only, behind the same interface as one of node agents: for game days at a scale that one machine cannot run. Safe for concurrent use.</summary>
-internal sealed class SimulatedFleet : IFleet, INodeStarter
+internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, IIntegrity, INodeStarter
 {
     private const int BytesPerKey = 450;
 
@@ -48,6 +48,9 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
 
     /// <inheritdoc/>
     public FleetState State => state;
+
+    /// <inheritdoc/>
+    public FleetCapabilities Capabilities { get; } = new(ServesClients: false, SamplesRequests: false);
 
     /// <summary>How it is made up.</summary>
     public SimulatedOptions Options { get; }
@@ -141,29 +144,29 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<MetaAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> wanted, CancellationToken cancellation) =>
+    public async Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> wanted, CancellationToken cancellation) =>
         await Task.WhenAll(wanted.Select(move => AnswerAsync(now => moves.Start(move, now))));
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
         AnswerAsync(now => moves.Change(migration, change, by, reason, now));
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => AnswerAsync(now =>
+    public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) => AnswerAsync(now =>
     {
         haltedAt = request.Halted ? DateTimeOffset.FromUnixTimeMilliseconds(now) : null;
         return moves.Halt(request);
     });
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) => AnswerAsync(_ =>
+    public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) => AnswerAsync(_ =>
     {
         moves.Limits = limits;
-        return new MetaAnswer(true, 0, null, null);
+        return FleetAnswer.Accept();
     });
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) => AnswerAsync(now =>
+    public Task<FleetAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) => AnswerAsync(now =>
     {
         var answer = replicas.Ask(node, change, by, reason, moves.Map, now);
         if (answer.Accepted && change == MemberChange.Leave)
@@ -176,16 +179,16 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
     });
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) => AnswerAsync(now => replicas.Replace(group, request, moves.Map, now));
+    public Task<FleetAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) => AnswerAsync(now => replicas.Replace(group, request, moves.Map, now));
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) => AnswerAsync(
+    public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) => AnswerAsync(
         _ => replicas.All.Any(c => c.Group == GroupId.Of(shard) && c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
-            ? new MetaAnswer(false, 0, "replicas-under-way", $"The replicas of {shard} are being changed: wait for it or cancel it.")
+            ? FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"The replicas of {shard} are being changed: wait for it or cancel it.")
             : moves.Lead(shard, request));
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) => AnswerAsync(now => replicas.Cancel(change, by, reason, now));
+    public Task<FleetAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) => AnswerAsync(now => replicas.Cancel(change, by, reason, now));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<ShardId>> CompareAsync(ShardId? shard, string by, string reason, CancellationToken cancellation)
@@ -201,8 +204,8 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
     }
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation) =>
-        Task.FromResult(new MetaAnswer(false, 0, "no-orphan", $"No shard holds segment {segment} as an orphan: a simulated fleet has none."));
+    public Task<FleetAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation) =>
+        Task.FromResult(FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard holds segment {segment} as an orphan: a simulated fleet has none."));
 
     /// <inheritdoc/>
     public Task<(string? Name, string? Problem)> AddNodeAsync(string zone, CancellationToken cancellation)
@@ -241,9 +244,9 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
         return [.. weights.Select(w => (long)(w * unit))];
     }
 
-    private Task<MetaAnswer> AnswerAsync(Func<long, MetaAnswer> change)
+    private Task<FleetAnswer> AnswerAsync(Func<long, FleetAnswer> change)
     {
-        MetaAnswer answer;
+        FleetAnswer answer;
         lock (gate)
         {
             answer = change(realTime.GetUtcNow().ToUnixTimeMilliseconds());
@@ -288,10 +291,10 @@ internal sealed class SimulatedFleet : IFleet, INodeStarter
     {
         var status = reports.GetValueOrDefault(member.Id)?.Status;
         return new FleetNode(
-            member, "alive", status?.Use ?? new NodeUse(0, 0, 0, 0), status?.ConnectedClients ?? 0, "simulated", status?.Replicas ?? [],
+            member, NodeHealth.Alive, status?.Use ?? new NodeUse(0, 0, 0, 0), status?.ConnectedClients ?? 0, "simulated", status?.Replicas ?? [],
             replicas.Members.Where(m => m.Id != member.Id).Take(MaxTrips).ToImmutableDictionary(m => m.Id, m => RoundTrip(member, m)), now)
         {
-            Opinions = [new MemberOpinion(member.Id, "alive", 1)],
+            Opinions = [new MemberOpinion(member.Id, NodeHealth.Alive, 1)],
         };
     }
 

@@ -1,9 +1,9 @@
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
-using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
@@ -14,7 +14,7 @@ namespace ShardConsole.ControlPlane.Fleets.Simulated;
 
 /// <summary>Lets a simulated fleet live: generates its history once, reports its nodes' load through the same intake as real nodes, and carries its migrations on.</summary>
 internal sealed partial class SimulatedFleetDriver(
-    SimulatedFleet fleet, LoadIntake intake, HistoryStore history, IntakeWriter writer, IDbContextFactory<ControlPlaneDb> databases, DataFolder folder, ModelClock clock,
+    SimulatedFleet fleet, ILoadSink intake, HistoryStore history, IDbContextFactory<ControlPlaneDb> databases, DataFolder folder, ModelClock clock,
     ForecastJob forecasts, IHostApplicationLifetime lifetime, TimeProvider realTime, ILogger<SimulatedFleetDriver> log) : BackgroundService
 {
     private const string Label = "Generated history (simulated fleet)";
@@ -42,21 +42,16 @@ internal sealed partial class SimulatedFleetDriver(
             var profile = Profile(clock.Start);
 
             // The fleet lives beside all that waits for the history: reports wait while it is written, and a fleet that is silent meanwhile would count as lost.
-            await SteadyWork.TogetherAsync(stopping, LiveAsync, stop => ReportAsync(profile, stop), writer.KeepWritingAsync, async stop =>
+            await SteadyWork.TogetherAsync(stopping, LiveAsync, stop => ReportAsync(profile, stop), async stop =>
             {
                 await BackfillAsync(profile, stop);
                 forecasts.AwaitsHistory = false;
                 await forecasts.RunTurnAsync(stop);
             });
         }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // Stopping: what is held is written below.
-        }
         finally
         {
             intake.Taken -= fleet.Reported;
-            await intake.FlushAsync(CancellationToken.None);
             fleet.Save();
         }
     }

@@ -16,9 +16,6 @@ internal sealed class HistoryColumns(LoadMetric metric, long from, long to, int 
     private readonly SortedDictionary<long, Sum>?[] columns = new SortedDictionary<long, Sum>?[(to - from) / stepSeconds];
     private readonly bool[] closed = new bool[(to - from) / stepSeconds];
 
-    /// <summary>Number of columns.</summary>
-    public int Count => columns.Length;
-
     /// <summary>Whether some column is still without any frame.</summary>
     public bool HasEmpty => Array.Exists(columns, c => c is null);
 

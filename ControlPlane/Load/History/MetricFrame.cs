@@ -12,9 +12,6 @@ internal sealed class MetricFrame(int segments)
     private readonly float[] max = new float[segments];
     private readonly float[] seconds = new float[segments];
 
-    /// <summary>Number of segments.</summary>
-    public int Segments => sum.Length;
-
     /// <summary>Adds a rate that was felt for some seconds of a frame; they count as covered only where <paramref name="covers"/>.</summary>
     public void Add(int segment, double rate, double lasted, bool covers)
     {

@@ -14,9 +14,6 @@ internal sealed class OpenFrames(int segments, HistoryTier finest)
     /// <summary>The tiers that are kept at this pace.</summary>
     public IReadOnlyList<HistoryTier> Tiers { get; } = [.. HistoryTiers.All.Where(t => t >= finest)];
 
-    /// <summary>Frames held.</summary>
-    public int Count => frames.Count;
-
     /// <summary>Frames that [from, to) (Unix seconds, with fractions) touches and that are not held yet.</summary>
     public IEnumerable<(HistoryTier Tier, long Start)> Missing(double from, double to) =>
         Tiers.SelectMany(tier => Touched(tier, from, to).Select(start => (tier, start))).Where(x => !frames.ContainsKey(new Key(x.tier, x.start)));

@@ -1,13 +1,28 @@
 using System.Data.Common;
 using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Load.Intake;
 
 /// <summary>Writes what the intake took to the history, every <see cref="HistoryOptions.FlushSeconds"/>.</summary>
-internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions options, TimeProvider realTime, ILogger<IntakeWriter> log)
+internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions options, TimeProvider realTime, ILogger<IntakeWriter> log) : BackgroundService
 {
-    /// <summary>Goes on until it is cancelled. What comes after that is the caller's to write.</summary>
-    public async Task KeepWritingAsync(CancellationToken stopping)
+    /// <inheritdoc/>
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await KeepWritingAsync(stopping);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            await intake.FlushAsync(CancellationToken.None);
+        }
+    }
+
+    private async Task KeepWritingAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(options.FlushSeconds), realTime);
         while (await timer.WaitForNextTickAsync(stopping))

@@ -10,28 +10,9 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Load.Intake;
 
-/// <summary>What became of a report.</summary>
-internal enum IntakeVerdict
-{
-    /// <summary>Taken, or taken before: it changes nothing the second time.</summary>
-    Taken,
-
-    /// <summary>The cluster is not known yet; the node keeps the report and tries again.</summary>
-    NotReady,
-
-    /// <summary>Of another cluster, or of a node that is no member.</summary>
-    Foreign,
-
-    /// <summary>It cannot be true.</summary>
-    Invalid,
-}
-
-/// <summary>The verdict on a report, with a reason for people; whether it was taken before.</summary>
-internal readonly record struct IntakeAnswer(IntakeVerdict Verdict, string Detail = "", bool Repeated = false);
-
 /// <summary>Takes the nodes' reports into history and live load, each (node, boot, sequence) once. Safe for concurrent use.</summary>
 internal sealed class LoadIntake(
-    IFleet fleet, HistoryStore history, IDbContextFactory<ControlPlaneDb> databases, IntakeOptions options, ModelClock clock, TimeProvider realTime)
+    IFleet fleet, HistoryStore history, IDbContextFactory<ControlPlaneDb> databases, IntakeOptions options, ModelClock clock, TimeProvider realTime) : ILoadSink
 {
     private readonly Lock gate = new();
     private readonly Dictionary<(string Node, string Boot), Boot> boots = [];
@@ -46,6 +27,9 @@ internal sealed class LoadIntake(
 
     /// <summary>The present load; null until the cluster is known.</summary>
     public LiveLoad? Live => live;
+
+    /// <inheritdoc/>
+    public bool IsStarted => live is not null;
 
     /// <summary>Reads what was taken in earlier runs, and makes room for a cluster of so many segments. Called once, before the first report.</summary>
     public Task StartAsync(int segmentCount, CancellationToken cancellation) => StartAsync(segmentCount, 1, cancellation);

@@ -29,9 +29,6 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
     /// <summary>Keys that were read back.</summary>
     public long VerifiedKeys { get; private set; }
 
-    /// <summary>Requests waiting here.</summary>
-    public int Waiting => queue.Reader.Count;
-
     /// <summary>Queues a request; waits while the queue is full. A sequence above 0 is a write of that number.</summary>
     public ValueTask AddAsync(string key, long sequence, CancellationToken cancellation) =>
         queue.Writer.TryWrite(new Request(key, sequence)) ? default : queue.Writer.WriteAsync(new Request(key, sequence), cancellation);

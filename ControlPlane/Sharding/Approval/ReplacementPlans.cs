@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
@@ -23,7 +24,7 @@ internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, Pl
     /// <summary>Members that have been dead for long enough and still hold replicas of shards; those that are drained are the cluster's own business.</summary>
     public IReadOnlyList<NodeId> Due(FleetState state) =>
     [
-        .. state.Nodes.Where(n => n.Health == "dead" && !(DeadFor(state, n) < TimeSpan.FromSeconds(options.ReplaceDeadAfterSeconds)) && !state.Draining.Contains(n.Id)
+        .. state.Nodes.Where(n => n.Health == NodeHealth.Dead && !(DeadFor(state, n) < TimeSpan.FromSeconds(options.ReplaceDeadAfterSeconds)) && !state.Draining.Contains(n.Id)
             && state.Map.Shards.Any(s => s.Replicas.Contains(n.Id))).Select(n => n.Id),
     ];
 

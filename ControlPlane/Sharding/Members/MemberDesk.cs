@@ -32,7 +32,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> CancelDrainAsync(NodeId node, string by, string reason, CancellationToken cancellation)
     {
         var name = MemberRows.Name(fleet.State, node);
-        var answer = await fleet.ChangeMemberAsync(node, MemberChange.CancelDrain, by, reason, cancellation);
+        var answer = await fleet.WithMembers(m => m.ChangeMemberAsync(node, MemberChange.CancelDrain, by, reason, cancellation));
         if (answer.Accepted)
         {
             drains.Change(known => [.. known.Where(d => d.Node != node)]);
@@ -45,7 +45,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> LeaveAsync(NodeId node, string by, string reason, CancellationToken cancellation)
     {
         var name = MemberRows.Name(fleet.State, node);
-        var answer = await fleet.ChangeMemberAsync(node, MemberChange.Leave, by, reason, cancellation);
+        var answer = await fleet.WithMembers(m => m.ChangeMemberAsync(node, MemberChange.Leave, by, reason, cancellation));
         var stopped = answer.Accepted && starter is not null && await starter.RetireNodeAsync(name, cancellation);
         return await DoneAsync(answer, by, "member-left", name, reason, stopped ? $"{name} has left and is stopped." : $"{name} has left. Its process may be stopped now.", cancellation);
     }
@@ -76,10 +76,10 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         var begun = 0;
         foreach (var move in plan.Moves)
         {
-            var answer = await fleet.ReplaceReplicaAsync(GroupId.Of(move.Shard), new ReplaceReplica(IdOf(state, move.From), node, by, $"{name} is filled: {move.Reason}"), cancellation);
+            var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(GroupId.Of(move.Shard), new ReplaceReplica(IdOf(state, move.From), node, by, $"{name} is filled: {move.Reason}"), cancellation));
             if (!answer.Accepted)
             {
-                var refused = new MetaAnswer(false, 0, answer.Error, $"{begun} of {plan.Moves.Count} replicas are on their way; that of {move.Shard} was refused: {answer.Detail}");
+                var refused = answer with { Detail = $"{begun} of {plan.Moves.Count} replicas are on their way; that of {move.Shard} was refused: {answer.Detail}" };
                 return await DoneAsync(refused, by, "fill-started", name, reason, "", cancellation);
             }
 
@@ -87,7 +87,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         }
 
         return await DoneAsync(
-            new MetaAnswer(true, 0, null, null), by, "fill-started", name, $"{plan.Moves.Count} replicas, {plan.Moves.Count(m => m.TakesLead)} of them leaders: {reason}",
+            FleetAnswer.Accept(), by, "fill-started", name, $"{plan.Moves.Count} replicas, {plan.Moves.Count(m => m.TakesLead)} of them leaders: {reason}",
             $"{name} takes over {plan.Moves.Count} replicas, {plan.Moves.Count(m => m.TakesLead)} of them leaders.", cancellation);
     }
 
@@ -95,26 +95,30 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> ReplaceAsync(GroupId group, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var answer = await fleet.ReplaceReplicaAsync(group, new ReplaceReplica(from, to, by, reason), cancellation);
+        var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(group, new ReplaceReplica(from, to, by, reason), cancellation));
         var what = from.IsNone ? $"A replica at {MemberRows.Name(state, to)} is added."
             : to.IsNone ? $"The replica at {MemberRows.Name(state, from)} is removed." : $"The replica at {MemberRows.Name(state, from)} goes to {MemberRows.Name(state, to)}.";
         var outcome = await DoneAsync(answer, by, "replicas-changed", $"{group}", $"{what} {reason}", what, cancellation);
-        return answer.Accepted ? outcome with { Id = $"{answer.MigrationId}" } : outcome;
+        return answer.Accepted ? outcome with { Id = $"{answer.Id}" } : outcome;
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation)
     {
-        var answer = await fleet.CancelReplicasAsync(change, by, reason, cancellation);
+        var answer = await fleet.WithReplicas(r => r.CancelReplicasAsync(change, by, reason, cancellation));
         return await DoneAsync(answer, by, "replicas-cancelled", $"{change}", reason, $"The change {change} goes back.", cancellation);
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> CompareAsync(ShardId? shard, string by, string reason, CancellationToken cancellation)
     {
-        var begun = await fleet.CompareAsync(shard, by, reason, cancellation);
-        var answer = begun.Count > 0 ? new MetaAnswer(true, 0, null, null)
-            : new MetaAnswer(false, 0, "unavailable", shard is null ? "No node that leads a shard could be asked. Try again when nodes answer." : $"Nobody who leads {shard} could be asked. Try again when it is led.");
+        IReadOnlyList<ShardId> begun = [];
+        var answer = await fleet.WithIntegrity(async integrity =>
+        {
+            begun = await integrity.CompareAsync(shard, by, reason, cancellation);
+            return begun.Count > 0 ? FleetAnswer.Accept()
+                : FleetAnswer.Refuse(FleetRefusal.Unavailable, shard is null ? "No node that leads a shard could be asked. Try again when nodes answer." : $"Nobody who leads {shard} could be asked. Try again when it is led.");
+        });
         var outcome = await DoneAsync(
             answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, begun.Count == 1 ? $"The replicas of {begun[0]} are compared." : $"The replicas of {begun.Count} shards are compared.", cancellation);
         return answer.Accepted ? outcome with { Id = string.Join(',', begun) } : outcome;
@@ -123,18 +127,18 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     /// <inheritdoc/>
     public async Task<Outcome> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
     {
-        var answer = await fleet.DropOrphanAsync(segment, by, reason, cancellation);
+        var answer = await fleet.WithIntegrity(i => i.DropOrphanAsync(segment, by, reason, cancellation));
         return await DoneAsync(answer, by, "orphan-dropped", $"segment {segment}", reason, $"The orphan of segment {segment} goes when the meta group has confirmed that it is one.", cancellation);
     }
 
     private async Task<Outcome> EmptyAsync(NodeId node, MemberChange how, bool thenLeave, string by, string reason, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var answer = await fleet.ChangeMemberAsync(node, how, by, reason, cancellation);
-        if (answer.Error is "version" or "invalid")
+        var answer = await fleet.WithMembers(m => m.ChangeMemberAsync(node, how, by, reason, cancellation));
+        if (answer.Refusal is FleetRefusal.Version or FleetRefusal.Invalid)
         {
             // Not every member knows yet how shards go: its shards stay and go to others as they are.
-            answer = await fleet.ChangeMemberAsync(node, MemberChange.Drain, by, reason, cancellation);
+            answer = await fleet.WithMembers(m => m.ChangeMemberAsync(node, MemberChange.Drain, by, reason, cancellation));
         }
 
         if (answer.Accepted)
@@ -151,9 +155,9 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
 
     private static NodeId IdOf(FleetState state, string name) => state.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id ?? default;
 
-    private async Task<Outcome> DoneAsync(MetaAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
+    private async Task<Outcome> DoneAsync(FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
-        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Error}): {detail}", cancellation);
-        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Error ?? "refused", answer.Detail ?? "The cluster refused it.", subject);
+        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
+        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused it.", subject);
     }
 }

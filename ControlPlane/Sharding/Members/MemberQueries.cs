@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Cluster;
 
@@ -17,15 +16,15 @@ internal sealed class MemberQueries : IMemberQueries, IIntegrityQueries, IDispos
     private readonly DrainStore drains;
     private readonly Func<IReadOnlyDictionary<ShardId, long>> bytesByShard;
     private readonly bool canStart;
-    private readonly FleetOptions options;
+    private readonly IJoinDesk join;
     private readonly LinkedList<ComparisonRow> ended = new();
     private readonly Dictionary<ShardId, long> newest = [];
 
     /// <param name="bytesByShard">Bytes of keys and values of this moment, as far as they were reported.</param>
     /// <param name="canStart">The control plane can start nodes by itself.</param>
-    public MemberQueries(IFleet fleet, DrainStore drains, Func<IReadOnlyDictionary<ShardId, long>> bytesByShard, bool canStart, FleetOptions options)
+    public MemberQueries(IFleet fleet, DrainStore drains, Func<IReadOnlyDictionary<ShardId, long>> bytesByShard, bool canStart, IJoinDesk join)
     {
-        (this.fleet, this.drains, this.bytesByShard, this.canStart, this.options) = (fleet, drains, bytesByShard, canStart, options);
+        (this.fleet, this.drains, this.bytesByShard, this.canStart, this.join) = (fleet, drains, bytesByShard, canStart, join);
         fleet.Changed += Remember;
     }
 
@@ -62,8 +61,7 @@ internal sealed class MemberQueries : IMemberQueries, IIntegrityQueries, IDispos
     }
 
     /// <inheritdoc/>
-    public JoinHelp Join() => new(
-        canStart, options.IsSimulated ? "" : $"{JoinCommand.Of(fleet.State, AgentProgram.Path, "URL", options.NodeCa.Length > 0) ?? "dotnet ShardConsole.NodeAgent.dll --name NAME --data FOLDER --bind ADDRESS --seed HOST:GOSSIPPORT --control-plane URL"} --cluster-key-file cluster.key");
+    public JoinHelp Join() => new(canStart, join.KeyFileCommand());
 
     /// <inheritdoc/>
     public IntegrityView Integrity() => IntegrityRows.Of(fleet.State);

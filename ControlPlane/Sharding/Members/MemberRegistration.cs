@@ -14,7 +14,7 @@ internal static class MemberRegistration
         services.AddSingleton(p => new DrainStore(p.GetRequiredService<DataFolder>().Path));
         services.AddSingleton(p => new MemberQueries(
             p.GetRequiredService<IFleet>(), p.GetRequiredService<DrainStore>(),
-            () => p.GetRequiredService<IClusterQueries>().Shards().ToDictionary(s => s.Id, s => s.DataBytes), p.GetService<INodeStarter>() is not null, p.GetRequiredService<FleetOptions>()));
+            () => p.GetRequiredService<IClusterQueries>().Shards().ToDictionary(s => s.Id, s => s.DataBytes), p.GetService<INodeStarter>() is not null, p.GetRequiredService<IJoinDesk>()));
         services.AddSingleton<IMemberQueries>(p => p.GetRequiredService<MemberQueries>()).AddSingleton<IIntegrityQueries>(p => p.GetRequiredService<MemberQueries>());
         services.AddSingleton(p => new MemberDesk(
             p.GetRequiredService<IFleet>(), p.GetRequiredService<DrainStore>(), p.GetRequiredService<IMemberQueries>(), p.GetService<INodeStarter>(), p.GetRequiredService<AuditTrail>(),

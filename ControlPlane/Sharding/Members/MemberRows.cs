@@ -16,7 +16,7 @@ internal static class MemberRows
     /// <summary>Members in the order of the snapshot, then the nodes beside them.</summary>
     public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains) =>
         [.. state.Nodes.Select(n => Row(state, n, drains)), .. state.Strangers.Select(s => new MemberRow(
-            s.Id, s.Name, "", "", "alive", s.KnowsMap ? MemberStage.Left : MemberStage.Joining, [], 0, 0, new Dictionary<string, int>(), 0, 0, false, false, 0, "", null, null))];
+            s.Id, s.Name, "", "", NodeHealth.Alive, s.KnowsMap ? MemberStage.Left : MemberStage.Joining, [], 0, 0, new Dictionary<string, int>(), 0, 0, false, false, 0, "", null, null))];
 
     /// <summary>Name of a node; the beginning of its id where it is no member.</summary>
     public static string Name(FleetState state, NodeId node) =>
@@ -36,8 +36,8 @@ internal static class MemberRows
         var leader = group == GroupId.Meta ? state.MetaLeader : state.LeaderOf(group.Shard);
         var head = said.FirstOrDefault(s => s.Node == leader).Status?.Applied;
         return [.. said.Select(s => new ReplicaRow(
-            s.Node, Name(state, s.Node), state.Find(s.Node)?.Member.Zone ?? "", state.Find(s.Node)?.Health ?? "unknown",
-            group == GroupId.Meta ? s.Node == leader ? "leader" : "follower" : s.Status?.Role.ToLowerInvariant() ?? "unknown", shard?.PreferredLeader == s.Node,
+            s.Node, Name(state, s.Node), state.Find(s.Node)?.Member.Zone ?? "", state.Find(s.Node)?.Health ?? NodeHealth.Unknown,
+            group == GroupId.Meta ? s.Node == leader ? ReplicaRole.Leader : ReplicaRole.Follower : s.Status?.Role ?? ReplicaRole.Unknown, shard?.PreferredLeader == s.Node,
             s.Status?.Applied ?? 0, s.Status is { } own && head is { } applied ? Math.Max(0, (long)applied - (long)own.Applied) : -1))];
     }
 
@@ -65,7 +65,7 @@ internal static class MemberRows
         var progress = state.Draining.Contains(node.Id) ? DrainProgress(state, node.Id, drains.FirstOrDefault(d => d.Node == node.Id)) : FillProgress(state, node.Id);
         return new MemberRow(
             node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, held, progress),
-            [.. node.Opinions.Where(o => o.State is "suspect" or "dead").Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
+            [.. node.Opinions.Where(o => o.State is NodeHealth.Suspect or NodeHealth.Dead).Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
             node.Opinions.Count == 0 ? 0 : node.Opinions.Max(o => o.Incarnation), trips.Count == 0 ? 0 : trips[trips.Count / 2],
             node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, state.Map.Shards.Count(s => state.LeaderOf(s.Id) == node.Id), inMeta,
             state.MetaLeader == node.Id, share, node.Version, progress, node.HeardAt);

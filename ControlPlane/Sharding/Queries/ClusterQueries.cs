@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Fleets.Simulated;
+using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -48,7 +48,7 @@ internal sealed class ClusterQueries(
             busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.Factor, options.Demo)
         {
             HaltedAt = state.HaltedAt is { } halted ? clock.ToModel(halted) : null,
-            Simulated = fleet is SimulatedFleet,
+            Capabilities = fleet.Capabilities,
             ClientP99Ms = intake.Live?.ClientP99Ms ?? double.NaN,
         };
     }

@@ -28,7 +28,7 @@ internal static partial class ClusterSearch
 
         foreach (var node in state.Nodes.Where(n => WithoutNoughts(n.Member.Name).Equals(WithoutNoughts(text), StringComparison.OrdinalIgnoreCase) || (text.Length >= 4 && n.Id.ToString().StartsWith(text, StringComparison.Ordinal))))
         {
-            yield return new SearchHit("node", $"Node {node.Member.Name}", node.Health, Urls.Node(node.Member.Name));
+            yield return new SearchHit("node", $"Node {node.Member.Name}", Show.Word(node.Health), Urls.Node(node.Member.Name));
         }
 
         if (map.SegmentCount == 0)

@@ -30,7 +30,7 @@ internal static class Needs
     public static IEnumerable<NeedsYou> Of(FleetState state, LiveLoad? live, ScoreBoard? board, bool isPlanned)
     {
         var c = CultureInfo.InvariantCulture;
-        foreach (var node in state.Nodes.Where(n => n.Health is "dead" or "unknown"))
+        foreach (var node in state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown))
         {
             yield return new NeedsYou("node", $"Node {node.Member.Name} is away", "It neither answers nor reports.", Urls.Node(node.Member.Name), "Look at it", null);
         }

@@ -24,13 +24,13 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         };
         var answer = await fleet.ChangeMoveAsync(migration, change, by, reason, cancellation);
         var outcome = await DoneAsync(answer, by, action, $"{migration}", reason, done, cancellation);
-        return change == MoveChange.Rollback && answer.Accepted ? outcome with { Id = $"{answer.MigrationId}" } : outcome;
+        return change == MoveChange.Rollback && answer.Accepted ? outcome with { Id = $"{answer.Id}" } : outcome;
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> LeadAsync(ShardId shard, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation)
     {
-        var answer = await fleet.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation);
+        var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation));
         return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is to lead {shard}.", cancellation);
     }
 
@@ -82,9 +82,9 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         : null;
 
     private async Task<Outcome> DoneAsync(
-        MetaAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
+        FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
-        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Error}): {detail}", cancellation);
-        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Error ?? "refused", answer.Detail ?? "The cluster refused it.", subject);
+        await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
+        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused it.", subject);
     }
 }

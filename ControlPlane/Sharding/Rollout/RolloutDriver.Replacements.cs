@@ -42,12 +42,12 @@ internal sealed partial class RolloutDriver
 
     private async Task BeginReplacementAsync(StoredPlan plan, PlanMoveRow row, ReplicaReplacement replacement, MoveId id, CancellationToken cancellation)
     {
-        var answer = await fleet.ReplaceReplicaAsync(
-            GroupId.Of(replacement.Shard), new ReplaceReplica(replacement.From, replacement.To, ApproverOf(plan), replacement.Reason), cancellation);
+        var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(
+            GroupId.Of(replacement.Shard), new ReplaceReplica(replacement.From, replacement.To, ApproverOf(plan), replacement.Reason), cancellation));
         if (answer.Accepted)
         {
             tries.Remove(id);
-            row.MigrationId = (long)answer.MigrationId;
+            row.MigrationId = (long)answer.Id;
             row.StartedAt = clock.GetUtcNow();
             await plans.SaveMoveAsync(
                 row, new AuditEntry(By, "replica-replaced", replacement.Shard.ToString(), $"replica of {replacement.Shard} from {replacement.From} to {replacement.To}, change {row.MigrationId}: {replacement.Reason}", plan.Id),
@@ -56,7 +56,7 @@ internal sealed partial class RolloutDriver
         else if (!MayYet(answer, id))
         {
             tries.Remove(id);
-            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Error}", cancellation);
+            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }
 }

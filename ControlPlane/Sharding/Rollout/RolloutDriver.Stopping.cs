@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Contracts;
@@ -34,7 +35,7 @@ internal sealed partial class RolloutDriver
             {
                 if (state.ReplicaChanges.FirstOrDefault(c => c.Id == (ulong)row.MigrationId) is { IsCancelled: false, Phase: not (ReplicaPhase.Done or ReplicaPhase.Cancelled) } change)
                 {
-                    _ = await fleet.CancelReplicasAsync(change.Id, by, reason, cancellation);
+                    _ = await fleet.WithReplicas(r => r.CancelReplicasAsync(change.Id, by, reason, cancellation));
                 }
 
                 _ = await ReplaceAsync(plan, row, replacement, state, mayBegin: false, cancellation);

@@ -46,7 +46,7 @@ internal sealed partial class RolloutDriver
 
     private async Task BeginTransferAsync(StoredPlan plan, PlanMoveRow row, LeaderTransfer transfer, MoveId id, CancellationToken cancellation)
     {
-        var answer = await fleet.TransferLeaderAsync(transfer.Shard, new TransferLeader(transfer.From, transfer.To, ApproverOf(plan), transfer.Reason), cancellation);
+        var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(transfer.Shard, new TransferLeader(transfer.From, transfer.To, ApproverOf(plan), transfer.Reason), cancellation));
         if (answer.Accepted)
         {
             tries.Remove(id);
@@ -57,7 +57,7 @@ internal sealed partial class RolloutDriver
         else if (!MayYet(answer, id))
         {
             tries.Remove(id);
-            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Error}", cancellation);
+            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }
 }

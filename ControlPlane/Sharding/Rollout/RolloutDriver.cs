@@ -178,9 +178,9 @@ internal sealed partial class RolloutDriver(
     }
 
     // It waits for its turn, however long that takes, or until the cluster can be reached. What may be in force already is asked again: the answer is then what it was.
-    private bool MayYet(MetaAnswer answer, MoveId id) =>
-        answer.Error is "halted" or "limit" or "not-born" or "replicas-under-way" or "over-comfort"
-        || (answer.Error is "unavailable" or "unknown" or "dead-node" && (tries[id] = tries.GetValueOrDefault(id) + 1) < options.MaxStartTries);
+    private bool MayYet(FleetAnswer answer, MoveId id) =>
+        answer.Retry == Retry.UntilAccepted
+        || (answer.Retry == Retry.Limited && (tries[id] = tries.GetValueOrDefault(id) + 1) < options.MaxStartTries);
 
     private static string ApproverOf(StoredPlan plan) => plan.Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By ?? By;
 
@@ -254,14 +254,14 @@ internal sealed partial class RolloutDriver(
         }
     }
 
-    private async Task NoteStartAsync(StoredPlan plan, PlanMoveRow row, MetaAnswer answer, CancellationToken cancellation)
+    private async Task NoteStartAsync(StoredPlan plan, PlanMoveRow row, FleetAnswer answer, CancellationToken cancellation)
     {
         var move = plan.Plan.Moves[row.Number - 1];
         var id = new MoveId(plan.Id, move.Number);
         if (answer.Accepted)
         {
             tries.Remove(id);
-            row.MigrationId = (long)answer.MigrationId;
+            row.MigrationId = (long)answer.Id;
             started.Add((plan.Id, move));
             var entry = new AuditEntry(By, "move-started", $"move {move.Number}", $"segment {move.Segment} from {move.From} to {move.To}, migration {row.MigrationId}: {move.Reason}", plan.Id);
             await plans.SaveMoveAsync(row, entry, cancellation);
@@ -272,7 +272,7 @@ internal sealed partial class RolloutDriver(
         if (!MayYet(answer, id))
         {
             tries.Remove(id);
-            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Error}", cancellation);
+            await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }
 

@@ -17,8 +17,6 @@ internal sealed class OrphanCore(ShardMachine machine, ulong term, long periodMs
     private ulong question;
     private long askedAt = long.MinValue / 2;
 
-    public ulong Term => term;
-
     /// <summary>Orphans as of the last answer, ascending.</summary>
     public ImmutableArray<OrphanStatus> Orphans => [.. orphans.Values.OrderBy(o => o.Segment)];
 

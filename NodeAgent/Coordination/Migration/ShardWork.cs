@@ -10,8 +10,6 @@ namespace ShardConsole.NodeAgent.Coordination.Migration;
 internal sealed record ShardWork(IReadOnlyList<byte[]> Proposals, IReadOnlyList<ShardMessage> Messages, IReadOnlyList<string> Alarms, bool Decided)
 {
     public static readonly ShardWork None = new([], [], [], false);
-
-    public bool IsEmpty => Proposals.Count + Messages.Count + Alarms.Count == 0 && !Decided;
 }
 
 /// <summary>Runs an action while the segment is locked: drivers lock, tests call.</summary>

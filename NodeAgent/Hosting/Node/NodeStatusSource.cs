@@ -54,13 +54,13 @@ internal sealed class NodeStatusSource(NodeHost host, ClusterKnowledge knowledge
 
     /// <summary>Numbers are read while the loop changes them: each is right, together they may be of two moments.</summary>
     private static ReplicaStatus Replica(ShardReplica shard) => new(
-        shard.Shard, shard.ServingTerm != 0 ? "leader" : Role(shard.Core.Role), shard.Core.Term, shard.Leader, shard.Core.Commit, shard.Applied,
+        shard.Shard, shard.ServingTerm != 0 ? ReplicaRole.Leader : Role(shard.Core.Role), shard.Core.Term, shard.Leader, shard.Core.Commit, shard.Applied,
         shard.Log.FirstIndex, shard.Log.LastIndex);
 
-    private static string Role(RaftRole role) => role switch
+    private static ReplicaRole Role(RaftRole role) => role switch
     {
-        RaftRole.Leader => "candidate",
-        RaftRole.Follower => "follower",
-        _ => "candidate",
+        RaftRole.Leader => ReplicaRole.Candidate,
+        RaftRole.Follower => ReplicaRole.Follower,
+        _ => ReplicaRole.Candidate,
     };
 }

@@ -40,18 +40,6 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
         }
     }
 
-    /// <summary>Whether another write can be appended. Asked by the connection.</summary>
-    public bool HasRoom
-    {
-        get
-        {
-            lock (gate)
-            {
-                return HasRoom_NeedsGate();
-            }
-        }
-    }
-
     /// <summary>A slot at the tail, for a write that is proposed right after this; null where there is no room.</summary>
     public ReplySlot? TryAppend(
         CommandSpec spec, byte[] command, bool repliesLarge, SegmentId segment, int hashSlot, ClientSession session, int bytesIn, long startedAt)

@@ -29,18 +29,6 @@ internal readonly ref struct CommandArgs(ReadOnlySpan<byte> bytes, ReadOnlySpan<
     /// <param name="word">The word in capital letters.</param>
     public bool Is(int i, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(this[i], word);
 
-    /// <summary>Sum of the lengths of all arguments, bytes.</summary>
-    public int TotalBytes()
-    {
-        var sum = 0;
-        foreach (var slice in slices)
-        {
-            sum += slice.Length;
-        }
-
-        return sum;
-    }
-
     private static class Ascii
     {
         public static bool EqualsIgnoreCase(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>

@@ -19,12 +19,6 @@ internal sealed class ReplyBuffer(int maxBytes = int.MaxValue) : IBufferWriter<b
     /// <summary>What was written.</summary>
     public ReadOnlySpan<byte> Written => bytes.AsSpan(0, Length);
 
-    /// <inheritdoc cref="Written"/>
-    public ReadOnlyMemory<byte> WrittenMemory => bytes.AsMemory(0, Length);
-
-    /// <summary>Takes back all that was written after <see cref="Length"/> was <paramref name="length"/>.</summary>
-    public void Truncate(int length) => Length = length;
-
     /// <summary>Forgets everything written.</summary>
     public void Clear()
     {
@@ -50,14 +44,6 @@ internal sealed class ReplyBuffer(int maxBytes = int.MaxValue) : IBufferWriter<b
     {
         Reserve(Math.Max(1, sizeHint));
         return bytes.AsMemory(Length);
-    }
-
-    /// <summary>Appends bytes.</summary>
-    public void Write(ReadOnlySpan<byte> data)
-    {
-        Reserve(data.Length);
-        data.CopyTo(bytes.AsSpan(Length));
-        Length += data.Length;
     }
 
     /// <summary>Gives the memory back. The buffer can be used again.</summary>

@@ -21,9 +21,6 @@ internal sealed class ShardLeading(MigrationDriver driver, ShardReplica replica)
     /// <summary>True while segments are sent from here to another shard.</summary>
     public bool Streams => core is { Streams: true };
 
-    /// <summary>True while a migration concerns the shard that is led here.</summary>
-    public bool IsBusy => core is { IsBusy: true };
-
     /// <summary>A message for the shard's leader; ignored where this node does not lead.</summary>
     public void OnMessage(ShardMessage message)
     {

@@ -90,7 +90,7 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
         var capacity = new NodeCapacity(5600, 64_000_000_000, 400_000_000, 1_000_000_000);
         var peak = peaks.Length == 0 ? double.NaN : peaks.Max() / 5600;
         return new NodeRow(
-            id, $"n{i}", ((string[])["a", "a", "b", "b", "c", "c"])[i - 1], "alive", capacity, new NodeUse(now, 26_000_000_000, 4e7, 2e8),
+            id, $"n{i}", ((string[])["a", "a", "b", "b", "c", "c"])[i - 1], NodeHealth.Alive, capacity, new NodeUse(now, 26_000_000_000, 4e7, 2e8),
             [
                 new("cpu", now / 5600, peak, peaks.Length == 0 ? null : Forecast!.Starts[Array.IndexOf(peaks, peaks.Max())], Math.Min(peak, 0.69), 0.7) { PerStep = [.. peaks.Select(p => p / 5600)] },
                 new("memory", 0.41, 0.43, Now.AddHours(11), 0.43, 0.7), new("disk", 0.1 + (i * 0.01), 0.22 + (i * 0.02), Now.AddHours(11), double.NaN, 0.7), new("network", 0.17, 0.4, Now.AddHours(11), double.NaN, 0.7),

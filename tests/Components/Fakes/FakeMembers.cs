@@ -25,7 +25,7 @@ internal sealed class FakeMembers(FakeCluster cluster) : IMemberQueries, IMember
 
     public Outcome Answer { get; set; } = new(null, "");
 
-    public static MemberRow Row(int number, MemberStage stage = MemberStage.Serving, string state = "alive") => new(
+    public static MemberRow Row(int number, MemberStage stage = MemberStage.Serving, NodeHealth state = NodeHealth.Alive) => new(
         new NodeId((ulong)number), $"n{number}", $"{(char)('a' + ((number - 1) / 2))}", $"10.0.0.{number}:7000", state, stage, [], 1, 300 + (100 * number),
         Enumerable.Range(1, 6).Where(p => p != number).ToDictionary(p => $"n{p}", p => 200 + (100 * number) + (10 * p)), 7, 2, number <= 3, number == 1, 6, "1.0.0", null, TimeProvider.System.GetUtcNow());
 
@@ -43,14 +43,16 @@ internal sealed class FakeMembers(FakeCluster cluster) : IMemberQueries, IMember
     public MemberRow? Member(string nameOrId) => Rows.Find(m => m.Name == nameOrId);
 
     public IReadOnlyList<ReplicaRow>? Replicas(GroupId group) =>
-        [new ReplicaRow(new NodeId(1), "n1", "a", "alive", "leader", true, 90, 0), new ReplicaRow(new NodeId(2), "n2", "a", "alive", "follower", false, 88, 2)];
+        [new ReplicaRow(new NodeId(1), "n1", "a", NodeHealth.Alive, ReplicaRole.Leader, true, 90, 0), new ReplicaRow(new NodeId(2), "n2", "a", NodeHealth.Alive, ReplicaRole.Follower, false, 88, 2)];
 
     public IReadOnlyList<ReplicaChangeRow> ReplicaChanges() => Changes;
 
     public MembershipPlan FillPlan(NodeId node) => new(
         "membership", node, $"n{node.Value}", [new MembershipMove(new ShardId(7), "n3", $"n{node.Value}", true, 204_000_000, "n3 leads most.")], 204_000_000, []);
 
-    public JoinHelp Join() => new(CanStart, IsSimulated ? "" : "dotnet ShardConsole.NodeAgent.dll --seed 10.0.0.1:7201");
+    public JoinHelp Join() => new(CanStart, KeyFileCommand());
+
+    public string KeyFileCommand() => IsSimulated ? "" : "dotnet ShardConsole.NodeAgent.dll --seed 10.0.0.1:7201";
 
     public async Task<(JoinTicket? Ticket, Outcome Outcome)> IssueAsync(TimeSpan life, string controlPlane, string by, CancellationToken cancellation) =>
         await Ask($"token for {life.TotalHours} h at {controlPlane} by {by}") is { Done: false } refused ? (null, refused)

@@ -178,7 +178,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Shards that the node leads.</summary>
     public async Task<HashSet<ShardId>> LedByAsync(NodeProcess node) =>
-        [.. (await Admin.StateAsync(node)).Status.Replicas.Where(r => r.Role == "leader").Select(r => r.Shard).Where(s => s.Value != 0)];
+        [.. (await Admin.StateAsync(node)).Status.Replicas.Where(r => r.Role == ReplicaRole.Leader).Select(r => r.Shard).Where(s => s.Value != 0)];
 
     /// <summary>The node that leads a shard now.</summary>
     public Task<NodeProcess> LeaderOfAsync(ShardId shard) => Eventually.ValueAsync($"{shard} is led", async () =>

@@ -85,7 +85,7 @@ public sealed partial class FleetPage
     private DateTimeOffset? At => AtStep is > 0 and var step ? Steps[step - 1] : null;
 
     // By name, as everywhere; where they do not fit on a screen, those over a limit come before the others.
-    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, n.State, .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
+    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
 
     private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && s.Peak > s.Threshold)];
 

@@ -11,8 +11,8 @@ internal static class MemberWords
     {
         var all = members.Where(m => m.Stage is not (MemberStage.Joining or MemberStage.Left)).ToList();
         List<string> parts = [];
-        Add(all.Where(m => m.State is "dead" or "unknown"), "is away", "are away");
-        Add(all.Where(m => m.State == "suspect" || (m.State == "alive" && m.SuspectedBy.Count > 0)), "is suspected", "are suspected");
+        Add(all.Where(m => m.State is NodeHealth.Dead or NodeHealth.Unknown), "is away", "are away");
+        Add(all.Where(m => m.State == NodeHealth.Suspect || (m.State == NodeHealth.Alive && m.SuspectedBy.Count > 0)), "is suspected", "are suspected");
         parts.AddRange(all.Where(m => m.Progress is not null).Select(m => m.Stage == MemberStage.Drained ? $"{m.Name} is empty and may leave" : Progress(m)));
         Add(all.Where(m => m.Stage == MemberStage.Empty), "holds nothing yet: give it its share", "hold nothing yet: give them their share");
         Add(members.Where(m => m.Stage == MemberStage.Joining), "joins", "join");
@@ -39,9 +39,9 @@ internal static class MemberWords
     {
         { Stage: MemberStage.Joining } => ("joining", "accent"),
         { Stage: MemberStage.Left } => ("has left", "plain"),
-        { State: "dead" } => ("dead", "err"),
-        { State: "unknown" } => ("unknown", "warn"),
-        { State: "suspect" } => ("suspect", "warn"),
+        { State: NodeHealth.Dead } => ("dead", "err"),
+        { State: NodeHealth.Unknown } => ("unknown", "warn"),
+        { State: NodeHealth.Suspect } => ("suspect", "warn"),
         { Stage: MemberStage.Drained } => ("empty, may leave", "accent"),
         { Stage: MemberStage.Draining } => ("draining", "accent"),
         { Stage: MemberStage.Filling } => ("filling", "accent"),

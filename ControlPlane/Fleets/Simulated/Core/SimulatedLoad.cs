@@ -59,7 +59,7 @@ internal sealed class SimulatedLoad(SimulatedOptions options, DemoProfile profil
             yield return new LoadReport(
                 clusterId, member.Id, boot, sequence, startUnixMs, bucketMs, [.. loads.Select(l => Of(l.Segment, l.Leads, rates[l.Segment] * seconds, p99))], [],
                 new NodeStatus(map.Epoch, digest, use, (long)loads.Count(l => l.Leads) * 4, members[0].Id, halted,
-                    [.. hosted.Select(h => new ReplicaStatus(h.Id, h.PreferredLeader == member.Id ? "leader" : "follower", 1, h.PreferredLeader, map.Epoch, map.Epoch, 1, map.Epoch))], []));
+                    [.. hosted.Select(h => new ReplicaStatus(h.Id, h.PreferredLeader == member.Id ? ReplicaRole.Leader : ReplicaRole.Follower, 1, h.PreferredLeader, map.Epoch, map.Epoch, 1, map.Epoch))], []));
         }
     }
 

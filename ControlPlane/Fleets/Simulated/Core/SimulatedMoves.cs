@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -72,7 +73,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
     public ulong LastId => last;
 
     /// <summary>Halts or resumes.</summary>
-    public MetaAnswer Halt(SetHalt request)
+    public FleetAnswer Halt(SetHalt request)
     {
         (Halted, HaltedBy) = (request.Halted, request.Halted ? request.By : "");
         for (var i = 0; Halted && i < moves.Count; i++)
@@ -80,76 +81,76 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
             moves[i] = moves[i] with { Rate = 0 };
         }
 
-        return new MetaAnswer(true, 0, null, null);
+        return FleetAnswer.Accept();
     }
 
     /// <summary>Begins a migration; a known move answers its own.</summary>
-    public MetaAnswer Start(StartMigration order, long unixMs)
+    public FleetAnswer Start(StartMigration order, long unixMs)
     {
         if (moves.Find(m => m.Base == 0 && m.Order.PlanHash == order.PlanHash && m.Order.MoveNumber == order.MoveNumber) is { } known)
         {
-            return new MetaAnswer(true, known.Id, null, null);
+            return FleetAnswer.Accept(known.Id);
         }
 
         if (Halted)
         {
-            return Refused("halted", $"All moves are halted by {HaltedBy}.");
+            return FleetAnswer.Refuse(FleetRefusal.Halted, $"All moves are halted by {HaltedBy}.");
         }
 
         if (order.Segment.Value >= Map.SegmentCount || Map.OwnerOf(order.Segment) != order.From)
         {
-            return Refused("not-owner", $"Segment {order.Segment} does not belong to {order.From}.");
+            return FleetAnswer.Refuse(FleetRefusal.NotOwner, $"Segment {order.Segment} does not belong to {order.From}.");
         }
 
         if (order.From == order.To || Map.Find(order.To) is null)
         {
-            return Refused("same-shard", $"{order.To} is no other shard of the map.");
+            return FleetAnswer.Refuse(FleetRefusal.SameShard, $"{order.To} is no other shard of the map.");
         }
 
         return moves.Exists(m => m.Order.Segment == order.Segment && !m.Phase.IsEnded())
-            ? Refused("segment-under-way", $"Segment {order.Segment} has a migration that has not ended.")
-            : new MetaAnswer(true, Add(order, 0, unixMs).Id, null, null);
+            ? FleetAnswer.Refuse(FleetRefusal.SegmentUnderWay, $"Segment {order.Segment} has a migration that has not ended.")
+            : FleetAnswer.Accept(Add(order, 0, unixMs).Id);
     }
 
     /// <summary>Names another preferred leader of a shard, with the refusals of a real cluster.</summary>
-    public MetaAnswer Lead(ShardId shard, TransferLeader request)
+    public FleetAnswer Lead(ShardId shard, TransferLeader request)
     {
         if (Map.Find(shard) is not { } found)
         {
-            return Refused("unknown-shard", $"{shard} is no shard of the map.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"{shard} is no shard of the map.");
         }
 
         if (found.PreferredLeader == request.To)
         {
-            return new MetaAnswer(true, 0, null, null);
+            return FleetAnswer.Accept();
         }
 
         if (Halted)
         {
-            return Refused("halted", $"All moves are halted by {HaltedBy}.");
+            return FleetAnswer.Refuse(FleetRefusal.Halted, $"All moves are halted by {HaltedBy}.");
         }
 
         if (found.PreferredLeader != request.From)
         {
-            return Refused("stale", $"The preferred leader of {shard} is {found.PreferredLeader}, not {request.From}.");
+            return FleetAnswer.Refuse(FleetRefusal.Stale, $"The preferred leader of {shard} is {found.PreferredLeader}, not {request.From}.");
         }
 
         if (!found.Replicas.Contains(request.To))
         {
-            return Refused("replicas", $"Node {request.To} holds no replica of {shard}.");
+            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.To} holds no replica of {shard}.");
         }
 
         Map = Map.Apply(new ReplicasChanged(shard, found.Replicas, request.To));
-        return new MetaAnswer(true, 0, null, null);
+        return FleetAnswer.Accept();
     }
 
     /// <summary>Changes a migration as far as its phase allows.</summary>
-    public MetaAnswer Change(ulong id, MoveChange change, string by, string reason, long unixMs)
+    public FleetAnswer Change(ulong id, MoveChange change, string by, string reason, long unixMs)
     {
         var at = moves.FindIndex(m => m.Id == id);
         if (at < 0)
         {
-            return Refused("unknown-migration", $"Migration {id} is not known.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownMigration, $"Migration {id} is not known.");
         }
 
         var move = moves[at];
@@ -171,12 +172,12 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
                 // It has an id of its own, as in a real cluster: the plan's move is the one that it undoes.
                 var back = Add(new StartMigration($"rollback:{id}", 1, move.Order.Segment, move.Order.To, move.Order.From, by, reason), move.Id, unixMs);
                 moves[at] = move.To(MigrationPhase.RollingBack, unixMs, by, reason) with { RolledBackBy = back.Id };
-                return new MetaAnswer(true, back.Id, null, null);
+                return FleetAnswer.Accept(back.Id);
             default:
-                return Refused(change is MoveChange.Rollback or MoveChange.Finish ? "not-retained" : "too-late", $"Migration {id} of segment {move.Order.Segment} is {move.Phase.Label()}.");
+                return FleetAnswer.Refuse(change is MoveChange.Rollback or MoveChange.Finish ? FleetRefusal.NotRetained : FleetRefusal.TooLate, $"Migration {id} of segment {move.Order.Segment} is {move.Phase.Label()}.");
         }
 
-        return new MetaAnswer(true, id, null, null);
+        return FleetAnswer.Accept(id);
     }
 
     /// <summary>Carries everything on.</summary>
@@ -205,8 +206,6 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
             }
         }
     }
-
-    private static MetaAnswer Refused(string code, string detail) => new(false, 0, code, detail);
 
     private SimulatedMove Add(StartMigration order, ulong undoes, long unixMs)
     {

@@ -63,18 +63,18 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
 
     /// <summary>Empties a member, ends that, or lets it go.</summary>
     /// <param name="map">The map in force.</param>
-    public MetaAnswer Ask(NodeId node, MemberChange change, string by, string reason, ShardMap map, long unixMs)
+    public FleetAnswer Ask(NodeId node, MemberChange change, string by, string reason, ShardMap map, long unixMs)
     {
         if (Members.FirstOrDefault(m => m.Id == node) is not { } member)
         {
-            return No("not-member", $"Node {node} is no member of the cluster: it has left already, or never was one.");
+            return FleetAnswer.Refuse(FleetRefusal.NotMember, $"Node {node} is no member of the cluster: it has left already, or never was one.");
         }
 
         switch (change)
         {
             case MemberChange.Drain or MemberChange.Retire:
                 Draining = Draining.Add(node);
-                return Yes(0);
+                return FleetAnswer.Accept();
             case MemberChange.CancelDrain:
                 Draining = Draining.Remove(node);
                 foreach (var own in changes.Where(c => c.Emptied == node && c.IsOpen).ToList())
@@ -82,66 +82,66 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
                     _ = Cancel(own.Status.Id, by, reason, unixMs);
                 }
 
-                return Yes(0);
+                return FleetAnswer.Accept();
             default:
                 var held = map.Shards.Count(s => s.Replicas.Contains(node)) + (MetaReplicas.Contains(node) ? 1 : 0) + changes.Count(c => c.IsOpen && c.Target.Contains(node));
                 if (held > 0)
                 {
-                    return No("not-empty", $"{member.Name} still has a part in {held} groups: drain it first, and ask again when it holds no replica.");
+                    return FleetAnswer.Refuse(FleetRefusal.NotEmpty, $"{member.Name} still has a part in {held} groups: drain it first, and ask again when it holds no replica.");
                 }
 
                 (Members, Draining) = (Members.Remove(member), Draining.Remove(node));
-                return Yes(0);
+                return FleetAnswer.Accept();
         }
     }
 
     /// <summary>Begins a change of a group's replicas.</summary>
-    public MetaAnswer Replace(GroupId group, ReplaceReplica request, ShardMap map, long unixMs)
+    public FleetAnswer Replace(GroupId group, ReplaceReplica request, ShardMap map, long unixMs)
     {
         var now = Of(group, map);
         if (now.IsEmpty)
         {
-            return No("unknown-shard", $"The group {group} is not in the map of epoch {map.Epoch}: name one that exists.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"The group {group} is not in the map of epoch {map.Epoch}: name one that exists.");
         }
 
         if (changes.Find(c => c.IsOpen && c.Status.Group == group) is { } other)
         {
-            return other.Status.Wanted.SequenceEqual(With(other.Status.Before, request.From, request.To)) && !other.Status.IsCancelled ? Yes(other.Status.Id)
-                : No("replicas-under-way", $"The replicas of {group} are being changed by {other.Status.Id} ({other.Status.Phase}): wait for it or cancel it.");
+            return other.Status.Wanted.SequenceEqual(With(other.Status.Before, request.From, request.To)) && !other.Status.IsCancelled ? FleetAnswer.Accept(other.Status.Id)
+                : FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"The replicas of {group} are being changed by {other.Status.Id} ({other.Status.Phase}): wait for it or cancel it.");
         }
 
         if (!request.From.IsNone && !now.Contains(request.From))
         {
-            return No("replicas", $"Node {request.From} holds no replica of {group}: name one of {string.Join(", ", now)}.");
+            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.From} holds no replica of {group}: name one of {string.Join(", ", now)}.");
         }
 
         if (!request.To.IsNone && (now.Contains(request.To) || Members.All(m => m.Id != request.To) || Draining.Contains(request.To)))
         {
-            return No("replicas", $"Node {request.To} holds a replica of {group} already, is no member or is being emptied: name another.");
+            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.To} holds a replica of {group} already, is no member or is being emptied: name another.");
         }
 
         var wanted = With(now, request.From, request.To);
         return wanted.Length is < 1 or > MaxReplicas
-            ? No("replicas", $"The group {group} would have {wanted.Length} replicas: 1 to {MaxReplicas} are possible.")
-            : Yes(Begin(group, now, wanted, map, default, request.By, request.Reason, unixMs).Status.Id);
+            ? FleetAnswer.Refuse(FleetRefusal.Replicas, $"The group {group} would have {wanted.Length} replicas: 1 to {MaxReplicas} are possible.")
+            : FleetAnswer.Accept(Begin(group, now, wanted, map, default, request.By, request.Reason, unixMs).Status.Id);
     }
 
     /// <summary>Takes a change back.</summary>
-    public MetaAnswer Cancel(ulong id, string by, string reason, long unixMs)
+    public FleetAnswer Cancel(ulong id, string by, string reason, long unixMs)
     {
         var at = changes.FindIndex(c => c.Status.Id == id);
         if (at < 0)
         {
-            return No("unknown-change", $"The change {id} of replicas is not known: it never began, or it ended long ago.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownChange, $"The change {id} of replicas is not known: it never began, or it ended long ago.");
         }
 
         if (!changes[at].IsOpen)
         {
-            return No("too-late", $"The change {id} of the replicas of {changes[at].Status.Group} is {changes[at].Status.Phase}: it has ended.");
+            return FleetAnswer.Refuse(FleetRefusal.TooLate, $"The change {id} of the replicas of {changes[at].Status.Group} is {changes[at].Status.Phase}: it has ended.");
         }
 
         changes[at] = changes[at].Enter(changes[at].Status.Phase, unixMs, by, $"Cancelled: {reason}", cancelled: true);
-        return Yes(id);
+        return FleetAnswer.Accept(id);
     }
 
     /// <summary>Carries everything on.</summary>
@@ -168,10 +168,6 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
 
         return shown;
     }
-
-    private static MetaAnswer No(string error, string detail) => new(false, 0, error, detail);
-
-    private static MetaAnswer Yes(ulong id) => new(true, id, null, null);
 
     private static ImmutableArray<NodeId> With(ImmutableArray<NodeId> replicas, NodeId from, NodeId to) => to.IsNone ? replicas.Remove(from) : replicas.Remove(from).Add(to).Sort();
 

@@ -47,7 +47,7 @@ public sealed class ApiServer : IAsyncLifetime
     /// <summary>The key of the cluster that is steered.</summary>
     internal static ClusterKey Key { get; } = new("the key of this cluster");
 
-    internal FleetOptions Fleet { get; init; } = new();
+    internal IJoinDesk? Join { get; init; }
 
     // Who asks again and again until something has ended is not to be refused for it.
     internal ApiOptions Options { get; init; } = new() { PageRows = 10, MaxPageRows = 50, MaxColumns = 100, RequestBurst = 100_000 };
@@ -69,9 +69,10 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster)
             .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons());
         var drains = new DrainStore(World.Database.Folder.Path);
-        var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, Fleet);
+        var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
+        var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);
         var desk = new MemberDesk(World.Fleet, drains, members, Starter, World.Audit, TimeProvider.System);
-        builder.Services.AddSingleton<IJoinDesk>(new JoinDesk(World.Fleet, Key, Fleet, World.Audit, TimeProvider.System));
+        builder.Services.AddSingleton(join);
         builder.Services.AddSingleton<IMemberQueries>(members).AddSingleton<IIntegrityQueries>(members).AddSingleton<IMemberDesk>(desk).AddSingleton<IIntegrityDesk>(desk);
         var whatIf = new WhatIfOptions();
         builder.Services.AddSingleton<IWhatIfDesk>(new WhatIfDesk(

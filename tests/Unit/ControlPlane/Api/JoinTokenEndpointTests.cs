@@ -1,6 +1,6 @@
 using System.Text;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.Shared.Security;
 
 namespace ShardConsole.Unit.ControlPlane.Api;
@@ -50,7 +50,7 @@ public sealed class JoinTokenEndpointTests(ApiServer server) : IClassFixture<Api
     [Fact]
     public async Task A_simulated_fleet_and_one_without_a_node_that_answers_have_none()
     {
-        await using var simulated = new ApiServer { Fleet = new FleetOptions { Kind = "simulated" } };
+        await using var simulated = new ApiServer { Join = new SimulatedJoin() };
         await simulated.InitializeAsync();
         var refused = await simulated.SendAsync("POST", Path, Roles.Administrator, "{}");
         Assert.Equal((409, "simulated"), (refused.Status, refused.Code));

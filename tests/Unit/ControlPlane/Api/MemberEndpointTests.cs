@@ -71,7 +71,7 @@ public sealed class MemberEndpointTests : IAsyncLifetime
     {
         var alive = await server.SendAsync("POST", "/api/v1/members/n1/remove", json: """{"reason":"burnt"}""");
         Assert.Equal((409, "alive"), (alive.Status, alive.Code));
-        server.World.Fleet.State = server.World.Fleet.State with { Nodes = [.. server.World.Fleet.State.Nodes.Select(n => n with { Health = "dead" })] };
+        server.World.Fleet.State = server.World.Fleet.State with { Nodes = [.. server.World.Fleet.State.Nodes.Select(n => n with { Health = NodeHealth.Dead })] };
 
         Assert.Equal(202, (await server.SendAsync("POST", "/api/v1/members/n1/remove", json: """{"reason":"burnt"}""")).Status);
         Assert.Equal(["Drain 11 by test (key operator): burnt"], server.World.Fleet.Asked);
@@ -171,27 +171,6 @@ public sealed class MemberEndpointTests : IAsyncLifetime
         Assert.Equal(["drop 3 by test (key administrator): seen"], server.World.Fleet.Asked);
     }
 
-    [Theory]
-    [InlineData("POST", "/api/v1/members/n1/drain", "{}", "reason")]
-    [InlineData("POST", "/api/v1/members/n1/drain", """{"reason":"x","thenLeave":"maybe"}""", "thenLeave")]
-    [InlineData("POST", "/api/v1/members", """{"zone":"b"}""", "reason")]
-    [InlineData("POST", "/api/v1/shards/odd/replicas", """{"from":"n1","reason":"x"}""", "id")]
-    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"from":"n1","to":"n1","reason":"x"}""", "to")]
-    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"from":"n7","to":"n8"}""", "from,reason,to")]
-    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"reason":"x"}""", "to")]
-    [InlineData("GET", "/api/v1/replicas?state=odd&node=n7", null, "node,state")]
-    [InlineData("GET", "/api/v1/replicas/abc", null, "id")]
-    [InlineData("POST", "/api/v1/integrity/comparisons", """{"shard":"odd"}""", "shard")]
-    [InlineData("POST", "/api/v1/integrity/orphans/odd/drop", "{}", "id,reason")]
-    public async Task Nonsense_is_answered_with_every_field_that_is_wrong(string method, string path, string? json, string fields)
-    {
-        var answer = await server.SendAsync(method, path, Roles.Administrator, json);
-
-        Assert.Equal((400, "application/problem+json"), (answer.Status, answer.MediaType));
-        Assert.Equal(fields.Split(','), answer.Fields.Order(StringComparer.Ordinal));
-        Assert.Empty(server.World.Fleet.Asked);
-    }
-
     private async Task<IEnumerable<string>> AuditAsync(int rows) =>
         (await server.World.Audit.ListAsync(0, rows, default)).Select(a => $"{a.Action} {a.Subject} {a.Detail}");
 
@@ -212,5 +191,30 @@ public sealed class MemberEndpointTests : IAsyncLifetime
             Retired.Add(name);
             return Task.FromResult(true);
         }
+    }
+}
+
+/// <summary>Refused requests change nothing, so these cases share one server.</summary>
+public sealed class MemberEndpointRefusalTests(ApiServer server) : IClassFixture<ApiServer>
+{
+    [Theory]
+    [InlineData("POST", "/api/v1/members/n1/drain", "{}", "reason")]
+    [InlineData("POST", "/api/v1/members/n1/drain", """{"reason":"x","thenLeave":"maybe"}""", "thenLeave")]
+    [InlineData("POST", "/api/v1/members", """{"zone":"b"}""", "reason")]
+    [InlineData("POST", "/api/v1/shards/odd/replicas", """{"from":"n1","reason":"x"}""", "id")]
+    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"from":"n1","to":"n1","reason":"x"}""", "to")]
+    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"from":"n7","to":"n8"}""", "from,reason,to")]
+    [InlineData("POST", "/api/v1/shards/s-01/replicas", """{"reason":"x"}""", "to")]
+    [InlineData("GET", "/api/v1/replicas?state=odd&node=n7", null, "node,state")]
+    [InlineData("GET", "/api/v1/replicas/abc", null, "id")]
+    [InlineData("POST", "/api/v1/integrity/comparisons", """{"shard":"odd"}""", "shard")]
+    [InlineData("POST", "/api/v1/integrity/orphans/odd/drop", "{}", "id,reason")]
+    public async Task Nonsense_is_answered_with_every_field_that_is_wrong(string method, string path, string? json, string fields)
+    {
+        var answer = await server.SendAsync(method, path, Roles.Administrator, json);
+
+        Assert.Equal((400, "application/problem+json"), (answer.Status, answer.MediaType));
+        Assert.Equal(fields.Split(','), answer.Fields.Order(StringComparer.Ordinal));
+        Assert.Empty(server.World.Fleet.Asked);
     }
 }

@@ -233,7 +233,7 @@ public sealed class HeatmapFrameTests
             Owners = [.. Enumerable.Range(0, 64).Select(s => new ShardId((ushort)(1 + (s / 32))))],
             Shards = [new ShardInfo(new ShardId(1), [ids[0]], ids[0]), new ShardInfo(new ShardId(2), [ids[1]], ids[1])],
         };
-        NodeRow[] nodes = [.. ids.Select((id, i) => new NodeRow(id, $"n{i + 1}", "", "alive", new NodeCapacity(1000, 0, 0, 0), new NodeUse(0, 0, 0, 0), [], [], [], "", 0, [], new Dictionary<string, int>()))];
+        NodeRow[] nodes = [.. ids.Select((id, i) => new NodeRow(id, $"n{i + 1}", "", NodeHealth.Alive, new NodeCapacity(1000, 0, 0, 0), new NodeUse(0, 0, 0, 0), [], [], [], "", 0, [], new Dictionary<string, int>()))];
         ShardRow[] shards = [.. ids.Select((id, i) => new ShardRow(new ShardId((ushort)(i + 1)), id, id, [id], 32, 0, 0, 0, 100, 500, null, 2000, null))];
         HeatmapColumn[] columns = [new(Now.AddMinutes(-2), TimeSpan.FromMinutes(1), 0, 0), new(Now.AddMinutes(-1), TimeSpan.FromMinutes(1), 0, 0), new(Now, TimeSpan.FromMinutes(5), 1, 1)];
         float[][] values = [Fill(s => Value(0, s)), Fill(s => Value(1, s)), Fill(s => Value(2, s))];

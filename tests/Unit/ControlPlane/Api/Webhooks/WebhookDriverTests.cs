@@ -264,7 +264,7 @@ public sealed class WebhookDriverTests : IDisposable
     public async Task A_lost_node_is_told_when_a_node_has_been_heard_before()
     {
         await AddAsync("ops");
-        fleet.State = Reports.State() with { Nodes = [.. Reports.State().Nodes.Select(n => n.Member.Name == "n2" ? n with { Health = "dead" } : n)] };
+        fleet.State = Reports.State() with { Nodes = [.. Reports.State().Nodes.Select(n => n.Member.Name == "n2" ? n with { Health = NodeHealth.Dead } : n)] };
         await StepAsync();
         time.Advance(TimeSpan.FromSeconds(options.NodeLostSeconds));
         await StepAsync();

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Cluster;
@@ -40,7 +41,7 @@ public sealed class IntegrityMergeTests
     public void Of_a_node_that_is_away_only_its_last_report_is_kept()
     {
         var state = Reports.State();
-        state = state with { Nodes = [.. state.Nodes.Select(n => n with { Health = n.Id == Reports.N1 ? "dead" : n.Health })] };
+        state = state with { Nodes = [.. state.Nodes.Select(n => n with { Health = n.Id == Reports.N1 ? NodeHealth.Dead : n.Health })] };
 
         var merged = IntegrityMerge.Of(state, new Dictionary<NodeId, NodeIntegrity>
         {

@@ -33,7 +33,7 @@ public sealed class AgentFleetTests : IDisposable
         Assert.Null(await fleet.PollAsync(default));
         Assert.Null(await fleet.PollAsync(default));
 
-        Assert.Equal(["n1 alive", "n2 alive"], fleet.State.Nodes.Select(n => $"{n.Member.Name} {n.Health}"));
+        Assert.Equal(["n1 Alive", "n2 Alive"], fleet.State.Nodes.Select(n => $"{n.Member.Name} {n.Health}"));
         Assert.Equal((Reports.N1, Reports.N2), (fleet.State.LeaderOf(Reports.S1), fleet.State.LeaderOf(Reports.S2)));
         Assert.Equal((Reports.Cluster, 64), (database.Folder.ClusterId, database.Folder.SegmentCount));
     }
@@ -74,7 +74,7 @@ public sealed class AgentFleetTests : IDisposable
 
         await fleet.PollAsync(default);
 
-        Assert.Equal(["alive", "dead"], fleet.State.Nodes.Select(n => n.Health));
+        Assert.Equal([NodeHealth.Alive, NodeHealth.Dead], fleet.State.Nodes.Select(n => n.Health));
     }
 
     [Fact]
@@ -85,11 +85,11 @@ public sealed class AgentFleetTests : IDisposable
         agents.Silent.UnionWith([7301, 7302]);
         real.Advance(TimeSpan.FromSeconds(6));
         await fleet.PollAsync(default);
-        Assert.DoesNotContain("alive", fleet.State.Nodes.Select(n => n.Health));
+        Assert.DoesNotContain(NodeHealth.Alive, fleet.State.Nodes.Select(n => n.Health));
 
         await fleet.PollAsync(default);
 
-        Assert.Equal("alive", fleet.State.Find(Reports.N2)!.Health);
+        Assert.Equal(NodeHealth.Alive, fleet.State.Find(Reports.N2)!.Health);
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class AgentFleetTests : IDisposable
 
         fleet.Reported(Reports.Report(Reports.N2, 1, TestClock.Start));
 
-        Assert.Equal(["unknown", "alive"], fleet.State.Nodes.Select(n => n.Health == "suspect" ? "unknown" : n.Health));
+        Assert.Equal([NodeHealth.Unknown, NodeHealth.Alive], fleet.State.Nodes.Select(n => n.Health == NodeHealth.Suspect ? NodeHealth.Unknown : n.Health));
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class AgentFleetTests : IDisposable
         var wanted = 0;
         fleet.PollWanted += () => wanted++;
 
-        Assert.Equal([new MetaAnswer(true, 42, null, null)], await fleet.StartMovesAsync([Move(1)], default));
+        Assert.Equal([FleetAnswer.Accept(42)], await fleet.StartMovesAsync([Move(1)], default));
         Assert.Equal([(7301, "POST /v1/migrations"), (7302, "POST /v1/migrations")], agents.Changes);
         Assert.Equal(1, wanted);
         Assert.All(agents.Keys, k => Assert.Equal("secret", k));
@@ -128,7 +128,7 @@ public sealed class AgentFleetTests : IDisposable
 
         var answers = await fleet.StartMovesAsync([Move(1), Move(2), Move(3)], default);
 
-        Assert.Equal([1, 2, 3], answers.Select(a => (int)a.MigrationId));
+        Assert.Equal([1, 2, 3], answers.Select(a => (int)a.Id));
         Assert.Equal([(7301, "POST /v1/migrations/batch")], agents.Changes);
     }
 
@@ -143,7 +143,7 @@ public sealed class AgentFleetTests : IDisposable
 
         var answers = await fleet.StartMovesAsync([Move(1), Move(2)], default);
 
-        Assert.Equal([agents.Answer, agents.Answer], answers);
+        Assert.Equal([FleetAnswer.Accept(agents.Answer.MigrationId), FleetAnswer.Accept(agents.Answer.MigrationId)], answers);
         Assert.Equal(2, agents.Changes.Count(c => c == (metaPort, "POST /v1/migrations")));
     }
 
@@ -161,7 +161,7 @@ public sealed class AgentFleetTests : IDisposable
         agents.Answer = new MetaAnswer(true, 12, null, null);
         real.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(agents.Answer, await asked);
+        Assert.Equal(FleetAnswer.Accept(12), await asked);
         Assert.Equal(2, agents.Requests.Count);
         Assert.Equal(32, Assert.Single(agents.Requests.Distinct()).Length);
     }
@@ -173,7 +173,7 @@ public sealed class AgentFleetTests : IDisposable
         await fleet.PollAsync(default);
         agents.Answer = new MetaAnswer(false, 0, "same-shard", "Segment 4 is on s-01 already.");
 
-        Assert.Equal(agents.Answer, await fleet.SetHaltAsync(new SetHalt(true, "ann", ""), default));
+        Assert.Equal(FleetAnswer.Refuse(FleetRefusal.SameShard, agents.Answer.Detail), await fleet.SetHaltAsync(new SetHalt(true, "ann", ""), default));
     }
 
     [Fact]
@@ -238,9 +238,9 @@ public sealed class AgentFleetTests : IDisposable
         Assert.Equal([Reports.S2], await fleet.CompareAsync(null, "ann", "", default));
 
         // The other one answers, and has no such orphan.
-        Assert.Equal("no-orphan", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Error);
+        Assert.Equal("no-orphan", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Code);
         agents.Silent.Add(7302);
-        Assert.Equal("unavailable", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Error);
+        Assert.Equal("unavailable", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Code);
     }
 
     [Fact]
@@ -286,7 +286,7 @@ public sealed class AgentFleetTests : IDisposable
     {
         var answer = await Fleet(seeds: []).ChangeMoveAsync(1, MoveChange.Cancel, "ann", "", default);
 
-        Assert.Equal((false, "unavailable"), (answer.Accepted, answer.Error));
+        Assert.Equal((false, "unavailable"), (answer.Accepted, answer.Code));
     }
 
     private static StartMigration Move(int number) => new("h", number, new SegmentId((ushort)number), Reports.S1, Reports.S2, "ann", "why");

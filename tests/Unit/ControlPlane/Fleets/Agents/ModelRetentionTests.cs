@@ -23,7 +23,7 @@ public sealed class ModelRetentionTests
     [Fact]
     public async Task A_cluster_with_the_default_limits_gets_them_as_soon_as_it_is_known_and_takes_them()
     {
-        var fleet = new FakeFleet { NextLimitsAnswer = new MetaAnswer(false, 0, "unavailable", "no leader") };
+        var fleet = new FakeFleet { NextLimitsAnswer = FleetAnswer.Refuse(FleetRefusal.Unavailable, "no leader") };
         using var retention = new ModelRetention(fleet, Clock(96), TimeProvider.System, NullLogger<ModelRetention>.Instance);
         await retention.StartAsync(TestContext.Current.CancellationToken);
         Assert.Empty(fleet.Limits);

@@ -34,7 +34,7 @@ public sealed class SimulatedFleetDriverTests : IDisposable
             history, new ForecastStore(database, new HistoryOptions()), new EventLearner(history, new EventDesk(database, audit, database.Folder, real), options), options, settings, new JobsOptions(),
             new ForecastStateFile(database.Folder, NullLogger<ForecastStateFile>.Instance), clock, real, NullLogger<ForecastJob>.Instance);
         driver = new SimulatedFleetDriver(
-            fleet, intake, history, new IntakeWriter(intake, new HistoryOptions(), real, NullLogger<IntakeWriter>.Instance), database, database.Folder, clock, forecasts, null!, real,
+            fleet, intake, history, database, database.Folder, clock, forecasts, null!, real,
             NullLogger<SimulatedFleetDriver>.Instance);
     }
 
@@ -50,7 +50,7 @@ public sealed class SimulatedFleetDriverTests : IDisposable
     {
         var stop = TestContext.Current.CancellationToken;
         await driver.StartAsync(stop);
-        for (var timers = 0; timers < 3; timers++)
+        for (var timers = 0; timers < 2; timers++)
         {
             await real.NextWaitAsync();
         }

@@ -70,7 +70,7 @@ public sealed class SimulatedFleetTests : IDisposable
         var segment = new SegmentId(5);
         var from = fleet.State.Map.OwnerOf(segment);
         var to = fleet.State.Map.Shards.First(s => s.Id != from).Id;
-        var id = (await fleet.StartMovesAsync([new StartMigration("p", 1, segment, from, to, "ann", "")], default))[0].MigrationId;
+        var id = (await fleet.StartMovesAsync([new StartMigration("p", 1, segment, from, to, "ann", "")], default))[0].Id;
         for (var second = 0; second < 1000 && fleet.State.Map.OwnerOf(segment) == from; second++)
         {
             fleet.Advance(1);
@@ -85,7 +85,7 @@ public sealed class SimulatedFleetTests : IDisposable
         Assert.Equal((to, fleet.State.Map.Epoch, 7, true, "ann"), (again.State.Map.OwnerOf(segment), again.State.Map.Epoch, again.State.Limits.MaxConcurrentMoves, again.State.Halted, again.State.HaltedBy));
         await again.SetHaltAsync(new SetHalt(false, "ann", ""), default);
         var other = new SegmentId((ushort)again.State.Map.Owners.IndexOf(from));
-        Assert.Equal(id + 1, (await again.StartMovesAsync([new StartMigration("q", 1, other, from, to, "ann", "")], default))[0].MigrationId);
+        Assert.Equal(id + 1, (await again.StartMovesAsync([new StartMigration("q", 1, other, from, to, "ann", "")], default))[0].Id);
         Assert.Throws<StartupException>(() => SimulatedState.Load(folder, 128));
     }
 

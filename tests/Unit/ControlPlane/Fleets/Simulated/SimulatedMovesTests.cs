@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -18,7 +19,7 @@ public sealed class SimulatedMovesTests
     [Fact]
     public void A_move_passes_its_phases_copies_at_the_limit_and_changes_the_map_at_its_commit()
     {
-        var id = Start(1, 0, 1, 2).MigrationId;
+        var id = Start(1, 0, 1, 2).Id;
 
         Run(1);
         Assert.Equal(MigrationPhase.Shadowing, Of(id).Phase);
@@ -36,17 +37,17 @@ public sealed class SimulatedMovesTests
     [Fact]
     public void A_move_begins_once_and_what_cannot_be_is_refused_in_the_meta_groups_words()
     {
-        Assert.Equal(Start(1, 0, 1, 2).MigrationId, Start(1, 0, 1, 2).MigrationId);
-        Assert.Equal(["segment-under-way", "not-owner", "same-shard", "unknown-migration"], new[] { Start(2, 0, 1, 3), Start(3, 2, 1, 3), Start(4, 1, 1, 1), Change(99, MoveChange.Pause) }.Select(a => a.Error));
+        Assert.Equal(Start(1, 0, 1, 2).Id, Start(1, 0, 1, 2).Id);
+        Assert.Equal(["segment-under-way", "not-owner", "same-shard", "unknown-migration"], new[] { Start(2, 0, 1, 3), Start(3, 2, 1, 3), Start(4, 1, 1, 1), Change(99, MoveChange.Pause) }.Select(a => a.Code));
         moves.Halt(new SetHalt(true, "ann", ""));
-        Assert.Equal("halted", Start(5, 1, 1, 2).Error);
+        Assert.Equal("halted", Start(5, 1, 1, 2).Code);
     }
 
     [Fact]
     public void The_limits_of_moves_at_once_of_a_node_and_of_the_cluster_hold()
     {
         moves.Limits = moves.Limits with { MaxConcurrentMoves = 2, ClusterBytesPerSecond = 6_000_000 };
-        var ids = new[] { Start(1, 0, 1, 2), Start(2, 2, 2, 1), Start(3, 4, 3, 4) }.Select(a => a.MigrationId).ToArray();
+        var ids = new[] { Start(1, 0, 1, 2), Start(2, 2, 2, 1), Start(3, 4, 3, 4) }.Select(a => a.Id).ToArray();
 
         Run(1);
         Run(1);
@@ -58,7 +59,7 @@ public sealed class SimulatedMovesTests
     [Fact]
     public void Halted_and_paused_moves_stand_still_and_go_on()
     {
-        var id = Start(1, 0, 1, 2).MigrationId;
+        var id = Start(1, 0, 1, 2).Id;
         Run(1);
         Assert.True(Change(id, MoveChange.Pause).Accepted);
         Run(60);
@@ -75,7 +76,7 @@ public sealed class SimulatedMovesTests
     [Fact]
     public void Nothing_is_copied_while_all_is_halted()
     {
-        var id = Start(1, 0, 1, 2).MigrationId;
+        var id = Start(1, 0, 1, 2).Id;
         Run(1);
         Run(1);
         Assert.Equal(16_000_000, Of(id).BytesPerSecond);
@@ -88,27 +89,27 @@ public sealed class SimulatedMovesTests
     [Fact]
     public void Cancelled_before_the_commit_nothing_moved_and_rolled_back_after_it_the_segment_is_home()
     {
-        var cancelled = Start(1, 0, 1, 2).MigrationId;
+        var cancelled = Start(1, 0, 1, 2).Id;
         Run(1);
         Assert.True(Change(cancelled, MoveChange.Cancel).Accepted);
         Run(1);
         Assert.Equal((MigrationPhase.Aborted, 1UL), (Of(cancelled).Phase, moves.Map.Epoch));
 
-        var done = Start(2, 2, 2, 1).MigrationId;
+        var done = Start(2, 2, 2, 1).Id;
         Run(5);
-        Assert.Equal("too-late", Change(done, MoveChange.Cancel).Error);
-        var back = Change(done, MoveChange.Rollback).MigrationId;
+        Assert.Equal("too-late", Change(done, MoveChange.Cancel).Code);
+        var back = Change(done, MoveChange.Rollback).Id;
         Run(5);
         Assert.Equal((MigrationPhase.RolledBack, back, MigrationPhase.Done, done), (Of(done).Phase, Of(done).RolledBackBy, Of(back).Phase, Of(back).Base));
         Assert.Equal(ClusterCase.Shard(2), moves.Map.OwnerOf(new SegmentId(2)));
         Assert.Equal(moves.All.Count, moves.All.Select(m => (m.Order.PlanHash, m.Order.MoveNumber)).Distinct().Count()); // a plan finds its moves by these
-        Assert.Equal("not-retained", Change(done, MoveChange.Rollback).Error);
+        Assert.Equal("not-retained", Change(done, MoveChange.Rollback).Code);
     }
 
-    private MetaAnswer Start(int number, int segment, int from, int to) =>
+    private FleetAnswer Start(int number, int segment, int from, int to) =>
         moves.Start(new StartMigration("plan", number, new SegmentId((ushort)segment), ClusterCase.Shard(from), ClusterCase.Shard(to), "ann", "because"), now);
 
-    private MetaAnswer Change(ulong id, MoveChange change) => moves.Change(id, change, "ann", "because", now);
+    private FleetAnswer Change(ulong id, MoveChange change) => moves.Change(id, change, "ann", "because", now);
 
     private void Run(int seconds)
     {

@@ -22,7 +22,7 @@ public sealed class SimulatedReplicasTests
     public async Task A_drained_node_hands_all_over_a_few_groups_at_a_time_and_may_leave_then()
     {
         var node = fleet.Members[2].Id;
-        Assert.Equal("not-empty", (await fleet.ChangeMemberAsync(node, MemberChange.Leave, "ann", "", default)).Error);
+        Assert.Equal("not-empty", (await fleet.ChangeMemberAsync(node, MemberChange.Leave, "ann", "", default)).Code);
         Assert.True((await fleet.ChangeMemberAsync(node, MemberChange.Drain, "ann", "", default)).Accepted);
 
         Carry(0.1);
@@ -33,7 +33,7 @@ public sealed class SimulatedReplicasTests
         Assert.All(fleet.State.Map.Shards, s => Assert.Equal((3, true), (s.Replicas.Distinct().Count(), s.Replicas.Contains(s.PreferredLeader))));
         Assert.True((await fleet.ChangeMemberAsync(node, MemberChange.Leave, "ann", "", default)).Accepted);
         Assert.Null(fleet.State.Find(node));
-        Assert.Equal("not-member", (await fleet.ChangeMemberAsync(node, MemberChange.Drain, "ann", "", default)).Error);
+        Assert.Equal("not-member", (await fleet.ChangeMemberAsync(node, MemberChange.Drain, "ann", "", default)).Code);
     }
 
     [Fact]
@@ -43,8 +43,8 @@ public sealed class SimulatedReplicasTests
         var (from, to) = (shard.PreferredLeader, shard.Replicas.First(r => r != shard.PreferredLeader));
         var stranger = fleet.Members.First(m => !shard.Replicas.Contains(m.Id)).Id;
 
-        Assert.Equal("replicas", (await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(from, stranger, "ann", ""), default)).Error);
-        Assert.Equal("stale", (await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(to, from == to ? to : shard.Replicas.Last(r => r != from && r != to), "ann", ""), default)).Error);
+        Assert.Equal("replicas", (await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(from, stranger, "ann", ""), default)).Code);
+        Assert.Equal("stale", (await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(to, from == to ? to : shard.Replicas.Last(r => r != from && r != to), "ann", ""), default)).Code);
         Assert.True((await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(from, to, "ann", ""), default)).Accepted);
         Assert.True((await fleet.TransferLeaderAsync(shard.Id, new TransferLeader(from, to, "ann", ""), default)).Accepted);
 
@@ -101,13 +101,13 @@ public sealed class SimulatedReplicasTests
         var (inside, outside) = (shard.Replicas[0], fleet.Members.First(m => !shard.Replicas.Contains(m.Id)).Id);
         var first = await Ask(shard.Id, inside, outside);
 
-        Assert.Equal((true, first.MigrationId), ((await Ask(shard.Id, inside, outside)) is var same ? (same.Accepted, same.MigrationId) : default));
-        Assert.Equal("replicas-under-way", (await Ask(shard.Id, shard.Replicas[1], outside)).Error);
-        Assert.Equal("unknown-shard", (await Ask(new ShardId(999), inside, outside)).Error);
-        Assert.Equal("replicas", (await Ask(fleet.State.Map.Shards[1].Id, default, fleet.State.Map.Shards[1].Replicas[0])).Error);
-        Assert.Equal("unknown-change", (await fleet.CancelReplicasAsync(99, "ann", "", default)).Error);
+        Assert.Equal((true, first.Id), ((await Ask(shard.Id, inside, outside)) is var same ? (same.Accepted, same.Id) : default));
+        Assert.Equal("replicas-under-way", (await Ask(shard.Id, shard.Replicas[1], outside)).Code);
+        Assert.Equal("unknown-shard", (await Ask(new ShardId(999), inside, outside)).Code);
+        Assert.Equal("replicas", (await Ask(fleet.State.Map.Shards[1].Id, default, fleet.State.Map.Shards[1].Replicas[0])).Code);
+        Assert.Equal("unknown-change", (await fleet.CancelReplicasAsync(99, "ann", "", default)).Code);
         Carry(10);
-        Assert.Equal("too-late", (await fleet.CancelReplicasAsync(first.MigrationId, "ann", "", default)).Error);
+        Assert.Equal("too-late", (await fleet.CancelReplicasAsync(first.Id, "ann", "", default)).Code);
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class SimulatedReplicasTests
         Assert.All(fleet.State.Integrity.Shards, s => Assert.NotNull(s.Last));
     }
 
-    private Task<MetaAnswer> Ask(ShardId shard, NodeId from, NodeId to) => fleet.ReplaceReplicaAsync(GroupId.Of(shard), new ReplaceReplica(from, to, "ann", ""), default);
+    private Task<FleetAnswer> Ask(ShardId shard, NodeId from, NodeId to) => fleet.ReplaceReplicaAsync(GroupId.Of(shard), new ReplaceReplica(from, to, "ann", ""), default);
 
     private void Carry(double seconds)
     {

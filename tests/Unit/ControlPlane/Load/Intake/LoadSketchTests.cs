@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Cluster;
@@ -91,7 +92,7 @@ public sealed class LoadSketchTests
 
         Assert.Equal([Reports.S1], node.Leads);
         Assert.Equal([Reports.S2], node.Follows);
-        Assert.Equal(("alive", 0.2), (node.State, node.Dimensions[0].Now));
+        Assert.Equal((NodeHealth.Alive, 0.2), (node.State, node.Dimensions[0].Now));
         Assert.True(double.IsNaN(node.Dimensions[2].Now), "A capacity of 0 is not judged.");
         Assert.Equal((Reports.N2, 32, 250.0), (shard.Leader, shard.Segments, shard.Threshold));
     }

@@ -30,7 +30,7 @@ internal static class Reports
 
     public static NodeStatus Status(NodeId node) => new(
         1, 1, new NodeUse(100, 1 << 20, 10, 20), 3, N1, false,
-        [Replica(S1, node == N1 ? "leader" : "follower"), Replica(S2, node == N2 ? "leader" : "follower")], []);
+        [Replica(S1, node == N1 ? ReplicaRole.Leader : ReplicaRole.Follower), Replica(S2, node == N2 ? ReplicaRole.Leader : ReplicaRole.Follower)], []);
 
     public static LoadReport Report(NodeId node, long sequence, DateTimeOffset at, params SegmentLoad[] loads) =>
         new(Cluster, node, 5, sequence, at.ToUnixTimeMilliseconds(), 1000, [.. loads], [], Status(node));
@@ -45,7 +45,7 @@ internal static class Reports
         },
         [], TestClock.Start, TimeSpan.FromSeconds(5));
 
-    private static ReplicaStatus Replica(ShardId shard, string role) => new(shard, role, 3, shard == S1 ? N1 : N2, 9, 9, 1, 9);
+    private static ReplicaStatus Replica(ShardId shard, ReplicaRole role) => new(shard, role, 3, shard == S1 ? N1 : N2, 9, 9, 1, 9);
 
     private static Member Member(NodeId id, string name, int adminPort) =>
         new(id, name, "", new NodeCapacity(500, 1 << 30, 0, 0), new NodeAddresses("127.0.0.1", adminPort - 300, adminPort - 200, adminPort - 100, adminPort));

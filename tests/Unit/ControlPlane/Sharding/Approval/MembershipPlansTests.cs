@@ -276,7 +276,7 @@ public sealed class MembershipPlansTests : IDisposable
     {
         var state = world.Fleet.State;
         var now = world.Real.GetUtcNow();
-        world.Fleet.State = state with { AnsweredAt = now, Nodes = [.. state.Nodes.Select(n => n.Id == node ? n with { Health = "dead", HeardAt = now.AddSeconds(-seconds) } : n)] };
+        world.Fleet.State = state with { AnsweredAt = now, Nodes = [.. state.Nodes.Select(n => n.Id == node ? n with { Health = NodeHealth.Dead, HeardAt = now.AddSeconds(-seconds) } : n)] };
     }
 
     private void Own(NodeId node) => world.Fleet.State = world.Fleet.State with

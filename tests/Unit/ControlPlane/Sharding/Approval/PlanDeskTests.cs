@@ -148,7 +148,7 @@ public sealed class PlanDeskTests : IDisposable
     public async Task A_plan_that_uses_a_dead_node_is_stale()
     {
         var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
-        var nodes = world.Fleet.State.Nodes.Select(n => n.Id == Reports.N2 ? n with { Health = "dead" } : n).ToList();
+        var nodes = world.Fleet.State.Nodes.Select(n => n.Id == Reports.N2 ? n with { Health = NodeHealth.Dead } : n).ToList();
         world.Fleet.State = world.Fleet.State with { Nodes = nodes };
 
         var outcome = await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default);

@@ -7,7 +7,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
 /// <summary>A cluster whose snapshot and answers the test decides, and that remembers what it was asked.</summary>
-internal sealed class ScriptedFleet : IFleet
+internal sealed class ScriptedFleet : IFleet, IReplicaControl, IMemberControl, IIntegrity
 {
     private readonly Dictionary<MoveId, ulong> begun = [];
     private ulong lastId = 100;
@@ -16,6 +16,8 @@ internal sealed class ScriptedFleet : IFleet
     public event Action? Changed;
 
     public FleetState State { get; set; } = FleetState.Unknown;
+
+    public FleetCapabilities Capabilities => FleetCapabilities.All;
 
     public List<StartMigration> Started { get; } = [];
 
@@ -51,13 +53,13 @@ internal sealed class ScriptedFleet : IFleet
     /// <summary>So many moves were started with each request.</summary>
     public List<int> Batches { get; } = [];
 
-    public async Task<IReadOnlyList<MetaAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation)
+    public async Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation)
     {
         Batches.Add(moves.Count);
         return await Task.WhenAll(moves.Select(StartAsync));
     }
 
-    private Task<MetaAnswer> StartAsync(StartMigration move)
+    private Task<FleetAnswer> StartAsync(StartMigration move)
     {
         if (Fault is { } fault && fault.PlanHash == move.PlanHash)
         {
@@ -78,13 +80,13 @@ internal sealed class ScriptedFleet : IFleet
     /// <summary>What was asked about single migrations, in words.</summary>
     public List<string> Steered { get; } = [];
 
-    public Task<MetaAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation)
+    public Task<FleetAnswer> ChangeMoveAsync(ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation)
     {
         Steered.Add($"{change} {migration} by {by}: {reason}");
         return Answer(migration);
     }
 
-    public Task<MetaAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation)
+    public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation)
     {
         Halts.Add(request);
         return Answer(0);
@@ -93,7 +95,7 @@ internal sealed class ScriptedFleet : IFleet
     /// <summary>What the cluster waits for before it takes limits.</summary>
     public Task LimitsGate { get; set; } = Task.CompletedTask;
 
-    public async Task<MetaAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation)
+    public async Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation)
     {
         await LimitsGate;
         Limits.Add(limits);
@@ -104,27 +106,27 @@ internal sealed class ScriptedFleet : IFleet
     /// <summary>What was asked about members, replicas and comparisons, in words.</summary>
     public List<string> Asked { get; } = [];
 
-    public Task<MetaAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) => Ask($"{change} {node.Value:x} by {by}: {reason}", 0);
+    public Task<FleetAnswer> ChangeMemberAsync(NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) => Ask($"{change} {node.Value:x} by {by}: {reason}", 0);
 
-    public Task<MetaAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
+    public Task<FleetAnswer> ReplaceReplicaAsync(GroupId group, ReplaceReplica request, CancellationToken cancellation) =>
         Ask($"{group} from {request.From.Value:x} to {request.To.Value:x} by {request.By}: {request.Reason}", 7);
 
-    public Task<MetaAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) =>
+    public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) =>
         Ask($"{shard} led by {request.To.Value:x}, not {request.From.Value:x}, by {request.By}: {request.Reason}", 0);
 
-    public Task<MetaAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) => Ask($"cancel {change} by {by}: {reason}", change);
+    public Task<FleetAnswer> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation) => Ask($"cancel {change} by {by}: {reason}", change);
 
     public async Task<IReadOnlyList<ShardId>> CompareAsync(ShardId? shard, string by, string reason, CancellationToken cancellation) =>
         (await Ask($"compare {shard?.ToString() ?? "all"} by {by}: {reason}", 0)).Accepted ? shard is { } one ? [one] : [.. State.Map.Shards.Select(s => s.Id)] : [];
 
-    public Task<MetaAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation) => Ask($"drop {segment} by {by}: {reason}", 0);
+    public Task<FleetAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation) => Ask($"drop {segment} by {by}: {reason}", 0);
 
-    private Task<MetaAnswer> Ask(string what, ulong id)
+    private Task<FleetAnswer> Ask(string what, ulong id)
     {
         Asked.Add(what);
         return Answer(id);
     }
 
-    private Task<MetaAnswer> Answer(ulong id) =>
-        Task.FromResult(Refusal is null ? new MetaAnswer(true, id, null, null) : new MetaAnswer(false, 0, Refusal, $"refused with {Refusal}"));
+    private Task<FleetAnswer> Answer(ulong id) =>
+        Task.FromResult(Refusal is null ? FleetAnswer.Accept(id) : FleetAnswer.Refuse(Refusal, $"refused with {Refusal}"));
 }

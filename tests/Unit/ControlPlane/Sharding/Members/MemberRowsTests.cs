@@ -37,7 +37,7 @@ public sealed class MemberRowsTests
     public void While_a_node_of_three_is_dead_the_others_hold_their_share()
     {
         var three = Of(["", "", ""], founders: 3);
-        var two = three with { Nodes = [.. three.Nodes.Select(n => n.Id == N(3) ? n with { Health = "dead" } : n)] };
+        var two = three with { Nodes = [.. three.Nodes.Select(n => n.Id == N(3) ? n with { Health = NodeHealth.Dead } : n)] };
 
         Assert.Equal((12, 12), (Row(two, 1).Share, Row(two, 1).ShardReplicas));
     }

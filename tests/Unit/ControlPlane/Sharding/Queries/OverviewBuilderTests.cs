@@ -63,7 +63,7 @@ public sealed class OverviewBuilderTests
     public void What_a_dead_node_said_last_is_not_what_it_uses_now()
     {
         var state = Reports.State();
-        var dead = state with { Nodes = [.. state.Nodes.Select(n => n with { Health = "dead" })] };
+        var dead = state with { Nodes = [.. state.Nodes.Select(n => n with { Health = NodeHealth.Dead })] };
 
         var row = NodeRows.Of(dead, null, null, 0.7)[0];
 

@@ -172,7 +172,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         await TurnsAsync(driver, 2);
         World.Fleet.Show(Plan, 1, MigrationPhase.Done);
         var whole = World.Fleet.State.Nodes;
-        World.Fleet.State = World.Fleet.State with { Nodes = [.. whole.Select(n => n.Id == Reports.N2 ? n with { Health = "dead" } : n)] };
+        World.Fleet.State = World.Fleet.State with { Nodes = [.. whole.Select(n => n.Id == Reports.N2 ? n with { Health = NodeHealth.Dead } : n)] };
         await TurnsAsync(driver, 2);
         Assert.Equal((PlanState.Running, "node n2 is lost"), ((await World.FindAsync(Plan)).State, (await World.FindAsync(Plan)).Held));
 

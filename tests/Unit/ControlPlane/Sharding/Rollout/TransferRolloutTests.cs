@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
@@ -145,7 +146,7 @@ public sealed class TransferRolloutTests : IDisposable
         var state = Reports.State();
         var map = named ? state.Map.Apply(new ReplicasChanged(Reports.S1, [Reports.N1, Reports.N2], Reports.N2)) : state.Map;
         IReadOnlyList<FleetNode> nodes = leads
-            ? [state.Nodes[0] with { Replicas = [.. Reports.Status(Reports.N1).Replicas.Select(r => r with { Role = "follower" })] }, state.Nodes[1] with { Replicas = [.. status.Replicas.Select(r => r with { Role = "leader", Term = 4 })] }]
+            ? [state.Nodes[0] with { Replicas = [.. Reports.Status(Reports.N1).Replicas.Select(r => r with { Role = ReplicaRole.Follower })] }, state.Nodes[1] with { Replicas = [.. status.Replicas.Select(r => r with { Role = ReplicaRole.Leader, Term = 4 })] }]
             : state.Nodes;
         world.Fleet.State = state with { Map = map, Nodes = nodes, Migrations = world.Fleet.State.Migrations };
     }

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using ShardConsole.Shared.Startup;
 
-namespace ShardConsole.ControlPlane.Contracts.Fleet;
+namespace ShardConsole.ControlPlane.Fleets.Agents;
 
 /// <summary>The secret that nodes and control plane share.</summary>
 internal sealed class ClusterKey(string value)

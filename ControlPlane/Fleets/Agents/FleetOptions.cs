@@ -1,4 +1,4 @@
-namespace ShardConsole.ControlPlane.Contracts.Fleet;
+namespace ShardConsole.ControlPlane.Fleets.Agents;
 
 /// <summary>How the nodes are reached. Section "Fleet".</summary>
 internal sealed class FleetOptions

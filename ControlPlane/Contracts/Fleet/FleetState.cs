@@ -1,0 +1,98 @@
+using System.Runtime.CompilerServices;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Contracts.Fleet;
+
+/// <summary>The cluster at one moment. Immutable.</summary>
+/// <param name="ClusterId">Empty until a cluster was seen.</param>
+/// <param name="Nodes">Members, ascending by name.</param>
+/// <param name="MetaLeader">The absent node where none is known.</param>
+/// <param name="Migrations">Migrations that the cluster still knows, ended ones too, ascending by id.</param>
+/// <param name="AnsweredAt">When a node last answered or reported, real time; null before the first.</param>
+internal sealed record FleetState(
+    string ClusterId, ShardMap Map, IReadOnlyList<FleetNode> Nodes, MigrationLimits Limits, bool Halted, string HaltedBy, NodeId MetaLeader,
+    IReadOnlyList<MigrationStatus> Migrations, DateTimeOffset? AnsweredAt)
+{
+    /// <summary>Before anything was heard.</summary>
+    public static readonly FleetState Unknown = new("", ShardMap.Empty, [], MigrationLimits.Default, false, "", default, [], null);
+
+    /// <summary>When moves were halted, real time; null while they are not.</summary>
+    public DateTimeOffset? HaltedAt { get; init; }
+
+    // Found out once for each list of nodes, which is immutable: every page asks for the leader of every shard.
+    private static readonly ConditionalWeakTable<IReadOnlyList<FleetNode>, Dictionary<ShardId, NodeId>> Leaders = new();
+
+    /// <summary>Nodes that hold a replica of the meta group, ascending; empty while unknown.</summary>
+    public IReadOnlyList<NodeId> MetaReplicas { get; init; } = [];
+
+    /// <summary>Members that are being emptied, ascending.</summary>
+    public IReadOnlyList<NodeId> Draining { get; init; } = [];
+
+    /// <summary>Shards that go with the node that leads them as soon as they own nothing, ascending.</summary>
+    public IReadOnlyList<ShardId> Retiring { get; init; } = [];
+
+    /// <summary>Changes of replicas that the cluster still knows, ended ones too, newest first.</summary>
+    public IReadOnlyList<ReplicaChangeStatus> ReplicaChanges { get; init; } = [];
+
+    /// <summary>Nodes that gossip knows and the member list does not, ascending by name.</summary>
+    public IReadOnlyList<Stranger> Strangers { get; init; } = [];
+
+    /// <summary>What is known of the replicas' equality.</summary>
+    public FleetIntegrity Integrity { get; init; } = FleetIntegrity.Unknown;
+
+    /// <summary>The node, or null when it is no member.</summary>
+    public FleetNode? Find(NodeId node) => Nodes.FirstOrDefault(n => n.Id == node);
+
+    /// <summary>The node that leads a shard now; its preferred leader where no node says that it leads; the absent node for an unknown shard.</summary>
+    public NodeId LeaderOf(ShardId shard) => ClaimedLeaderOf(shard) ?? Map.Find(shard)?.PreferredLeader ?? default;
+
+    /// <summary>The serving node that says that it leads a shard, the newest term where several do; null where none does.</summary>
+    public NodeId? ClaimedLeaderOf(ShardId shard) => Leaders.GetValue(Nodes, LeadersIn).TryGetValue(shard, out var leader) ? leader : null;
+
+    private static Dictionary<ShardId, NodeId> LeadersIn(IReadOnlyList<FleetNode> nodes)
+    {
+        var found = new Dictionary<ShardId, (NodeId Node, ulong Term)>();
+        foreach (var node in nodes.Where(n => n.IsServing))
+        {
+            foreach (var replica in node.Replicas.Where(FleetNode.Leads))
+            {
+                if (!found.TryGetValue(replica.Shard, out var best) || replica.Term >= best.Term)
+                {
+                    found[replica.Shard] = (node.Id, replica.Term);
+                }
+            }
+        }
+
+        return found.ToDictionary(f => f.Key, f => f.Value.Node);
+    }
+}
+
+/// <summary>A member at one moment.</summary>
+/// <param name="RoundTripMicros">Measured round trips to other members, microseconds, by their id.</param>
+/// <param name="HeardAt">When the node last answered or reported, real time.</param>
+internal sealed record FleetNode(
+    Member Member, NodeHealth Health, NodeUse Use, long ConnectedClients, string Version, IReadOnlyList<ReplicaStatus> Replicas,
+    IReadOnlyDictionary<NodeId, int> RoundTripMicros, DateTimeOffset? HeardAt)
+{
+    /// <summary>Whether a replica says that it leads its shard.</summary>
+    public static bool Leads(ReplicaStatus replica) => replica.Role == ReplicaRole.Leader;
+
+    /// <summary>The member's id.</summary>
+    public NodeId Id => Member.Id;
+
+    /// <summary>What gossip says of it at the nodes that answer, itself included.</summary>
+    public IReadOnlyList<MemberOpinion> Opinions { get; init; } = [];
+
+    /// <summary>Whether the node can be asked for something.</summary>
+    public bool IsServing => Health is NodeHealth.Alive or NodeHealth.Suspect;
+}
+
+/// <summary>What one node's gossip says of another.</summary>
+/// <param name="State">Unknown for a member that has left.</param>
+/// <param name="Incarnation">By which the member last refuted a suspicion.</param>
+internal readonly record struct MemberOpinion(NodeId By, NodeHealth State, ulong Incarnation);
+
+/// <summary>A reachable node that is no member.</summary>
+/// <param name="KnowsMap">It has the cluster's map: it was a member and left. Else it waits to be taken in.</param>
+internal sealed record Stranger(NodeId Id, string Name, bool KnowsMap);

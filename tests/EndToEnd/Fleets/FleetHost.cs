@@ -1,0 +1,86 @@
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Hosting;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.EndToEnd.Harness;
+
+namespace ShardConsole.EndToEnd.Fleets;
+
+/// <summary>The control plane's real composition, in this process, so that a test can call its <see cref="IFleet"/>.</summary>
+public abstract class FleetHost(params string[] settings) : IAsyncLifetime
+{
+    private readonly DirectoryInfo directory = Directory.CreateTempSubdirectory("shardconsole-fleet-");
+    private DataFolder? folder;
+    private WebApplication? app;
+
+    internal IFleet Fleet => app!.Services.GetRequiredService<IFleet>();
+
+    internal ILoadSink Sink => app!.Services.GetRequiredService<ILoadSink>();
+
+    public async ValueTask InitializeAsync()
+    {
+        var builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { ApplicationName = "ShardConsole.ControlPlane", ContentRootPath = AppContext.BaseDirectory });
+        builder.Configuration.AddCommandLine([$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings]);
+        builder.Logging.ClearProviders();
+        var options = HostSettings.Read(builder.Configuration);
+        builder.WebHost.UseUrls(options.ControlPlane.ListenUrls);
+        folder = DataFolder.Open(directory.FullName, exclusive: true);
+        DataRegistration.Migrate(folder);
+        var anchor = ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), 1);
+        ControlPlaneHost.AddAll(builder.Services, options, folder, new ModelClock(TimeProvider.System, anchor));
+        app = builder.Build();
+        ControlPlaneHost.UseAll(app, options.Intake, options.Security);
+        await app.StartAsync();
+
+        await UntilAsync("every node is alive and every shard is led", state =>
+            state.Nodes.Count == 3 && state.Nodes.All(n => n.Health == NodeHealth.Alive)
+            && state.Map.Shards.All(s => state.ClaimedLeaderOf(s.Id) is not null));
+        await Eventually.TrueAsync("the limits are set", async () => (await Fleet.SetLimitsAsync(TestCluster.Patient, default)).Accepted);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (app is not null)
+        {
+            await app.StopAsync();
+            await app.DisposeAsync();
+        }
+
+        folder?.Dispose();
+        directory.Delete(recursive: true);
+        GC.SuppressFinalize(this);
+    }
+
+    /// <summary>Waits for a matching snapshot. It wakes only on <see cref="IFleet.Changed"/>, which tests that event too.</summary>
+    internal async Task<FleetState> UntilAsync(string what, Func<FleetState, bool> condition)
+    {
+        var found = new TaskCompletionSource<FleetState>(TaskCreationOptions.RunContinuationsAsynchronously);
+        void Check() => _ = Fleet.State is var state && condition(state) && found.TrySetResult(state);
+        Fleet.Changed += Check;
+        try
+        {
+            Check();
+            return await found.Task.WaitAsync(Eventually.Guard);
+        }
+        catch (TimeoutException)
+        {
+            throw new TimeoutException($"Waited {Eventually.Guard.TotalSeconds:0} s until {what}.");
+        }
+        finally
+        {
+            Fleet.Changed -= Check;
+        }
+    }
+}
+
+public sealed class AgentFleetHost() : FleetHost("LocalCluster:Nodes=3", "LocalCluster:BasePort=0", "Fleet:PollMs=200");
+
+public sealed class SimulatedFleetHost() : FleetHost(
+    "Fleet:Kind=simulated", "Simulated:Nodes=3", "Simulated:Segments=64", "Simulated:Days=1", "Simulated:NodeGigabytes=0.01");
