@@ -5,6 +5,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>A copy that is changed behind its log's back is found, repaired from the majority's side and shown.</summary>
+[Trait("Tier", "Slow")]
 public sealed class AntiEntropyTests(ITestOutputHelper output)
 {
     [Theory]

@@ -8,6 +8,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>The console in a browser, over the real control plane and its nodes: from the one-time link to a finished migration.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ConsoleTests
 {
     internal const string Browser = "/usr/bin/chromium";
@@ -52,7 +53,7 @@ public sealed class ConsoleTests
 
     /// <summary>What <see cref="Axe"/> finds, all rules, best practices too.</summary>
     private const string Violations = """
-        async () => (await axe.run(document, { resultTypes: ["violations"] })).violations
+        async (only) => (await axe.run(document, { resultTypes: ["violations"], ...(only && { runOnly: only }) })).violations
           .flatMap((v) => v.nodes.map((n) => `axe ${v.id} (${v.impact}): ${v.help}: ${n.html.slice(0, 160)}`))
         """;
 
@@ -268,11 +269,15 @@ public sealed class ConsoleTests
     }
 
     // What is still fading in would be judged by its colour of that moment, so animations are over first.
-    private static async Task<IEnumerable<string>> AxeAsync(IPage page, string name)
+    private static async Task<IEnumerable<string>> AxeAsync(IPage page, string name, string[]? onlyRules = null)
     {
         await page.EvaluateAsync("() => Promise.all(document.getAnimations().filter((a) => a.effect.getComputedTiming().endTime !== Infinity).map((a) => a.finished.catch(() => {})))");
-        await page.EvaluateAsync(Axe);
-        var found = await page.EvaluateAsync<string[]>(Violations);
+        if (!await page.EvaluateAsync<bool>("() => 'axe' in window"))
+        {
+            await page.EvaluateAsync(Axe);
+        }
+
+        var found = await page.EvaluateAsync<string[]>(Violations, onlyRules);
         return found.Select(f => $"{name}: {f}");
     }
 
@@ -290,22 +295,35 @@ public sealed class ConsoleTests
         ];
         var faults = new List<string>();
         var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json")).JsonAsync())!.Value;
-        foreach (var (scheme, width, height) in new[] { (ColorScheme.Dark, 1280, 800), (ColorScheme.Light, 1280, 800), (ColorScheme.Dark, 390, 844), (ColorScheme.Light, 390, 844) })
+
+        foreach (var (width, height, first, second) in new[] { (1280, 800, ColorScheme.Dark, ColorScheme.Light), (390, 844, ColorScheme.Light, ColorScheme.Dark) })
         {
-            await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = scheme });
             await page.SetViewportSizeAsync(width, height);
             foreach (var link in all)
             {
+                var path = link == plan ? "plan" : link == replay ? "what-if-replayed" : link.Trim('/').Length == 0 ? "overview" : link.Trim('/').Replace('?', '-').Replace('=', '-');
+                async Task<string> PictureAsync(ColorScheme scheme)
+                {
+                    var theme = scheme == ColorScheme.Dark ? "dark" : "light";
+                    var name = $"{path}-{(width < 1000 ? "phone-" : "")}{theme}";
+                    await Assertions.Expect(page.Locator("html")).ToHaveAttributeAsync("data-theme", theme);
+                    await page.WaitForFunctionAsync(IsDrawn, null, new PageWaitForFunctionOptions { Timeout = Guard, PollingInterval = 250 });
+                    await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
+                    return name;
+                }
+
+                await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = first });
                 await page.GotoAsync(site + link);
                 await Assertions.Expect(page.Locator("h1")).ToHaveCountAsync(1);
                 await Assertions.Expect(page.Locator(".face-loading")).ToHaveCountAsync(0);
-                await page.WaitForFunctionAsync(IsDrawn, null, new PageWaitForFunctionOptions { Timeout = Guard, PollingInterval = 250 });
-                var path = link == plan ? "plan" : link == replay ? "what-if-replayed" : link.Trim('/').Length == 0 ? "overview" : link.Trim('/').Replace('?', '-').Replace('=', '-');
-                var name = $"{path}-{(width < 1000 ? "phone-" : "")}{(scheme == ColorScheme.Dark ? "dark" : "light")}";
-                await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
-                faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{name}: {f}"));
-                faults.AddRange(await AxeAsync(page, name));
-                if ((scheme, width) == (ColorScheme.Dark, 1280))
+                var shown = await PictureAsync(first);
+                faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{shown}: {f}"));
+                faults.AddRange(await AxeAsync(page, shown));
+
+                // The other theme changes only colours, so the page is not loaded again and only the rules on colour run.
+                await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = second });
+                faults.AddRange(await AxeAsync(page, await PictureAsync(second), ["color-contrast", "link-in-text-block"]));
+                if (width == 1280)
                 {
                     faults.AddRange(await ShownCalls.FaultsAsync(page, site, description));
                 }

@@ -5,6 +5,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Bits that flip and files that are cut on a node's disk.</summary>
+[Trait("Tier", "Slow")]
 public sealed class DamageTests
 {
     [Fact]

@@ -3,6 +3,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Disks that are full or fail: nothing unwritten is acknowledged, writers are told, and what can be served is.</summary>
+[Trait("Tier", "Slow")]
 public sealed class DiskFailureTests
 {
     [Fact]

@@ -5,6 +5,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>The whole loop over REST: a request log is imported, forecast and planned for; the plan's moves run while the log is replayed, and nothing acknowledged is lost.</summary>
+[Trait("Tier", "Slow")]
 public sealed class FirstLoopTests : IDisposable
 {
     private const int Keys = 24;

@@ -9,6 +9,7 @@ namespace ShardConsole.EndToEnd;
 /// sample; SHARDCONSOLE_TEST_SEED repeats one, SHARDCONSOLE_SOAK_FSYNCS=N goes through n = 1..N instead, with
 /// SHARDCONSOLE_SOAK_FIRST=M through M..N.
 /// </summary>
+[Trait("Tier", "Slow")]
 public sealed class FsyncKillTests(ITestOutputHelper output)
 {
     private const int LastFsync = 200;

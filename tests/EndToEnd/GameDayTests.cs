@@ -6,6 +6,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>A game day: a simulated fleet from forecast to a committed move, and on it the scripts of docs/api.md.</summary>
+[Trait("Tier", "Slow")]
 public sealed partial class GameDayTests
 {
     [Fact]

@@ -4,6 +4,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>What an operator may do in the two phases that pass too quickly to be met: a failpoint at the meta group's leader holds them open.</summary>
+[Trait("Tier", "Slow")]
 public sealed class HeldPhaseTests
 {
     [Fact]

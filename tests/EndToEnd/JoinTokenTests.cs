@@ -5,6 +5,7 @@ using ShardConsole.Shared.Security;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Nodes that have nothing but a join token, a seed and an empty folder.</summary>
+[Trait("Tier", "Slow")]
 public sealed class JoinTokenTests
 {
     [Fact]

@@ -11,6 +11,7 @@ namespace ShardConsole.EndToEnd;
 /// A seeded sample of (who is killed or stopped for a while, in which phase) over several migrations in a row on one cluster. In every second round a failpoint makes it the very entry
 /// of the phase: most pass too quickly to be met from outside. Set SHARDCONSOLE_TEST_SEED to repeat one, SHARDCONSOLE_SOAK_ROUNDS for more.
 /// </summary>
+[Trait("Tier", "Slow")]
 public sealed class KillSampleTests(ITestOutputHelper output)
 {
     private const int Rounds = 5;

@@ -4,6 +4,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>The control plane is killed (SIGKILL) each time one more move of a plan has begun. Its nodes go on, the next start continues the plan, and every move is made once.</summary>
+[Trait("Tier", "Slow")]
 public sealed class KilledControlPlaneTests(ITestOutputHelper output)
 {
     private const int Moves = 5;

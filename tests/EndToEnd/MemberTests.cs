@@ -8,6 +8,7 @@ namespace ShardConsole.EndToEnd;
 /// A node's whole life over REST, with real processes, while clients write: it joins with shards of its own, plans of kind "membership" bring their segments and take them away
 /// again, its shards go with it, and it is stopped.
 /// </summary>
+[Trait("Tier", "Slow")]
 public sealed class MemberTests(ITestOutputHelper output)
 {
     [Fact]

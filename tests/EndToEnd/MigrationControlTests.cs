@@ -5,6 +5,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>An operator's requests in every phase in which they can be met, and a target that runs out of disk. No control plane runs in any of it.</summary>
+[Trait("Tier", "Slow")]
 public sealed class MigrationControlTests
 {
     [Fact]

@@ -7,6 +7,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Live migrations between real processes.</summary>
+[Trait("Tier", "Slow")]
 public sealed class MigrationTests
 {
     // One attempt at a move: each test follows one migration to its end, and looks then who owns the segment.

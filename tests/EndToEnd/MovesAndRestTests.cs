@@ -5,6 +5,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>What tools and clients of Redis Cluster see while segments move, and when they have moved.</summary>
+[Trait("Tier", "Slow")]
 public sealed class MovesAndRestTests
 {
     private const int BatchedSegments = 48;

@@ -4,6 +4,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>One node, started without any seed, is a whole cluster.</summary>
+[Trait("Tier", "Slow")]
 public sealed class OneNodeTests(OneNodeTests.Alone alone) : IClassFixture<OneNodeTests.Alone>
 {
     private int Port => alone.Cluster.Nodes[0].ClientPort;

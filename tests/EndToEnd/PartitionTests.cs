@@ -4,6 +4,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Source and target of a move cannot hear each other, while both hear the third node. Where the system does not let the test cut its network, the simulator has it alone.</summary>
+[Trait("Tier", "Slow")]
 public sealed class PartitionTests
 {
     private const int FirstGroup = 28_100;

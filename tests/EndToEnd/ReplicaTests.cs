@@ -5,6 +5,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Replicas that come and go while clients write.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ReplicaTests
 {
     [Fact(DisableParallelization = true)]

@@ -5,6 +5,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>A move whose cut-over a failpoint makes last too long, on real nodes: the cluster tries it again by itself, once, whatever dies meanwhile.</summary>
+[Trait("Tier", "Slow")]
 public sealed class RetriedMoveTests
 {
     [Fact]

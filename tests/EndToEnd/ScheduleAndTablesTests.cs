@@ -6,6 +6,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>What only a browser shows: a plan's start on the fleet's curve, and tables that stay short in the page however long they are. Over a simulated fleet of many nodes.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ScheduleAndTablesTests
 {
     private const int Nodes = 130;

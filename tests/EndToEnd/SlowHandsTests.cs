@@ -6,44 +6,30 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>The console for who has no mouse, presses twice or sits at the end of a slow line; over a simulated fleet. What goes to the server is counted on the circuit's own line.</summary>
-public sealed partial class SlowHandsTests : IAsyncLifetime
+[Trait("Tier", "Slow")]
+[Collection<SharedConsole>]
+public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetime
 {
     private const float Guard = BrowserPatience.Milliseconds;
 
     private readonly CircuitLine line = new();
     private ConsoleProcess console = null!;
-    private IPlaywright playwright = null!;
-    private IBrowser browser = null!;
     private IPage page = null!;
 
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
-        console = await ConsoleProcess.StartAsync("--fleet", "simulated", "--nodes", "9", "--segments", "64", "--clock", "60x");
-        playwright = await Playwright.CreateAsync();
-        browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
-        page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
+        (console, page) = (shared.Process, await shared.NewPageAsync());
         page.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
         await line.AttachAsync(page);
-        await page.GotoAsync(console.SetupLink);
-        await page.FillAsync("input[name=name]", "ops@example.org");
-        await page.FillAsync("input[name=password]", "a long password 1");
-        await page.ClickAsync("button[type=submit]");
-        await Assertions.Expect(page.Locator("h1")).ToHaveTextAsync("Overview");
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (browser is not null)
+        if (page is not null)
         {
-            await browser.DisposeAsync();
-        }
-
-        playwright?.Dispose();
-        if (console is not null)
-        {
-            await console.DisposeAsync();
+            await page.Context.DisposeAsync();
         }
     }
 

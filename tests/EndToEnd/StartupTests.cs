@@ -8,6 +8,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>What a start says: where clients can go, or what is wrong, with exit code 2 and one line that names it.</summary>
+[Trait("Tier", "Slow")]
 public sealed partial class StartupTests : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("shardconsole-").FullName;

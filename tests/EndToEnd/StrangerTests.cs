@@ -3,6 +3,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Nodes that a cluster must not take: each is refused, and both sides say why.</summary>
+[Trait("Tier", "Slow")]
 public sealed class StrangerTests
 {
     [Fact]

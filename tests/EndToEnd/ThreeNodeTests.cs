@@ -8,6 +8,7 @@ using StackExchange.Redis;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>Three nodes with three replicas, by an unmodified cluster client and through crashes.</summary>
+[Trait("Tier", "Slow")]
 public sealed class ThreeNodeTests
 {
     private static readonly int Guard = (int)Eventually.Guard.TotalMilliseconds;

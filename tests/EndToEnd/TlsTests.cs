@@ -9,6 +9,7 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>TLS by option: the console's port with its local node, and a node's client port.</summary>
+[Trait("Tier", "Slow")]
 public sealed class TlsTests : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-tls-");

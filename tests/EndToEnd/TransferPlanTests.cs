@@ -5,6 +5,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.EndToEnd;
 
 /// <summary>A plan that hands leadership over, on real nodes: proposed because a node is over its comfort zone, approved over REST or by steering, carried out by the meta group while clients write.</summary>
+[Trait("Tier", "Slow")]
 public sealed class TransferPlanTests
 {
     private const int Readers = 2;

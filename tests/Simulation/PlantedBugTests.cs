@@ -2,6 +2,13 @@ namespace ShardConsole.Simulation;
 
 public sealed class PlantedBugTests
 {
+    /// <summary>Seeds that find the rarest bugs. Only a shortcut: when the simulator changes, the search runs and prints new ones.</summary>
+    private static readonly Dictionary<Planted, int> KnownSeeds = new()
+    {
+        [Planted.RestartedVoterInsideALease] = 90, [Planted.CommitOfOlderTerm] = 44, [Planted.TornTransactionKept] = 16,
+        [Planted.ReopenedReplicaVotes] = 141, [Planted.RepairUnderWrites] = 28, [Planted.ServeWhenReady] = 526,
+    };
+
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Select(b => b.Bug.ToString())];
 
     [Theory]
@@ -10,7 +17,8 @@ public sealed class PlantedBugTests
     {
         var bug = PlantedBug.All.Single(b => b.Bug.ToString() == name);
 
-        var found = bug.Find();
+        var known = Verdict.Of(bug.Options(KnownSeeds.GetValueOrDefault(bug.Bug, 1)));
+        var found = known.Broken is { } broken && bug.FoundBy.Contains(broken) ? known : bug.Find();
 
         Assert.True(found is not null, $"{name} was not found by {string.Join(" or ", bug.FoundBy)} in {PlantedBug.MaxSeeds} seeds of {bug.Profile}.");
         TestContext.Current.TestOutputHelper?.WriteLine($"{name}: {found}");

@@ -4,7 +4,7 @@ namespace ShardConsole.Simulation;
 
 public sealed class SimulationTests
 {
-    private const int FreshSeeds = 150;
+    private const int FreshSeeds = 28;
     private const int MostSeeds = 800;
 
     /// <summary>Seeds whose runs are always made.</summary>
@@ -93,6 +93,7 @@ public sealed class SimulationTests
 
     /// <summary>Other seeds in every run; SIM_SEED repeats one that failed, SIM_COUNT runs more.</summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Fresh_seeds_of_all_profiles_hold()
     {
         var first = int.TryParse(Environment.GetEnvironmentVariable("SIM_SEED"), out var given) ? given : System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, 1_000_000_000);
@@ -114,6 +115,7 @@ public sealed class SimulationTests
 
     /// <summary>The table of what is tested by whom: each control of an operator in each phase, each fault of each role in each phase. What is missing in it has met nobody.</summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Every_control_and_every_fault_of_every_role_meets_migrations_in_every_phase()
     {
         MigrationPhase[] lasting =

@@ -37,23 +37,6 @@ public sealed class EventEndpointTests : IAsyncLifetime
         Assert.Equal(["event-added", "event-changed", "event-removed"], db.Audit.Where(a => a.Subject == "event 1").OrderBy(a => a.Id).Select(a => a.Action).AsEnumerable());
     }
 
-    [Theory]
-    [InlineData("""{"name":"Sale","rule":"weekly friday 18:00"}""", "minutes")]
-    [InlineData("""{"name":"","rule":"weekly friday 18:00","minutes":5}""", "name")]
-    [InlineData("""{"name":"Sale","rule":"hourly","minutes":5}""", "rule")]
-    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":0}""", "minutes")]
-    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":1500}""", "minutes")]
-    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"zone":"Moon/Crater"}""", "zone")]
-    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"factor":0}""", "factor")]
-    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"scope":"keys user:*"}""", "scope")]
-    public async Task What_is_wrong_with_an_event_is_named_by_its_field(string json, string field)
-    {
-        var answer = await server.SendAsync("POST", "/api/v1/events", json: json);
-
-        Assert.Equal(400, answer.Status);
-        Assert.True(answer.Body.GetProperty("errors").TryGetProperty(field, out _), answer.Body.ToString());
-    }
-
     [Fact]
     public async Task A_proposal_is_accepted_or_dismissed_once_and_never_made_again()
     {
@@ -108,5 +91,26 @@ public sealed class EventEndpointTests : IAsyncLifetime
         Assert.Equal((2.5, 1), await AfterAsync(nightly.Replace("Backup", "Weekly scan", StringComparison.Ordinal)));
         Assert.Equal((4.0, 1), await AfterAsync(Sale.Replace("\"factor\":3", "\"factor\":4", StringComparison.Ordinal)));
         Assert.Equal((null, 0), await AfterAsync(nightly.Replace("18:00", "19:00", StringComparison.Ordinal)));
+    }
+}
+
+/// <summary>Refused requests change nothing, so these cases share one server.</summary>
+public sealed class EventEndpointRefusalTests(ApiServer server) : IClassFixture<ApiServer>
+{
+    [Theory]
+    [InlineData("""{"name":"Sale","rule":"weekly friday 18:00"}""", "minutes")]
+    [InlineData("""{"name":"","rule":"weekly friday 18:00","minutes":5}""", "name")]
+    [InlineData("""{"name":"Sale","rule":"hourly","minutes":5}""", "rule")]
+    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":0}""", "minutes")]
+    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":1500}""", "minutes")]
+    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"zone":"Moon/Crater"}""", "zone")]
+    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"factor":0}""", "factor")]
+    [InlineData("""{"name":"Sale","rule":"daily 09:00","minutes":5,"scope":"keys user:*"}""", "scope")]
+    public async Task What_is_wrong_with_an_event_is_named_by_its_field(string json, string field)
+    {
+        var answer = await server.SendAsync("POST", "/api/v1/events", json: json);
+
+        Assert.Equal(400, answer.Status);
+        Assert.True(answer.Body.GetProperty("errors").TryGetProperty(field, out _), answer.Body.ToString());
     }
 }

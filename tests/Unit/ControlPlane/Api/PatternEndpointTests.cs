@@ -2,14 +2,8 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Api;
 
-public sealed class PatternEndpointTests : IAsyncLifetime
+public sealed class PatternEndpointTests(ApiServer server) : IClassFixture<ApiServer>
 {
-    private readonly ApiServer server = new();
-
-    public ValueTask InitializeAsync() => server.InitializeAsync();
-
-    public ValueTask DisposeAsync() => server.DisposeAsync();
-
     [Theory]
     [InlineData("clumps", 2, "perSecond", 5)]
     [InlineData("clumps?segment=3", 1, "perSecond", 4)]

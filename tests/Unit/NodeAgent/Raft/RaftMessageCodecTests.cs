@@ -1,10 +1,12 @@
 using System.Buffers;
 using CsCheck;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Raft;
 
 /// <summary>Messages survive the wire; rubbish is refused without an exception.</summary>
+[Trait("Soak", "Matrix")]
 public sealed class RaftMessageCodecTests
 {
     private static readonly Gen<ulong> Number = Gen.OneOf(Gen.ULong[0, 300], Gen.ULong);
@@ -34,7 +36,7 @@ public sealed class RaftMessageCodecTests
         })));
 
     [Fact]
-    public void Every_message_comes_back_as_it_was_and_consumes_exactly_its_bytes() => Message.Sample(message =>
+    public void Every_message_comes_back_as_it_was_and_consumes_exactly_its_bytes() => Message.SampleSeeded(message =>
     {
         var bytes = Written(message);
         byte[] followed = [.. bytes, 1, 2, 3];
@@ -45,7 +47,7 @@ public sealed class RaftMessageCodecTests
     });
 
     [Fact]
-    public void Every_message_cut_anywhere_is_refused() => Message.Sample(message =>
+    public void Every_message_cut_anywhere_is_refused() => Message.SampleSeeded(message =>
     {
         var bytes = Written(message);
         for (var length = 0; length < bytes.Length; length++)
@@ -54,11 +56,12 @@ public sealed class RaftMessageCodecTests
             Assert.Null(read);
             Assert.Equal(0, consumed);
         }
-    }, iter: 300);
+    });
 
     [Fact]
-    public void Rubbish_and_damaged_messages_never_throw() => Gen.Select(Message, Gen.Byte.Array[0, 60], Gen.Int[0, 10000], Gen.Byte).Sample((message, rubbish, at, value) =>
+    public void Rubbish_and_damaged_messages_never_throw() => Gen.Select(Message, Gen.Byte.Array[0, 60], Gen.Int[0, 10000], Gen.Byte).SampleSeeded(drawn =>
     {
+        var (message, rubbish, at, value) = drawn;
         RaftMessageCodec.TryRead(rubbish, out _, out _);
         RaftMessageCodec.TryReadMark(rubbish, out _, out _);
         var bytes = Written(message);
@@ -85,7 +88,7 @@ public sealed class RaftMessageCodecTests
     }
 
     [Fact]
-    public void A_snapshot_mark_comes_back_by_itself() => Mark.Sample(mark =>
+    public void A_snapshot_mark_comes_back_by_itself() => Mark.SampleSeeded(mark =>
     {
         var buffer = new ArrayBufferWriter<byte>();
         RaftMessageCodec.WriteMark(buffer, mark);

@@ -1,20 +1,22 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
 /// <summary>
-/// 500 small random clusters with replicas and nodes that are limited themselves, planned for as the product does, against the best of all placements and leaders. Found without any
+/// Small random clusters with replicas and nodes that are limited themselves, planned for as the product does, against the best of all placements and leaders. Found without any
 /// code of the planner.
 /// </summary>
+[Trait("Soak", "Matrix")]
 public sealed class ExhaustiveNodePlanTests
 {
-    private const int Cases = 500;
+    private static readonly int Cases = Matrix.Size(sample: 60, full: 500);
     private const double FollowerRatio = 0.3;
 
     [Fact]
-    public void Five_hundred_small_plans_are_within_two_percent_of_the_best()
+    public void Small_plans_are_within_two_percent_of_the_best()
     {
         var worse = new List<string>();
         for (var seed = 1; seed <= Cases; seed++)

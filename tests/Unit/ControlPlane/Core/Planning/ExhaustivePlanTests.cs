@@ -1,16 +1,18 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
-/// <summary>500 small random clusters (2 to 4 shards, 4 to 12 segments) against the best of all placements, found without any code of the planner.</summary>
+/// <summary>Small random clusters (2 to 4 shards, 4 to 12 segments) against the best of all placements, found without any code of the planner.</summary>
+[Trait("Soak", "Matrix")]
 public sealed class ExhaustivePlanTests
 {
-    private const int Cases = 500;
+    private static readonly int Cases = Matrix.Size(sample: 60, full: 500);
 
     [Fact]
-    public void Five_hundred_small_plans_are_within_two_percent_of_the_best() =>
+    public void Small_plans_are_within_two_percent_of_the_best() =>
         Assert.Empty(Worse(new PlanningOptions { SoonFirst = false, MinGainMinutes = 0 }).Select(w => $"seed {w.Seed}: {w.Left:0.###} left, {w.Best:0.###} possible"));
 
     [Fact]
@@ -20,7 +22,7 @@ public sealed class ExhaustivePlanTests
     [Fact]
     public void The_lower_bound_is_never_above_the_best()
     {
-        for (var seed = 1; seed <= Cases / 5; seed++)
+        for (var seed = 1; seed <= Matrix.Size(sample: 12, full: 100); seed++)
         {
             var input = Draw(seed);
             var bound = Planner.Run(input, new PlanningOptions { SoonFirst = false, MinGainMinutes = 0 }).ExcessBound;
