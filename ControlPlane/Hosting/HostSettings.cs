@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api;
 using ShardConsole.ControlPlane.Api.Webhooks;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;

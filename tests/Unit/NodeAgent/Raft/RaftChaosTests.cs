@@ -1,9 +1,6 @@
-using ShardConsole.Unit.Support;
-
 namespace ShardConsole.Unit.NodeAgent.Raft;
 
 /// <summary>Raft's promises under seeded disturbance: see <see cref="Chaos"/>.</summary>
-[Trait("Soak", "Matrix")]
 public sealed class RaftChaosTests
 {
     [Theory]
@@ -12,7 +9,7 @@ public sealed class RaftChaosTests
     public void Under_loss_reordering_pauses_and_crashes_nothing_committed_is_lost_and_the_group_recovers(int nodes)
     {
         var (committed, elections, reads, leases, fetches) = (0, 0, 0, 0, 0);
-        for (var seed = 1; seed <= Matrix.Size(sample: 4, full: 12); seed++)
+        for (var seed = 1; seed <= 12; seed++)
         {
             var chaos = Run(seed, nodes, changesMembers: false);
             (committed, elections, reads, leases, fetches) =
@@ -26,7 +23,7 @@ public sealed class RaftChaosTests
     [Fact]
     public void While_members_are_added_demoted_and_removed_nothing_committed_is_lost_and_the_group_recovers()
     {
-        for (var seed = 1; seed <= Matrix.Size(sample: 4, full: 12); seed++)
+        for (var seed = 1; seed <= 12; seed++)
         {
             Run(seed, 6, changesMembers: true);
         }

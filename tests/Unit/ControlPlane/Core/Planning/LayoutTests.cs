@@ -1,14 +1,12 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Search;
-using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
 /// <summary>The quick looks of the layout say what the thorough one says, in seeded random clusters.</summary>
-[Trait("Soak", "Matrix")]
 public sealed class LayoutTests
 {
-    private static readonly int Clusters = Matrix.Size(sample: 12, full: 40);
+    private const int Clusters = 40;
 
     [Fact]
     public void A_sure_gain_is_the_gain_of_the_thorough_look()

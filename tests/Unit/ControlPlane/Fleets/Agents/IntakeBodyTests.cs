@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -37,7 +38,7 @@ public sealed class IntakeBodyTests : IAsyncLifetime
         var builder = WebApplication.CreateBuilder();
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
-        builder.Services.AddSingleton(intake).AddSingleton(ClusterKey.Read(keyFile)).AddRequestDecompression();
+        builder.Services.AddSingleton<ILoadSink>(intake).AddSingleton(ClusterKey.Read(keyFile)).AddRequestDecompression();
         app = builder.Build();
         app.UseIntakeBodies(new IntakeOptions());
         app.MapIntake();

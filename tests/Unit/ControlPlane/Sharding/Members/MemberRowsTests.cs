@@ -98,7 +98,7 @@ public sealed class MemberRowsTests
     {
         var state = Reports.State();
 
-        Assert.Equal(["n1 leader 0 True", "n2 follower 0 False"], MemberRows.Replicas(state, GroupId.Of(Reports.S1))!.Select(r => $"{r.Name} {r.Role} {r.Lag} {r.IsPreferredLeader}"));
+        Assert.Equal(["n1 Leader 0 True", "n2 Follower 0 False"], MemberRows.Replicas(state, GroupId.Of(Reports.S1))!.Select(r => $"{r.Name} {r.Role} {r.Lag} {r.IsPreferredLeader}"));
         Assert.Null(MemberRows.Replicas(state, GroupId.Of(new ShardId(77))));
         Assert.Empty(MemberRows.Replicas(state, GroupId.Meta)!);
     }

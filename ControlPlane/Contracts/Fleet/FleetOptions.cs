@@ -1,4 +1,4 @@
-namespace ShardConsole.ControlPlane.Fleets.Agents;
+namespace ShardConsole.ControlPlane.Contracts.Fleet;
 
 /// <summary>How the nodes are reached. Section "Fleet".</summary>
 internal sealed class FleetOptions
