@@ -1,0 +1,21 @@
+# From the repository's root: docker build -f deploy/Dockerfile -t shardconsole .
+FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+WORKDIR /source
+# With .git, from which --version gets the commit.
+COPY . .
+RUN dotnet publish ControlPlane -c Release -o /opt/shardconsole
+
+FROM mcr.microsoft.com/dotnet/aspnet:10.0
+COPY --from=build /opt/shardconsole /opt/shardconsole
+RUN install -d -o 1654 -g 1654 /data
+ENV PATH=/opt/shardconsole:$PATH
+# The base image sets port 8080, which both programs would warn about.
+ENV ASPNETCORE_HTTP_PORTS=
+# The base image's user "app". Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 1654:1654
+WORKDIR /data
+VOLUME /data
+# Console; a node's client, peer, gossip and admin ports.
+EXPOSE 5080 7001 7101 7201 7201/udp 7301
+ENTRYPOINT ["shardconsole"]
+CMD ["--bind=0.0.0.0", "--data=/data/control-plane"]

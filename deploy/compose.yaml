@@ -1,0 +1,80 @@
+# Three nodes and a control plane. Create secrets/cluster.key first: see docs/operations/install.md.
+name: shardconsole
+
+x-service: &service
+  image: shardconsole
+  pull_policy: never
+  restart: unless-stopped
+  # A stopping node hands over its leaderships first.
+  stop_grace_period: 30s
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  secrets: [cluster-key]
+
+services:
+  control-plane:
+    <<: *service
+    command:
+      - --bind=0.0.0.0
+      - --data=/data/control-plane
+      - --local-nodes=0
+      - --seed-admin=node-1:7301,node-2:7301,node-3:7301
+      - --cluster-key-file=/run/secrets/cluster-key
+    ports: ["127.0.0.1:5080:5080"]
+    volumes: ["control-plane:/data"]
+
+  node-1:
+    <<: *service
+    command:
+      - node
+      - --name=node-1
+      - --bind=0.0.0.0
+      - --announce=node-1
+      - --found=3
+      - --seed=node-2:7201
+      - --seed=node-3:7201
+      - --data=/data/node
+      - --cluster-key-file=/run/secrets/cluster-key
+      - --control-plane=http://control-plane:5080
+    volumes: ["node-1:/data"]
+
+  node-2:
+    <<: *service
+    command:
+      - node
+      - --name=node-2
+      - --bind=0.0.0.0
+      - --announce=node-2
+      - --found=3
+      - --seed=node-1:7201
+      - --seed=node-3:7201
+      - --data=/data/node
+      - --cluster-key-file=/run/secrets/cluster-key
+      - --control-plane=http://control-plane:5080
+    volumes: ["node-2:/data"]
+
+  node-3:
+    <<: *service
+    command:
+      - node
+      - --name=node-3
+      - --bind=0.0.0.0
+      - --announce=node-3
+      - --found=3
+      - --seed=node-1:7201
+      - --seed=node-2:7201
+      - --data=/data/node
+      - --cluster-key-file=/run/secrets/cluster-key
+      - --control-plane=http://control-plane:5080
+    volumes: ["node-3:/data"]
+
+secrets:
+  cluster-key:
+    file: secrets/cluster.key
+
+volumes:
+  control-plane:
+  node-1:
+  node-2:
+  node-3:
