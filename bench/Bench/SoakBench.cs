@@ -7,7 +7,7 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// The large matrices, of which the tests run a sample: one node and three nodes that die at each of their first fsyncs, kills of each role in each phase of
-/// migrations, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
+/// migrations, a rolling upgrade from the released commit, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
 /// </summary>
 internal static partial class SoakBench
 {
@@ -21,8 +21,8 @@ internal static partial class SoakBench
         var rounds = Given.Whole("--rounds", 100, "Kills of each role in each phase of migrations");
         var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator");
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
-        var only = Given.Only("One matrix alone", "fsync", "phases", "seeds");
-        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, seeds of the simulator.") { fsyncs, first, rounds, seeds, seed, only };
+        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "seeds");
+        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator.") { fsyncs, first, rounds, seeds, seed, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(seed), given.GetValue(only)));
         return command;
     }
@@ -33,6 +33,7 @@ internal static partial class SoakBench
         [
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
+            new("upgrade", 1, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),
         ];
         var failed = 0;
