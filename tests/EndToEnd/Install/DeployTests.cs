@@ -1,0 +1,102 @@
+using ShardConsole.EndToEnd.Harness;
+
+namespace ShardConsole.EndToEnd.Install;
+
+/// <summary>The command lines in deploy/ start a working cluster, and the tools that run without an engine accept the files.</summary>
+[Trait("Tier", "Slow")]
+[Collection(typeof(InstallationCollection))]
+public sealed class DeployTests(Installation installation)
+{
+    private readonly string folder = installation.NewFolder();
+
+    private string Command => installation.Command(InstallKind.Published);
+
+    [Fact]
+    public Task The_compose_file_starts_a_cluster() => RunClusterAsync(DeployFiles.Compose());
+
+    [Fact]
+    public Task The_systemd_units_start_a_cluster() => RunClusterAsync(DeployFiles.Systemd());
+
+    [Fact]
+    public Task The_Kubernetes_manifests_start_a_cluster() => RunClusterAsync(DeployFiles.Kubernetes());
+
+    [Fact]
+    public async Task The_image_is_not_root_and_its_default_command_starts_a_cluster_on_its_one_volume()
+    {
+        var (text, image) = (Checkout.Read("deploy/Dockerfile"), DeployFiles.Image());
+        using var loopback = new LoopbackDeployment(image, folder);
+
+        var program = loopback.Start(Command, image.Services[0]);
+
+        using var console = await ConsoleSession.OpenAsync(program);
+        await program.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
+        Assert.Equal(0, await program.StopAsync());
+        Assert.Matches(@"^[1-9]\d*:", DeployFiles.One(text, "^USER (.*)"));
+        Assert.Equal(["container", "key"], Directory.GetFileSystemEntries(folder).Select(Path.GetFileName).Order());
+    }
+
+    [Theory]
+    [InlineData("shardconsole-node.service")]
+    [InlineData("shardconsole-control-plane.service")]
+    public async Task Systemd_accepts_the_unit_without_a_warning(string unit)
+    {
+        RunningProgram.SkipWithout("systemd-analyze");
+
+        // It checks that the executable exists.
+        var text = Checkout.Read($"deploy/systemd/{unit}").Replace("/opt/shardconsole/shardconsole", Command);
+        await File.WriteAllTextAsync(Path.Combine(folder, unit), text);
+
+        Assert.DoesNotContain(unit, await RunningProgram.RunAsync(folder, "systemd-analyze", "verify", $"./{unit}"));
+    }
+
+    [Fact]
+    public async Task Compose_accepts_the_file()
+    {
+        RunningProgram.SkipWithout("docker-compose");
+
+        var services = await RunningProgram.RunAsync(Checkout.Root, "docker-compose", "-f", "deploy/compose.yaml", "config", "--services");
+
+        Assert.All(DeployFiles.Compose().Services, service => Assert.Contains(service.Host, services.Split('\n')));
+    }
+
+    [Fact]
+    public async Task Kustomize_renders_the_manifests()
+    {
+        RunningProgram.SkipWithout("kubectl");
+
+        var rendered = await RunningProgram.RunAsync(Checkout.Root, "kubectl", "kustomize", "deploy/kubernetes");
+
+        Assert.Equal(
+            ["PodDisruptionBudget", "Service", "Service", "StatefulSet", "StatefulSet"], DeployFiles.All(rendered, "^kind: (.*)").Order());
+        Assert.Contains("/shardconsole:", DeployFiles.One(rendered, "image: (.*)"));
+    }
+
+    private async Task RunClusterAsync(Deployment deployment)
+    {
+        var probe = DeployFiles.One(Checkout.Read("deploy/kubernetes/nodes.yaml"), @"httpGet:\s+path: (.*)");
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        using var loopback = new LoopbackDeployment(deployment, folder);
+        var started = deployment.Services.Select(service => (Service: service, Program: loopback.Start(Command, service))).ToList();
+        var nodes = started.FindAll(process => process.Service.IsNode);
+        var controlPlane = Assert.Single(started, process => !process.Service.IsNode).Program;
+        foreach (var (service, program) in nodes)
+        {
+            var url = $"http://127.0.0.1:{loopback.Port(service, 7301)}{probe}";
+            await program.UntilAsync("the readiness probe", async () => (await http.GetAsync(url)).IsSuccessStatusCode);
+        }
+
+        using var console = await ConsoleSession.OpenAsync(controlPlane);
+        await controlPlane.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
+        Assert.Equal(3, (await console.ListAsync("nodes")).Count);
+
+        using var client = new ShardedClient([.. nodes.Select(node => loopback.Port(node.Service, 7001))]);
+        Assert.Equal("+OK", (await client.RepeatAsync("SET", "a", "1")).ToString());
+        Assert.Equal(0, await nodes[0].Program.StopAsync());
+        Assert.Equal("1", (await client.RepeatAsync("GET", "a")).Text);
+
+        // The same command line, with its bootstrap option, also restarts a member.
+        var restarted = loopback.Start(Command, nodes[0].Service);
+        var health = $"http://127.0.0.1:{loopback.Port(nodes[0].Service, 7301)}{probe}";
+        await restarted.UntilAsync("the readiness probe", async () => (await http.GetAsync(health)).IsSuccessStatusCode);
+    }
+}

@@ -1,0 +1,79 @@
+using System.Runtime.InteropServices;
+
+namespace ShardConsole.EndToEnd.Install;
+
+/// <summary>The two ways to install from source.</summary>
+public enum InstallKind
+{
+    /// <summary>dotnet pack, then dotnet tool install.</summary>
+    Tool,
+
+    /// <summary>dotnet publish.</summary>
+    Published,
+}
+
+/// <summary>
+/// ShardConsole installed in both ways from one Release build of a clone of HEAD. The clone is deleted before any test runs.
+/// Uncommitted changes are not part of it.
+/// </summary>
+public sealed class Installation : IAsyncLifetime
+{
+    private readonly string root = Directory.CreateTempSubdirectory("shardconsole-").FullName;
+
+    /// <summary>The commit that was built.</summary>
+    public string Commit { get; private set; } = "";
+
+    /// <summary>Output of dotnet publish. CI sets the variable to keep this Release build for further checks.</summary>
+    public string Published => Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_PUBLISH_TO") ?? Path.Combine(root, "published");
+
+    private string Tool => Path.Combine(root, "tool");
+
+    public async ValueTask InitializeAsync()
+    {
+        if (!Checkout.HasGit)
+        {
+            return;
+        }
+
+        var (clone, packages) = (Path.Combine(root, "clone"), Path.Combine(root, "packages"));
+        await RunningProgram.RunAsync(root, "git", "clone", "--quiet", "--depth=1", $"file://{Checkout.Root}", clone);
+        Commit = await RunningProgram.RunAsync(clone, "git", "rev-parse", "HEAD");
+        string[] release = ["ControlPlane", "-c", "Release", .. Checkout.QuickBuild];
+        await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "pack", .. release, "-o", packages]);
+        await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "publish", .. release, "--no-build", "-o", Published]);
+        Directory.Delete(clone, recursive: true);
+        await RunningProgram.RunAsync(root, Checkout.Dotnet, "tool", "install", "ShardConsole", "--tool-path", Tool, "--source", packages);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Directory.Delete(root, recursive: true);
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>An empty folder that is removed with the installation.</summary>
+    internal string NewFolder() => Directory.CreateDirectory(Path.Combine(root, Path.GetRandomFileName())).FullName;
+
+    /// <summary>Path of the shardconsole command.</summary>
+    internal string Command(InstallKind kind)
+    {
+        Assert.SkipUnless(Checkout.HasGit, "This test builds a clone, so it needs git and a git checkout.");
+        return Path.Combine(kind == InstallKind.Tool ? Tool : Published, "shardconsole");
+    }
+
+    internal RunningProgram Start(InstallKind kind, string folder, params string[] arguments) =>
+        Start(folder, [Command(kind), .. arguments], []);
+
+    /// <summary>Starts a command without dotnet on PATH, as a service manager may.</summary>
+    internal static RunningProgram Start(string folder, string[] command, Dictionary<string, string> environment) =>
+        new(folder, command, new Dictionary<string, string>(environment)
+        {
+            ["PATH"] = folder,
+            ["DOTNET_HOST_PATH"] = "",
+            ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
+        });
+}
+
+/// <summary>The tests that share one <see cref="Installation"/>.</summary>
+[CollectionDefinition]
+public sealed class InstallationCollection : ICollectionFixture<Installation>;

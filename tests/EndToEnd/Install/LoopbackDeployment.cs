@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using ShardConsole.EndToEnd.Harness;
+
+namespace ShardConsole.EndToEnd.Install;
+
+/// <summary>
+/// Runs a deployment's command lines on this machine. Hosts become loopback, default ports become free ones, and the volume and the
+/// key become temporary files. An address or a path that the deployment does not provide fails the test.
+/// </summary>
+internal sealed class LoopbackDeployment : IDisposable
+{
+    private static readonly Dictionary<int, string> NodePorts = new()
+    {
+        [7001] = "SHARDCONSOLE_CLIENT_PORT",
+        [7101] = "SHARDCONSOLE_PEER_PORT",
+        [7201] = "SHARDCONSOLE_GOSSIP_PORT",
+        [7301] = "SHARDCONSOLE_ADMIN_PORT",
+    };
+
+    private static readonly Dictionary<int, string> ConsolePorts = new() { [5080] = "SHARDCONSOLE_ControlPlane__Port" };
+
+    private readonly Deployment deployment;
+    private readonly string folder;
+    private readonly Dictionary<string, int> ports;
+    private readonly Dictionary<string, RunningProgram> running = [];
+
+    public LoopbackDeployment(Deployment deployment, string folder)
+    {
+        (this.deployment, this.folder) = (deployment, folder);
+        ports = deployment.Services.SelectMany(service => PortsOf(service).Keys.Select(port => $"{service.Host}:{port}"))
+            .ToDictionary(address => address, _ => FreePorts.Take(1)[0]);
+        File.WriteAllText(Path.Combine(folder, "key"), RandomNumberGenerator.GetHexString(64) + "\n");
+    }
+
+    /// <summary>The free port that stands for a service's default port.</summary>
+    public int Port(Service service, int port) => ports[$"{service.Host}:{port}"];
+
+    public RunningProgram Start(string command, Service service)
+    {
+        var arguments = service.Arguments
+            .Select(argument => argument.Split('=', 2) is [var flag, var value] ? $"{flag}={Translate(service, flag, value)}" : argument);
+        var environment = service.Environment.ToDictionary(pair => pair.Key, pair => Translate(service, pair.Key, pair.Value));
+        foreach (var (port, variable) in PortsOf(service))
+        {
+            environment[variable] = $"{Port(service, port)}";
+        }
+
+        environment["SHARDCONSOLE_LocalCluster__BasePort"] = "0";
+        running.GetValueOrDefault(service.Host)?.Dispose();
+        return running[service.Host] = Installation.Start(folder, [command, .. arguments], environment);
+    }
+
+    public void Dispose()
+    {
+        foreach (var program in running.Values)
+        {
+            program.Dispose();
+        }
+    }
+
+    private static Dictionary<int, string> PortsOf(Service service) => service.IsNode ? NodePorts : ConsolePorts;
+
+    // A name stays a name, so that it has to be resolved as in the real deployment.
+    private static string Loopback(string host) => char.IsDigit(host[0]) ? "127.0.0.1" : "localhost";
+
+    private string Translate(Service service, string option, string value)
+    {
+        if (Regex.IsMatch(option, "(bind|announce)$", RegexOptions.IgnoreCase))
+        {
+            Assert.Contains(value, new[] { "0.0.0.0", service.Host });
+            return Loopback(value);
+        }
+
+        if (value == deployment.KeyFile)
+        {
+            return Path.Combine(folder, "key");
+        }
+
+        if (value.StartsWith('/'))
+        {
+            Assert.StartsWith(deployment.Volume + "/", value + "/");
+            return Path.Combine(folder, service.Host) + value;
+        }
+
+        return Regex.Replace(value, @"([\w.-]+):\d+", address => $"{Loopback(address.Value)}:{Assert.Contains(address.Value, ports)}");
+    }
+}
