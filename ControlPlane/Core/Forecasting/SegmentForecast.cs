@@ -151,7 +151,8 @@ internal sealed class SegmentForecast
 
             foreach (ref var error in Errors[group].AsSpan())
             {
-                error = (float)(scale * error);
+                // Otherwise one segment that wakes up would dominate the errors of all sums.
+                error = Math.Clamp((float)(scale * error), -state.Largest, state.Largest);
             }
 
             if (group is 0 or Groups - 1)

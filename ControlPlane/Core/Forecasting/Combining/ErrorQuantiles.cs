@@ -9,7 +9,8 @@ internal sealed class ErrorQuantiles(StreamOptions options)
     private const double LeastSpread = 0.1;
 
     /// <summary>Fills the quantiles of the errors at a grid horizon, in units of √(forecast + c), and their mean without the outermost. Returns their standard deviation.</summary>
-    public double Fill(Workspace work, SeriesState state, int g, Span<double> quantiles, out double mean)
+    /// <param name="largest">Errors are clamped to this size, in the same units.</param>
+    public double Fill(Workspace work, SeriesState state, int g, Span<double> quantiles, out double mean, float largest = float.MaxValue)
     {
         var cadence = state.Cadence;
         var (d, every, kept, at) = (cadence.Day, cadence.ResidualEvery[g], cadence.ResidualKept[g], cadence.ResidualAt[g]);
@@ -24,6 +25,7 @@ internal sealed class ErrorQuantiles(StreamOptions options)
             var r = (float)state.Residuals[at + (int)((newest - age) % kept)];
             if (!float.IsNaN(r))
             {
+                r = Math.Clamp(r, -largest, largest);
                 var weight = (float)present;
                 (work.Errors[count], work.Weights[count]) = (r, weight);
                 count++;

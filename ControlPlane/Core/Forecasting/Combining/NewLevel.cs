@@ -30,6 +30,9 @@ internal readonly record struct NewLevel(double Ratio, int Steps, PastLevels? Pa
     /// <summary>How much wider the band about a new level is than about the old one, in proportion to the load.</summary>
     private const double Wider = 1.3;
 
+    /// <summary>Largest ratio by which the usual load is scaled beyond the series' record. An idle series has any ratio.</summary>
+    private const double MaxRatio = 10;
+
     /// <summary>Days of history from which on one can tell.</summary>
     private const int FewDays = 3;
 
@@ -75,6 +78,7 @@ internal readonly record struct NewLevel(double Ratio, int Steps, PastLevels? Pa
         {
             var (low, high) = UsualLoad.At(work, state, state.Length - 1 + h, state.Length - 1 - Steps);
             var level = Math.Max(0, (Ratio * ((Ratio > 1 ? high : low) + (Beside * state.Offset))) - (Beside * state.Offset));
+            level = Math.Min(level, Math.Max(state.Largest, MaxRatio * high));
             var old = path.Quantile(h, ForecastPath.Median);
 
             // The regressions learn a new level by themselves, the near horizons first.
@@ -93,6 +97,9 @@ internal readonly record struct NewLevel(double Ratio, int Steps, PastLevels? Pa
         var stays = Past?.Stays(Steps, h, guess) ?? guess;
         var wider = Wider * Math.Sqrt((level + state.Offset) / (old + state.Offset) * Math.Max(1, Ratio));
         var rises = Ratio > 1;
+
+        // After idleness that factor is in the hundreds: widen the deviation to the level itself at most.
+        wider = path.Sd[h - 1] > 0 ? Math.Min(wider, Math.Max(Wider, level / path.Sd[h - 1])) : wider;
 
         // The farther a quantile lies towards the new level, the longer it stays there; none does where the level has always gone by then.
         var passage = Math.Min(Passage, 2 * stays);

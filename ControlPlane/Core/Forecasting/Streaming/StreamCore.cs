@@ -15,6 +15,9 @@ internal sealed class StreamCore
     /// <summary>Times its largest value that a series younger than a day is believed to reach: its few errors at the farther horizons are of its first values, and say anything.</summary>
     private const double YoungReach = 2;
 
+    /// <summary>Times its largest value that a rescaled error may be. Above 1, so that the ordinary spikes of a thin series stay whole.</summary>
+    private const double ErrorReach = 2;
+
     /// <summary>Horizons that must fit into a young series for its bias to be believed at all.</summary>
     private const double DoubtedHorizons = 4;
 
@@ -119,14 +122,11 @@ internal sealed class StreamCore
         Span<double> gridWeights = stackalloc double[grid * Experts.Count];
         for (var g = 0; g < grid; g++)
         {
-            spreads[g] = errors.Fill(work, state, g, quantiles.Slice(g * levels, levels), out shifts[g]);
-            Doubt(state, g, quantiles.Slice(g * levels, levels), ref shifts[g]);
             weigher.Fill(state, g, weights);
             path.Best[g] = weights.AsSpan().IndexOf(weights.Max());
             weights.CopyTo(gridWeights[(g * Experts.Count)..]);
         }
 
-        fleet?.Draw(state, quantiles, spreads);
         Project(state, path.Horizon, gridWeights);
         var reach = state.Length < cadence.Day ? YoungReach * state.Largest : double.MaxValue;
         for (var h = 1; h <= path.Horizon; h++)
@@ -139,7 +139,21 @@ internal sealed class StreamCore
                 weights[e] = ((1 - share) * gridWeights[(low * Experts.Count) + e]) + (share * gridWeights[(high * Experts.Count) + e]);
             }
 
-            var f = Math.Min(reach, ExpertWeights.Combine(weights, forecasts));
+            path.Point[h - 1] = Math.Min(reach, ExpertWeights.Combine(weights, forecasts));
+        }
+
+        for (var g = 0; g < grid; g++)
+        {
+            spreads[g] = errors.Fill(work, state, g, quantiles.Slice(g * levels, levels), out shifts[g], LargestResidual(state, path, g));
+            Doubt(state, g, quantiles.Slice(g * levels, levels), ref shifts[g]);
+        }
+
+        fleet?.Draw(state, quantiles, spreads);
+        for (var h = 1; h <= path.Horizon; h++)
+        {
+            var (low, share) = cadence.Locate(h);
+            var high = share > 0 ? low + 1 : low;
+            var f = path.Point[h - 1];
             var root = Math.Sqrt(f + state.Offset);
             path.Mean[h - 1] = Math.Clamp(f + (root * (((1 - share) * shifts[low]) + (share * shifts[high]))), 0, reach);
             path.Sd[h - 1] = Math.Min(reach, root * (((1 - share) * spreads[low]) + (share * spreads[high])));
@@ -203,6 +217,21 @@ internal sealed class StreamCore
 
             errors[k] = (float)(error + ((sum - value) / root));
         }
+    }
+
+    // Residuals are in units of √(forecast + c). One from a time when the series was idle is huge in these units, and scaled to a
+    // busy forecast it would be an error of hundreds of times any load that the series has had.
+    private static float LargestResidual(SeriesState state, ForecastPath path, int g)
+    {
+        var grid = state.Cadence.Grid;
+        var end = g + 1 < grid.Length ? Math.Min(grid[g + 1], path.Horizon) : path.Horizon;
+        double highest = 0;
+        for (var i = g > 0 ? grid[g - 1] : 0; i < end; i++)
+        {
+            highest = Math.Max(highest, path.Point[i]);
+        }
+
+        return (float)(ErrorReach * state.Largest / Math.Sqrt(highest + state.Offset));
     }
 
     // A rise or fall that a series has seen once or twice is no habit of its forecasts: of their bias only that share is believed which it has of some days, the less the fewer
