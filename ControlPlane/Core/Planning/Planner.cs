@@ -202,7 +202,7 @@ internal static class Planner
             return Nothing(input, search, figures, refusals, $"{basis}Nothing to do: {little}.");
         }
 
-        var reason = basis + wording.PlanReason() + (until is { } end && basis.Length == 0 ? Only(end, whole, searched) : "");
+        var reason = basis + wording.PlanReason() + (until is { } end && basis.Length == 0 ? Only(end, whole, searched) : "") + WiderMargin(input.Scores);
         var moves = InTime(search, wording, input, starts);
         var plan = new Plan(
             input.Scores.Reactive is null ? Predictive : Reactive, input.Now, input.Scores.Map.Epoch, reason, moves, Preconditions(input, options, search), wording.Transfers(moves.Length, _ => leadAt));
@@ -220,6 +220,12 @@ internal static class Planner
         };
         return until is null ? result : Comparable(whole, result);
     }
+
+    private static string WiderMargin(ScoreBoard scores) => scores is { Field.Deviations: > 0, Uncertainty: { MarginFactor: >= 1.01 } u }
+        ? string.Create(
+            CultureInfo.InvariantCulture,
+            $" The forecast is uncertain (error {100 * u.Error:0} %), so the safety margin is {100 * (u.MarginFactor - 1):0} % wider.")
+        : "";
 
     private static string Only(DateTimeOffset end, PlanningInput input, PlanSearch search)
     {

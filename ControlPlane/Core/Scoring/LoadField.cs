@@ -41,7 +41,8 @@ internal sealed class LoadField
     }
 
     /// <summary>How many standard deviations above its mean a sum is judged: the standard normal quantile of <see cref="ScoringOptions.Quantile"/>.</summary>
-    public double Deviations { get; }
+    /// <remarks>Raised for an uncertain forecast (<see cref="Vagueness.MarginFactor"/>), only while the field is made.</remarks>
+    public double Deviations { get; internal set; }
 
     /// <summary>Start of each step.</summary>
     public DateTimeOffset[] Starts { get; }

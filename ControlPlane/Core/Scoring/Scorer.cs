@@ -33,7 +33,9 @@ internal static class Scorer
         var whole = reactive is null && maxAgeMinutes is not null
             ? LoadField.FromForecast(input.Now, Whole(input.Cpu)!, Whole(SameSize(input.FollowerCpu, input.Map)), input.Measured, weak, Soon)
             : field;
-        if (reactive is null && maxAgeMinutes is not null && options.MostVague > 0 && Vagueness.Of(input, whole, alive, options.MostVague) is { } vague)
+        var uncertainty = reactive is null && maxAgeMinutes is not null ? Vagueness.Of(input, whole, field, alive, options.MostVague) : default;
+        field.Deviations *= uncertainty.MarginFactor;
+        if (uncertainty.Refusal is { } vague)
         {
             (reactive, weak, field) = (vague, [], LoadField.FromRecent(input.Now, TimeSpan.FromMinutes(options.ReactiveHorizonMinutes), input.Map.SegmentCount, input.Measured));
         }
@@ -59,6 +61,7 @@ internal static class Scorer
         {
             Unforeseen = surprises.MaxBy(s => s.Ratio)?.Words,
             Present = present,
+            Uncertainty = uncertainty,
             Nowcast = maxAgeMinutes is { } age ? Nowcast.Of(input, age) : null,
             SurprisedShards = surprised,
             Resources = resources,

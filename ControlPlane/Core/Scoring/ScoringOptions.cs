@@ -19,8 +19,8 @@ internal sealed class ScoringOptions
     public double ForecastMaxAgeMinutes { get; init; } = 15;
 
     /// <summary>
-    /// Largest standard deviation of the nodes' loads an hour ahead that is decided on, as a ratio of the loads, 0 or more; 0: any. A vaguer forecast says nothing of who will be
-    /// over a limit, and measured load is used instead.
+    /// Largest standard deviation of the nodes' loads an hour ahead that is planned on, as a ratio of the loads, 0 or more; 0: any.
+    /// Above it, a forecast that predicts a clear rise is planned on with a wider margin, up to twice the value; otherwise measured load is used.
     /// </summary>
     public double MostVague { get; init; } = 0.25;
 

@@ -4,15 +4,31 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>
-/// Whether a forecast is too vague to decide on. Load without a pattern is forecast as well as can be and yet says nothing of who will be over a limit: deciding ahead
-/// would only move more. Judged by what the nodes carry, not by segments: errors of many small segments even out.
+/// How uncertain a forecast is, and what follows: first a wider margin, then planning on measured load.
+/// Judged per node, not per segment, since the errors of many small segments even out.
 /// </summary>
-internal static class Vagueness
+/// <param name="Error">Standard deviation an hour ahead ÷ predicted load, over all live nodes; infinite if only the load is 0.</param>
+/// <param name="Limit">See <see cref="ScoringOptions.MostVague"/>.</param>
+/// <param name="PredictsRise">The cluster's load is predicted to rise by more than the error within the planning horizon.</param>
+internal readonly record struct Vagueness(double Error, double Limit, bool PredictsRise)
 {
-    /// <summary>Why measured load is used instead, in words; null where the forecast is good enough.</summary>
-    /// <param name="field">Made of the forecast.</param>
-    /// <param name="most">See <see cref="ScoringOptions.MostVague"/>.</param>
-    public static string? Of(ScoreInput input, LoadField field, IReadOnlySet<NodeId> alive, double most)
+    /// <summary>Why measured load is used instead; null if the forecast can be planned on.</summary>
+    public string? Refusal => Limit <= 0 || !(Error > Tolerated) ? null
+        : double.IsInfinity(Error) ? "the forecast is too uncertain: it predicts no load yet"
+        : string.Create(CultureInfo.InvariantCulture, $"the forecast is too uncertain: its error an hour ahead is {100 * Error:0} % of a node's load, limit {100 * Tolerated:0} %");
+
+    /// <summary>
+    /// Factor on the distance between mean and load score: 1 up to the limit, √2 at twice the limit. That distance grows with the error
+    /// anyway; the factor allows for the error itself being an estimate, from few or irregular days.
+    /// </summary>
+    public double MarginFactor => Limit > 0 && Error > Limit && Error <= Tolerated ? Math.Sqrt(Error / Limit) : 1;
+
+    // A flat, uncertain forecast adds only noise to what is measured, and planning on it moves more data for no gain.
+    private double Tolerated => PredictsRise ? 2 * Limit : Limit;
+
+    /// <param name="field">Made of the forecast, with its whole spread.</param>
+    /// <param name="horizon">The same forecast over the planning horizon.</param>
+    public static Vagueness Of(ScoreInput input, LoadField field, LoadField horizon, IReadOnlySet<NodeId> alive, double limit)
     {
         var step = Math.Max(0, Array.FindLastIndex(field.Starts, s => s <= input.Now.AddHours(1)));
         var (factors, shards) = (field.FactorCount, input.Map.Shards.Select((s, i) => (s.Id, i)).ToDictionary(s => s.Id, s => s.i));
@@ -49,12 +65,18 @@ internal static class Vagueness
             deviation += Math.Sqrt(carried[1] + carried.Skip(2).Sum(l => l * l));
         }
 
-        if (deviation <= most * mean)
+        var error = deviation > 0 ? deviation / mean : 0;
+        return new Vagueness(error, limit, error > limit && Rises(horizon, error));
+    }
+
+    private static bool Rises(LoadField field, double ratio)
+    {
+        var total = new LoadSum(field);
+        for (var s = 0; s < field.SegmentCount; s++)
         {
-            return null;
+            total.Add(LoadRole.Lead, s);
         }
 
-        var errs = mean > 0 ? string.Create(CultureInfo.InvariantCulture, $"an hour ahead it errs by {100 * deviation / mean:0} % of what a node carries, limit {100 * most:0} %") : "it knows of no load yet";
-        return $"the forecast is too vague: {errs}";
+        return Enumerable.Range(0, field.StepCount).Max(total.Mean) > (1 + ratio) * total.Mean(0);
     }
 }

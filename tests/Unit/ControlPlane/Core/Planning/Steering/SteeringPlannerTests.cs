@@ -45,7 +45,7 @@ public sealed class SteeringPlannerTests
     {
         var input = Case(spread: 0.6).Loaded(540, 100, 100, 110, 0, 0).Plan();
 
-        Assert.StartsWith("the forecast is too vague", input.Scores.Reactive, StringComparison.Ordinal);
+        Assert.StartsWith("the forecast is too uncertain", input.Scores.Reactive, StringComparison.Ordinal);
         Assert.Equal([(4, 2)], Led(SteeringPlanner.Run(input, Options)!));
     }
 
