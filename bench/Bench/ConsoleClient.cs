@@ -23,11 +23,11 @@ internal sealed partial class ConsoleClient : IDisposable
     public string Folder { get; }
 
     /// <summary>Starts it on an empty folder, creates the administrator by the one-time link, and makes an API key.</summary>
-    public static async Task<ConsoleClient> StartAsync(string folder, IEnumerable<string> arguments, TimeProvider time)
+    public static async Task<ConsoleClient> StartAsync(string program, string folder, IEnumerable<string> arguments, TimeProvider time)
     {
         var address = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var code = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var process = Peer.Start("dotnet", Peer.Product("ControlPlane", ["--data", folder, "--port", "0", "--base-port", "0", .. arguments]), line: line =>
+        var process = Peer.Start(program, ["--data", folder, "--port", "0", "--base-port", "0", .. arguments], line: line =>
         {
             if (AddressLine().Match(line) is { Success: true } a)
             {
@@ -63,6 +63,13 @@ internal sealed partial class ConsoleClient : IDisposable
     public async Task<JsonElement> PostAsync(string path, object body)
     {
         using var answer = await http.PostAsJsonAsync(path, body);
+        return await ReadAsync(answer, path);
+    }
+
+    /// <summary>PUT of JSON.</summary>
+    public async Task<JsonElement> PutAsync(string path, object body)
+    {
+        using var answer = await http.PutAsJsonAsync(path, body);
         return await ReadAsync(answer, path);
     }
 

@@ -6,16 +6,15 @@ namespace ShardConsole.Bench;
 /// <summary>One cluster with its control plane, on which the loop runs: warmed up, given its history, sent the replay.</summary>
 internal sealed class LoopCluster : IDisposable
 {
-    private const double WarmUpSeconds = 28;
-
     /// <summary>Part of the threshold under which a shard counts as at rest.</summary>
-    private const double RestShare = 0.1;
+    private const double RestShare = 0.5;
 
+    private readonly string program;
     private readonly TimeProvider time;
     private readonly LoopHistory history;
 
-    private LoopCluster(ConsoleClient console, IReadOnlyList<string> endpoints, LoopHistory history, TimeProvider time) =>
-        (Console, Endpoints, this.history, this.time) = (console, endpoints, history, time);
+    private LoopCluster(string program, ConsoleClient console, IReadOnlyList<string> endpoints, LoopHistory history, TimeProvider time) =>
+        (this.program, Console, Endpoints, this.history, this.time) = (program, console, endpoints, history, time);
 
     /// <summary>Its control plane.</summary>
     public ConsoleClient Console { get; }
@@ -24,56 +23,40 @@ internal sealed class LoopCluster : IDisposable
     public IReadOnlyList<string> Endpoints { get; }
 
     /// <summary>Starts it in a folder of its own and waits until its nodes report.</summary>
-    public static async Task<LoopCluster> StartAsync(LoopSettings settings, string name, TimeProvider time)
+    public static async Task<LoopCluster> StartAsync(string program, LoopSettings settings, LoopHistory history, string name, TimeProvider time)
     {
-        var folder = Path.Combine(Peer.Folder, name);
         var console = await ConsoleClient.StartAsync(
-            folder,
-            [
-                "--clock", Text(settings.Clock), "--threshold", Text(settings.Threshold), "--node-cpu", Text(settings.NodeCpu),
-                "--quantile", Text(settings.Quantile), "--horizon-hours", Text(settings.Horizon),
-            ],
+            program,
+            Path.Combine(Peer.Folder, name),
+            ["--clock", Text(settings.Clock), "--node-cpu", Text(settings.NodeCpu), "--quantile", Text(settings.Quantile), "--horizon-hours", Text(settings.Horizon)],
             time);
-        return new LoopCluster(console, await WaitForNodesAsync(console, time), LoopHistory.Cut(settings, folder), time);
+        return new LoopCluster(program, console, await WaitForNodesAsync(console, time), history, time);
     }
 
     /// <summary>
-    /// Sends the history twice, at about the replay's rate: nodes that are not warm yet, have little to do or too much have another price. What a request costs the second time
-    /// is what the imported counts are priced with. Answers it, in mcore for each request a second.
+    /// Sends the end of the history three times at the replay's peak rate, and returns the mean shard's load at that rate, millicores.
+    /// The cost of a request falls as the rate rises, so it cannot be extrapolated from another rate.
     /// </summary>
     public async Task<double> WarmUpAsync(LoopSettings settings)
     {
-        var logged = (settings.From - history.First).TotalSeconds;
-        var rate = history.After * settings.Amplify * settings.Clock / (settings.To - settings.From).TotalSeconds;
-        var copies = Math.Max(2, (int)Math.Round(rate * 2 * WarmUpSeconds / history.Before));
-        _ = Replay(settings with { Log = history.Path, Amplify = copies / 2 }, null, null, logged / WarmUpSeconds, verify: false);
-        var (began, from) = (time.GetTimestamp(), await NowAsync());
-        var report = Replay(settings with { Log = history.Path, Amplify = copies }, null, null, logged / (2 * WarmUpSeconds), verify: false);
-        var (seconds, to) = (time.GetElapsedTime(began).TotalSeconds, await NowAsync());
-        var fleet = (await Console.GetAsync("/api/v1/overview")).GetProperty("fleet");
-        var measured = fleet.GetProperty("measured").EnumerateArray().Zip(fleet.GetProperty("times").EnumerateArray(), (value, at) => (Value: value, At: at.GetDateTimeOffset()))
-            .Where(m => m.At >= from && m.At < to && m.Value.ValueKind == JsonValueKind.Number).Average(m => m.Value.GetDouble());
-        return measured / (report.GetProperty("requests").GetInt64() / seconds);
-    }
+        long Pass() => Replay(settings, history.WarmUpFrom, settings.From, history.WarmUpSpeed, verify: false).GetProperty("requests").GetInt64();
 
-    /// <summary>
-    /// Copies of each request with which the replay's peak takes <see cref="LoopSettings.FleetShare"/> of all thresholds together: then the fullest shard passes its own, and others have
-    /// room. What a request costs differs by a quarter from one day of the machine to the next.
-    /// </summary>
-    /// <param name="price">As the warm-up found it.</param>
-    public async Task<int> CopiesAsync(LoopSettings settings, double price)
-    {
-        var shards = (await Console.GetAsync("/api/v1/shards")).GetArrayLength();
-        return Math.Max(1, (int)Math.Round(settings.FleetShare * shards * settings.Threshold / (price * history.PeakPerSecond * settings.Clock)));
+        // Not measured: the nodes are still compiling.
+        Pass();
+        var passes = Task.Run(() => Pass() + Pass());
+        var looks = new List<LoopLook>();
+        await LoopLook.WatchAsync(Console, passes, looks, time);
+        var cpuMs = looks.Zip(looks.Skip(1), (last, look) => (look.At - last.At) * look.Shards.Values.Average()).Sum();
+        return cpuMs / await passes * history.PeakPerSecond * settings.Amplify * settings.Clock;
     }
 
     /// <summary>
     /// Waits until what the warm-up was is no load of the present any more: plans answer load that is measured and was not forecast, and this one is over.
     /// </summary>
-    public async Task RestAsync(LoopSettings settings, TimeProvider time)
+    public async Task RestAsync(double threshold)
     {
         var started = time.GetTimestamp();
-        while ((await Console.GetAsync("/api/v1/shards")).EnumerateArray().Any(s => s.GetProperty("now").GetDouble() > RestShare * settings.Threshold))
+        while ((await Console.GetAsync("/api/v1/shards")).EnumerateArray().Any(s => s.GetProperty("now").GetDouble() > RestShare * threshold))
         {
             if (time.GetElapsedTime(started) > TimeSpan.FromMinutes(5))
             {
@@ -84,8 +67,8 @@ internal sealed class LoopCluster : IDisposable
         }
     }
 
-    /// <summary>Imports the history so that it ends now, over what the warm-up left there, and forecasts. Answers the model time of its end.</summary>
-    public async Task<DateTimeOffset> ImportAsync(LoopSettings settings)
+    /// <summary>Imports the history so that it ends now, over what the warm-up left there, and forecasts.</summary>
+    public async Task ImportAsync(LoopSettings settings)
     {
         var uploaded = await Console.UploadAsync(
             $"/api/v1/query-logs?fileName=history.csv.gz&shift=EndNow&overMeasured=true&amplify={settings.Amplify}&spread={Text(settings.Spread)}&writeShare={Text(settings.WriteShare)}",
@@ -100,7 +83,7 @@ internal sealed class LoopCluster : IDisposable
             {
                 case "done":
                     await Console.PostAsync("/api/v1/forecasts", new { });
-                    return row.GetProperty("to").GetDateTimeOffset();
+                    return;
                 case "failed":
                     throw new InvalidOperationException($"The import failed: {row.GetProperty("error")}");
             }
@@ -124,17 +107,16 @@ internal sealed class LoopCluster : IDisposable
     }
 
     /// <summary>Sends a log to the nodes; answers its report.</summary>
-    public JsonElement Replay(LoopSettings settings, DateTimeOffset? from, DateTimeOffset? to, double speedUp, bool verify)
+    public JsonElement Replay(LoopSettings settings, DateTimeOffset from, DateTimeOffset to, double speedUp, bool verify)
     {
         string[] arguments =
         [
             "replay", settings.Log, "--speed-up", Text(speedUp), "--amplify", Text(settings.Amplify), "--spread", Text(settings.Spread), "--write-share", Text(settings.WriteShare), "--json",
             .. Endpoints.SelectMany(e => new[] { "--endpoint", e }),
-            .. from is { } f ? new[] { "--from", f.ToString("O", CultureInfo.InvariantCulture) } : [],
-            .. to is { } t ? new[] { "--to", t.ToString("O", CultureInfo.InvariantCulture) } : [],
+            "--from", from.ToString("O", CultureInfo.InvariantCulture), "--to", to.ToString("O", CultureInfo.InvariantCulture),
             .. verify ? Array.Empty<string>() : ["--no-verify"],
         ];
-        var output = Peer.Run("dotnet", Peer.Product("ControlPlane", arguments), acceptFailure: true);
+        var output = Peer.Run(program, arguments, acceptFailure: true);
         var json = output.Split('\n').LastOrDefault(l => l.StartsWith('{')) ?? throw new InvalidOperationException($"The replay printed no report: {output}");
         return JsonSerializer.Deserialize<JsonElement>(json);
     }

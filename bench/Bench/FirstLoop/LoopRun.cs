@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.Bench;
 
@@ -10,9 +11,10 @@ namespace ShardConsole.Bench;
 /// <param name="LeadSeconds">How long before the first plan's predicted crossing its last move had committed, real seconds; NaN without a plan.</param>
 /// <param name="LongestCutOverMs">Longest time for which a segment was closed.</param>
 /// <param name="Plan">The first plan's reason.</param>
+/// <param name="Basis">What the first plan was made on: "forecast", "measured" or "none".</param>
 /// <param name="FirstMoveAt">When the first move had committed, seconds from the first look; infinite without one.</param>
 internal sealed record LoopRun(
-    JsonElement Report, IReadOnlyList<LoopLook> Seconds, int Moved, long Bytes, double LeadSeconds, double LongestCutOverMs, string Plan, double FirstMoveAt)
+    JsonElement Report, IReadOnlyList<LoopLook> Seconds, int Moved, long Bytes, double LeadSeconds, double LongestCutOverMs, string Plan, string Basis, double FirstMoveAt)
 {
     /// <summary>Predicted peaks when the replay began.</summary>
     public IReadOnlyDictionary<string, double> PredictedBefore => Seconds.Select(s => s.Predicted).FirstOrDefault(p => p.Count > 0) ?? new Dictionary<string, double>();
@@ -39,13 +41,18 @@ internal sealed record LoopRun(
     }
 
     /// <summary>Sends the replay, with every plan approved that forecasts make meanwhile, or none.</summary>
-    public static async Task<LoopRun> OfAsync(LoopCluster cluster, LoopSettings settings, DateTimeOffset historyEnd, bool approve, TimeProvider time)
+    public static async Task<LoopRun> OfAsync(LoopCluster cluster, LoopSettings settings, double threshold, bool approve, TimeProvider time)
     {
-        var from = settings.From + (await cluster.NowAsync() - historyEnd);
-        var replay = Task.Run(() => cluster.Replay(settings, from, settings.To, settings.Clock, verify: true));
+        // Traffic runs during the import, as in production: an idle cluster would teach the forecaster that the load has ended.
+        var replay = Task.Run(() => cluster.Replay(settings, settings.From, settings.To, settings.Clock, verify: true));
         var looks = new List<LoopLook>();
         var began = time.GetUtcNow();
         var watching = LoopLook.WatchAsync(cluster.Console, replay, looks, time);
+        await cluster.ImportAsync(settings);
+        Console.Error.WriteLine($"imported after {(time.GetUtcNow() - began).TotalSeconds:0} s, the fleet, mcore: {await cluster.LevelsAsync()}");
+
+        // Only now, so that no plan rests on a forecast of the warm-up.
+        await cluster.Console.PutAsync("/api/v1/settings", new { thresholdMillicores = threshold, reason = "the benchmark's threshold" });
         var plan = approve ? await ApproveAsync(cluster.Console, replay) : default;
         var report = await replay;
         await watching;
@@ -55,8 +62,14 @@ internal sealed record LoopRun(
             report, looks, done.Count, done.Sum(m => m.GetProperty("status").GetProperty("copiedBytes").GetInt64()), await LeadAsync(cluster, settings, plan, done, time),
             done.Count == 0 ? 0 : done.Max(m => m.GetProperty("status").GetProperty("cutOverMicros").GetInt64()) / 1000.0,
             plan.ValueKind == JsonValueKind.Object ? plan.GetProperty("reason").GetString()! : "no plan",
+            BasisOf(plan),
             done.Count == 0 ? double.PositiveInfinity : (done.Min(CommittedAt) - began).TotalSeconds);
     }
+
+    // A plan for an unforeseen overload has the kind "load" too, but only the reason says that it rests on measurements.
+    private static string BasisOf(JsonElement plan) => plan.ValueKind != JsonValueKind.Object ? "none"
+        : plan.GetProperty("kind").GetString() == Planner.Predictive
+            && !plan.GetProperty("reason").GetString()!.StartsWith("Not foreseen", StringComparison.Ordinal) ? "forecast" : "measured";
 
     private static async Task<double> LeadAsync(LoopCluster cluster, LoopSettings settings, JsonElement plan, List<JsonElement> done, TimeProvider time)
     {

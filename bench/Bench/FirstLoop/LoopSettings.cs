@@ -11,14 +11,21 @@ internal sealed record LoopSettings
     /// <summary>Model seconds per real second.</summary>
     public double Clock { get; init; } = 96;
 
-    /// <summary>Requests that each logged one becomes; where none are given, this many warm the cluster up, and what they cost says how many follow.</summary>
-    public int Amplify { get; init; } = 12;
+    /// <summary>Request counts for <see cref="EarlierWeek"/>; null for a log that brings its own history.</summary>
+    public string? Counts { get; init; }
 
-    /// <summary>Somebody has said how many.</summary>
-    public bool IsAmplifyGiven { get; init; }
+    /// <summary>The command <c>shardconsole</c>; null: the checkout is packed and installed.</summary>
+    public string? Program { get; init; }
 
-    /// <summary>Part of all thresholds together that the fleet takes at the replay's peak.</summary>
-    public double FleetShare { get; init; } = 0.8;
+    /// <summary>Requests that each logged one becomes. Few, since a replay that falls behind on a busy machine has no peak.</summary>
+    public int Amplify { get; init; } = 4;
+
+    /// <summary>Part of all thresholds together that the fleet takes in the replay's busiest hour.</summary>
+    /// <remarks>
+    /// The default log's hottest shard carries twice the mean. A threshold of 1.4 times the mean lies midway between the two, so the
+    /// cost of a request may drift by a quarter either way after the warm-up.
+    /// </remarks>
+    public double FleetShare { get; init; } = 0.7;
 
     /// <summary>Log seconds over which the copies of a request are spread.</summary>
     public double Spread { get; init; } = 600;
@@ -26,36 +33,38 @@ internal sealed record LoopSettings
     /// <summary>Ratio of the reads sent as writes.</summary>
     public double WriteShare { get; init; } = 0.1;
 
-    /// <summary>Sharding threshold.</summary>
-    public double Threshold { get; init; } = 40;
+    /// <summary>Sharding threshold; null: derived from <see cref="FleetShare"/> and the measured cost of a request.</summary>
+    public double? Threshold { get; init; }
 
     /// <summary>Capacity of a node.</summary>
-    public int NodeCpu { get; init; } = 200;
+    public int NodeCpu { get; init; } = 500;
 
-    /// <summary>Quantile of the predicted load that is planned for. The median: half a day of bursty counts leaves the upper ones wide.</summary>
-    public double Quantile { get; init; } = 0.5;
+    /// <summary>Quantile of the predicted load that is planned for.</summary>
+    public double Quantile { get; init; } = 0.9;
 
     /// <summary>Hours that are planned ahead.</summary>
     public double Horizon { get; init; } = 2;
 
     /// <summary>Log time at which history ends and the replay begins.</summary>
-    public DateTimeOffset From { get; init; } = new(1995, 8, 1, 11, 30, 0, TimeSpan.Zero);
+    public DateTimeOffset From { get; init; } = new(1995, 8, 1, 9, 0, 0, TimeSpan.Zero);
 
     /// <summary>Log time at which the replay ends.</summary>
-    public DateTimeOffset To { get; init; } = new(1995, 8, 1, 17, 30, 0, TimeSpan.Zero);
+    public DateTimeOffset To { get; init; } = new(1995, 8, 1, 16, 30, 0, TimeSpan.Zero);
 
     /// <summary>The command.</summary>
     /// <param name="run">Runs it; the exit code.</param>
     public static Command Command(Func<LoopSettings, Task<int>> run)
     {
-        var usual = new LoopSettings { Log = Path.Combine("..", "shared", "data", "requests", "nasa_19950801.csv.gz") };
-        var log = Given.Text("--log", usual.Log, "The request log: timestamp, key, operation; gzip");
+        var data = Path.Combine("..", "shared", "data");
+        var usual = new LoopSettings { Log = Path.Combine(data, "requests", "nasa_19950801.csv.gz"), Counts = Path.Combine(data, "web5m.csv.gz") };
+        var log = Given.Text("--log", usual.Log, "The request log: timestamp, key, operation; gzip. Only the default one gets a week of history added");
+        var program = new Option<string?>("--program") { Description = "An installed shardconsole; otherwise the checkout is packed and installed" };
         var clock = Given.Number("--clock", usual.Clock, "Seconds of the log in a real second", least: 1);
-        var amplify = new Option<int?>("--amplify") { Description = "Requests that each logged one becomes; otherwise as many as make the fleet's share" };
-        var share = Given.Number("--fleet-share", usual.FleetShare, "Part of all thresholds together that the fleet takes at the replay's peak", most: 1);
+        var amplify = Given.Whole("--amplify", usual.Amplify, "Requests that each logged one becomes");
+        var share = Given.Number("--fleet-share", usual.FleetShare, "Part of all thresholds together that the fleet takes in the busiest hour", least: 0.01, most: 1);
         var spread = Given.Number("--spread", usual.Spread, "Seconds of the log over which the copies of a request are spread");
         var writes = Given.Number("--write-share", usual.WriteShare, "Ratio of the reads sent as writes", most: 1);
-        var threshold = Given.Number("--threshold", usual.Threshold, "Sharding threshold, mcore");
+        var threshold = new Option<double?>("--threshold") { Description = "Sharding threshold, millicores; otherwise derived from --fleet-share" };
         var cpu = Given.Whole("--node-cpu", usual.NodeCpu, "Capacity of a node, mcore");
         var quantile = Given.Number("--quantile", usual.Quantile, "Quantile of the predicted load that is planned for", most: 1);
         var horizon = Given.Number("--horizon", usual.Horizon, "Hours that are planned ahead");
@@ -63,14 +72,15 @@ internal sealed record LoopSettings
         var to = new Option<DateTimeOffset>("--to") { Description = "Time in the log at which the replay ends", DefaultValueFactory = _ => usual.To };
         var command = new Command("first-loop", "A real request log: history in, forecast, plan, approval, live moves under the replay; and beside it the same without moves.")
         {
-            log, clock, amplify, share, spread, writes, threshold, cpu, quantile, horizon, from, to,
+            log, program, clock, amplify, share, spread, writes, threshold, cpu, quantile, horizon, from, to,
         };
         command.SetAction((given, _) => run(new LoopSettings
         {
             Log = given.GetValue(log)!,
+            Counts = given.GetValue(log) == usual.Log ? usual.Counts : null,
+            Program = given.GetValue(program),
             Clock = given.GetValue(clock),
-            Amplify = given.GetValue(amplify) ?? usual.Amplify,
-            IsAmplifyGiven = given.GetValue(amplify) is not null,
+            Amplify = given.GetValue(amplify),
             FleetShare = given.GetValue(share),
             Spread = given.GetValue(spread),
             WriteShare = given.GetValue(writes),
