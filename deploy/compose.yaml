@@ -1,5 +1,4 @@
 # Three nodes and a control plane. Create secrets/cluster.key first: see docs/operations/install.md.
-name: shardconsole
 
 x-service: &service
   image: shardconsole

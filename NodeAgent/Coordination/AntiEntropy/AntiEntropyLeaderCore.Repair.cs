@@ -68,7 +68,7 @@ internal sealed partial class AntiEntropyLeaderCore
         if (isLast || (queue.Count == 0 && successor.IsNone))
         {
             queue.Clear();
-            alarms.Add($"{machine.Shard}: a difference between replicas remains that could not be repaired. Compare the nodes by NodeAgent dump, then replace the wrong replica.");
+            alarms.Add($"{machine.Shard}: a difference between replicas remains that could not be repaired. Compare the nodes with shardconsole node dump, then replace the wrong replica.");
             Finish(CheckOutcome.Unrepaired, "A difference remains", nowMs, unixMs);
             return;
         }

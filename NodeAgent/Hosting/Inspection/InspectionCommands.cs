@@ -49,7 +49,7 @@ internal static class InspectionCommands
                     output.WriteLine(JoinToken.Issue(key.Bytes.Span, RandomNumberGenerator.GetBytes(JoinToken.IdBytes), TimeProvider.System.GetUtcNow() + JoinToken.UsualLife).Text);
                     return 0;
                 case ["verify" or "dump" or "failpoints" or "join-token", ..]:
-                    errors.WriteLine("NodeAgent verify FOLDER | dump FOLDER | failpoints | join-token FILE: verify and dump take the data folder of a node that does not run, join-token the file with the cluster key.");
+                    errors.WriteLine("shardconsole node verify FOLDER | dump FOLDER | failpoints | join-token FILE: verify and dump take the data folder of a node that does not run, join-token the file with the cluster key.");
                     return Wrong;
                 default:
                     return null;

@@ -6,7 +6,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd.Install;
 
 /// <summary>A rolling upgrade from the released commit. It builds that commit, so only "bench/run soak" runs it.</summary>
-[Trait("Tier", "Slow")]
+[Trait("Tier", "Soak")]
 public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
 {
     private const string Released = "fe0dcc25";
