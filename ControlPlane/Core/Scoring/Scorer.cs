@@ -1,4 +1,5 @@
 using System.Globalization;
+using MathNet.Numerics.Distributions;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 
@@ -62,6 +63,9 @@ internal static class Scorer
             Unforeseen = surprises.MaxBy(s => s.Ratio)?.Words,
             Present = present,
             Uncertainty = uncertainty,
+
+            // The verifier recomputes every score from the quantile, so it has to include the wider margin.
+            Quantile = reactive is null && uncertainty.MarginFactor > 1 ? Normal.CDF(0, 1, field.Deviations) : options.Quantile,
             Nowcast = maxAgeMinutes is { } age ? Nowcast.Of(input, age) : null,
             SurprisedShards = surprised,
             Resources = resources,
