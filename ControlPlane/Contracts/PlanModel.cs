@@ -93,6 +93,9 @@ internal sealed record NodeEffect(NodeId Node, string Name, double Before, doubl
 /// <summary>A move of a plan with its migration, where that has begun.</summary>
 internal sealed record PlanMove(Move Move, NodeId FromNode, NodeId ToNode, ulong MigrationId, MigrationPhase? Phase, string? Outcome)
 {
+    /// <summary>The segment's slots when the plan was made: "16-31 40".</summary>
+    public string Slots { get; init; } = "";
+
     /// <summary>When it began, or is to begin by itself; null: with the plan.</summary>
     public DateTimeOffset? BeginsAt { get; init; }
 

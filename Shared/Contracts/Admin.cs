@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -19,6 +20,14 @@ public sealed record MigrationStatus(
     long CopiedKeys, long CopiedBytes, long TotalKeys, long TotalBytes, double BytesPerSecond, long ShadowLag, long CutOverMicros,
     ImmutableArray<PhaseEntry> Log)
 {
+    /// <summary>The slots that move, in a Valkey or Redis Cluster: "16-31 40".</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Slots { get; init; }
+
+    /// <summary>What the migration is waiting for, where the fleet can tell.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? WaitingFor { get; init; }
+
     /// <summary>Of a rollback the migration that it undoes; else 0.</summary>
     public ulong Base { get; init; }
 

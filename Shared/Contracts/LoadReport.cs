@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Shared.Contracts;
@@ -25,6 +26,11 @@ public sealed record SegmentLoad(
 
 /// <summary>The process's own use, from the operating system, over one bucket. Absolute figures; divide by the capacity for the ratio.</summary>
 public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double DiskBytesPerSecond, double NetworkBytesPerSecond);
+
+/// <summary>What sets a polled report apart: a server counts commands per node only, so the segments' reads and writes are unknown.</summary>
+/// <param name="Commands">Commands that the node processed in the bucket.</param>
+/// <param name="Gaps">Segments of the node without a valid measurement in the bucket.</param>
+public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps);
 
 /// <summary>One sampled query.</summary>
 public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key);
@@ -58,4 +64,8 @@ public sealed record LoadReport(
 
     /// <summary>What the node's clock said when it sent the report, Unix milliseconds: the receiver sees by how much that clock is wrong. 0: not told.</summary>
     public long SentUnixMs { get; init; }
+
+    /// <summary>Set for a report that the control plane made by polling a server. Never on the wire.</summary>
+    [JsonIgnore]
+    public PolledLoad? Polled { get; init; }
 }

@@ -41,6 +41,24 @@ internal sealed record FleetState(
     /// <summary>What is known of the replicas' equality.</summary>
     public FleetIntegrity Integrity { get; init; } = FleetIntegrity.Unknown;
 
+    /// <summary>The fleet's own grouping of slots into segments; null where segments are equal runs of slots.</summary>
+    public SlotLayout? OwnLayout { get; init; }
+
+    /// <summary>The slots of each segment. Only valid once the map has segments.</summary>
+    public SlotLayout Layout => OwnLayout ?? SlotLayout.Even(Map.SegmentCount);
+
+    /// <summary>Why plans are advice that an operator carries out with other tools; null if the fleet executes them.</summary>
+    public string? AdviceOnly { get; init; }
+
+    /// <summary>Why the load of some segments is estimated from their node's; null if all of it is measured.</summary>
+    public string? LoadEstimated { get; init; }
+
+    /// <summary>Problems that only the fleet can see.</summary>
+    public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
+
+    /// <summary>Hot keys from the servers' own tracking, hottest first; null if no server offers that.</summary>
+    public IReadOnlyList<ServerHotKey>? HotKeys { get; init; }
+
     /// <summary>The node, or null when it is no member.</summary>
     public FleetNode? Find(NodeId node) => Nodes.FirstOrDefault(n => n.Id == node);
 

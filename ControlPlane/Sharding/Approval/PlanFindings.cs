@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Replacement;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
@@ -33,6 +34,9 @@ internal sealed record PlanFindings(
 
     /// <summary>Hash of the plan that this one was made from by an edit or a refresh; null for one that stands for itself.</summary>
     public string? MadeFrom { get; init; }
+
+    /// <summary>The slots of each move, in the moves' order; null where the slots of a segment never change.</summary>
+    public IReadOnlyList<SlotSet>? Slots { get; init; }
 
     /// <inheritdoc cref="PolicyFacts.CutFrom"/>
     public PlanSize CutFrom { get; init; }

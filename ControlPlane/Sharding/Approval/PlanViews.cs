@@ -47,8 +47,9 @@ internal static class PlanViews
         {
             var row = plan.Moves.FirstOrDefault(m => m.Number == move.Number);
             var attempts = running[move.Number].OrderBy(m => m.Id).Select(m => new PlanAttempt(m.Id, m.Phase, ClusterMoves.WhyCancelled(m))).ToList();
+            var slots = plan.Findings.Slots?[move.Number - 1] ?? (move.Segment.Value < fleet.Map.SegmentCount ? fleet.Layout.SlotsOf(move.Segment) : null);
             var phase = attempts.Count > 0 ? attempts[^1].Phase : (MigrationPhase?)row?.Phase;
-            return new PlanMove(move, fleet.LeaderOf(move.From), fleet.LeaderOf(move.To), (ulong)(row?.MigrationId ?? 0), phase, row?.Outcome) { Attempts = attempts, BeginsAt = row?.StartedAt ?? plan.OwnStartOf(move.StartAt) };
+            return new PlanMove(move, fleet.LeaderOf(move.From), fleet.LeaderOf(move.To), (ulong)(row?.MigrationId ?? 0), phase, row?.Outcome) { Attempts = attempts, BeginsAt = row?.StartedAt ?? plan.OwnStartOf(move.StartAt), Slots = slots?.ToString() ?? "" };
         });
         var nodes = plan.Findings.Nodes.Select(n =>
         {
