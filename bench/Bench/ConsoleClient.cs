@@ -22,13 +22,23 @@ internal sealed partial class ConsoleClient : IDisposable
     /// <summary>Its data folder.</summary>
     public string Folder { get; }
 
+    /// <summary>The operating system's id of the process.</summary>
+    public int ProcessId => process.Id;
+
     /// <summary>Starts it on an empty folder, creates the administrator by the one-time link, and makes an API key.</summary>
-    public static async Task<ConsoleClient> StartAsync(string program, string folder, IEnumerable<string> arguments, TimeProvider time)
+    public static Task<ConsoleClient> StartAsync(string program, string folder, IEnumerable<string> arguments, TimeProvider time) =>
+        StartAsync([program, "--data", folder, "--port", "0", "--base-port", "0", .. arguments], folder, time);
+
+    /// <summary>The same with a complete command line.</summary>
+    /// <param name="started">Receives the process at once, so that the caller can end it if the setup fails.</param>
+    public static async Task<ConsoleClient> StartAsync(string[] command, string folder, TimeProvider time, Action<Peer>? started = null)
     {
+        var lastLine = "";
         var address = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         var code = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var process = Peer.Start(program, ["--data", folder, "--port", "0", "--base-port", "0", .. arguments], line: line =>
+        var process = Peer.Start(command[0], command[1..], line: line =>
         {
+            lastLine = line;
             if (AddressLine().Match(line) is { Success: true } a)
             {
                 address.TrySetResult(a.Groups[1].Value);
@@ -39,10 +49,16 @@ internal sealed partial class ConsoleClient : IDisposable
                 code.TrySetResult(c.Groups[1].Value);
             }
         });
+        started?.Invoke(process);
         var limit = TimeSpan.FromSeconds(120);
+        if (await Task.WhenAny(address.Task, process.WaitForExitAsync()).WaitAsync(limit, time) != address.Task)
+        {
+            throw new InvalidOperationException($"The control plane ended at its start: {lastLine}");
+        }
+
         var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, CookieContainer = new CookieContainer() })
         {
-            BaseAddress = new Uri(await address.Task.WaitAsync(limit, time)),
+            BaseAddress = new Uri(await address.Task),
             Timeout = TimeSpan.FromMinutes(5),
         };
         var client = new ConsoleClient(process, http, folder);

@@ -121,6 +121,9 @@ internal sealed class Peer : IDisposable
         return peer.process.ExitCode == 0 || acceptFailure ? string.Join('\n', text) : throw new InvalidOperationException($"{program} ended with {peer.process.ExitCode}: {string.Join('\n', text)}");
     }
 
+    /// <summary>Completes when the process has ended and its output is read.</summary>
+    public Task WaitForExitAsync() => process.WaitForExitAsync();
+
     /// <summary>CPU time of the process so far, seconds.</summary>
     public double CpuSeconds()
     {

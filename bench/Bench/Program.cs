@@ -4,6 +4,8 @@ using ShardConsole.Bench;
 var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a table and a line RESULT.")
 {
     FirstLoopBench.Create(),
+    PeakBench.Create(),
+    WatchBench.Create(),
     ThroughputBench.Create(),
     ReshardBench.Create(),
     FailoverBench.Create(),

@@ -1,0 +1,36 @@
+namespace ShardConsole.Bench;
+
+/// <summary>Finds a primary's capacity on this machine: the request rate at which it uses as much CPU as its quota allows.</summary>
+internal static class Calibration
+{
+    private const double WarmUpRate = 2000;
+    private const int Rounds = 7;
+    private const double RoundSeconds = 2;
+
+    /// <summary>Requests per second, measured on a cluster of its own without a quota.</summary>
+    public static async Task<double> CapacityAsync(PeakSettings settings)
+    {
+        using var cleanup = new Cleanup();
+        var cluster = PeakCluster.Start(settings, watched: false, cleanup);
+        var load = cleanup.Add(new PooledLoad(cluster, await Tenants.CreateAsync(cluster)));
+        await WarmUpAsync(settings, load);
+
+        // The cost of a request falls as the rate rises, so the rate is found by iteration, not from one measurement.
+        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60 : 15) };
+        for (var round = 0; round < Rounds; round++)
+        {
+            var requests = Schedule.Steady([1, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, RoundSeconds);
+            var before = cluster.CpuSeconds()[0];
+            await load.RunAsync(requests, TimeProvider.System.GetTimestamp());
+            var millicores = 1000 * (cluster.CpuSeconds()[0] - before) / RoundSeconds;
+            Console.Error.WriteLine($"calibration: {estimates[^1]:0} requests/s take {millicores:0} millicores");
+            estimates.Add(estimates[^1] * settings.QuotaMillicores / millicores);
+        }
+
+        return Math.Round(estimates.TakeLast(3).Order().ElementAt(1));
+    }
+
+    /// <summary>Loads every primary until its code is compiled. Under a quota, compiling would stall a young node for seconds.</summary>
+    public static Task WarmUpAsync(PeakSettings settings, PooledLoad load) => load.RunAsync(
+        Schedule.Steady([1, 1, 1], WarmUpRate, 0, settings.Engine == "agents" ? 10 : 1), TimeProvider.System.GetTimestamp());
+}

@@ -1,0 +1,83 @@
+using System.CommandLine;
+
+namespace ShardConsole.Bench;
+
+/// <summary>The parameters of <see cref="PeakBench"/>. They apply to every policy alike.</summary>
+internal sealed record PeakSettings
+{
+    /// <summary>The core of the servers and the load generator.</summary>
+    public const int ServerCore = 0;
+
+    /// <summary>The core of the control plane, which in production runs on another machine.</summary>
+    public const int ControlCore = 1;
+
+    /// <summary>"valkey" or "agents".</summary>
+    public string Engine { get; init; } = "valkey";
+
+    /// <summary>The folder of series.</summary>
+    public string Data { get; init; } = "";
+
+    /// <summary>The series of the three primaries; the first has the peak.</summary>
+    public string Series { get; init; } = "ms_machine_01,ms_mongo_03,ms_ingress_03";
+
+    /// <summary>The replayed day, counted from each series' first day. Day 9 is a Friday in all the default series.</summary>
+    public int Day { get; init; } = 9;
+
+    /// <summary>Hours that are replayed, from midnight.</summary>
+    public int Hours { get; init; } = 9;
+
+    /// <summary>Model seconds per real second.</summary>
+    public int Clock { get; init; } = 300;
+
+    /// <summary>CPU quota of each primary.</summary>
+    public int QuotaMillicores { get; init; } = 150;
+
+    /// <summary>The first primary's busiest hour, as a ratio of the request rate that uses up a quota.</summary>
+    public double PeakRatio { get; init; } = 1.3;
+
+    /// <summary>The same for each of the other primaries.</summary>
+    public double OthersRatio { get; init; } = 0.25;
+
+    /// <summary>The cgroup in which the quotas' cgroups are created; null for the benchmark's own.</summary>
+    public string? Cgroup { get; init; }
+
+    /// <summary>The only part to run; null for all.</summary>
+    public string? Only { get; init; }
+
+    /// <summary>The command.</summary>
+    /// <param name="run">Runs it and returns the exit code.</param>
+    public static Command Command(Func<PeakSettings, Task<int>> run)
+    {
+        var usual = new PeakSettings();
+        var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "agents");
+        var data = Given.Data($"The folder of series, with {PeakSeries.FileName}");
+        var series = Given.Text("--series", usual.Series, "Three series ids, one per primary; the first has the peak");
+        var day = Given.Whole("--day", usual.Day, "The replayed day, counted from 0; the days before it are the history");
+        var hours = Given.Whole("--hours", usual.Hours, "Hours that are replayed, from midnight");
+        var clock = Given.Whole("--clock", usual.Clock, "Model seconds per real second", least: 30);
+        var quota = Given.Whole("--quota", usual.QuotaMillicores, "CPU quota of each primary, millicores", least: 20);
+        var peak = Given.Number("--peak", usual.PeakRatio, "The first primary's busiest hour, as a ratio of its capacity", 1.01, 3);
+        var others = Given.Number("--others", usual.OthersRatio, "The same for each of the other primaries", 0.01, 1);
+        var cgroup = new Option<string?>("--cgroup") { Description = "The cgroup folder in which to create the quotas; default: our own" };
+        var only = Given.Only("Run one part only", [.. PolicyRun.Policies, "poll"]);
+        var command = new Command("peak", "A daily peak saturates one of three primaries: what clients see under each balancing policy.")
+        {
+            engine, data, series, day, hours, clock, quota, peak, others, cgroup, only,
+        };
+        command.SetAction((given, _) => run(new PeakSettings
+        {
+            Engine = given.GetValue(engine)!,
+            Data = given.GetValue(data)!.FullName,
+            Series = given.GetValue(series)!,
+            Day = given.GetValue(day),
+            Hours = given.GetValue(hours),
+            Clock = given.GetValue(clock),
+            QuotaMillicores = given.GetValue(quota),
+            PeakRatio = given.GetValue(peak),
+            OthersRatio = given.GetValue(others),
+            Cgroup = given.GetValue(cgroup),
+            Only = given.GetValue(only),
+        }));
+        return command;
+    }
+}

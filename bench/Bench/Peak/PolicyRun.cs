@@ -1,0 +1,119 @@
+namespace ShardConsole.Bench;
+
+/// <summary>One replay on a fresh cluster under one policy.</summary>
+/// <param name="capacity">Requests per second that use up a primary's quota.</param>
+internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double capacity)
+{
+    public const string None = "none";
+    public const string Rebalance = "rebalance";
+    public const string Reactive = "reactive";
+    public const string Ahead = "ahead";
+
+    /// <summary>Steady load before the replay while a control plane learns what a request costs and imports the history.</summary>
+    private const double LeadInSeconds = 35;
+
+    /// <summary>The part of the lead-in before the import.</summary>
+    private const double PricingSeconds = 8;
+
+    private const double UnwatchedLeadInSeconds = 3;
+
+    private readonly TimeProvider time = TimeProvider.System;
+    private DateTimeOffset start;
+
+    public static IReadOnlyList<string> Policies { get; } = [None, Rebalance, Reactive, Ahead];
+
+    private double StepSeconds => (double)PeakSeries.StepSeconds / settings.Clock;
+
+    private double Now => (time.GetUtcNow() - start).TotalSeconds;
+
+    public async Task<PolicyResult> RunAsync(string policy)
+    {
+        using var cleanup = new Cleanup();
+        var watched = policy is Reactive or Ahead;
+        var cluster = PeakCluster.Start(settings, watched, cleanup);
+        var tenants = await Tenants.CreateAsync(cluster);
+        var load = cleanup.Add(new PooledLoad(cluster, tenants));
+        var warmUp = Calibration.WarmUpAsync(settings, load);
+        var console = watched ? await PeakConsole.BalanceAsync(cluster, settings, useForecasts: policy == Ahead, cleanup) : null;
+        await warmUp;
+
+        start = console is null ? time.GetUtcNow().AddSeconds(UnwatchedLeadInSeconds) : AlignedStart(console);
+        var (from, zero) = (-Now, time.GetTimestamp());
+        zero += (long)(from * time.TimestampFrequency);
+
+        // The lead-in repeats the history's last step, so that the control plane sees nothing of the replayed day early.
+        var leadIn = Schedule.Steady([.. series.History.Select(loads => loads[^1])], capacity, -from, 0);
+        var replay = load.RunAsync(leadIn.Concat(Schedule.Replay(series, capacity, settings.Clock)), zero);
+        var acting = console is not null ? BalanceAsync(console, policy == Ahead ? tenants : null)
+            : policy == Rebalance ? RebalanceAsync(cluster)
+            : Task.FromResult<string[]>([]);
+        await UntilAsync(-2);
+        var processIds = cluster.Servers.Select(server => server.Id).ToList();
+        var quota = cleanup.Add(CpuQuota.Apply(processIds, settings.QuotaMillicores, settings.Cgroup));
+        var millicores = await HourlyMillicoresAsync(cluster);
+        var (samples, notes) = (await replay, await acting);
+
+        var plans = console is null ? [] : await console.PlansAsync();
+        var lost = await tenants.CountLostAsync(cluster, load.Acknowledged);
+        return new PolicyResult(policy, samples, load.Relocations, millicores, load.Errors, load.Acknowledged.Cast<long>().Sum(), lost)
+        {
+            Quota = quota.Description,
+            Plans = plans,
+            ModelStart = console?.Clock.ToModel(start) ?? default,
+            Notes = notes,
+        };
+    }
+
+    // The replay starts on a boundary of the control plane's five-minute buckets, so that each step fills one bucket.
+    private DateTimeOffset AlignedStart(PeakConsole console)
+    {
+        var earliest = time.GetUtcNow().AddSeconds(LeadInSeconds);
+        var intoBucket = console.Clock.ToModel(earliest).ToUnixTimeMilliseconds() / 1000.0 % PeakSeries.StepSeconds;
+        return earliest.AddSeconds((PeakSeries.StepSeconds + 0.1 - intoBucket) / settings.Clock);
+    }
+
+    private async Task<string[]> BalanceAsync(PeakConsole console, Tenants? withHistory)
+    {
+        string[] notes = [];
+        if (withHistory is not null)
+        {
+            var path = Path.Combine(Peer.Folder, "history.csv");
+            var end = console.Clock.ToModel(start);
+            var amplify = await Task.Run(() => HistoryLog.Write(path, series.History, withHistory, capacity * StepSeconds, end));
+            await UntilAsync(PricingSeconds - LeadInSeconds);
+            await console.ImportAsync(path, amplify);
+            notes = [$"first forecast from the history: {Math.Abs(Now):0} s {(Now < 0 ? "before" : "after")} the replay began"];
+        }
+
+        await UntilAsync(0);
+        await console.EnablePolicyAsync();
+        return notes;
+    }
+
+    // Once ahead of the peak and once in it, as an operator would.
+    private async Task<string[]> RebalanceAsync(PeakCluster cluster)
+    {
+        await UntilAsync(0);
+        var early = cluster.Rebalance();
+        await UntilAsync(series.PeakStart * StepSeconds);
+        return [$"at the start: {early}", $"at the peak: {cluster.Rebalance()}"];
+    }
+
+    private async Task<List<double[]>> HourlyMillicoresAsync(PeakCluster cluster)
+    {
+        var hours = new List<double[]>();
+        await UntilAsync(0);
+        var (at, used) = (Now, cluster.CpuSeconds());
+        for (var hour = 1; hour <= settings.Hours; hour++)
+        {
+            await UntilAsync(hour * 3600.0 / settings.Clock);
+            var (earlier, before) = (at, used);
+            (at, used) = (Now, cluster.CpuSeconds());
+            hours.Add([.. used.Zip(before, (now, then) => 1000 * (now - then) / (at - earlier))]);
+        }
+
+        return hours;
+    }
+
+    private Task UntilAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(Math.Max(0, seconds - Now)));
+}

@@ -1,0 +1,40 @@
+namespace ShardConsole.Bench;
+
+/// <summary>A request and its scheduled send time, in seconds from the start of the replay.</summary>
+internal readonly record struct Request(double Due, int Tenant, int Key, bool IsWrite);
+
+/// <summary>Generates requests as a Poisson process. Fixed seeds give every policy the same requests at the same times.</summary>
+internal static class Schedule
+{
+    public const double WriteShare = 0.1;
+
+    /// <summary>The replay.</summary>
+    /// <param name="capacity">Requests per second that use up a primary's quota.</param>
+    public static IEnumerable<Request> Replay(PeakSeries series, double capacity, int clock)
+    {
+        var (random, seconds) = (new Random(1), (double)PeakSeries.StepSeconds / clock);
+        return Enumerable.Range(0, series.Steps)
+            .SelectMany(step => Arrivals(series.At(step), capacity, step * seconds, (step + 1) * seconds, random));
+    }
+
+    /// <summary>Constant load, given per primary as a ratio of <paramref name="capacity"/>.</summary>
+    public static IEnumerable<Request> Steady(double[] loads, double capacity, double from, double to) =>
+        Arrivals(loads, capacity, from, to, new Random(2));
+
+    private static IEnumerable<Request> Arrivals(double[] loads, double capacity, double from, double to, Random random)
+    {
+        var total = loads.Sum();
+        double Gap() => -Math.Log(1 - random.NextDouble()) / (total * capacity);
+        for (var due = from + Gap(); due < to; due += Gap())
+        {
+            var primary = 0;
+            for (var rest = random.NextDouble() * total; primary < loads.Length - 1 && rest >= loads[primary]; primary++)
+            {
+                rest -= loads[primary];
+            }
+
+            var (tenant, isWrite) = ((primary * Tenants.PerPrimary) + random.Next(Tenants.PerPrimary), random.NextDouble() < WriteShare);
+            yield return new Request(due, tenant, random.Next(isWrite ? Tenants.Counters : Tenants.Values), isWrite);
+        }
+    }
+}

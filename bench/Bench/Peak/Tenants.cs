@@ -1,0 +1,77 @@
+using System.Net;
+using System.Text;
+using ShardConsole.Shared.Cluster;
+using StackExchange.Redis;
+
+namespace ShardConsole.Bench;
+
+/// <summary>
+/// The keys of a cluster. Each primary starts with the same number of tenants, which share its series equally. A tenant is a hash
+/// tag in a segment of its own, with values that are read and counters that are incremented.
+/// </summary>
+internal sealed class Tenants
+{
+    public const int PerPrimary = 16;
+    public const int Count = PerPrimary * PeakSeries.Primaries;
+    public const int Values = 500;
+    public const int Counters = 50;
+
+    private const int SlotsPerSegment = 16;
+    private const int ValueBytes = 100;
+
+    private readonly string[] tags;
+
+    private Tenants(string[] tags) => this.tags = tags;
+
+    /// <summary>Chooses hash tags that fit the cluster's slot map, and writes the values.</summary>
+    public static async Task<Tenants> CreateAsync(PeakCluster cluster)
+    {
+        await using var client = await cluster.ConnectAsync();
+        var map = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!;
+        bool Owns(int port, int segment) => Enumerable.Range(segment * SlotsPerSegment, SlotsPerSegment)
+            .All(slot => map.GetBySlot(slot)?.EndPoint is IPEndPoint owner && owner.Port == port);
+        var candidates = Enumerable.Range(0, Slot.Count).Select(i => $"{{t{i}}}").DistinctBy(SegmentOf).ToList();
+        string[] tags = [.. cluster.Ports.SelectMany(port => candidates.Where(tag => Owns(port, SegmentOf(tag))).Take(PerPrimary))];
+        if (tags.Length != Count)
+        {
+            throw new InvalidOperationException($"A primary owns fewer than {PerPrimary} segments.");
+        }
+
+        var (tenants, value) = (new Tenants(tags), new string('v', ValueBytes));
+        for (var tenant = 0; tenant < Count; tenant++)
+        {
+            var pairs = Enumerable.Range(0, Values)
+                .Select(key => new KeyValuePair<RedisKey, RedisValue>(tenants.Value(tenant, key), value));
+            await client.GetDatabase().StringSetAsync([.. pairs]);
+        }
+
+        return tenants;
+    }
+
+    /// <summary>The index of the primary on which a tenant starts.</summary>
+    public static int HomeOf(int tenant) => tenant / PerPrimary;
+
+    public string Value(int tenant, int key) => $"{tags[tenant]}v{key}";
+
+    public string Counter(int tenant, int key) => $"{tags[tenant]}c{key}";
+
+    /// <summary>Reads everything back. Returns the acknowledged increments that the counters lack, plus the missing values.</summary>
+    /// <param name="acknowledged">Per tenant and counter, the increments that were acknowledged.</param>
+    public async Task<long> CountLostAsync(PeakCluster cluster, long[,] acknowledged)
+    {
+        await using var client = await cluster.ConnectAsync();
+        var lost = 0L;
+        for (var tenant = 0; tenant < Count; tenant++)
+        {
+            Task<RedisValue[]> ReadAsync(int keys, Func<int, int, string> name) =>
+                client.GetDatabase().StringGetAsync([.. Enumerable.Range(0, keys).Select(key => (RedisKey)name(tenant, key))]);
+            lost += (await ReadAsync(Counters, Counter))
+                .Select((stored, key) => Math.Max(0, acknowledged[tenant, key] - (long)stored)).Sum();
+            lost += (await ReadAsync(Values, Value)).Count(stored => stored.Length() != ValueBytes);
+        }
+
+        return lost;
+    }
+
+    private static int SegmentOf(string tag) => Slot.Of(Encoding.ASCII.GetBytes(tag)) / SlotsPerSegment;
+}
