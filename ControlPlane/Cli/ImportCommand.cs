@@ -72,7 +72,7 @@ internal static class ImportCommand
         var task = new ImportTask(
             file, settings, row.Id, folder.FixSegmentCount(segments), factor ?? anchor.Factor, anchor.ToModel(now),
             (OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow));
-        task = task with { Patterns = new AccessSketch(task.Segments, new PatternOptions()) };
+        task = task with { Patterns = new AccessSketch(task.Segments, new PatternOptions()), Layout = await store.LayoutAsync(cancellation) };
         return await ImportAsync(task, new FrameTable(databases), store, new PatternStore(databases), cancellation);
     }
 

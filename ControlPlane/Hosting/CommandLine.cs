@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
+using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Cli;
 using ShardConsole.Shared.Startup;
 
@@ -20,6 +21,7 @@ internal static class CommandLine
         var options = new RunOptions(root);
         root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
         root.Subcommands.Add(NodeCommand.Create());
+        root.Subcommands.Add(DoctorCommand.Create());
         root.Subcommands.Add(ReplayCommand.Create());
         root.Subcommands.Add(ImportCommand.Create());
         root.Subcommands.Add(ForecastCommand.Create(error));
@@ -27,7 +29,8 @@ internal static class CommandLine
         var result = root.Parse(args);
         if (result.Errors.Count > 0)
         {
-            await error.WriteLineAsync($"{result.Errors[0].Message} See --help.");
+            // A misplaced redis:// address may hold a password.
+            await error.WriteLineAsync($"{Regex.Replace(result.Errors[0].Message, "://.*@", "://***@")} See --help.");
             return StartupException.ExitCode;
         }
 

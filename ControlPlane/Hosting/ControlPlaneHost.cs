@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Dashboard;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Hosting.Jobs;
 using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Load.History;
@@ -47,8 +48,11 @@ internal static class ControlPlaneHost
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
         using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
-        FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null);
+        FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null, settings.Fleet.IsRedis);
         DataRegistration.Migrate(folder);
+        await using var valkey = settings is { Fleet.IsRedis: true, ControlPlane.Demo: true }
+            ? await DemoCluster.StartAsync(folder.Path, TimeProvider.System, cancellation) : null;
+        settings.Redis.Seeds = valkey?.Seeds ?? settings.Redis.Seeds;
         var clock = new ModelClock(
             TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
 
@@ -91,13 +95,13 @@ internal static class ControlPlaneHost
         services.AddSingleton(settings.Forecasting);
         services.AddModelClock(clock);
         services.AddData(folder);
-        if (!settings.Fleet.IsSimulated)
+        if (settings.HasAgents)
         {
             services.AddLocalCluster(settings.LocalCluster, folder.Path);
         }
 
         services.AddHistory(settings.History);
-        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path));
+        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path), settings.Redis);
         services.AddPatterns(settings.Patterns);
         services.AddCalendar();
         services.AddJobs(settings.Jobs);

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -16,8 +17,8 @@ namespace ShardConsole.ControlPlane.Hosting;
 /// <summary>Adds the cluster that is steered, its reports and what is asked about it.</summary>
 internal static class FleetRegistration
 {
-    /// <summary>Adds a fleet of node agents (the local ones, or those that the options name), or one that is simulated.</summary>
-    public static IServiceCollection AddFleet(this IServiceCollection services, FleetOptions options, IntakeOptions intake, SimulatedOptions simulated, ClusterKey key)
+    /// <summary>Adds a fleet of node agents (the local ones, or those that the options name), a Valkey or Redis Cluster, or a simulated fleet.</summary>
+    public static IServiceCollection AddFleet(this IServiceCollection services, FleetOptions options, IntakeOptions intake, SimulatedOptions simulated, ClusterKey key, RedisOptions redis)
     {
         services.AddSingleton(options).AddSingleton(intake).AddSingleton(key);
         services.AddSingleton<LoadIntake>().AddSingleton<ScoreKeeper>().AddSingleton<ClusterQueries>().AddSingleton<ISegmentList, SegmentList>().AddSingleton<IScoreQueries, ScoreExplainer>();
@@ -29,6 +30,10 @@ internal static class FleetRegistration
         if (options.IsSimulated)
         {
             AddSimulated(services, simulated);
+        }
+        else if (options.IsRedis)
+        {
+            services.AddRedisFleet(redis, options);
         }
         else
         {

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Startup;
@@ -10,8 +11,15 @@ internal static class FolderCheck
     /// <summary>Returns where nothing is wrong; which real cluster it is shows only when its nodes answer.</summary>
     /// <param name="simulated">The simulated fleet that is to be started; null for real nodes.</param>
     /// <exception cref="StartupException">The folder is another fleet's.</exception>
-    public static void Check(DataFolder folder, SimulatedOptions? simulated)
+    public static void Check(DataFolder folder, SimulatedOptions? simulated, bool isRedis = false)
     {
+        if (folder.ClusterId.Length > 0 && folder.ClusterId.StartsWith(ClusterRecord.IdPrefix, StringComparison.Ordinal) != isRedis)
+        {
+            throw new StartupException(isRedis
+                ? $"{folder.Path} holds the history of cluster {folder.ClusterId}, which is no Valkey or Redis Cluster. Name another folder with --data."
+                : $"{folder.Path} holds the history of a Valkey or Redis Cluster. Start it with --fleet redis, or name another folder with --data.");
+        }
+
         var isGameDay = folder.ClusterId.StartsWith(SimulatedOptions.ClusterIdPrefix, StringComparison.Ordinal);
         if (folder.ClusterId.Length == 0 || (simulated is null ? !isGameDay : folder.ClusterId == simulated.ClusterId))
         {

@@ -11,6 +11,7 @@ using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
@@ -28,6 +29,12 @@ internal sealed record HostSettings(
     SecurityOptions Security, SimulatedOptions Simulated, ApprovalOptions Approval, RolloutOptions Rollout, ApiOptions Api, WhatIfOptions WhatIf, PatternOptions Patterns,
     WebhookOptions Webhooks)
 {
+    /// <summary>Options of a Valkey or Redis Cluster.</summary>
+    public RedisOptions Redis { get; init; } = new();
+
+    /// <summary>Whether the nodes are ShardConsole's own.</summary>
+    public bool HasAgents => !Fleet.IsSimulated && !Fleet.IsRedis;
+
     /// <summary>Prefix of environment variables: SHARDCONSOLE_ControlPlane__Port, say.</summary>
     public const string EnvironmentPrefix = "SHARDCONSOLE_";
 
@@ -38,9 +45,15 @@ internal sealed record HostSettings(
         configuration.AddInMemoryCollection(flags);
         var control = Bind<ControlPlaneOptions>(configuration, ControlPlaneOptions.Section);
         var jobs = Bind<JobsOptions>(configuration, JobsOptions.Section);
+        var derived = Derived(control, jobs, Bind<FleetOptions>(configuration, FleetOptions.Section), Bind<SimulatedOptions>(configuration, SimulatedOptions.Section));
+        if (Bind<FleetOptions>(configuration, FleetOptions.Section).IsRedis)
+        {
+            DeriveForRedis(derived, control, configuration);
+        }
+
         ((IConfigurationBuilder)configuration).Sources.Insert(0, new Microsoft.Extensions.Configuration.Memory.MemoryConfigurationSource
         {
-            InitialData = Derived(control, jobs, Bind<FleetOptions>(configuration, FleetOptions.Section), Bind<SimulatedOptions>(configuration, SimulatedOptions.Section)),
+            InitialData = derived,
         });
     }
 
@@ -57,14 +70,17 @@ internal sealed record HostSettings(
             Bind<SecurityOptions>(configuration, SecurityOptions.Section), Bind<SimulatedOptions>(configuration, SimulatedOptions.Section), Bind<ApprovalOptions>(configuration, ApprovalOptions.Section),
             Bind<RolloutOptions>(configuration, RolloutOptions.Section), Bind<ApiOptions>(configuration, ApiOptions.Section),
             Bind<WhatIfOptions>(configuration, WhatIfOptions.Section), Bind<PatternOptions>(configuration, PatternOptions.Section),
-            Bind<WebhookOptions>(configuration, WebhookOptions.Section));
+            Bind<WebhookOptions>(configuration, WebhookOptions.Section))
+        {
+            Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
+        };
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));
     }
 
-    /// <summary>The cluster key: the local cluster's, or that of the file that is named. A simulated fleet has none, so that nobody can report for it.</summary>
+    /// <summary>The cluster key: the local cluster's, or that of the file that is named. Other fleets have none, so that nobody can report for it.</summary>
     public static ClusterKey ReadKey(HostSettings settings, string dataFolder) =>
-        settings.Fleet.IsSimulated ? new ClusterKey(Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)))
+        !settings.HasAgents ? new ClusterKey(Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)))
         : ClusterKey.Read(settings.Fleet.ClusterKeyFile.Length > 0 ? settings.Fleet.ClusterKeyFile : LocalClusterFile.KeyPath(dataFolder));
 
     /// <summary>Defaults that follow from other options: they give way to everything that was said. Demo and game day have folders of their own, so that neither meets the other's history, nor one's own data.</summary>
@@ -91,9 +107,26 @@ internal sealed record HostSettings(
         return derived;
     }
 
+    // A server is one shard on one core, and is polled less often than our nodes report.
+    private static void DeriveForRedis(Dictionary<string, string?> derived, ControlPlaneOptions control, IConfiguration configuration)
+    {
+        var redis = Bind<RedisOptions>(configuration, RedisOptions.Section);
+        var cpu = configuration["Redis:NodeCpuMillicores"] is null && configuration["LocalCluster:NodeCpuMillicores"] is not null
+            ? Bind<LocalClusterOptions>(configuration, LocalClusterOptions.Section).NodeCpuMillicores : redis.NodeCpuMillicores;
+        derived["Redis:NodeCpuMillicores"] = Text(cpu);
+        derived["ControlPlane:Data"] = Path.Combine(control.Data, control.Demo ? "demo-redis" : "redis");
+        derived["Scoring:ThresholdMillicores"] = Text(control.Demo
+            ? DemoOptions.ValkeyThresholdMillicores : Math.Max(1, ScoringOptions.SuitableThreshold(cpu, 1, new ScoringOptions().ComfortZone)));
+        derived["Fleet:AliveSeconds"] = Text(Math.Clamp(5 + (2 * redis.PollMs / 1000.0), 5, 600));
+        if (control.Demo)
+        {
+            (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
+        }
+    }
+
     private static string Text(double value) => value.ToString(CultureInfo.InvariantCulture);
 
-    private static T Bind<T>(IConfiguration configuration, string section)
+    internal static T Bind<T>(IConfiguration configuration, string section)
         where T : new()
     {
         try
@@ -109,11 +142,30 @@ internal sealed record HostSettings(
     private IEnumerable<string> Problems() =>
         ControlPlane.Problems().Concat(LocalCluster.Problems()).Concat(Fleet.Problems()).Concat(Intake.Problems()).Concat(History.Problems())
             .Concat(Jobs.Problems()).Concat(Import.Problems()).Concat(Demo.Problems()).Concat(Forecasting.Problems()).Concat(Scoring.Problems())
-            .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Reachable());
+            .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Redis.Problems()).Concat(Reachable());
 
     private IEnumerable<string> Reachable()
     {
-        if (Fleet.IsSimulated)
+        if (!Fleet.IsRedis && (Redis.Seeds.Length > 0 || Redis.AllowMoves))
+        {
+            yield return "--redis and --allow-moves need --fleet redis.";
+        }
+
+        if (Fleet.IsRedis)
+        {
+            if (ControlPlane.Demo == Redis.Seeds.Trim(',', ' ').Length > 0)
+            {
+                yield return ControlPlane.Demo
+                    ? "--demo writes keys and moves slots, so it starts a cluster of its own. Leave out either --demo or --redis."
+                    : "--fleet redis needs --redis HOST:PORT with the address of a node, or --demo.";
+            }
+
+            if (Fleet.Seeds.Any())
+            {
+                yield return "--seed-admin is for ShardConsole's own nodes. Name the nodes of a Valkey or Redis Cluster with --redis.";
+            }
+        }
+        else if (Fleet.IsSimulated)
         {
             if (ControlPlane.Demo || Fleet.Seeds.Any())
             {

@@ -21,14 +21,17 @@ internal sealed class RunOptions
         Add<string>(command, "--name", "ControlPlane:Name", "Name of the cluster for people. Default: local");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");
         Add<bool>(command, "--demo", "ControlPlane:Demo", "Generated load on a generated history of 14 model days");
-        Add<string>(command, "--fleet", "Fleet:Kind", "agents, or simulated for a game day: nodes on paper, generated load, nothing is touched. Default: agents");
+        Add<string>(command, "--fleet", "Fleet:Kind", "agents: ShardConsole's own nodes; redis: a Valkey or Redis Cluster; simulated: a game day with generated load. Default: agents");
+        AddRedis(command);
+        Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");
+        Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey servers with I/O threads, although such moves can fail");
         Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated fleet, 1..1000. Default: 100");
         Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated fleet, a power of two from 64 to 16384. Default: 1024");
         Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Node processes that are started; 0 for a cluster that runs elsewhere. Default: 3");
         Add<int>(command, "--base-port", "LocalCluster:BasePort", "Port before those of the local nodes: 7000 is 7001 for the first; 0 takes free ones. Default: 7000");
         Add<int>(command, "--replication-factor", "LocalCluster:ReplicationFactor", "Replicas of each shard when the local cluster is founded. Default: 3, or the number of nodes");
         Add<int>(command, "--shards-per-node", "LocalCluster:ShardsPerNode", "Shards per node when the local cluster is founded. Default: 4");
-        Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "Capacity of each local node, thousandths of a core. Default: 500");
+        Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "Capacity of each local node or Valkey or Redis server, thousandths of a core. Default: 500, or 1000 with --fleet redis");
         Add<string>(command, "--seed-admin", "Fleet:SeedAdmin", "Admin addresses host:port of nodes that run elsewhere, separated by commas");
         Add<string>(command, "--node-ca", "Fleet:NodeCa", "PEM file with the certificates that sign those of the nodes; their admin ports are called over TLS then (nodes with --tls-ca)");
         Add<string>(command, "--cluster-key-file", "Fleet:ClusterKeyFile", "File with the cluster key. Default: cluster.key in the data folder");
@@ -41,6 +44,18 @@ internal sealed class RunOptions
         Add<double>(command, "--comfort-zone", "Scoring:ComfortZone", "Utilisation inside which a node is at ease, 0.05..1. Default: 0.7");
     }
 
+    private RunOptions()
+    {
+    }
+
+    /// <summary>Adds only the flags that say how a Valkey or Redis Cluster is reached.</summary>
+    public static RunOptions ForRedis(Command command)
+    {
+        var options = new RunOptions();
+        options.AddRedis(command);
+        return options;
+    }
+
     /// <summary>The values that were given, by configuration key.</summary>
     public Dictionary<string, string?> Given(ParseResult parsed) =>
         flags.Where(f => parsed.GetResult(f.Option) is { Implicit: false }).ToDictionary(f => f.Key, f => f.Key == "ControlPlane:Clock" ? f.Value(parsed)?.TrimEnd('x') : f.Value(parsed));
@@ -50,6 +65,17 @@ internal sealed class RunOptions
     public static string? Idle(IReadOnlyDictionary<string, string?> given, bool isSimulated) =>
         !isSimulated && given.Keys.Any(k => k is "Simulated:Nodes" or "Simulated:Segments")
             ? "--nodes and --segments are of a simulated fleet: add --fleet simulated, or say with --local-nodes how many nodes are started here." : null;
+
+    private void AddRedis(Command command)
+    {
+        Add<string>(command, "--redis", "Redis:Seeds", "Nodes of a Valkey or Redis Cluster, separated by commas: HOST:PORT, redis://HOST:PORT or rediss://HOST:PORT");
+        Add<string>(command, "--redis-user", "Redis:User", "ACL user. Default: default");
+        Add<string>(command, "--redis-password-file", "Redis:PasswordFile", "File with the password. Default: the variable SHARDCONSOLE_Redis__Password");
+        Add<string>(command, "--redis-ca", "Redis:Ca", "PEM file with the CA of the servers' certificates; turns TLS on");
+        Add<string>(command, "--redis-certificate", "Redis:Certificate", "PEM file with the client certificate; turns TLS on");
+        Add<string>(command, "--redis-key", "Redis:Key", "PEM file with the client certificate's key, not encrypted");
+        Add<string>(command, "--redis-map", "Redis:Map", "For NAT: ANNOUNCED=REACHABLE pairs of HOST:PORT or of hosts, separated by commas");
+    }
 
     private void Add<T>(Command command, string name, string key, string description)
     {

@@ -99,6 +99,9 @@ internal sealed record FleetNode(
     /// <summary>The member's id.</summary>
     public NodeId Id => Member.Id;
 
+    /// <summary>The node's 40-digit id in a Valkey or Redis Cluster; empty for our nodes.</summary>
+    public string ServerId { get; init; } = "";
+
     /// <summary>What gossip says of it at the nodes that answer, itself included.</summary>
     public IReadOnlyList<MemberOpinion> Opinions { get; init; } = [];
 

@@ -1,6 +1,8 @@
 namespace ShardConsole.ControlPlane.Contracts.Fleet;
 
-/// <summary>Optional for an <see cref="IFleet"/>: samples requests on demand. It slows the servers, so only an operator starts it.</summary>
+/// <summary>
+/// Optional for an <see cref="IFleet"/>: samples requests on demand. It slows the servers, so only an operator starts it.
+/// </summary>
 internal interface IRequestMonitor
 {
     /// <summary>The expected cost per primary. Sends nothing to the cluster.</summary>

@@ -9,6 +9,9 @@ internal sealed class DemoOptions
     /// <summary>Sharding threshold of a demonstration, mcore: a machine of two cores must be able to pass it with everything on it.</summary>
     public const double DefaultThresholdMillicores = 25;
 
+    /// <summary>The same for Valkey, whose three primaries are one shard each.</summary>
+    public const double ValkeyThresholdMillicores = 60;
+
     /// <summary>Seed of everything that is drawn.</summary>
     public int Seed { get; set; } = 1;
 

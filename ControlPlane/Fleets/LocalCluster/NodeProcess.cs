@@ -46,6 +46,9 @@ internal sealed class NodeProcess : IDisposable
         return new NodeProcess(process, adopted: false);
     }
 
+    /// <summary>Wraps a process that the caller has started.</summary>
+    public static NodeProcess Of(Process process) => new(process, adopted: false);
+
     /// <summary>The node that runs on <paramref name="folder"/> by its pid file, or null. The command line is compared, since a process id can come back.</summary>
     public static NodeProcess? Find(string pidFile, string folder)
     {

@@ -106,7 +106,7 @@ internal sealed partial class ImportQueue(
         var path = Path.Combine(folder.ImportsPath, row.StoredAs);
         var settings = JsonSerializer.Deserialize<ImportSettings>(row.Settings) ?? new ImportSettings();
         var cost = intake.Live?.Cost ?? (OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow);
-        var task = new ImportTask(path, settings, row.Id, history.SegmentCount, clock.Factor, clock.GetUtcNow(), cost) { Patterns = patterns.NewSketch() };
+        var task = new ImportTask(path, settings, row.Id, history.SegmentCount, clock.Factor, clock.GetUtcNow(), cost) { Patterns = patterns.NewSketch(), Layout = await store.LayoutAsync(stopping) };
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var last = new ImportProgress(0, row.BytesTotal, 0, 0, [], null, null, null);
         try

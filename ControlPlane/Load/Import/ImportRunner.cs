@@ -32,6 +32,9 @@ internal sealed record ImportTask(
     /// <summary>Mark of its frames.</summary>
     public long Frames => Settings.SourceOf(Source);
 
+    /// <summary>The segment of each slot; null where segments are equal runs of slots.</summary>
+    public SlotLayout? Layout { get; init; }
+
     /// <summary>Where the accesses are gathered, for their patterns; null: nowhere.</summary>
     public AccessSketch? Patterns { get; init; }
 }
@@ -131,7 +134,7 @@ internal static class ImportRunner
 
     private static void Count(ImportCounts counts, LoggedRequest request, long row, ImportTask task)
     {
-        var segment = SegmentId.OfSlot(Slot.Of(Encoding.UTF8.GetBytes(request.Key)), task.Segments).Value;
+        var segment = (task.Layout ?? SlotLayout.Even(task.Segments)).SegmentOf(Slot.Of(Encoding.UTF8.GetBytes(request.Key))).Value;
         if (task.Patterns is { } patterns)
         {
             PatternKeeper.Take(patterns, request.At, segment, request.Key, request.Client);

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Load.Import;
 
@@ -20,6 +21,13 @@ internal sealed class ImportStore(IDbContextFactory<ControlPlaneDb> databases)
     {
         using var db = databases.CreateDbContext();
         return [.. db.Imports.AsNoTracking().OrderByDescending(i => i.Id).Take(count).AsEnumerable().Select(ToRow)];
+    }
+
+    /// <inheritdoc cref="ControlPlaneDb.LayoutAsync"/>
+    public async Task<SlotLayout?> LayoutAsync(CancellationToken cancellation)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        return await db.LayoutAsync(cancellation);
     }
 
     /// <summary>Adds an import in <paramref name="state"/>; its id is set.</summary>

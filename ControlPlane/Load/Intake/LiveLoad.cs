@@ -184,6 +184,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
     private void AddCost(LoadReport report)
     {
         var (read, written, micros) = (report.Segments.Sum(s => s.Reads), report.Segments.Sum(s => s.Writes), report.Segments.Sum(s => s.CpuMicros));
+        if (report.Polled is { } polled)
+        {
+            AddPolledCost(report, polled.Commands, micros);
+            return;
+        }
+
         total = (total.Requests + read + written, total.CpuMicros + micros);
         cost.Add(read, written, micros);
         foreach (var load in report.Segments)
@@ -208,6 +214,21 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
         if (followed > 0)
         {
             cost.AddFollower(followed, spent);
+        }
+    }
+
+    // A polled server counts commands without telling reads from writes, so both get the mean cost.
+    private void AddPolledCost(LoadReport report, long commands, long micros)
+    {
+        if (micros > 0 && report.Polled!.Gaps.Count == 0)
+        {
+            total = (total.Requests + commands, total.CpuMicros + micros);
+            cost.Add(commands, 0, micros);
+            cost.Add(0, commands, micros);
+        }
+        else if (report.Segments.Sum(s => s.FollowerCpuMicros) is > 0 and var followed)
+        {
+            cost.AddFollower(commands, followed);
         }
     }
 

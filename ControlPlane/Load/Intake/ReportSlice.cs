@@ -24,7 +24,8 @@ internal static class ReportSlice
     {
         var slice = new LoadSlice(from, to);
         var (leads, follows) = Roles(report, owned);
-        foreach (var metric in LeaderMetrics)
+        var countsCommands = report.Polled is null;
+        foreach (var metric in LeaderMetrics.Where(m => countsCommands || m is not (LoadMetric.Reads or LoadMetric.Writes)))
         {
             leads.ForEach(i => slice.Add(metric, i, 0, covers: true));
         }
@@ -34,7 +35,7 @@ internal static class ReportSlice
         var seconds = report.BucketMs / 1000.0;
         foreach (var load in report.Segments)
         {
-            AddCounts(slice, load, seconds);
+            AddCounts(slice, load, seconds, countsCommands);
             if (load.Keys >= 0)
             {
                 levels.Set(load.Segment, load.Keys, Math.Max(0, load.DataBytes));
@@ -53,15 +54,19 @@ internal static class ReportSlice
         return slice;
     }
 
-    private static void AddCounts(LoadSlice slice, SegmentLoad load, double seconds)
+    private static void AddCounts(LoadSlice slice, SegmentLoad load, double seconds, bool countsCommands)
     {
         var i = load.Segment.Value;
 
         // A count without leadership happens in the bucket of a change: the load was real, the rest of the bucket is another node's to report.
         var served = load.Keys >= 0;
         slice.Add(LoadMetric.Cpu, i, load.CpuMicros / 1000.0 / seconds, served);
-        slice.Add(LoadMetric.Reads, i, load.Reads / seconds, served);
-        slice.Add(LoadMetric.Writes, i, load.Writes / seconds, served);
+        if (countsCommands)
+        {
+            slice.Add(LoadMetric.Reads, i, load.Reads / seconds, served);
+            slice.Add(LoadMetric.Writes, i, load.Writes / seconds, served);
+        }
+
         slice.Add(LoadMetric.BytesIn, i, load.BytesIn / seconds, served);
         slice.Add(LoadMetric.BytesOut, i, load.BytesOut / seconds, served);
         if (load.FollowerCpuMicros > 0)
@@ -75,7 +80,8 @@ internal static class ReportSlice
         var (leads, follows) = (new List<int>(), new List<int>());
         foreach (var replica in report.Status.Replicas.DistinctBy(r => r.Shard))
         {
-            (FleetNode.Leads(replica) ? leads : follows).AddRange(owned.Of(replica.Shard));
+            (FleetNode.Leads(replica) ? leads : follows).AddRange(
+                report.Polled is { Gaps: { Count: > 0 } gaps } ? owned.Of(replica.Shard).Except(gaps.Select(s => (int)s.Value)) : owned.Of(replica.Shard));
         }
 
         return (leads, follows);

@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Platform.Data;
 
@@ -48,6 +49,14 @@ internal sealed class ControlPlaneDb(DbContextOptions<ControlPlaneDb> options) :
     public DbSet<SessionRow> Sessions => Set<SessionRow>();
 
     public DbSet<IdempotencyRow> IdempotencyKeys => Set<IdempotencyRow>();
+
+    public DbSet<RedisClusterRow> RedisClusters => Set<RedisClusterRow>();
+
+    public DbSet<SlotMoveRow> SlotMoves => Set<SlotMoveRow>();
+
+    /// <summary>The grouping of slots into segments; null where segments are equal runs of slots.</summary>
+    public async Task<SlotLayout?> LayoutAsync(CancellationToken cancellation) =>
+        await RedisClusters.Select(c => c.Layout).SingleOrDefaultAsync(cancellation) is { } bytes ? SlotLayout.FromBytes(bytes) : null;
 
     /// <inheritdoc/>
     protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
@@ -125,6 +134,8 @@ internal sealed class ControlPlaneDb(DbContextOptions<ControlPlaneDb> options) :
             e.ToTable("sessions").HasKey(r => r.Id);
             e.HasOne<UserRow>().WithMany().HasForeignKey(r => r.UserId);
         });
+        modelBuilder.Entity<RedisClusterRow>().ToTable("redis_cluster").Property(r => r.Id).ValueGeneratedNever();
+        modelBuilder.Entity<SlotMoveRow>().ToTable("slot_moves").Property(r => r.Id).ValueGeneratedNever();
         modelBuilder.Entity<IdempotencyRow>(e =>
         {
             e.ToTable("idempotency_keys").HasKey(r => r.Id);

@@ -2,6 +2,7 @@ using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Prediction.Calendar;
 
@@ -50,9 +51,9 @@ internal static class EventCheck
     }
 
     /// <summary>A row as an event; null where a row of another time cannot be read any more (a zone that this machine lacks, another number of segments).</summary>
-    public static ScopedEvent? Read(EventRow row, int segmentCount)
+    public static ScopedEvent? Read(EventRow row, int segmentCount, SlotLayout? layout = null)
     {
-        if (!EventRule.TryParse(row.Rule, out var rule) || !TimeZoneInfo.TryFindSystemTimeZoneById(row.Zone, out var zone) || EventScope.Parse(row.Scope, segmentCount).Scope is not { } scope)
+        if (!EventRule.TryParse(row.Rule, out var rule) || !TimeZoneInfo.TryFindSystemTimeZoneById(row.Zone, out var zone) || EventScope.Parse(row.Scope, segmentCount, layout).Scope is not { } scope)
         {
             return null;
         }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
@@ -10,7 +11,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Prediction.Calendar;
 
 /// <summary>The calendar of events and the proposals for it, kept in the database; each change is audited with the row that it changes. Safe for concurrent use.</summary>
-internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrail audit, DataFolder folder, TimeProvider time) : IEventDesk
+internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrail audit, DataFolder folder, TimeProvider time, IFleet? fleet = null) : IEventDesk
 {
     /// <summary>Events that a calendar may hold.</summary>
     public const int MaxEvents = 1000;
@@ -43,7 +44,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var rows = await db.Events.AsNoTracking().OrderBy(e => e.Id).ToListAsync(cancellation);
-        return [.. rows.Select(row => EventCheck.Read(row, SegmentCount)).OfType<ScopedEvent>()];
+        return [.. rows.Select(row => EventCheck.Read(row, SegmentCount, fleet?.State.OwnLayout)).OfType<ScopedEvent>()];
     }
 
     /// <inheritdoc/>
@@ -230,7 +231,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
 
     private EventView View(EventRow row, DateTimeOffset now)
     {
-        var read = EventCheck.Read(row, SegmentCount);
+        var read = EventCheck.Read(row, SegmentCount, fleet?.State.OwnLayout);
         IReadOnlyList<DateTimeOffset> next = read is null ? [] : [.. read.Event.Rule.Beginnings(now, now + LookAhead, read.Event.Zone).Take(NextShown)];
         return new EventView(
             row.Id, row.Name, row.Rule, row.LengthSeconds / 60.0, row.Zone, row.Scope, row.Factor, row.FactorInForce, next, read?.Scope.Segments?.Count, row.By, row.ChangedAt) { IsNew = row.Since is null, Past = Past(row) };

@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -30,13 +31,20 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     public async Task<Outcome> MakeAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation)
     {
         var state = fleet.State;
+        if (fleet.Capabilities.HasPrimaries && (replicas || state.Find(node) is not { IsServing: true } || scores.Newest is null))
+        {
+            return replicas ? new Outcome("unsupported", "ShardConsole does not move replicas in this cluster. Use the cluster's own tools.")
+                : new Outcome("unavailable", "The primary does not answer, or its load has not been measured yet. Try again when it has.");
+        }
+
         if (replicas || state.Find(node) is not { IsServing: true })
         {
             return await ReplaceAsync(state, node, by, cancellation);
         }
 
         var (name, empties) = (state.Find(node)?.Member.Name ?? node.ToString(), state.Draining.Contains(node));
-        IReadOnlyList<RingMove> Ring(MemoryLeft? left) => empties ? RingPlanner.Empty(state, node, left) : RingPlanner.Fill(state, node, left);
+        IReadOnlyList<RingMove> Ring(MemoryLeft? left) => fleet.Capabilities.HasPrimaries ? ByLoad(state, node, empties, left)
+            : empties ? RingPlanner.Empty(state, node, left) : RingPlanner.Fill(state, node, left);
         var ring = Ring(Memory());
         var (moves, whyNot) = Allowed(state, ring, empties);
         var full = Ring(null).Count - ring.Count is > 0 and var stay ? $"no node has memory left for {stay} {(stay == 1 ? "segment" : "segments")}" : null;
@@ -46,8 +54,9 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
 
         var kept = (whyNot is null ? "" : $", as far as constraints let it ({whyNot})") + (full is null ? "" : $", but {full}");
-        var plan = empties
-            ? PlanOf(state, moves, $"Empties the shards that go with {name}{kept}", emptied: node)
+        var plan = fleet.Capabilities.HasPrimaries
+            ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
+            : empties ? PlanOf(state, moves, $"Empties the shards that go with {name}{kept}", emptied: node)
             : PlanOf(state, moves, $"Fills the shards that came with {name}{kept}");
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
@@ -80,13 +89,13 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         {
             var empties = state.Draining.Contains(node);
             var due = empties ? RingPlanner.Leaving(state, node).Count > 0 : OwnsNothing(state, node) && RingPlanner.Waiting(state, node).Count > 0;
-            if (due && !await IsKnownAsync(state, node, empties, cancellation))
+            if (due && IsMeasured(state) && !await IsKnownAsync(state, node, empties, cancellation))
             {
                 await MakeAsync(node, false, PlanJob.By, cancellation);
             }
         }
 
-        foreach (var dead in replacements.Due(state))
+        foreach (var dead in fleet.Capabilities.HasPrimaries ? [] : replacements.Due(state))
         {
             if (!await IsReplacedAsync(state, dead, cancellation))
             {
@@ -99,7 +108,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var ended = done.Moves.Where(m => m.Outcome == "done").Select(m => m.Number).ToHashSet();
+        var ended = done.Moves.Where(m => m.Outcome == "done" || m.Outcome?.StartsWith(MoveOutcome.Unconfirmed, StringComparison.Ordinal) == true).Select(m => m.Number).ToHashSet();
         var back = done.Plan.Moves.Where(m => ended.Contains(m.Number) && state.Map.OwnerOf(m.Segment) == m.To && state.Map.Find(m.From) is not null)
             .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved it from {m.From}; that is taken back.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
         var replicas = replacements.Back(state, done);
@@ -229,8 +238,19 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             Replacements: [.. back.Select((r, i) => r with { Number = moves.Count + i + 1 })]);
     }
 
+    private IReadOnlyList<RingMove> ByLoad(FleetState state, NodeId node, bool empties, MemoryLeft? left)
+    {
+        var bytes = intake.Live?.Now(LoadMetric.DataBytes);
+        var planner = new LoadPlanner(state, scores.Newest!, segment => BytesOf(bytes, segment), left);
+        return empties ? planner.Empty(node) : planner.Fill(node);
+    }
+
     private MemoryLeft? Memory() => scores.Newest is { } board && intake.Live?.Now(LoadMetric.DataBytes) is { } bytes && bytes.Length == fleet.State.Map.SegmentCount
         ? new MemoryLeft(board.Nodes.ToDictionary(n => n.Node, n => n.MemoryHeadroomBytes), s => BytesOf(bytes, s)) : null;
+
+    // A plan by load needs a first report of every segment.
+    private bool IsMeasured(FleetState state) =>
+        !fleet.Capabilities.HasPrimaries || (scores.Newest is { } board && board.Map.Epoch == state.Map.Epoch && board.Segments.All(s => !double.IsNaN(s.Now)));
 
     private static double Known(double value) => double.IsFinite(value) ? value : 0;
 

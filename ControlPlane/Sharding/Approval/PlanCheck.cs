@@ -6,6 +6,7 @@ using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
@@ -37,12 +38,15 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         [
             .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, maker.ConstraintsOf(null)).Select(f => Named(f, state)),
             .. board is not null && plan.Plan.Kind != PlanKinds.Membership ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
+            .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
+            .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
     }
 
     /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>
     public string? WhyForbidden(StoredPlan plan, int number) =>
-        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(maker.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State) : null;
+        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(maker.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State)
+        : fleet.State.AdviceOnly is null ? PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, number, fleet.State) : null;
 
     /// <summary>Words of the planner's rules, which know nodes by their ids alone, with the names that people know.</summary>
     public static string Named(string words, FleetState state) => state.Nodes.Aggregate(words, (text, node) => text.Replace(node.Id.ToString(), node.Member.Name, StringComparison.Ordinal));

@@ -105,12 +105,18 @@ internal sealed class PlanMaker(
             Past = [.. past.Moves, .. ClusterMoves.RolledBack(fleet.State.Migrations, since, clock.ToModel)],
             PastTransfers = past.Transfers,
             ReplicasChanging = fleet.State.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled)).Select(c => c.Group.Shard).ToHashSet(),
+            LeadersStay = fleet.Capabilities.HasPrimaries,
             Excluded = fleet.State.Draining.ToHashSet(),
             Constraints = ConstraintsOf(null),
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
             Only = only?.ToHashSet(),
             Links = patterns.Links(),
-            HotKeys = HotKeys(live, board, settings.Now.Planning.Hysteresis),
+            HotKeys =
+            [
+                .. HotKeys(live, board, settings.Now.Planning.Hysteresis)
+                    .Concat((fleet.State.HotKeys ?? []).Where(k => k.ShareOfSegment > HotKeySketch.HotShare).Select(k => new HotKeyOf(new SegmentId((ushort)k.Segment), k.Key, k.ShareOfSegment)))
+                    .DistinctBy(k => k.Segment),
+            ],
             RoundTripMicros = RoundTrips(fleet.State),
             MovesAtOnce = Math.Max(1, fleet.State.Limits.MaxConcurrentMoves),
             MovesPerNode = settings.Now.Values.MovesPerNode,

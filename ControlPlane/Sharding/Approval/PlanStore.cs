@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -55,7 +56,7 @@ internal sealed record StoredPlan(
 /// Plans and their lives. A change of state is refused where the plan has changed meanwhile. Each change is kept together with its row of the audit, in one
 /// transaction: after a crash there is neither a change that nobody made nor an entry of something that did not happen. Times are model time.
 /// </summary>
-internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit)
+internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet? fleet = null)
 {
     /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
     private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
@@ -79,7 +80,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
-            var row = NewRow(plan.Hash, PlanState.Proposed, plan, findings, by.Name, plan.Reason);
+            var row = NewRow(plan.Hash, PlanState.Proposed, plan, findings with { Slots = fleet is null ? null : PlanSlots.Of(plan, fleet.State) }, by.Name, plan.Reason);
             row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
             db.Plans.Add(row);
             entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, findings.ForecastAt is { } made ? $"{plan.Reason} (forecast of {made:u})" : plan.Reason, plan.Hash));
@@ -198,6 +199,21 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
             return false;
         }
 
+        Tell();
+        return true;
+    }
+
+    /// <summary>Marks a plan as done from any state, because its slots were moved outside ShardConsole. False if it has changed meanwhile.</summary>
+    public async Task<bool> CarriedOutAsync(StoredPlan seen, DateTimeOffset at, string by, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        if (await db.Plans.FirstOrDefaultAsync(p => p.Hash == seen.Id && p.Version == seen.Version, cancellation) is not { } row)
+        {
+            return false;
+        }
+
+        row.Held = null;
+        await audit.SaveWithAsync(db, [Change(db, row, PlanState.Done, at, by, "all its slots were moved outside ShardConsole")], cancellation);
         Tell();
         return true;
     }

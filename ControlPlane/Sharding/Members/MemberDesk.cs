@@ -14,6 +14,11 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     /// <inheritdoc/>
     public async Task<Outcome> AddAsync(string zone, string by, string reason, CancellationToken cancellation)
     {
+        if (fleet.Capabilities.HasPrimaries)
+        {
+            return new Outcome("unsupported", "Add a node with the cluster's own tool (valkey-cli --cluster add-node). ShardConsole then proposes a plan to fill it.");
+        }
+
         if (starter is null)
         {
             return new Outcome("not-local", "The control plane starts nodes of a local cluster only. Start one on its machine: POST /join-tokens gives an administrator a token and the command.");
@@ -26,7 +31,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
 
     /// <inheritdoc/>
     public Task<Outcome> DrainAsync(NodeId node, bool thenLeave, string by, string reason, CancellationToken cancellation) =>
-        EmptyAsync(node, MemberChange.Retire, thenLeave, by, reason, cancellation);
+        EmptyAsync(node, MemberChange.Retire, thenLeave && !fleet.Capabilities.HasPrimaries, by, reason, cancellation);
 
     /// <inheritdoc/>
     public async Task<Outcome> CancelDrainAsync(NodeId node, string by, string reason, CancellationToken cancellation)

@@ -15,6 +15,11 @@ internal sealed partial class RolloutDriver
     {
         var state = fleet.State;
         var values = settings.Now.Values;
+        if (state.AdviceOnly is { } why)
+        {
+            return $"the plan is advice. {why}";
+        }
+
         if (state.Halted)
         {
             return $"all moves are halted by {state.HaltedBy}";

@@ -23,6 +23,7 @@ internal sealed partial class RolloutDriver(
     /// <summary>Name under which the rollout acts.</summary>
     public const string By = "rollout";
 
+    private readonly AdviceTracker advice = new(plans);
     private readonly Dictionary<MoveId, int> tries = [];
     private readonly Dictionary<MoveId, int> missing = [];
 
@@ -56,6 +57,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        await advice.TurnAsync(fleet.State, clock.GetUtcNow(), cancellation);
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
         {
             await ApartAsync(plan, plan.Damage is not null ? FailDamagedAsync : plan.State == PlanState.Running ? RunAsync : MaybeBeginAsync, cancellation);
@@ -188,7 +190,8 @@ internal sealed partial class RolloutDriver(
     private async Task<bool> FollowAsync(StoredPlan plan, PlanMoveRow row, MigrationStatus migration, CancellationToken cancellation)
     {
         // From its commit on the move is done; what follows keeps or drops the former owner's copy, and an undoing is a migration of its own.
-        if (migration.Phase.TakesPlace())
+        // Without a retained copy, Cleaning is the confirmation that has to come before "done".
+        if (migration.Phase.TakesPlace() || (migration.Phase == MigrationPhase.Cleaning && !fleet.Capabilities.RetainsCopies))
         {
             if (row.Phase != (byte)migration.Phase || row.MigrationId != (long)migration.Id)
             {
@@ -207,8 +210,9 @@ internal sealed partial class RolloutDriver(
         row.MigrationId = (long)migration.Id;
 
         // That the former copy is dropped is noted by itself.
-        row.Phase = (byte)(migration.Phase.IsCommitted() ? MigrationPhase.Retaining : migration.Phase);
-        var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? "rolled back" : MoveOutcome.Cancelled;
+        row.Phase = (byte)(migration.Phase.IsCommitted() && fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : migration.Phase);
+        var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? "rolled back"
+            : !fleet.Capabilities.RetainsCopies && migration.Log.Any(e => e.Phase == MigrationPhase.Cleaning) ? $"{MoveOutcome.Unconfirmed}: {migration.Log[^1].Reason}" : MoveOutcome.Cancelled;
         await EndAsync(plan, row, outcome, cancellation);
         return false;
     }

@@ -15,7 +15,7 @@ public sealed class LayerTests
             "Load.History", "Load.Intake", "Load.AccessLog", "Load.Import",
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
             "Sharding.Members", "Sharding.Approval", "Sharding.Rollout", "Sharding.WhatIf", "Sharding.Queries",
-            "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Simulated",
+            "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
             "Api.Webhooks", "Api",
             "Dashboard",
             "Cli",
@@ -80,7 +80,8 @@ public sealed class LayerTests
 
     [Fact]
     public void Only_the_composition_root_names_a_fleet() =>
-        AssertNone("ControlPlane", (from, to) => to is "Fleets.Agents" or "Fleets.Simulated" && from != to && from != "Hosting");
+        AssertNone("ControlPlane", (from, to) =>
+            to is "Fleets.Agents" or "Fleets.Redis" or "Fleets.Simulated" && from != to && from != "Hosting");
 
     [Fact]
     public void Forecasting_and_planning_use_no_database_clock_or_file() =>

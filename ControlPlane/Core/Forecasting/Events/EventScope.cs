@@ -13,14 +13,15 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
 
     /// <summary>Reads a scope; what is wrong with it otherwise.</summary>
     /// <param name="segmentCount">Segments of the cluster.</param>
-    public static (EventScope? Scope, string Problem) Parse(string text, int segmentCount)
+    /// <param name="layout">The segment of each slot; null where segments are equal runs of slots.</param>
+    public static (EventScope? Scope, string Problem) Parse(string text, int segmentCount, SlotLayout? layout = null)
     {
         var words = text.Trim().Split(' ', 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return words switch
         {
             ["all"] => (All, ""),
             ["segments", var list] => OfList(text.Trim(), list, segmentCount),
-            ["keys", var pattern] => OfPattern(text.Trim(), pattern, segmentCount),
+            ["keys", var pattern] => OfPattern(text.Trim(), pattern, segmentCount, layout),
             _ => (null, $"the scope '{text}' is none; it is 'all', 'segments 3,7-9' or 'keys {{sale}}*'"),
         };
     }
@@ -46,7 +47,7 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
     }
 
     // Only the hash tag, or the whole key where there is none, says where a key lies.
-    private static (EventScope? Scope, string Problem) OfPattern(string text, string pattern, int segmentCount)
+    private static (EventScope? Scope, string Problem) OfPattern(string text, string pattern, int segmentCount, SlotLayout? layout)
     {
         var open = pattern.IndexOf('{', StringComparison.Ordinal);
         var close = open < 0 ? -1 : pattern.IndexOf('}', open + 1);
@@ -57,6 +58,6 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
         }
 
         var slot = Slot.Of(Encoding.UTF8.GetBytes(decisive));
-        return (new EventScope(text, [new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]), "");
+        return (new EventScope(text, [layout?.SegmentOf(slot) ?? new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]), "");
     }
 }

@@ -494,6 +494,24 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations
                     b.ToTable("plans", (string)null);
                 });
 
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.RedisClusterRow", b =>
+                {
+                    b.Property<int>("Id")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.Property<byte[]>("Layout")
+                        .IsRequired()
+                        .HasColumnType("BLOB");
+
+                    b.HasKey("Id");
+
+                    b.ToTable("redis_cluster", (string)null);
+                });
+
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.SessionRow", b =>
                 {
                     b.Property<long>("Id")
@@ -564,6 +582,20 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations
                     b.HasKey("Version");
 
                     b.ToTable("settings_versions", (string)null);
+                });
+
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.SlotMoveRow", b =>
+                {
+                    b.Property<long>("Id")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.HasKey("Id");
+
+                    b.ToTable("slot_moves", (string)null);
                 });
 
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.UserRow", b =>

@@ -9,6 +9,9 @@ internal static class MoveOutcome
     /// <summary>Taken back before its commit: by an operator, or by the cluster.</summary>
     public const string Cancelled = "cancelled";
 
+    /// <summary>Begins the words where the slots changed owner, but a check afterwards failed.</summary>
+    public const string Unconfirmed = "moved, but not confirmed";
+
     /// <summary>Begins the words where newer scores show that nobody needs it; it was not begun.</summary>
     public const string NotNeeded = "not needed";
 

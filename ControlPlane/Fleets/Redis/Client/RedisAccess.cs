@@ -1,0 +1,145 @@
+using System.Net.Security;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Security;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
+
+/// <summary>Where the cluster is and how to sign in to it. Not a record, so that the password cannot be printed by accident.</summary>
+internal sealed class RedisAccess
+{
+    private const int DefaultPort = 6379;
+
+    private readonly Dictionary<string, string> map;
+    private readonly TlsTrust? trust;
+    private readonly SslStreamCertificateContext? identity;
+
+    /// <exception cref="StartupException">An address or a file is wrong.</exception>
+    public RedisAccess(RedisOptions options, TimeSpan timeout, DateTimeOffset now)
+    {
+        var seeds = Split(options.Seeds).Select(seed =>
+            ParseSeed(seed, mayEcho: !options.Seeds.Contains('@', StringComparison.Ordinal))).ToList();
+        if (seeds.Select(s => s.Tls).OfType<bool>().Distinct().Count() > 1)
+        {
+            throw new StartupException("--redis mixes redis:// and rediss:// addresses. Use one scheme for all of them.");
+        }
+
+        (Seeds, Timeout, map) = ([.. seeds.Select(s => s.Address)], timeout, ParseMap(options.Map));
+        User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
+        Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
+            : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
+        trust = options.Ca.Length > 0 ? TlsFiles.LoadTrust("--redis-ca", options.Ca) : null;
+        identity = options.Certificate.Length + options.Key.Length > 0 ? LoadIdentity(options, now) : null;
+        UsesTls = trust is not null || identity is not null || seeds.Exists(s => s.Tls == true);
+    }
+
+    public IReadOnlyList<ServerAddress> Seeds { get; }
+
+    public string User { get; }
+
+    /// <summary>Empty if there is none.</summary>
+    public string Password { get; }
+
+    /// <summary>Whether AUTH is sent. A named user may have "nopass".</summary>
+    public bool SignsIn => Password.Length > 0 || User != "default";
+
+    public bool UsesTls { get; }
+
+    /// <summary>For connecting, and for each reply.</summary>
+    public TimeSpan Timeout { get; }
+
+    /// <summary>Where an announced address is reached; null if the map does not name it.</summary>
+    public ServerAddress? Mapped(ServerAddress announced) =>
+        map.TryGetValue(announced.ToString(), out var address) ? ServerAddress.Parse(address)
+        : map.TryGetValue(announced.Host, out var host) ? announced with { Host = host } : null;
+
+    /// <summary>
+    /// With --redis-ca only the signature is checked, as valkey-cli does. Otherwise the system's roots apply, and the certificate has to
+    /// name the host or a seed: nodes often announce IP addresses, but share a certificate for the cluster's name.
+    /// </summary>
+    public SslClientAuthenticationOptions TlsOptions(string host) => new()
+    {
+        TargetHost = System.Net.IPAddress.TryParse(host, out _) && Seeds.Count > 0 ? Seeds[0].Host : host,
+        ClientCertificateContext = identity,
+        RemoteCertificateValidationCallback = trust is null ? null : (_, certificate, chain, _) => trust.Trusts(certificate, chain),
+    };
+
+    private static string[] Split(string list) => list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    private static (ServerAddress Address, bool? Tls, string User, string Password) ParseSeed(string text, bool mayEcho)
+    {
+        if ((ServerAddress.Parse(text)
+            ?? (text.Contains(':', StringComparison.Ordinal) ? null : ServerAddress.Parse($"{text}:{DefaultPort}")))
+            is { } plain)
+        {
+            return (plain, null, "", "");
+        }
+
+        if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Port: not 0, Query: "", Fragment: "" }
+            && url.Scheme is "redis" or "rediss" or "valkey" or "valkeys" && url.AbsolutePath is "/" or "/0" && url.Host.Length > 0)
+        {
+            var credentials = url.UserInfo.Split(':', 2).Select(Uri.UnescapeDataString).ToList();
+            var address = new ServerAddress(url.DnsSafeHost, url.Port > 0 ? url.Port : DefaultPort);
+
+            // As in redis-cli, a lone word before the '@' is the password.
+            return (address, url.Scheme is "rediss" or "valkeys", credentials.Count == 2 ? credentials[0] : "", credentials[^1]);
+        }
+
+        throw new StartupException(mayEcho
+            ? $"--redis {text} is not an address. Write HOST:PORT, redis://HOST:PORT or rediss://HOST:PORT."
+            : "--redis has an address that cannot be read. Write redis://USER@HOST:PORT as redis://HOST:PORT with --redis-user and "
+                + "--redis-password-file, or percent-encode the password.");
+    }
+
+    private static Dictionary<string, string> ParseMap(string text)
+    {
+        var map = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var entry in Split(text))
+        {
+            var sides = entry.Split('=', StringSplitOptions.TrimEntries);
+            if (sides.Length != 2 || !(sides.All(s => ServerAddress.Parse(s) is not null) || sides.All(ServerAddress.IsHost)))
+            {
+                throw new StartupException(
+                    $"--redis-map {entry} cannot be read. Write ANNOUNCED=REACHABLE, both as HOST:PORT or both as HOST.");
+            }
+
+            if (!map.TryAdd(sides[0], sides[1]))
+            {
+                throw new StartupException($"--redis-map names {sides[0]} twice. Give each announced address one entry.");
+            }
+        }
+
+        return map;
+    }
+
+    private static string ReadPassword(string path)
+    {
+        try
+        {
+            return File.ReadLines(path).FirstOrDefault() is { Length: > 0 } password
+                ? password : throw new StartupException($"--redis-password-file {path} has no password in its first line. Put it there.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartupException($"--redis-password-file {path} cannot be read ({e.Message}). Name a file that this user may read.");
+        }
+    }
+
+    private static SslStreamCertificateContext LoadIdentity(RedisOptions options, DateTimeOffset now)
+    {
+        if (options.Certificate.Length == 0 || options.Key.Length == 0)
+        {
+            throw new StartupException("--redis-certificate and --redis-key go together. Name both files.");
+        }
+
+        try
+        {
+            var identity = TlsFiles.Load(options.Certificate, options.Key, now);
+            return SslStreamCertificateContext.Create(identity.Certificate, identity.Chain, offline: true);
+        }
+        catch (StartupException e)
+        {
+            throw new StartupException(e.Message.Replace("--tls-", "--redis-", StringComparison.Ordinal));
+        }
+    }
+}

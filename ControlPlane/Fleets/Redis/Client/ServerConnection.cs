@@ -1,0 +1,125 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using StackExchange.Redis;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
+
+/// <summary>The connection to one server. Commands sent without awaiting each other are pipelined and run in order.</summary>
+internal sealed class ServerConnection : IDisposable
+{
+    /// <summary>
+    /// The library would use these three to discover the cluster, and connect to every announced address, which fails behind NAT and
+    /// grows with the square of the nodes. So they are disabled under their own names and sent under the names of unused commands.
+    /// </summary>
+    private static readonly Dictionary<string,
+        string> Aliases = new() { ["CLUSTER"] = "SLOWLOG", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE" };
+
+    /// <summary>The handshake would need rights for these, and SET would write a key.</summary>
+    private static readonly string[] Disabled =
+        ["SET", "GET", "CLIENT", "SENTINEL", "HELLO", "ECHO", "TIME", "SUBSCRIBE", "PUBLISH", "SELECT"];
+
+    private static readonly CommandMap Commands = CommandMap.Create(
+        Disabled.Concat(Aliases.Keys).Select(name =>
+            (name, (string?)null)).Concat(Aliases.Select(a => (a.Value, (string?)a.Key))).ToDictionary());
+
+    private readonly ConnectionMultiplexer multiplexer;
+    private readonly IServer server;
+    private readonly string user;
+    private volatile bool isBroken;
+
+    private ServerConnection(ConnectionMultiplexer multiplexer, ServerAddress address, string user)
+    {
+        (this.multiplexer, this.user, Address, server) = (multiplexer, user, address, multiplexer.GetServers()[0]);
+        multiplexer.ConnectionFailed += (_, _) => isBroken = true;
+    }
+
+    public ServerAddress Address { get; }
+
+    /// <inheritdoc cref="LineConnection.RequiresAuth"/>
+    public bool RequiresAuth { get; private init; }
+
+    /// <summary>The connection failed or timed out, and has to be replaced.</summary>
+    public bool IsBroken => isBroken;
+
+    /// <exception cref="ServerException">The server cannot be reached, or refuses the sign-in.</exception>
+    public static async Task<ServerConnection> OpenAsync(ServerAddress address, RedisAccess access, CancellationToken cancellation)
+    {
+        using var probe = await LineConnection.OpenAsync(address, access, cancellation);
+        var timeout = (int)access.Timeout.TotalMilliseconds;
+        var options = new ConfigurationOptions
+        {
+            EndPoints = { { address.Host, address.Port } },
+            User = access.SignsIn ? access.User : null,
+            Password = access.Password,
+            Ssl = access.UsesTls,
+            SslClientAuthenticationOptions = _ => access.TlsOptions(address.Host),
+            CommandMap = Commands,
+            Protocol = RedisProtocol.Resp2,
+            AllowAdmin = true,
+            ConfigurationChannel = "",
+            TieBreaker = "",
+            ConnectRetry = 1,
+            ConnectTimeout = 2 * timeout,
+            AsyncTimeout = timeout,
+            SyncTimeout = timeout,
+
+            // A command that is queued while disconnected would be sent late, when its checks no longer hold.
+            BacklogPolicy = BacklogPolicy.FailFast,
+        };
+        try
+        {
+            return new ServerConnection(
+                await ConnectionMultiplexer.ConnectAsync(options), address, access.User) { RequiresAuth = probe.RequiresAuth };
+        }
+        catch (RedisConnectionException)
+        {
+            throw Silent(address);
+        }
+    }
+
+    public static ServerException Denied(string user, string right) => new(
+        ServerFault.Denied, $"User {user} lacks the right {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
+    {
+        Right = right,
+    };
+
+    /// <exception cref="ServerException">An error reply, or none.</exception>
+    public async Task<RedisResult> AskAsync(string command, params object[] arguments)
+    {
+        try
+        {
+            return await server.ExecuteAsync(Aliases.GetValueOrDefault(command, command), arguments, CommandFlags.NoRedirect);
+        }
+        catch (RedisServerException e) when (e.Message.StartsWith("NOPERM", StringComparison.Ordinal))
+        {
+            throw Denied(user, RightOf(command, arguments, e.Message));
+        }
+        catch (RedisServerException e)
+        {
+            var isUnknown = e.Message.Contains("unknown command", StringComparison.OrdinalIgnoreCase)
+                || e.Message.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase);
+            throw new ServerException(isUnknown ? ServerFault.UnknownCommand : ServerFault.Refused, e.Message);
+        }
+        catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
+        {
+            isBroken = true;
+            throw Silent(Address);
+        }
+    }
+
+    public void Dispose()
+    {
+        multiplexer.Close(allowCommandsToComplete: false);
+        multiplexer.Dispose();
+    }
+
+    private static ServerException Silent(ServerAddress address) =>
+        new(ServerFault.Unreachable, $"{address} stopped replying. Check that the server runs and is not stalled.");
+
+#pragma warning disable CA1308 // ACL rules are spelled in lower case.
+    private static string RightOf(string command, object[] arguments, string error) =>
+        error.Contains("to access", StringComparison.Ordinal)
+            ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
+        : command is "CLUSTER" or "CONFIG" or "MEMORY" ? $"{command}|{arguments[0]}".ToLowerInvariant()
+        : command.ToLowerInvariant();
+#pragma warning restore CA1308
+}

@@ -1,0 +1,28 @@
+namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
+
+/// <summary>A server could not be asked, or refused. The message names the remedy and never holds a password.</summary>
+internal sealed class ServerException(ServerFault fault, string message) : Exception(message)
+{
+    public ServerFault Fault { get; } = fault;
+
+    /// <summary>The missing right, for <see cref="ServerFault.Denied"/>.</summary>
+    public string Right { get; init; } = "";
+}
+
+internal enum ServerFault
+{
+    /// <summary>No reply: a command may or may not have been executed.</summary>
+    Unreachable,
+
+    /// <summary>The password, the certificate or the kind of server is wrong. Waiting will not help.</summary>
+    Misconfigured,
+
+    /// <summary>NOPERM: the command was not executed.</summary>
+    Denied,
+
+    /// <summary>The server does not have the command.</summary>
+    UnknownCommand,
+
+    /// <summary>Any other error reply: the command was not executed.</summary>
+    Refused,
+}

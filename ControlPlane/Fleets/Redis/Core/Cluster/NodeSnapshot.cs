@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+/// <summary>What one server answered in one poll.</summary>
+/// <param name="Address">Where it was reached.</param>
+/// <param name="View">Its CLUSTER NODES, which includes its own line.</param>
+internal sealed record NodeSnapshot(
+    ServerAddress Address, DateTimeOffset At, ServerInfo Info, bool IsClusterOk, ImmutableArray<NodeEntry> View, NodeSetup Setup)
+{
+    public NodeEntry Self { get; } = View.First(line => line.IsSelf);
+
+    /// <summary>Its atomic migrations, ended ones too. Current only in polls that read them.</summary>
+    public ImmutableArray<EngineJob> Jobs { get; init; } = [];
+
+    /// <summary>Its shard's slots, ascending; null in polls without load.</summary>
+    public ImmutableArray<SlotCounters>? Counters { get; init; }
+}
+
+/// <summary>What a server supports and how it is configured.</summary>
+internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
+{
+    /// <summary>Commands that the server refused with NOPERM, spelled as in an ACL rule: "cluster|slot-stats".</summary>
+    public ImmutableArray<string> Denied { get; init; } = [];
+
+    /// <summary>The right to list migrations, if the server refused that.</summary>
+    public string? DeniedJobList => Denied.FirstOrDefault(right => right is "cluster|getslotmigrations" or "cluster|migration");
+
+    /// <summary>Commands whose permission could not be checked.</summary>
+    public ImmutableArray<string> Unchecked { get; init; } = [];
+
+    /// <summary>The server refuses clients that do not authenticate.</summary>
+    public bool RequiresAuth { get; init; }
+
+    /// <summary>Null if CONFIG GET is not available. The password itself is never kept.</summary>
+    public bool? HasPrimaryAuth { get; init; }
+
+    /// <summary>The server announces a TLS port to other nodes, but replicates without TLS.</summary>
+    public bool LacksTlsReplication { get; init; }
+
+    /// <summary>The primaryuser, if it is known to lack the right to migrate slots.</summary>
+    public string? WeakPrimaryUser { get; init; }
+}
+
+/// <summary>Whether a server reports CPU and bytes per slot.</summary>
+internal enum SlotStats
+{
+    Enabled,
+    Disabled,
+    Denied,
+    Unsupported,
+}
+
+/// <summary>A slot's key count and cumulative counters. Without slot statistics the counters are 0.</summary>
+/// <param name="MemoryBytes">Null unless the server tracks it.</param>
+internal readonly record struct SlotCounters(int Slot, long Keys, long CpuMicros, long BytesIn, long BytesOut, long? MemoryBytes = null);

@@ -1,0 +1,151 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+/// <summary>The keys in a job's slots on both sides. Null where a server could not be asked.</summary>
+internal sealed record JobCounts(long? Source, long? Target, string Error = "");
+
+/// <summary>A cancel command to send.</summary>
+internal sealed record JobCancel(Server Server, MigrationDialect Dialect, EngineJob Job);
+
+/// <summary>
+/// Follows one job by what the servers report: ownership decides, and the job lists explain. It needs no reply to the start command,
+/// so it adopts a job after a restart in the same way.
+/// </summary>
+internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView view, MovePolicy policy, Halt? halt, JobCounts counts)
+{
+    /// <summary>A job has ended only when no server has listed it for this long: a start or a handover may be in flight.</summary>
+    private const long SettleMs = 1000;
+
+    /// <summary>A Redis target retries without end.</summary>
+    private const int MostEngineRetries = 5;
+
+    /// <summary>A copy's deadline grows by a second per this many bytes.</summary>
+    private const long SlowestBytesPerSecond = 1_000_000;
+
+    private readonly SlotJob job = moves[0].Job!;
+    private readonly RedisShard? source = view.Find(moves[0].From);
+    private readonly RedisShard? target = view.Find(moves[0].To);
+    private readonly long now = view.At.ToUnixTimeMilliseconds();
+
+    private long DeadlineMs => policy.DeadlineMs + (1000 * job.Bytes / SlowestBytesPerSecond);
+
+    /// <summary>The moves after a failed attempt: queued again, or ended after the last one.</summary>
+    public static IEnumerable<SlotMove> Failed(IEnumerable<SlotMove> moves, Obstacle why, long now) => moves.Select(move =>
+        move.Phase == MigrationPhase.Aborting || why.IsFinal ? move.Abort(now, why.Reason)
+        : move.Attempt >= MovePolicy.MostAttempts ? move.Abort(now, $"Failed {move.Attempt} times. {why.Reason}")
+        : move.Enter(MigrationPhase.Preparing, now, $"Attempt {move.Attempt} failed. {why.Reason}") with
+        {
+            Attempt = move.Attempt + 1,
+            NotBeforeUnixMs = now + (2000 * move.Attempt),
+        });
+
+    /// <summary>The job's moves after this poll, and the cancel command that is due.</summary>
+    public (IEnumerable<SlotMove> Moves, JobCancel? Cancel) Run()
+    {
+        var listed = view.Servers.Where(s => s.Line.IsPrimary)
+            .SelectMany(s => s.LiveJobs.Where(j => j.Slots == job.Slots).Select(j => (Server: s, Job: j))).ToList();
+        if (view.Owns(moves[0].To, job.Slots))
+        {
+            return (Confirm(isListed: listed.Count > 0), null);
+        }
+
+        if (job.HandedOverUnixMs > 0)
+        {
+            return (Unconfirmed($"{view.NameOf(moves[0].To)} lost the slots again. Check their keys."), null);
+        }
+
+        return listed.Count > 0 ? Copying(listed) : (Ended(), null);
+    }
+
+    private (IEnumerable<SlotMove>, JobCancel?) Copying(List<(Server Server, EngineJob Job)> listed)
+    {
+        var current = target is not null && MemoryRoom.WhyStop(target) is { } full
+            ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, full))] : moves;
+        var stop = job.Stop ?? WhyStop(current, listed);
+        var (server, controlled) = listed.Find(l => l.Job.IsImport == (job.Dialect == MigrationDialect.Import));
+
+        // Valkey can only cancel all migrations of a source.
+        var foreign = job.Dialect == MigrationDialect.Export
+            ? server?.LiveJobs.FirstOrDefault(j => j.Slots != job.Slots && !j.IsImport) : null;
+        var waiting = stop is null ? null
+            : !policy.AllowMoves ? "The job is not cancelled, because ShardConsole runs without --allow-moves."
+            : foreign is not null ? $"The job is not cancelled yet, because that would also end another tool's migration of slots "
+                + $"{foreign.Slots.Brief()} on {server!.Name}."
+            : server is null ? "The node that can cancel the job does not list it; the other one has yet to give it up."
+            : null;
+        var phase = listed.Exists(l => l.Job.IsHandingOver) ? MigrationPhase.CuttingOver : MigrationPhase.Shadowing;
+        var progress = new MoveProgress(waiting, Copied: Math.Min(1, (counts.Target ?? 0) / Math.Max(1.0, job.Keys)));
+        return (
+            current.Select(m => (m.Phase == MigrationPhase.Shadowing ? m.Enter(phase, now, "Handing over the slots.") : m)
+                with { Job = job with { Stop = stop }, Progress = progress }),
+            stop is not null && waiting is null ? new JobCancel(server!, job.Dialect, controlled) : null);
+    }
+
+    private JobStop? WhyStop(ImmutableArray<SlotMove> current, List<(Server Server, EngineJob Job)> listed) =>
+        halt is not null ? new JobStop($"All moves were halted by {halt.By}.", IsFailure: false)
+        : current.Any(m => m.Phase == MigrationPhase.Aborting)
+        ? new JobStop("Another move of the same job was cancelled.", IsFailure: false)
+        : listed.Exists(l => l.Job.IsImport && l.Job.Retries >= MostEngineRetries) ? new JobStop(Messages(), IsFailure: true)
+        : now - job.SentUnixMs > DeadlineMs ? new JobStop($"The job took longer than {DeadlineMs / 1000} s. {Messages()}", IsFailure: true)
+        : null;
+
+    private IEnumerable<SlotMove> Ended()
+    {
+        if (new[] { source?.Primary, target?.Primary }.FirstOrDefault(s =>
+            s is { Now: null or { Setup.DeniedJobList: not null } }) is { } silent)
+        {
+            var waiting = $"{silent.Name} does not tell whether the job still runs. {silent.Error}".TrimEnd();
+            return now - job.SentUnixMs > DeadlineMs + policy.DeadlineMs
+                ? moves.Select(m => m.Abort(now, $"The outcome is unknown: {waiting} The slots may still move."))
+                : moves.Select(m => m with { Progress = new MoveProgress(waiting) });
+        }
+
+        var since = moves[0].Progress.QuietSinceUnixMs is > 0 and var quiet ? quiet : now;
+        if (now - since < SettleMs)
+        {
+            return moves.Select(m => m with { Progress = new MoveProgress(QuietSinceUnixMs: since) });
+        }
+
+        var stop = job.Stop ?? (halt is null ? null : new JobStop($"All moves were halted by {halt.By}.", IsFailure: false));
+        return stop is { IsFailure: false }
+            ? moves.Select(m =>
+            m.Phase == MigrationPhase.Aborting ? m.Abort(now, m.Log[^1].Reason) : m.Enter(MigrationPhase.Preparing, now, stop.Reason))
+            : Failed(moves, new Obstacle(stop?.Reason ?? Messages()), now);
+    }
+
+    /// <summary>The newest word of both primaries on these slots.</summary>
+    private string Messages()
+    {
+        var said = new[] { source?.Primary, target?.Primary }
+            .Select(s => (s?.Name, Job: s?.Now?.Jobs.Where(j => j.Slots == job.Slots).MaxBy(j => j.Created))).Where(s => s.Job is not null)
+            .Select(s => $"{s.Name}: {s.Job!.State}{(s.Job.Message.Length > 0 ? $" ({s.Job.Message.Trim()})" : "")}.").ToList();
+        return said.Count > 0
+            ? string.Join(' ', said) : "Neither primary knows the job: it was never received, or lost in a restart or failover.";
+    }
+
+    private IEnumerable<SlotMove> Confirm(bool isListed)
+    {
+        var primary = target!.Primary;
+        var handedOver = job with
+        {
+            HandedOverUnixMs = job.HandedOverUnixMs > 0 ? job.HandedOverUnixMs : now,
+            Offset = job.Offset ?? primary.Now?.Info.ReplicationOffset,
+        };
+        var reason = moves.Any(m => m.Phase == MigrationPhase.Aborting)
+            ? "The slots changed owner before the job could be cancelled." : "The target owns the slots.";
+        var current = moves.Select(m => m.Enter(MigrationPhase.Cleaning, now, reason) with { Job = handedOver }).ToList();
+        return HandoverChecks.WhyNotDone(handedOver, view, source, target, counts, isListed) switch
+        {
+            null => current.Select(m =>
+                m.Enter(MigrationPhase.Done, now, "All primaries name the target, and its replicas have the keys.")),
+            { } why when why.IsFinal || now - handedOver.HandedOverUnixMs > policy.DeadlineMs =>
+                current.Select(m => m.Abort(now, why.Reason)),
+            { } why => current.Select(m => m with { Progress = new MoveProgress(why.Reason, Copied: 1) }),
+        };
+    }
+
+    private IEnumerable<SlotMove> Unconfirmed(string reason) => moves.Select(m => m.Abort(now, reason));
+}

@@ -1,0 +1,162 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+/// <summary>The size of a move's slots, measured on the source.</summary>
+/// <param name="Bytes">Null if the keys were only counted.</param>
+/// <param name="Error">Why the measurement failed; null if it did not.</param>
+internal sealed record MoveSize(long Keys, long? Bytes, Obstacle? Error = null);
+
+/// <summary>Moves whose keys are to be counted, and weighed if the target could be short of memory.</summary>
+internal sealed record Measurement(Server Source, ImmutableArray<SlotMove> Moves, bool Weigh);
+
+/// <summary>The new ledger and the work that it calls for. The jobs may be sent only after the ledger is committed.</summary>
+internal sealed record Schedule(Ledger Ledger, ImmutableArray<Measurement> Measure, ImmutableArray<SlotJob> Start);
+
+/// <summary>Decides which queued moves become jobs: one job per node, within the limits, and only after every check.</summary>
+/// <param name="sizes">By move id, measured since the previous poll.</param>
+/// <param name="estimate">The bytes of a segment as last reported.</param>
+internal sealed class JobScheduler(
+    Ledger ledger, ClusterView view, MovePolicy policy, IReadOnlyDictionary<ulong, MoveSize> sizes, Func<SegmentId, long> estimate)
+{
+    /// <summary>A job holds this many seconds of a node's copy rate. Smaller jobs would fork the source more often.</summary>
+    private const int JobSeconds = 16;
+
+    private readonly long now = view.At.ToUnixTimeMilliseconds();
+    private readonly List<Measurement> measure = [];
+    private readonly List<SlotJob> start = [];
+    private readonly HashSet<ShardId> busy = [];
+    private Ledger next = ledger;
+
+    public Schedule Run()
+    {
+        var running = next.Jobs.ToList();
+        busy.UnionWith(running.SelectMany(moves => new[] { moves[0].From, moves[0].To }));
+        var ours = running.Select(moves => moves[0].Job!.Slots).ToHashSet();
+        var cluster = new Lazy<Obstacle?>(() => MoveChecks.OfCluster(view, policy, ours));
+        foreach (var pair in next.Open.Where(m => m.IsQueued).ToList().Where(IsDue).GroupBy(m => (m.From, m.To)).ToList())
+        {
+            var (source, target, moves) = (view.Find(pair.Key.From)!, view.Find(pair.Key.To)!, pair.ToImmutableArray());
+            if (WhyLater(source, target) is { } later)
+            {
+                next = next.With(moves.Select(m => m with { Progress = new MoveProgress(later) }));
+            }
+            else if ((cluster.Value ?? Silent(source, target) ?? MoveChecks.OfPair(view, policy, source, target)) is { } obstacle)
+            {
+                Block(moves, obstacle);
+            }
+            else
+            {
+                Prepare(source, target, moves);
+            }
+        }
+
+        return new Schedule(next, [.. measure], [.. start]);
+    }
+
+    private static Obstacle? Silent(RedisShard source, RedisShard target) => new[] { source.Primary, target.Primary }
+        .Where(s => s.Now is null).Select(s => new Obstacle($"{s.Name} does not answer: {s.Error}")).FirstOrDefault();
+
+    /// <summary>Ends a move that has lost its purpose, and notes why one rests. True if it could start.</summary>
+    private bool IsDue(SlotMove move)
+    {
+        var updated =
+            view.Owns(move.To, move.Slots) ? move.Enter(MigrationPhase.Done, now, "The target already owns the slots.")
+            : !view.Owns(move.From, move.Slots) ? move.Abort(now, $"Another tool moved slots {move.Slots.Brief()}.")
+            : view.Find(move.To) is null ? move.Abort(now, $"Shard {move.To} is no longer in the cluster.")
+            : next.Record.Halt is { } halt ? move with { Progress = new MoveProgress($"All moves are halted by {halt.By}.") }
+            : move.Paused ? move with { Progress = default }
+            : move.NotBeforeUnixMs > now ? move with { Progress = new MoveProgress($"Attempt {move.Attempt} follows after a pause.") }
+            : null;
+        next = updated is null ? next : next.With(updated);
+        return updated is null;
+    }
+
+    // The servers have no rate limit, so the mean rate is kept by spacing the jobs.
+    private string? WhyLater(RedisShard source, RedisShard target)
+    {
+        var limits = next.Record.Limits;
+        bool IsPaying(SlotMove m, long rate) => m.Job is { } job && job.SentUnixMs + (1000.0 * job.Bytes / Math.Max(1, rate)) > now;
+        bool Shares(SlotMove m) => m.From == source.Id || m.From == target.Id || m.To == source.Id || m.To == target.Id;
+
+        return busy.Contains(source.Id) || busy.Contains(target.Id) ? "The source or the target is busy with another job."
+            : busy.Count / 2 >= limits.MaxConcurrentMoves ? $"{limits.MaxConcurrentMoves} jobs are running, which is the limit."
+            : next.Moves.Values.Any(m => IsPaying(m, limits.ClusterBytesPerSecond) || (Shares(m) && IsPaying(m, limits.NodeBytesPerSecond)))
+                ? "The copy rate limit delays the next job."
+            : null;
+    }
+
+    private void Block(IEnumerable<SlotMove> moves, Obstacle obstacle) => next = next.With(moves.Select(move =>
+    {
+        var since = move.Progress.BlockedSinceUnixMs > 0 ? move.Progress.BlockedSinceUnixMs : now;
+        return obstacle.IsFinal ? move.Abort(now, obstacle.Reason)
+            : now - since > policy.DeadlineMs ? move.Abort(now, $"Not started within {policy.DeadlineMs / 1000} s: {obstacle.Reason}")
+            : move with { Progress = new MoveProgress(obstacle.Reason, since) };
+    }));
+
+    private void Prepare(RedisShard source, RedisShard target, ImmutableArray<SlotMove> queued)
+    {
+        var mostBytes = JobSeconds * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
+        var allFits = MemoryRoom.WhyNot(target, MemoryRoom.AllDataOf(source.Primary)) is null;
+        var measured = queued.Where(m =>
+            sizes.TryGetValue(m.Id, out var size) && (size.Error is not null || allFits || size.Bytes is not null))
+            .ToList();
+        if (!allFits && source.Primary.Now!.Info.HasOtherDatabases)
+        {
+            Block(queued, new Obstacle(
+                $"{source.Primary.Name} has keys outside database 0, which cannot be weighed per slot, and {target.Primary.Name} "
+                + "has no room for all of its data. Raise the target's maxmemory.", IsFinal: true));
+        }
+        else if (measured.Count == 0)
+        {
+            var bytes = 0L;
+            var batch = queued.Take(next.Record.Limits.BatchSegments).TakeWhile((m, i) =>
+                (bytes += estimate(m.Segment)) <= mostBytes || i == 0);
+            measure.Add(new Measurement(source.Primary, [.. batch], Weigh: !allFits));
+            busy.UnionWith([source.Id, target.Id]);
+        }
+        else if (measured.Select(m => sizes[m.Id].Error).FirstOrDefault(e => e is not null) is { } error)
+        {
+            Block(measured, error);
+        }
+        else
+        {
+            Begin(source, target, measured, allFits, mostBytes);
+        }
+    }
+
+    private void Begin(RedisShard source, RedisShard target, List<SlotMove> measured, bool allFits, long mostBytes)
+    {
+        var (taken, bytes, slotsLeft) = (new List<SlotMove>(), 0L, view.SlotCountOf(source.Id));
+        foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = sizes[m.Id].Bytes ?? estimate(m.Segment) }))
+        {
+            var refusal = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id)
+                ? $"The move would take the last slots of {source.Primary.Name}, which would turn it into a replica. "
+                    + "Empty that primary instead."
+                : allFits ? null : MemoryRoom.WhyNot(target, bytes + move.Bytes);
+            if (refusal is not null && taken.Count == 0)
+            {
+                Block([move], new Obstacle(refusal, IsFinal: true));
+            }
+            else if (refusal is null && (taken.Count == 0 || bytes + move.Bytes <= mostBytes))
+            {
+                taken.Add(move);
+                (bytes, slotsLeft) = (bytes + move.Bytes, slotsLeft - move.Slots.Count);
+            }
+        }
+
+        if (taken.Count > 0)
+        {
+            var job = new SlotJob(
+                source.Primary.Now!.Setup.Dialect, SlotSet.Of(taken.SelectMany(m => m.Slots.Ranges)), source.Primary.Id, target.Primary.Id,
+                [.. target.Replicas.Select(r => r.Id)], now, taken.Sum(m => m.Keys), bytes);
+            var reason = $"Copying {job.Slots.Count} slots from {source.Primary.Name} to {target.Primary.Name}.";
+            next = next.With(taken.Select(m => m.Enter(MigrationPhase.Shadowing, now, reason) with { Job = job, NotBeforeUnixMs = 0 }));
+            start.Add(job);
+            busy.UnionWith([source.Id, target.Id]);
+        }
+    }
+}

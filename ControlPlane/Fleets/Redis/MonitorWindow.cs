@@ -1,0 +1,121 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using System.Text;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>Samples the keys of requests with MONITOR, within a limit of time and bytes. Safe for concurrent use.</summary>
+internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
+{
+    /// <summary>A longer key is cut for display.</summary>
+    public const int MostKeyBytes = 256;
+
+    /// <summary>What MONITOR adds to a request's own bytes: time, client and quotes.</summary>
+    private const int LineOverheadBytes = 45;
+
+    private const int MostSamplesPerNode = 100_000;
+
+    private readonly ConcurrentDictionary<string, ImmutableArray<QuerySample>> pending = new();
+    private volatile Dictionary<int, int> requests = [];
+    private int isRunning;
+
+    /// <summary>Requests per slot in the last window.</summary>
+    public IReadOnlyDictionary<int, int> Requests => requests;
+
+    /// <summary>
+    /// MONITOR multiplies a server's CPU per command: by 1.3 for a GET, by 7 for pipelined small writes, by 40 for 10 KB ones.
+    /// </summary>
+    public static IReadOnlyList<MonitorCost> Estimate(
+        ClusterView view, LoadReadings readings, NodeCapacity capacity, MonitorLimits limits) =>
+    [
+        .. view.Shards.Select(s => (s.Primary.Name, Report: readings.Reports.GetValueOrDefault(s.Primary.Id))).Select(node =>
+        {
+            if (node.Report is not { } report)
+            {
+                return new MonitorCost(node.Name, double.NaN, double.NaN, double.NaN, double.NaN, limits.Seconds);
+            }
+
+            var (commands, bytesIn) = (Math.Max(1.0, report.Polled!.Commands), report.Segments.Sum(s => s.BytesIn));
+            var (seconds, cpu) = (report.BucketMs / 1000.0, report.Status.Use.CpuMillicores / capacity.CpuMillicores);
+            var untilFull = seconds * limits.MaxBytes / (bytesIn + (commands * LineOverheadBytes));
+            return new MonitorCost(
+                node.Name, commands / seconds, cpu, 1.3 * cpu, Math.Clamp(bytesIn / commands / 250, 7, 40) * cpu,
+                    Math.Min(limits.Seconds, untilFull));
+        }),
+    ];
+
+    /// <summary>Null if a window is running.</summary>
+    public async Task<IReadOnlyList<MonitorResult>?> CaptureAsync(ClusterView view, MonitorLimits limits, CancellationToken cancellation)
+    {
+        if (Interlocked.Exchange(ref isRunning, 1) == 1)
+        {
+            return null;
+        }
+
+        try
+        {
+            pending.Clear();
+            var captured = await Task.WhenAll(view.Shards.Select(shard => CaptureAsync(view, shard, limits, cancellation)));
+            requests = captured.SelectMany(c => c.Slots).CountBy(slot => slot).ToDictionary();
+            return [.. captured.Select(c => c.Result)];
+        }
+        finally
+        {
+            Volatile.Write(ref isRunning, 0);
+        }
+    }
+
+    /// <summary>A node's samples, once.</summary>
+    public ImmutableArray<QuerySample> TakeSamples(string nodeId) => pending.TryRemove(nodeId, out var samples) ? samples : [];
+
+    private async Task<(MonitorResult Result, List<int> Slots)> CaptureAsync(
+        ClusterView view, RedisShard shard, MonitorLimits limits, CancellationToken cancellation)
+    {
+        var (samples, slots, bytes, error) = (new List<QuerySample>(), new List<int>(), 0L, (string?)null);
+        try
+        {
+            var address = shard.Primary.Now?.Address ?? throw new ServerException(ServerFault.Unreachable, shard.Primary.Error);
+            using var connection = await LineConnection.OpenAsync(address, access, cancellation);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(limits.Seconds), time);
+            using var window = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+            if (await connection.AskAsync(["MONITOR"], window.Token) is not "+OK" and var refusal)
+            {
+                throw refusal.StartsWith("-NOPERM", StringComparison.Ordinal)
+                    ? ServerConnection.Denied(access.User, "monitor") : new ServerException(ServerFault.Refused, refusal.TrimStart('-'));
+            }
+
+            while (samples.Count < MostSamplesPerNode && await connection.ReadLineAsync(limits.MaxBytes, window.Token) is { } line)
+            {
+                bytes = connection.BytesRead;
+                if (MonitorLine.Parse(line.TrimStart('+')) is { } request && Slot.Of(request.Key) is var slot
+                    && view.SlotShards[slot] == shard.Id)
+                {
+                    slots.Add(slot);
+                    samples.Add(new QuerySample(
+                        request.UnixMs, request.Command, view.Layout.SegmentOf(slot), XxHash64.HashToUInt64(request.Key),
+                        (long)XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(shard.Primary.Id + request.Client)),
+                        Encoding.UTF8.GetString(request.Key.AsSpan(0, Math.Min(request.Key.Length, MostKeyBytes)))));
+                }
+            }
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            // The window has ended.
+        }
+        catch (Exception e) when (e is ServerException or IOException)
+        {
+            error = e is ServerException ? e.Message : "The server closed the connection.";
+        }
+
+        pending[shard.Primary.Id] = [.. samples];
+        return (new MonitorResult(shard.Primary.Name, samples.Count, bytes, error), slots);
+    }
+}

@@ -1,0 +1,146 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
+internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadIntake intake, TimeProvider time)
+{
+    /// <summary>Keys of one slot that are weighed. The size of further ones is extrapolated, and doubled to be safe.</summary>
+    private const int MostWeighedKeys = 20_000;
+
+    /// <summary>Elements of a collection that are inspected.</summary>
+    private const int WeighedElements = 256;
+
+    /// <summary>Moves that are not measured by then are left to the next job, so that halts and load polls are not held up.</summary>
+    private static readonly TimeSpan MeasureFor = TimeSpan.FromSeconds(2);
+
+    private Dictionary<ulong, MoveSize> sizes = [];
+
+    /// <summary>Acts on one poll. True if sizes were measured: the checks are then repeated on a fresh poll, and the job starts.</summary>
+    public async Task<bool> TurnAsync(ClusterView view, CancellationToken cancellation)
+    {
+        await FollowAsync(view);
+        var measured = sizes;
+        sizes = [];
+        var schedule = await fleet.UpdateAsync((ledger, _) =>
+            new JobScheduler(ledger, view, fleet.Policy, measured, Estimate).Run() is var next ? (next.Ledger, next) : default);
+        await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
+        sizes = (await Task.WhenAll(schedule.Measure.Select(m => MeasureAsync(m, cancellation)))).SelectMany(s => s).ToDictionary();
+        return sizes.Count > 0 && sizes.Values.All(size => size.Error is null);
+    }
+
+    private static Obstacle ObstacleOf(Server server, ServerException e) =>
+        new($"{server.Name}: {e.Message}", IsFinal: e.Fault is ServerFault.Denied or ServerFault.UnknownCommand);
+
+    private long Estimate(SegmentId segment) => intake.Live?.Levels.TryGet(segment.Value, out _, out var bytes) == true ? bytes : 0;
+
+    private async Task FollowAsync(ClusterView view)
+    {
+        var counts = (await Task.WhenAll(fleet.Ledger!.Jobs.Select(async job => (job[0].Job!.Slots, await CountAsync(view, job[0])))))
+            .ToDictionary();
+        var cancels = await fleet.UpdateAsync((ledger, _) =>
+        {
+            var steps = ledger.Jobs.Select(job =>
+                new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, counts[job[0].Job!.Slots]).Run()).ToList();
+            return (ledger.With(steps.SelectMany(s => s.Moves)), steps.Select(s => s.Cancel).OfType<JobCancel>().ToList());
+        });
+        await Task.WhenAll(cancels.Select(CancelAsync));
+    }
+
+    private async Task<JobCounts> CountAsync(ClusterView view, SlotMove move)
+    {
+        var counts = new JobCounts(null, null);
+        try
+        {
+            async Task<long?> OnAsync(ShardId shard) =>
+                view.Find(shard) is { } found ? await SlotKeys.CountAsync(client.To(found.Primary), move.Job!.Slots) : null;
+
+            counts = counts with { Target = await OnAsync(move.To) };
+            return view.Owns(move.To, move.Job!.Slots) ? counts with { Source = await OnAsync(move.From) } : counts;
+        }
+        catch (ServerException e)
+        {
+            return counts with { Error = e.Message };
+        }
+    }
+
+    private async Task StartAsync(ClusterView view, SlotJob job)
+    {
+        var isExport = job.Dialect == MigrationDialect.Export;
+        var server = view.Servers.First(s => s.Id == (isExport ? job.Source : job.Target));
+        var ranges = job.Slots.Ranges.SelectMany(range => new object[] { range.First, range.Last });
+        try
+        {
+            await client.To(server).AskAsync(
+                "CLUSTER", isExport ? ["MIGRATESLOTS", "SLOTSRANGE", .. ranges, "NODE", job.Target] : ["MIGRATION", "IMPORT", .. ranges]);
+        }
+        catch (ServerException e) when (e.Fault != ServerFault.Unreachable)
+        {
+            var now = time.GetUtcNow().ToUnixTimeMilliseconds();
+            await ChangeJobAsync(job.Slots, moves => JobFollower.Failed(moves, ObstacleOf(server, e), now));
+        }
+        catch (ServerException)
+        {
+            // Without a reply the job may have started. The next polls tell.
+        }
+    }
+
+    private async Task CancelAsync(JobCancel cancel)
+    {
+        try
+        {
+            await client.To(cancel.Server).AskAsync(
+                "CLUSTER", cancel.Dialect == MigrationDialect.Export
+                    ? ["CANCELSLOTMIGRATIONS"] : ["MIGRATION", "CANCEL", "ID", cancel.Job.Id]);
+        }
+        catch (ServerException e)
+        {
+            // It is sent again with each poll that lists the job.
+            var waiting = $"The job cannot be cancelled. {cancel.Server.Name}: {e.Message}";
+            await ChangeJobAsync(cancel.Job.Slots, moves =>
+                moves.Select(m => m with { Progress = m.Progress with { WaitingFor = waiting } }));
+        }
+    }
+
+    private Task<bool> ChangeJobAsync(SlotSet slots, Func<IEnumerable<SlotMove>, IEnumerable<SlotMove>> change) =>
+        fleet.UpdateAsync((ledger, _) => (ledger.With(change(ledger.Open.Where(m => m.IsRunning && m.Job!.Slots == slots))), true));
+
+    private async Task<List<(ulong, MoveSize)>> MeasureAsync(Measurement measurement, CancellationToken cancellation)
+    {
+        var (measured, began) = (new List<(ulong, MoveSize)>(), time.GetTimestamp());
+        try
+        {
+            var source = client.To(measurement.Source);
+            foreach (var move in measurement.Moves.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
+            {
+                cancellation.ThrowIfCancellationRequested();
+                var keys = await SlotKeys.CountAsync(source, move.Slots);
+                measured.Add(
+                    (move.Id, new MoveSize(keys, !measurement.Weigh ? null : keys == 0 ? 0 : await WeighAsync(source, move.Slots))));
+            }
+
+            return measured;
+        }
+        catch (ServerException e)
+        {
+            return [.. measurement.Moves.Select(m => (m.Id, new MoveSize(0, null, ObstacleOf(measurement.Source, e))))];
+        }
+    }
+
+    private static async Task<long> WeighAsync(ServerConnection source, SlotSet slots)
+    {
+        var total = 0L;
+        foreach (var slot in slots.Slots)
+        {
+            var (keys, bytes) = await SlotKeys.WeighAsync(source, slot, MostWeighedKeys, WeighedElements);
+            var unweighed = keys < MostWeighedKeys ? 0 : Math.Max(0, await SlotKeys.CountAsync(source, SlotSet.Of([slot])) - keys);
+            total += bytes + (2 * unweighed * bytes / MostWeighedKeys);
+        }
+
+        return total;
+    }
+}

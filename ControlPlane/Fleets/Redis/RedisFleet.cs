@@ -1,0 +1,183 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>
+/// A Valkey or Redis Cluster behind the port. Requests only change the ledger; <see cref="RedisFleetDriver"/> polls the servers and
+/// acts on it. Safe for concurrent use.
+/// </summary>
+internal sealed class RedisFleet(RedisOptions options, RedisAccess access, RedisJournal journal, MonitorWindow monitor, TimeProvider time)
+    : IFleet, IMemberControl, IDiagnosis, IRequestMonitor, IDisposable
+{
+    private readonly SemaphoreSlim gate = new(1, 1);
+    private readonly NodeCapacity capacity = new(options.NodeCpuMillicores, 0, 0, options.NetworkBytesPerSecond);
+    private volatile Known? known;
+    private volatile FleetState state = FleetState.Unknown;
+    private Ledger? stored;
+
+    /// <inheritdoc/>
+    public event Action? Changed;
+
+    /// <summary>Raised when a request has left work for the driver.</summary>
+    public event Action? Requested;
+
+    /// <inheritdoc/>
+    public FleetState State => state;
+
+    /// <inheritdoc/>
+    public FleetCapabilities Capabilities { get; } = new(ServesClients: true, SamplesRequests: false)
+    {
+        CountsCommands = false,
+        RetainsCopies = false,
+        HasPrimaries = true,
+    };
+
+    public MovePolicy Policy { get; } =
+        new(options.AllowMoves, options.AllowIoThreads, access.User, TimeSpan.FromSeconds(options.MoveDeadlineSeconds));
+
+    /// <summary>The committed ledger; null until a cluster is adopted.</summary>
+    public Ledger? Ledger => known?.Ledger ?? stored;
+
+    /// <summary>Reads the journal. Call once, before anything else.</summary>
+    public async Task LoadAsync(CancellationToken cancellation) => stored = await journal.LoadAsync(cancellation);
+
+    /// <summary>Takes a poll: follows the topology, and commits what changed.</summary>
+    /// <param name="adopt">Makes the first ledger.</param>
+    public Task<ClusterView> ObserveAsync(Topology topology, DateTimeOffset at, Func<Ledger> adopt) => LockedAsync(async () =>
+    {
+        var ledger = Ledger ?? adopt();
+        var (view, record) = ClusterView.Of(topology, ledger.Record, ledger.Layout, at);
+        var next = ledger with { Record = record, Layout = view.Layout };
+        next = record.Epoch != ledger.Record.Epoch && options.AllowMoves ? UndoneMoves.Check(next, view) : next;
+        await CommitAsync(new Known(view, next, known?.Readings ?? LoadReadings.None));
+        return view;
+    });
+
+    /// <summary>Applies a rule to the ledger and commits the result before returning. Requires an earlier poll.</summary>
+    public Task<T> UpdateAsync<T>(Func<Ledger, ClusterView, (Ledger Ledger, T Result)> rule) => LockedAsync(async () =>
+    {
+        var (ledger, result) = rule(known!.Ledger, known.View);
+        await CommitAsync(known with { Ledger = ledger.Trimmed() });
+        return result;
+    });
+
+    public Task ShowAsync(LoadReadings readings) => LockedAsync(async () =>
+    {
+        await CommitAsync(known! with { Readings = readings });
+        return true;
+    });
+
+    /// <summary>Shows why there is no state yet.</summary>
+    public void ShowUnreachable(string reason)
+    {
+        state = FleetState.Unknown with { Alerts = [FleetAlerts.Unreachable(reason)] };
+        Changed?.Invoke();
+    }
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<FleetAnswer>> StartMovesAsync(IReadOnlyList<StartMigration> moves, CancellationToken cancellation) =>
+        RequestAsync<IReadOnlyList<FleetAnswer>>(refusal => [.. moves.Select(_ => refusal)], (ledger, view) =>
+        {
+            var answers = new FleetAnswer[moves.Count];
+            for (var i = 0; i < moves.Count; i++)
+            {
+                (ledger, answers[i]) = MoveRequests.Start(ledger, view, Policy, moves[i], Now);
+            }
+
+            return (ledger, answers);
+        });
+
+    /// <inheritdoc/>
+    public Task<FleetAnswer> ChangeMoveAsync(
+        ulong migration, MoveChange change, string by, string reason, CancellationToken cancellation) =>
+        RequestAsync(r => r, (ledger, view) => MoveRequests.Change(ledger, view, Policy, migration, change, new(by, reason), Now));
+
+    /// <inheritdoc/>
+    public Task<FleetAnswer> SetHaltAsync(SetHalt request, CancellationToken cancellation) =>
+        SetAsync(record => record with { Halt = request.Halted ? new Halt(request.By, request.Reason, time.GetUtcNow()) : null });
+
+    /// <inheritdoc/>
+    public Task<FleetAnswer> SetLimitsAsync(MigrationLimits limits, CancellationToken cancellation) =>
+        SetAsync(record => record with { Limits = limits });
+
+    /// <inheritdoc/>
+    public Task<FleetAnswer> ChangeMemberAsync(
+        NodeId node, MemberChange change, string by, string reason, CancellationToken cancellation) =>
+        RequestAsync(r => r, (ledger, view) => MoveRequests.ChangeMember(ledger, view, node, change));
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<NodeDiagnosis>> DiagnoseAsync(CancellationToken cancellation)
+    {
+        // New connections, because open ones survive a changed password or certificate.
+        using var client = new ClusterClient(access, time);
+        return await client.SurveyAsync(Ledger?.Record.Nodes ?? [], PollDepth.Jobs | PollDepth.Rights, cancellation) is { } topology
+            ? Diagnosis.Of(topology, access.User)
+            : [new NodeDiagnosis(access.Seeds[0].ToString(), "unknown", "", [new Finding(FindingLevel.Watching, client.Problem)])];
+    }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<MonitorCost> Estimate(MonitorLimits limits) =>
+        known is { } now ? MonitorWindow.Estimate(now.View, now.Readings, capacity, limits) : [];
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<MonitorResult>?> CaptureAsync(MonitorLimits limits, CancellationToken cancellation) =>
+        known is { } now ? await monitor.CaptureAsync(now.View, limits, cancellation) : [];
+
+    public void Dispose() => gate.Dispose();
+
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private Task<FleetAnswer> SetAsync(Func<ClusterRecord, ClusterRecord> change) =>
+        RequestAsync(r => r, (ledger, _) => (ledger with { Record = change(ledger.Record) }, FleetAnswer.Accept()));
+
+    private async Task<T> RequestAsync<T>(Func<FleetAnswer, T> refuse, Func<Ledger, ClusterView, (Ledger, T)> rule)
+    {
+        if (known is null)
+        {
+            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, "The cluster has not answered yet. Try again when it does."));
+        }
+
+        try
+        {
+            var result = await UpdateAsync(rule);
+            Requested?.Invoke();
+            return result;
+        }
+        catch (Exception e) when (e is DbException or DbUpdateException)
+        {
+            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, $"The journal cannot be written: {e.GetBaseException().Message}"));
+        }
+    }
+
+    private async Task<T> LockedAsync<T>(Func<Task<T>> work)
+    {
+        await gate.WaitAsync();
+        try
+        {
+            return await work();
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
+
+    private async Task CommitAsync(Known next)
+    {
+        await journal.SaveAsync(Ledger, next.Ledger);
+        known = next;
+        state = FleetStates.Of(next.View, next.Ledger, next.Readings, capacity, Policy);
+        Changed?.Invoke();
+    }
+
+    private sealed record Known(ClusterView View, Ledger Ledger, LoadReadings Readings);
+}

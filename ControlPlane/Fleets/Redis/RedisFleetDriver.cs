@@ -1,0 +1,139 @@
+using System.Collections.Immutable;
+using System.Data.Common;
+using System.Security.Cryptography;
+using System.Threading.Channels;
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>The one loop that talks to the cluster: it polls, reports the load and runs the moves.</summary>
+internal sealed partial class RedisFleetDriver(
+    RedisFleet fleet, ClusterClient client, LoadPoller load, MoveDriver moves, RedisOptions options, DataFolder folder, TimeProvider time,
+    ILogger<RedisFleetDriver> log) : BackgroundService
+{
+    private const int Segments = 1024;
+
+    /// <summary>While moves are open the cluster is polled this often per dozen nodes.</summary>
+    private static readonly TimeSpan MoveTick = TimeSpan.FromMilliseconds(200);
+
+    private readonly Channel<bool> requests = Channel.CreateBounded<bool>(
+        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private IReadOnlyList<FleetAlert> logged = [];
+
+    /// <summary>Refuses to start on a wrong address, password, certificate or data folder.</summary>
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await fleet.LoadAsync(cancellationToken);
+        await client.CheckSeedsAsync(fleet.Ledger?.Record.Nodes ?? [], folder.Path, cancellationToken);
+        fleet.Requested += () => requests.Writer.TryWrite(true);
+        await base.StartAsync(cancellationToken);
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        var (period, loadPolled) = (TimeSpan.FromMilliseconds(options.PollMs), (long?)null);
+        while (true)
+        {
+            var isLoadDue = loadPolled is not { } at || time.GetElapsedTime(at) >= 0.98 * period;
+            loadPolled = isLoadDue ? time.GetTimestamp() : loadPolled;
+            var goesOn = false;
+            try
+            {
+                goesOn = await PollAsync(isLoadDue, stopping);
+            }
+            catch (Exception e) when (e is DbException or DbUpdateException)
+            {
+                NotStored(log, e.GetBaseException().Message);
+            }
+
+            LogAlerts();
+            var untilLoad = period - time.GetElapsedTime(loadPolled!.Value);
+            var tick = fleet.Ledger?.Open.Any() == true ? MoveTick * Math.Max(1, fleet.State.Nodes.Count / 12.0) : untilLoad;
+            await WaitAsync(goesOn ? TimeSpan.Zero : tick < untilLoad ? tick : untilLoad, stopping);
+        }
+    }
+
+    /// <summary>True if the next poll should follow at once.</summary>
+    private async Task<bool> PollAsync(bool withLoad, CancellationToken stopping)
+    {
+        var hasMoves = fleet.Ledger?.Open.Any() == true;
+        var depth = (withLoad ? PollDepth.Load : 0) | (hasMoves ? PollDepth.Jobs : 0);
+        if (await client.SurveyAsync(fleet.Ledger?.Record.Nodes ?? [], depth, stopping) is not { } topology)
+        {
+            fleet.ShowUnreachable(client.Problem);
+            return false;
+        }
+
+        var isFirst = fleet.State.ClusterId.Length == 0;
+        var view = await fleet.ObserveAsync(topology, time.GetUtcNow(), Adopt);
+        if (isFirst)
+        {
+            Found(log, view.Shards.Length, view.Shards.Sum(s => s.Replicas.Length), fleet.State.AdviceOnly ?? "Approved plans move slots.");
+        }
+
+        if (folder.Bind(fleet.State.ClusterId, view.Map.SegmentCount) is { } problem)
+        {
+            throw new StartupException(problem);
+        }
+
+        load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
+        if (withLoad)
+        {
+            await fleet.ShowAsync(await load.ReportAsync(fleet.State.ClusterId, view, stopping));
+        }
+
+        // Only a poll that read the job lists may decide on moves.
+        return hasMoves && await moves.TurnAsync(view, stopping);
+    }
+
+    private Ledger Adopt() => new(
+        new ClusterRecord(ClusterRecord.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true)),
+        SlotLayout.Even(folder.FixSegmentCount(Segments)), ImmutableSortedDictionary<ulong, SlotMove>.Empty);
+
+    private async Task WaitAsync(TimeSpan wait, CancellationToken stopping)
+    {
+        using var timeout = new CancellationTokenSource(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stopping);
+        await ((Task)requests.Reader.ReadAsync(either.Token).AsTask()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stopping.ThrowIfCancellationRequested();
+    }
+
+    private void LogAlerts()
+    {
+        var alerts = fleet.State.Alerts;
+        foreach (var alert in alerts.ExceptBy(logged.Select(a => a.Title), a => a.Title))
+        {
+            Raised(log, alert.Title, alert.Detail);
+        }
+
+        foreach (var alert in logged.ExceptBy(alerts.Select(a => a.Title), a => a.Title))
+        {
+            Cleared(log, alert.Title);
+        }
+
+        logged = alerts;
+    }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Found {Primaries} primaries and {Replicas} replicas. {Mode}")]
+    private static partial void Found(ILogger logger, int primaries, int replicas, string mode);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Title}. {Detail}")]
+    private static partial void Raised(ILogger logger, string title, string detail);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "Resolved: {Title}")]
+    private static partial void Cleared(ILogger logger, string title);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The database cannot be written ({Reason}). No job starts until it can")]
+    private static partial void NotStored(ILogger logger, string reason);
+}

@@ -1,0 +1,73 @@
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>How a Valkey or Redis Cluster is reached and steered. Section "Redis".</summary>
+internal sealed class RedisOptions
+{
+    public const string Section = "Redis";
+
+    /// <summary>"host:port", "redis://…" or "rediss://…", separated by commas. The other nodes are found through them.</summary>
+    public string Seeds { get; set; } = "";
+
+    /// <summary>The ACL user; empty for the default user.</summary>
+    public string User { get; set; } = "";
+
+    /// <summary>Meant for the environment. It has no flag, since other users can read a command line.</summary>
+    public string Password { get; set; } = "";
+
+    public string PasswordFile { get; set; } = "";
+
+    /// <summary>
+    /// PEM file with the certificates that sign the servers'. Turns TLS on. Empty: the system's, with a check of the name.
+    /// </summary>
+    public string Ca { get; set; } = "";
+
+    /// <summary>PEM file with the client certificate. Turns TLS on.</summary>
+    public string Certificate { get; set; } = "";
+
+    public string Key { get; set; } = "";
+
+    /// <summary>"announced=reachable" pairs, separated by commas. Both sides are "host:port", or both are hosts.</summary>
+    public string Map { get; set; } = "";
+
+    /// <summary>Without it, nothing on the cluster is changed.</summary>
+    public bool AllowMoves { get; set; }
+
+    /// <summary>Move slots from Valkey servers with I/O threads, although such moves can fail.</summary>
+    public bool AllowIoThreads { get; set; }
+
+    /// <summary>Milliseconds between two polls of the load, 250..30000.</summary>
+    public int PollMs { get; set; } = 5000;
+
+    /// <summary>The capacity of a server's main thread, 1..1000. Lower it for servers with a CPU limit.</summary>
+    public int NodeCpuMillicores { get; set; } = 1000;
+
+    /// <summary>The capacity of a server's network, in and out together; 0 is unlimited. The default is 10 Gbit/s.</summary>
+    public long NetworkBytesPerSecond { get; set; } = 1_250_000_000;
+
+    /// <summary>The limit for each step of a move: waiting for the checks, copying, and confirming. 1..86400.</summary>
+    public int MoveDeadlineSeconds { get; set; } = 600;
+
+    /// <summary>Validates the numbers. Addresses and files are validated when they are read.</summary>
+    public IEnumerable<string> Problems()
+    {
+        if (PollMs is < 250 or > 30_000)
+        {
+            yield return $"Redis:PollMs {PollMs} is outside 250..30000.";
+        }
+
+        if (NodeCpuMillicores is < 1 or > 1000)
+        {
+            yield return $"--node-cpu {NodeCpuMillicores} is outside 1..1000: a Valkey or Redis server runs commands on one core.";
+        }
+
+        if (NetworkBytesPerSecond < 0)
+        {
+            yield return $"Redis:NetworkBytesPerSecond {NetworkBytesPerSecond} is negative. Use 0 for no limit.";
+        }
+
+        if (MoveDeadlineSeconds is < 1 or > 86_400)
+        {
+            yield return $"Redis:MoveDeadlineSeconds {MoveDeadlineSeconds} is outside 1..86400.";
+        }
+    }
+}

@@ -1,0 +1,17 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>Adds the fleet for a Valkey or Redis Cluster.</summary>
+internal static class RedisRegistration
+{
+    public static IServiceCollection AddRedisFleet(this IServiceCollection services, RedisOptions options, FleetOptions fleet) => services
+        .AddSingleton(options)
+        .AddSingleton(new RedisAccess(options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System.GetUtcNow()))
+        .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySizes>()
+        .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
+        .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())
+        .AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>();
+}

@@ -1,0 +1,63 @@
+using System.CommandLine;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Redis;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Hosting;
+
+/// <summary>"doctor": checks every node of a Valkey or Redis Cluster and prints the lines that mend it. It changes nothing.</summary>
+internal static class DoctorCommand
+{
+    public static Command Create()
+    {
+        var command = new Command(
+            "doctor", "Checks a Valkey or Redis Cluster for watching and for moves. Exit code 0: ready; 1: something is missing.");
+        var options = RunOptions.ForRedis(command);
+        command.SetAction((parsed, cancellation) => RunAsync(options.Given(parsed), Console.Out, cancellation));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, TextWriter output, CancellationToken cancellation)
+    {
+        using var configuration = new ConfigurationManager();
+        configuration.AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"), optional: true);
+        HostSettings.AddConfiguration(configuration, flags);
+        var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
+        var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
+        var access = new RedisAccess(options, timeout, TimeProvider.System.GetUtcNow());
+        if (access.Seeds.Count == 0)
+        {
+            throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.");
+        }
+
+        using var client = new ClusterClient(access, TimeProvider.System);
+        await client.CheckSeedsAsync([], "", cancellation);
+        var topology = await client.SurveyAsync([], PollDepth.Jobs | PollDepth.Rights, cancellation)
+            ?? throw new StartupException(client.Problem);
+        var nodes = Diagnosis.Of(topology, access.User);
+        foreach (var line in nodes.SelectMany(Lines))
+        {
+            await output.WriteLineAsync(string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)));
+        }
+
+        var faulty = nodes.Count(n => n.Findings.Any(f => f.Level != FindingLevel.Note));
+        await output.WriteLineAsync(faulty == 0
+            ? $"All {nodes.Count} nodes are ready." : $"{faulty} of {nodes.Count} nodes need attention.");
+        return faulty == 0 ? 0 : 1;
+    }
+
+    private static IEnumerable<string> Lines(NodeDiagnosis node) => node.Findings
+        .SelectMany(f => new[] { $"  {Label(f.Level)}: {f.Problem}", f.Fix is null ? null : $"    {f.Fix}" }).OfType<string>()
+        .Prepend($"{node.Node} ({node.Role}, {(node.Version.Length > 0 ? node.Version : "no answer")})"
+            + (node.Findings.Count == 0 ? ": ok" : ""));
+
+    private static string Label(FindingLevel level) => level switch
+    {
+        FindingLevel.Watching => "watching",
+        FindingLevel.Moves => "moves",
+        _ => "note",
+    };
+}
