@@ -100,6 +100,7 @@ public sealed class ApiServer : IAsyncLifetime
         app.MapSecurity();
         app.MapApi();
         HeatmapEndpoint.Map(app);
+        SharedEndpoints.Use(app);
         await app.StartAsync();
         var keys = app.Services.GetRequiredService<ApiKeyStore>();
         foreach (var role in Roles.All)

@@ -14,7 +14,7 @@ public sealed class WhatIfDeskTests : IDisposable
     private readonly PlanWorld world = new();
     private readonly WhatIfDesk desk;
 
-    public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3 });
+    public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3, ForecastMinutes = 240 });
 
     [Fact]
     public async Task A_replay_compares_its_policies_on_the_same_history()
