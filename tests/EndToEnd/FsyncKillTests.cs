@@ -28,7 +28,7 @@ public sealed class FsyncKillTests(ITestOutputHelper output)
         var (first, most) = (Number("SHARDCONSOLE_SOAK_FIRST") ?? 1, Number("SHARDCONSOLE_SOAK_FSYNCS"));
         var places = most is { } last ? [.. Enumerable.Range(first, last - first + 1)] : Enumerable.Range(0, Sampled).Select(i => i == 0 ? random.Next(1, 8) : random.Next(1, LastFsync + 1)).ToList();
         await using var cluster = await TestCluster.StartAsync(nodes);
-        var writer = LoadWriter.Start(cluster, Enumerable.Range(0, 40).Select(i => $"fsync:{i}"));
+        var writer = LoadWriter.Start(cluster, Enumerable.Range(0, 40).Select(i => $"fsync:{i}"), fullSpeed: true);
         foreach (var place in places)
         {
             var victim = cluster.Nodes[random.Next(nodes)];

@@ -10,11 +10,10 @@ public sealed class HeldPhaseTests
     [Fact]
     public async Task While_it_verifies_a_move_is_paused_resumed_and_cancelled_and_a_paused_one_stays_so_over_a_restart_of_all_nodes()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartWithFailpointAsync(3, "cutover.allow:error");
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await cluster.Admin.LimitAsync(TestCluster.Patient);
         await move.FillAsync(1 << 18);
-        await RestartAsync(cluster, "cutover.allow:error");
         var writer = LoadWriter.Start(cluster, [.. move.Keys(10, "v"), .. move.KeysElsewhere(10)]);
 
         var cancelled = await BeginAsync(cluster, move, 1);
@@ -31,7 +30,7 @@ public sealed class HeldPhaseTests
         var paused = await BeginAsync(cluster, move, 2);
         await cluster.WaitForMigrationAsync(paused, "verifies", m => m.Phase == MigrationPhase.Verifying);
         await AcceptedAsync(cluster, paused, "pause");
-        await RestartAsync(cluster, "");
+        await RestartAsync(cluster);
         await writer.WaitForMoreAsync(50);
         Assert.True(await cluster.Admin.FindMigrationAsync(paused) is { Phase: MigrationPhase.Verifying, Paused: true });
         await AcceptedAsync(cluster, paused, "resume");
@@ -44,11 +43,10 @@ public sealed class HeldPhaseTests
     [Fact]
     public async Task While_it_is_cut_over_a_move_can_only_be_cancelled_and_its_source_serves_again()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartWithFailpointAsync(3, "cutover.commit:error");
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 18);
         await cluster.Admin.LimitAsync(TestCluster.Patient);
-        await RestartAsync(cluster, "cutover.commit:error");
         var writer = LoadWriter.Start(cluster, move.KeysElsewhere(10));
 
         var held = await BeginAsync(cluster, move, 1);
@@ -101,12 +99,12 @@ public sealed class HeldPhaseTests
         }
     }
 
-    private static async Task RestartAsync(TestCluster cluster, string failpoint)
+    private static async Task RestartAsync(TestCluster cluster)
     {
         foreach (var node in cluster.Nodes)
         {
             await node.TerminateAsync();
-            node.Start(failpoint);
+            node.Start();
             await cluster.WaitUntilServingAsync();
         }
     }

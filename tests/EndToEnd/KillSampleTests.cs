@@ -32,7 +32,7 @@ public sealed class KillSampleTests(ITestOutputHelper output)
 
         // Retention of a second: long enough to be met, and the way back is not what is tested here. One attempt at a move: the next round moves the same segment.
         await cluster.Admin.LimitAsync(MigrationLimits.Default with { NodeBytesPerSecond = 1_000_000, ClusterBytesPerSecond = 1_000_000, RetainSeconds = 1, CutOverLimitMs = 5000, CutOverAttempts = 1 });
-        var writer = LoadWriter.Start(cluster, [.. move.Keys(20, "r"), .. move.KeysElsewhere(10)]);
+        var writer = LoadWriter.Start(cluster, [.. move.Keys(20, "r"), .. move.KeysElsewhere(10)], fullSpeed: true);
         var rounds = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked) ? asked : Rounds;
         for (var round = 1; round <= rounds; round++)
         {

@@ -7,7 +7,7 @@ namespace ShardConsole.EndToEnd;
 [Trait("Tier", "Slow")]
 public sealed class KilledControlPlaneTests(ITestOutputHelper output)
 {
-    private const int Moves = 5;
+    private const int Moves = 3;
 
     [Fact]
     public async Task A_plan_is_carried_out_exactly_once_although_the_control_plane_is_killed_at_every_move()

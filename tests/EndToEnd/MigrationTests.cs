@@ -21,7 +21,7 @@ public sealed class MigrationTests
         await using var cluster = await TestCluster.StartAsync(3);
         var move = await SegmentMove.PickAsync(cluster);
         await cluster.Admin.LimitAsync(Fast);
-        var writer = LoadWriter.Start(cluster, [.. move.Keys(40, "m"), .. move.KeysElsewhere(20)]);
+        var writer = LoadWriter.Start(cluster, [.. move.Keys(40, "m"), .. move.KeysElsewhere(20)], fullSpeed: true);
         await writer.WaitForMoreAsync(200);
         var before = await cluster.MapAsync();
         var id = await move.StartAsync();

@@ -63,7 +63,7 @@ public sealed class MovesAndRestTests
 
         // So slowly that there are moves in all phases at each restart.
         await cluster.Admin.LimitAsync(TestCluster.Patient with { RetainSeconds = 5, NodeBytesPerSecond = 300_000, ClusterBytesPerSecond = 300_000, CutOverAttempts = 1 });
-        var writer = LoadWriter.Start(cluster, segments.SelectMany(s => Keys.In(s, map.SegmentCount, 1, "w")));
+        var writer = LoadWriter.Start(cluster, segments.SelectMany(s => Keys.In(s, map.SegmentCount, 1, "w")), fullSpeed: true);
         var moves = new List<ulong>();
         foreach (var (number, segment) in segments.Index())
         {

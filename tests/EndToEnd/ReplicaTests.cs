@@ -20,7 +20,7 @@ public sealed class ReplicaTests
         Assert.Contains(groups, s => s.PreferredLeader == leaving);
         Assert.Contains(groups, s => s.PreferredLeader != leaving);
 
-        var writer = LoadWriter.Start(cluster, keys, writers: 8);
+        var writer = LoadWriter.Start(cluster, keys, writers: 8, fullSpeed: true);
         await writer.WaitForMoreAsync(300);
         foreach (var shard in groups)
         {
@@ -69,7 +69,7 @@ public sealed class ReplicaTests
         var id = (await cluster.Admin.StateAsync(joined)).Node;
 
         var keys = Enumerable.Range(0, map.SegmentCount).Where(i => i % 16 == 0).SelectMany(i => Keys.In(new SegmentId((ushort)i), map.SegmentCount, 1, "w")).ToList();
-        var writer = LoadWriter.Start(cluster, keys, writers: 8);
+        var writer = LoadWriter.Start(cluster, keys, writers: 8, fullSpeed: true);
         await writer.WaitForMoreAsync(300);
         Assert.Equal("not-empty", (await cluster.Admin.ChangeMemberAsync(leaving, "leave")).Error);
         Assert.True((await cluster.Admin.ChangeMemberAsync(leaving, "drain")).Accepted);

@@ -11,11 +11,10 @@ public sealed class RetriedMoveTests
     [Fact]
     public async Task A_cut_over_that_takes_too_long_is_tried_again_after_all_nodes_were_killed_and_no_write_is_lost()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartWithFailpointAsync(3, "cutover.commit:error");
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(3 << 20);
         await cluster.Admin.LimitAsync(TestCluster.Patient with { RetainSeconds = 0 });
-        await RestartAsync(cluster, "cutover.commit:error");
         var writer = LoadWriter.Start(cluster, [.. move.Keys(10, "r"), .. move.KeysElsewhere(10)]);
 
         // It lasts too long as soon as the limit is short again. The second attempt is not about slowness: until the limit is long, it copies.
@@ -49,11 +48,10 @@ public sealed class RetriedMoveTests
     [Fact]
     public async Task When_the_attempts_are_used_up_the_source_goes_on_serving_and_the_last_one_says_so()
     {
-        await using var cluster = await TestCluster.StartAsync(3);
+        await using var cluster = await TestCluster.StartWithFailpointAsync(3, "cutover.commit:error");
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 18);
         await cluster.Admin.LimitAsync(MigrationLimits.Default with { CutOverAttempts = 2 });
-        await RestartAsync(cluster, "cutover.commit:error");
 
         var first = await cluster.WaitForMigrationAsync(await move.StartAsync(), "is given up", m => m.RetriedBy != 0);
         var last = await cluster.WaitForMigrationAsync(first.RetriedBy, "ends", m => m.Phase.IsEnded());
@@ -62,15 +60,5 @@ public sealed class RetriedMoveTests
         Assert.Equal(move.From, (await cluster.MapAsync()).OwnerOf(move.Segment));
         await move.VerifyFillAsync();
         await cluster.WaitUntilOnlyOwnersHoldAsync();
-    }
-
-    private static async Task RestartAsync(TestCluster cluster, string failpoint)
-    {
-        foreach (var node in cluster.Nodes)
-        {
-            await node.TerminateAsync();
-            node.Start(failpoint);
-            await cluster.WaitUntilServingAsync();
-        }
     }
 }

@@ -19,7 +19,8 @@ public sealed class SmokeTests
         var segments = Enumerable.Range(0, owners.Count).DistinctBy(s => owners[s]).Take(3).ToList();
         var keys = Enumerable.Range(0, int.MaxValue).Select(i => $"key:{i}")
             .Where(key => segments.Contains(Slot.Of(Encoding.ASCII.GetBytes(key)) * owners.Count / Slot.Count)).Take(30);
-        var load = LoadWriter.Start([.. members.Select(m => new Uri($"tcp://{m.GetProperty("address")}").Port)], keys, writers: 1);
+        var load = LoadWriter.Start(
+            [.. members.Select(m => new Uri($"tcp://{m.GetProperty("address")}").Port)], keys, writers: 1, fullSpeed: true);
         await load.WaitForMoreAsync(60);
 
         var plan = (await rest.PostAsync("/api/v1/plans", new { segments, together = true })).GetProperty("id").GetString()!;

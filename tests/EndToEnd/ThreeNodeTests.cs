@@ -180,7 +180,7 @@ public sealed class ThreeNodeTests
     {
         await using var cluster = await TestCluster.StartAsync(3);
         await cluster.WaitUntilSettledAsync();
-        var writer = LoadWriter.Start(cluster, KeysOfAllSegments(1024).Where((_, i) => i % 32 == 0));
+        var writer = LoadWriter.Start(cluster, KeysOfAllSegments(1024).Where((_, i) => i % 32 == 0), fullSpeed: true);
         foreach (var node in cluster.Nodes)
         {
             await writer.WaitForMoreAsync(200);

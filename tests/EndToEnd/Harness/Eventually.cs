@@ -9,6 +9,7 @@ internal static class Eventually
     public static readonly TimeSpan Guard = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan SlowestPoll = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Ends when the condition holds. A look that fails (a node is down) counts as not yet.</summary>
     /// <param name="what">What is waited for, for the failure's message.</param>
@@ -37,7 +38,9 @@ internal static class Eventually
                 last = e;
             }
 
-            await Task.Delay(Look);
+            // Each poll costs the servers CPU, so a long wait polls less often.
+            var tenth = TimeProvider.System.GetElapsedTime(begin) / 10;
+            await Task.Delay(TimeSpan.FromTicks(Math.Clamp(tenth.Ticks, Look.Ticks, SlowestPoll.Ticks)));
         }
 
         throw new TimeoutException($"Waited {Guard.TotalSeconds:0} s for: {what}. Last failure: {last?.Message ?? "none"}.\n{evidence?.Invoke()}");

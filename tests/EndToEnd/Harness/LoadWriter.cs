@@ -11,17 +11,26 @@ namespace ShardConsole.EndToEnd.Harness;
 internal sealed class LoadWriter
 {
     private const int Readers = 2;
+    private const int WriterPauseMs = 25;
+    private const int ReaderPauseMs = 15;
+
+    /// <summary>Writes at full speed after a wait has ended, so that the fault that a test injects next meets writes in flight.</summary>
+    private const int BurstWrites = 100;
+
     private readonly IReadOnlyList<int> ports;
     private readonly List<State> states;
     private readonly CancellationTokenSource stop = new();
     private readonly Task work;
     private readonly ConcurrentQueue<string> doubts = [];
     private readonly ConcurrentQueue<string> impossible = [];
+    private readonly bool fullSpeed;
     private long acknowledged;
+    private long burstUntil;
 
-    private LoadWriter(IReadOnlyList<int> ports, IEnumerable<string> keys, int writers)
+    private LoadWriter(IReadOnlyList<int> ports, IEnumerable<string> keys, int writers, bool fullSpeed)
     {
         this.ports = ports;
+        this.fullSpeed = fullSpeed;
         states = [.. keys.Select(k => new State(k))];
         work = Task.WhenAll([
             .. Enumerable.Range(0, writers).Select(w => Task.Run(() => WriteAsync([.. states.Where((_, i) => i % writers == w)]))),
@@ -37,17 +46,24 @@ internal sealed class LoadWriter
     /// <summary>True when a write was answered in a way that it must not be; <see cref="StopAndVerifyAsync"/> says how.</summary>
     public bool HasFailed => work.IsFaulted;
 
-    public static LoadWriter Start(TestCluster cluster, IEnumerable<string> keys, int writers = 4) =>
-        Start([.. cluster.Nodes.Select(n => n.ClientPort)], keys, writers);
+    /// <summary>Clients that never pause use all free CPU while a test waits for an election or a restart.</summary>
+    private bool IsPaced => !fullSpeed && Acknowledged >= Volatile.Read(ref burstUntil);
+
+    public static LoadWriter Start(TestCluster cluster, IEnumerable<string> keys, int writers = 4, bool fullSpeed = false) =>
+        Start([.. cluster.Nodes.Select(n => n.ClientPort)], keys, writers, fullSpeed);
 
     /// <param name="ports">Client ports of nodes that stay; others are found through them.</param>
-    public static LoadWriter Start(IReadOnlyList<int> ports, IEnumerable<string> keys, int writers = 4) => new(ports, keys, writers);
+    /// <param name="fullSpeed">False: the clients pause between commands, except during and just after <see cref="WaitForMoreAsync"/>.</param>
+    public static LoadWriter Start(IReadOnlyList<int> ports, IEnumerable<string> keys, int writers = 4, bool fullSpeed = false) =>
+        new(ports, keys, writers, fullSpeed);
 
     /// <summary>Ends when that many more writes are acknowledged.</summary>
-    public Task WaitForMoreAsync(int count)
+    public async Task WaitForMoreAsync(int count)
     {
         var until = Acknowledged + count;
-        return Eventually.TrueAsync($"{count} more acknowledged writes", () => Task.FromResult(work.IsFaulted || Acknowledged >= until));
+        Volatile.Write(ref burstUntil, long.MaxValue);
+        await Eventually.TrueAsync($"{count} more acknowledged writes", () => Task.FromResult(work.IsFaulted || Acknowledged >= until));
+        Volatile.Write(ref burstUntil, Acknowledged + BurstWrites);
     }
 
     /// <summary>Stops writing and checks every key.</summary>
@@ -90,7 +106,7 @@ internal sealed class LoadWriter
                 state.Saw(value);
             }
 
-            await Task.Delay(fate == Fate.Replied ? 1 : 20);
+            await Task.Delay(fate != Fate.Replied ? 20 : IsPaced ? ReaderPauseMs : 1);
         }
     }
 
@@ -108,6 +124,10 @@ internal sealed class LoadWriter
                     Assert.Equal("+OK", reply!.ToString());
                     state.Acknowledged = state.Sent;
                     Interlocked.Increment(ref acknowledged);
+                    if (IsPaced && !stop.IsCancellationRequested)
+                    {
+                        await Task.Delay(WriterPauseMs);
+                    }
                 }
                 else if (!stop.IsCancellationRequested)
                 {

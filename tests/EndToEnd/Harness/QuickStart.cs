@@ -15,5 +15,17 @@ internal static class QuickStart
 
         // The runtime's default of 100 ms, in hexadecimal.
         Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "64");
+
+        // Optimize a method after 1024 calls instead of 30. For most methods of a short-lived process it never pays.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "400");
+
+        // Saves remapping a page for each compiled method.
+        Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
+
+        // Idle pool threads that spin take the cores from the other processes.
+        Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
+
+        // For the compiler of the install tests. Both programs have it off already.
+        Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
     }
 }

@@ -38,7 +38,13 @@ internal sealed class TestCluster : IAsyncDisposable
     public string Output => string.Join('\n', Nodes.Select(n => n.Output));
 
     /// <summary>Starts a cluster and waits until all of its shards are led.</summary>
-    public static async Task<TestCluster> StartAsync(int count, int? replicationFactor = null, int shardsPerNode = 2, params string[] more)
+    public static Task<TestCluster> StartAsync(int count, int? replicationFactor = null, int shardsPerNode = 2, params string[] more) =>
+        LaunchAsync(count, replicationFactor, shardsPerNode, failpoint: "", more);
+
+    /// <summary>The same, with a failpoint armed on every node until it is restarted.</summary>
+    public static Task<TestCluster> StartWithFailpointAsync(int count, string failpoint) => LaunchAsync(count, null, 2, failpoint, []);
+
+    private static async Task<TestCluster> LaunchAsync(int count, int? replicationFactor, int shardsPerNode, string failpoint, string[] more)
     {
         var folder = Directory.CreateTempSubdirectory("shardconsole-").FullName;
         var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
@@ -86,7 +92,7 @@ internal sealed class TestCluster : IAsyncDisposable
         {
             foreach (var node in nodes)
             {
-                node.Start();
+                node.Start(failpoint);
             }
 
             await cluster.WaitUntilServingAsync();

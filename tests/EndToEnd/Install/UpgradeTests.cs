@@ -50,7 +50,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
 
         var segment = new SegmentId(0);
         var keys = Enumerable.Range(0, 200).Select(i => $"load:{i}").Concat(Keys.In(segment, map.SegmentCount, 40, "moving"));
-        var writer = LoadWriter.Start([.. nodes.Select(node => node.ClientPort)], keys);
+        var writer = LoadWriter.Start([.. nodes.Select(node => node.ClientPort)], keys, fullSpeed: true);
         await writer.WaitForMoreAsync(WritesPerStep);
         var owner = map.Shards.First(shard => shard.Id == map.OwnerOf(segment));
         foreach (var node in nodes)
