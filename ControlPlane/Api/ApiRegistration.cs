@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Json;
+using Microsoft.AspNetCore.SignalR;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Endpoints;
@@ -9,6 +11,7 @@ using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Sharding.Queries;
 
 namespace ShardConsole.ControlPlane.Api;
 
@@ -30,14 +33,20 @@ internal static class ApiRegistration
             // Of a misspelt field nobody would know that it was passed over: a plan meant for later would begin at once. The hub takes no objects.
             json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
         });
+        services.AddOptions<JsonOptions>().Configure<IServiceProvider>((json, provider) => NullUnknownFields(json.SerializerOptions, provider));
+        services.AddSingleton<IDoctor, Doctor>();
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddSingleton<ClusterOperations>().AddSingleton<OperationDesk>().AddHostedService(p => p.GetRequiredService<OperationDesk>());
         services.AddProblemDetails();
 
         // Of this hub alone: the console's circuits send more, and one that sends too much is closed.
         services.AddSignalR().AddHubOptions<ClusterHub>(hub => hub.MaximumReceiveMessageSize = 4096).AddJsonProtocol(json => ApiJson.Configure(json.PayloadSerializerOptions));
+        services.AddOptions<JsonHubProtocolOptions>().Configure<IServiceProvider>((json, provider) => NullUnknownFields(json.PayloadSerializerOptions, provider));
         return services.AddCallerLimits(options).AddOpenApiDocument();
     }
+
+    private static void NullUnknownFields(JsonSerializerOptions json, IServiceProvider provider) =>
+        UnknownFields.Configure(json, () => provider.GetRequiredService<IClusterQueries>().Summary().Capabilities);
 
     /// <summary>Puts the answers to errors and the limit of bodies in front of /api, and lets HEAD be asked of everything. Goes before routing and authentication.</summary>
     public static void UseApiErrors(this WebApplication app)
@@ -62,7 +71,8 @@ internal static class ApiRegistration
         AccessCheck.Use(app);
         MatchCheck.Use(app);
         var api = app.MapGroup("/api/v1").RequireAuthorization(Roles.Viewer).DisableAntiforgery()
-            .AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilter<RouteGroupBuilder, BodyFilter>().AddEndpointFilterFactory(QueryFilter.Of).WithMetadata(new IdempotentAttribute());
+            .AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilter<RouteGroupBuilder, BodyFilter>().AddEndpointFilterFactory(QueryFilter.Of)
+            .AddEndpointFilter<RouteGroupBuilder, SupportFilter>().WithMetadata(new IdempotentAttribute());
         ClusterEndpoints.Map(api);
         LoadEndpoints.Map(api);
         PlanEndpoints.Map(api);
@@ -77,6 +87,7 @@ internal static class ApiRegistration
         MemberEndpoints.Map(api);
         ReplicaEndpoints.Map(api);
         IntegrityEndpoints.Map(api);
+        DiagnosisEndpoints.Map(api);
         AuditEndpoints.Map(api);
         OperationEndpoints.Map(api);
         WebhookEndpoints.Map(app);

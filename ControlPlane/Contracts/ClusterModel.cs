@@ -26,8 +26,23 @@ internal sealed record ClusterSummary(
     /// <summary>The fleet exists on paper only: a game day.</summary>
     public bool Simulated => !Capabilities.ServesClients;
 
-    /// <summary>What the fleet offers. Not part of REST.</summary>
-    internal FleetCapabilities Capabilities { get; init; } = FleetCapabilities.All;
+    /// <summary>What the cluster can measure and how it moves data.</summary>
+    public FleetCapabilities Capabilities { get; init; } = FleetCapabilities.All;
+
+    /// <summary>Which optional operations it supports.</summary>
+    public FleetControls Controls { get; init; } = FleetControls.OwnNodes;
+
+    /// <summary>Why plans are advice that an operator carries out with other tools; null if ShardConsole executes them.</summary>
+    public string? AdviceOnly { get; init; }
+
+    /// <summary>Why the load of some segments is estimated; null if all of it is measured.</summary>
+    public string? LoadEstimated { get; init; }
+
+    /// <summary>Why hot keys are unknown, apart from samples of a MONITOR window or an import; null if they are tracked.</summary>
+    public string? HotKeysUnknown { get; init; }
+
+    /// <summary>Problems of the cluster that need an operator.</summary>
+    public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 
     /// <summary>99th percentile of service time over the last minute, ms; NaN while nothing is served.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
@@ -58,6 +73,23 @@ internal sealed record NodeRow(
 
     /// <summary>Where clients reach it, "host:port"; empty while unknown.</summary>
     public string Address { get; init; } = "";
+
+    /// <summary>Slots that it serves as leader or primary.</summary>
+    public int SlotCount { get; init; }
+
+    /// <summary>"primary" or "replica"; null in a cluster without primaries.</summary>
+    public string? Role { get; init; }
+
+    /// <summary>Name of a replica's primary; otherwise null.</summary>
+    public string? ReplicaOf { get; init; }
+
+    /// <summary>The server's own node id, as in CLUSTER NODES; null for ShardConsole's own nodes.</summary>
+    public string? ServerId { get; init; }
+
+    /// <summary>It is being emptied.</summary>
+    public bool Draining { get; init; }
+
+    internal bool IsPrimary => Role == "primary";
 }
 
 /// <summary>A shard as the console shows it. Scores in mcore.</summary>
@@ -75,9 +107,12 @@ internal sealed record ShardRow(
 
     /// <summary>As the peak, with the newest plan that waits or runs; NaN without one.</summary>
     public double PeakAfterPlan { get; init; } = double.NaN;
+
+    /// <summary>Slots that it owns.</summary>
+    public int SlotCount { get; init; }
 }
 
-/// <summary>Something that waits for a person. Kind: "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
+/// <summary>Something that waits for a person. Kind: "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {
     /// <summary>Hash of the plan that may be approved; null for anything else.</summary>
@@ -133,7 +168,11 @@ internal sealed record Overview(
 /// <summary>One segment, for its drawer.</summary>
 internal sealed record SegmentDetail(
     SegmentId Id, int FirstSlot, int LastSlot, ShardId Shard, NodeId Leader, long Keys, long DataBytes, double ReadsPerSecond, double WritesPerSecond,
-    double ScoreNow, double ScorePeak, DateTimeOffset? PeakAt, string Model, double ModelError, LoadSeries Series, IReadOnlyList<HotKeyView> HotKeys, string? PlacementReason);
+    double ScoreNow, double ScorePeak, DateTimeOffset? PeakAt, string Model, double ModelError, LoadSeries Series, IReadOnlyList<HotKeyView> HotKeys, string? PlacementReason)
+{
+    /// <summary>Its slots, as in CLUSTER NODES: "16-31 40". There may be gaps between the first and the last slot.</summary>
+    public string Slots { get; init; } = "";
+}
 
 /// <summary>A key seen often in the sampled query log. Share is of the segment's samples, 0..1.</summary>
 internal sealed record HotKey(string Key, double Share, long Samples);

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.IO.Hashing;
+using System.Text;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.Shared.Cluster;
 
@@ -44,11 +46,30 @@ internal sealed record HotKeyView(int Segment, string? Key, string Hash, double 
     // Half of all, and two standard deviations above what a share that was sampled so often may be off by.
     private const double Half = 0.5;
 
+    /// <summary>The node that measured it; null for a sampled key. A measured key has no counts, and its share is of the segment's load.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Share of that node's time in commands, 0..1; null for a sampled key.</summary>
+    public double? ShareOfNode { get; init; }
+
+    /// <summary>Its slot; null for a sampled key.</summary>
+    public int? Slot { get; init; }
+
     /// <summary>More than half of its segment's accesses are of this key, and that is no chance of the samples: moving the segment moves the heat with it.</summary>
-    public bool SetsThePace => Share > 0 && Share - (2 * Math.Sqrt(Half * Half * Share / Least)) > Half;
+    public bool SetsThePace => Node is not null ? Share > Half : Share > 0 && Share - (2 * Math.Sqrt(Half * Half * Share / Least)) > Half;
 
     /// <summary>As it is told.</summary>
     public static HotKeyView Of(HeavyKey key) => new(key.Segment, key.Key, key.Hash.ToString("x16", CultureInfo.InvariantCulture), key.Sure, key.Count, key.Share);
+
+    /// <summary>A key that a server measured.</summary>
+    public static HotKeyView Of(ServerHotKey key)
+    {
+        var hash = XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key.Key)).ToString("x16", CultureInfo.InvariantCulture);
+        return new(key.Segment, key.Key, hash, double.NaN, double.NaN, key.ShareOfSegment)
+        {
+            Node = key.Node, ShareOfNode = key.ShareOfNode, Slot = key.Slot,
+        };
+    }
 }
 
 /// <summary>What is asked about access patterns.</summary>

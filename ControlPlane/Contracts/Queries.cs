@@ -45,6 +45,9 @@ internal interface IClusterQueries
     /// <summary>The shard map as the nodes last reported it.</summary>
     ShardMap Map();
 
+    /// <summary>The cluster's own grouping of slots into segments; null where segments are equal runs of slots.</summary>
+    SlotLayout? OwnLayout();
+
     IReadOnlyList<NodeRow> Nodes();
 
     IReadOnlyList<ShardRow> Shards();

@@ -7,7 +7,11 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Confidence">0..1.</param>
 internal sealed record SegmentRow(
     SegmentId Id, int FirstSlot, int LastSlot, ShardId Shard, NodeId Leader, long Keys, long DataBytes, double ReadsPerSecond, double WritesPerSecond,
-    double ScoreNow, double ScorePeak, DateTimeOffset? PeakAt, double Confidence);
+    double ScoreNow, double ScorePeak, DateTimeOffset? PeakAt, double Confidence)
+{
+    /// <summary>Its slots, as in CLUSTER NODES: "16-31 40". There may be gaps between the first and the last slot.</summary>
+    public string Slots { get; init; } = "";
+}
 
 /// <summary>All segments at one moment. Safe for concurrent use.</summary>
 internal interface ISegmentList

@@ -164,6 +164,13 @@ internal static class Show
     /// <summary>"1 move", "12 moves".</summary>
     public static string Of(long count, string one, string? many = null) => Count(count) + Nbsp + (count == 1 ? one : many ?? one + "s");
 
+    /// <summary>Slots in the form of CLUSTER NODES as "16–31, 40", cut after <paramref name="most"/> ranges.</summary>
+    public static string Slots(string slots, int most = int.MaxValue)
+    {
+        var ranges = slots.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return ranges.Length == 0 ? Nothing : string.Join(", ", ranges.Take(most)).Replace('-', '–') + (ranges.Length > most ? ", …" : "");
+    }
+
     /// <summary>A state as pages and REST spell it: "alive", "leader".</summary>
     public static string Word(Enum state) => state.ToString().ToLowerInvariant();
 

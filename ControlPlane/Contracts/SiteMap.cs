@@ -25,6 +25,7 @@ internal static class SiteMap
         new("Forecast", "Access patterns", Urls.Patterns, Icons.Material.Outlined.Hub, "t"),
         new("Forecast", "Query-log import", Urls.Import, Icons.Material.Outlined.FileDownload, "i"),
         new("Trust", "Integrity", Urls.Integrity, Icons.Material.Outlined.VerifiedUser, "y"),
+        new("Trust", "Doctor", Urls.Doctor, Icons.Material.Outlined.MedicalServices, "d"),
         new("Trust", "Audit", Urls.Audit, Icons.Material.Outlined.Assignment, "a"),
         new("Manage", "Settings and policies", Urls.Settings, Icons.Material.Outlined.Tune, "s"),
         new("Manage", "Users and API keys", Urls.Access, Icons.Material.Outlined.VpnKey, "u", Roles.Administrator),
@@ -35,6 +36,8 @@ internal static class SiteMap
     /// <summary>The page of a sequence's second key; null where no page has it.</summary>
     public static SitePage? OfKey(string key) => Pages.FirstOrDefault(p => p.Key.Length > 0 && p.Key == key && !p.Outside);
 
-    /// <summary>The pages that a role sees.</summary>
-    public static IEnumerable<SitePage> For(bool administrator) => Pages.Where(p => administrator || p.Role != Roles.Administrator);
+    /// <summary>The pages that a role sees, without those that do not apply to the cluster.</summary>
+    public static IEnumerable<SitePage> For(bool administrator, FleetControls controls) => Pages
+        .Where(p => administrator || p.Role != Roles.Administrator)
+        .Where(p => p.Url switch { Urls.Integrity => controls.ChecksIntegrity, Urls.Doctor => controls.Diagnoses, _ => true });
 }

@@ -315,8 +315,8 @@ public sealed class ActionTests : ConsoleContext
     public void The_menu_lists_only_pages_that_exist_and_those_of_administrators_only_for_them()
     {
         string[] Links(string role) => [.. RenderAs<SideMenu>(role).FindAll("a").Select(a => a.GetAttribute("href")!)];
-        Assert.Equal(SiteMap.For(administrator: false).Select(p => p.Url), Links("viewer"));
-        Assert.Equal(SiteMap.Pages.Select(p => p.Url), Links("administrator"));
+        Assert.Equal(SiteMap.For(administrator: false, FleetControls.OwnNodes).Select(p => p.Url), Links("viewer"));
+        Assert.Equal(SiteMap.Pages.Select(p => p.Url).Where(url => url != Urls.Doctor), Links("administrator"));
         Assert.DoesNotContain(Urls.Access, Links("operator"));
         var routes = typeof(OverviewPage).Assembly.GetTypes().SelectMany(t => t.GetCustomAttributes(typeof(RouteAttribute), false).Cast<RouteAttribute>()).Select(r => r.Template);
         Assert.All(SiteMap.Pages.Where(p => !p.Outside), p => Assert.Contains(p.Url, routes));

@@ -15,7 +15,9 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Live;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.Support;
 
@@ -53,6 +55,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IPatternQueries>(Patterns).AddSingleton<ISeasonQueries>(Patterns);
         Services.AddSingleton<IEventDesk>(Events).AddSingleton<IScoreQueries>(Scores);
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);
+        Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorDesk>(p => new MonitorDesk(Servers, p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton<HeatmapSource>();
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();
@@ -72,6 +75,8 @@ public abstract class ConsoleContext : BunitContext
     // What comes early is seen early, so patience costs nothing; on a busy machine the library's own second is over before a dialog is drawn for the first time.
     [ModuleInitializer]
     internal static void WaitPatiently() => DefaultWaitTimeout = TimeSpan.FromMinutes(3);
+
+    private protected FakeServers Servers { get; } = new();
 
     private protected FakeHorizons Horizons { get; } = new();
 

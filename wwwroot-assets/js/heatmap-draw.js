@@ -1,4 +1,5 @@
 // Draws a frame: cells (one image), furniture (labels, stripes, sums, marks) and the overlay (crosshair, brush, pins).
+import { firstSlot } from "./heatmap-slots.js";
 import { clock, ticks } from "./time-axis.js";
 import { fade, fit, hatch, isDark, nodeColour, ramp, sans, token } from "./tokens.js";
 import { colours, noData, value, word } from "./heatmap-frame.js";
@@ -174,8 +175,9 @@ function rowLabels(context, frame, { plot, Y }) {
     return;
   }
   const slots = marks.slotsPerSegment;
-  const spoken = marks.order === "Keyspace" ? (r) => frame.segment[r] * slots : (r) => frame.segment[r];
-  const every = marks.order === "Keyspace" ? niceStep((frame.segment[frame.rows - 1] - frame.segment[0] + 1) * slots) : 0;
+  const spoken = marks.order === "Keyspace" ? (r) => firstSlot(marks, frame.segment[r]) : (r) => frame.segment[r];
+  // In a cluster's own layout, round slot numbers need not be where their rows are: each label is its row's first slot.
+  const every = marks.order === "Keyspace" && !marks.slots ? niceStep((frame.segment[frame.rows - 1] - frame.segment[0] + 1) * slots) : 0;
   let last = -40;
   let passed = -1;
   for (let r = 0; r < frame.rows; r++) {
@@ -189,7 +191,7 @@ function rowLabels(context, frame, { plot, Y }) {
   context.translate(10, plot.y + plot.h / 2);
   context.rotate(-Math.PI / 2);
   context.textAlign = "center";
-  context.fillText(every ? "slot" : "segment", 0, 0);
+  context.fillText(every ? "slot" : marks.order === "Keyspace" ? "first slot" : "segment", 0, 0);
   context.restore();
 }
 

@@ -9,11 +9,18 @@ export function layout(frame, width, height, zoomed, clip) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
   const right = phone ? 6 : gutter.right;
-  const left = gutter.left + (frame.mode === 2 && frame.marks.order === "Node" && !phone ? peaksWidth : 0);
+  const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && frame.marks.order === "Node" && !phone ? peaksWidth : 0);
   const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h: Math.max(40, height - gutter.top - gutter.bottom) };
   const X = edges(columnWeights(frame, zoomed, clip), plot.w);
   const Y = edges(new Array(frame.rows).fill(1), plot.h);
   return { plot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, sums: { y: plot.y + plot.h + 6, h: sumsHeight }, axisY: plot.y + plot.h + sumsHeight + 12, width, height };
+}
+
+// Extra room where rows are labelled with "host:port" names.
+function namesWidth(marks) {
+  const byNode = marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");
+  if (!byNode || !marks.hasPrimaries) return 0;
+  return Math.min(200, Math.max(0, ...marks.nodes.map((node) => 8 * node.name.length - 46)));
 }
 
 // Unzoomed, the forecast keeps about 40 % of the width, and its hours are a little wider than its five minutes. Zoomed, time is linear.

@@ -1,4 +1,5 @@
 // Reading the heatmap: the cell under pointer or cursor, its facts, its words and the tip beside it.
+import { firstSlot, slotWords } from "./heatmap-slots.js";
 import { clock, span } from "./time-axis.js";
 import { nodeColour, ramp, token } from "./tokens.js";
 import { colours, exactly, noData } from "./heatmap-frame.js";
@@ -17,7 +18,7 @@ export class HeatmapReading extends HeatmapCanvas {
     const { marks, segment, shard, leader } = this.frame;
     if (marks.rows === "Nodes") return marks.nodes[leader[r]]?.name ?? "none";
     if (marks.rows === "Shards") return this.shardName(shard[r]);
-    return marks.order === "Keyspace" ? segment[r] * marks.slotsPerSegment : segment[r];
+    return marks.order === "Keyspace" ? firstSlot(marks, segment[r]) : segment[r];
   }
 
   shardName(shard) { return `s-${String(shard).padStart(2, "0")}`; }
@@ -95,7 +96,6 @@ export class HeatmapReading extends HeatmapCanvas {
     if (!this.cell || !this.frame) return;
     const { frame, tip } = this;
     const facts = this.facts(this.cell);
-    const slots = frame.marks.slotsPerSegment;
     const node = frame.marks.nodes[facts.leader]?.name ?? "none";
     tip.replaceChildren();
     const head = make("div", "hm-tip-head", tip);
@@ -115,9 +115,9 @@ export class HeatmapReading extends HeatmapCanvas {
     if (facts.band) row("80 % band", `${short(facts.band[0])} – ${short(facts.band[1])}`);
     if (Number.isFinite(facts.before)) row("Same time yesterday", this.amount(facts.before));
     if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
-    else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${facts.segment * slots}–${facts.segment * slots + slots - 1}`);
+    else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${slotWords(frame.marks, facts.segment)}`);
     else row("Segments", `highest of ${this.listed(this.rowSegments(this.cell.r))}`);
-    const owner = row("Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
+    const owner = row(frame.marks.hasPrimaries ? "Shard, primary" : "Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
     make("i", "dot", owner).style.background = nodeColour(facts.leader);
     owner.append(node + (facts.move ? `, was ${facts.move.from}` : ""));
     if (facts.spot) row("Hot spot", `${passes(facts.spot, frame.now)}, ${peak(facts.spot, frame.now)}`, "warn");

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace ShardConsole.ControlPlane.Api.Answers;
 
 /// <summary>Some rows of a longer list.</summary>
@@ -6,6 +8,10 @@ namespace ShardConsole.ControlPlane.Api.Answers;
 /// <param name="Cursor">What the next page is asked with (?cursor=); null on the last page. It stays right while rows are added.</param>
 internal sealed record Page<T>(IReadOnlyList<T> Items, long? Next, int? Total, string? Cursor = null) : IPage
 {
+    /// <summary>Why the cluster cannot tell what belongs in this list; left out if it can.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Unknown { get; init; }
+
     /// <inheritdoc/>
     Type IPage.RowType => typeof(T);
 

@@ -15,7 +15,8 @@ internal static class ClusterEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/cluster", (IClusterQueries queries) => queries.Summary()).WithTags("cluster").WithName("GetCluster")
-            .WithSummary("The cluster at a glance: epoch, halt, limits, moves, plans that wait, model time");
+            .WithSummary("The cluster at a glance: epoch, halt, limits, moves, plans that wait, model time")
+            .WithDescription("capabilities and controls say what the cluster can measure and do; what it cannot is null elsewhere, or refused with the code \"unsupported\".");
         api.MapGet("/overview", GetOverviewAsync).WithTags("cluster").WithName("GetOverview")
             .WithSummary("The figures of the console's overview: balance, peaks, load with its forecast, what waits for a person")
             .WithDescription("at: a past moment, model time: what had been measured and forecast until then, and in \"fleet\" also what came after it.").Produces<Overview>().ProducesValidationProblem();

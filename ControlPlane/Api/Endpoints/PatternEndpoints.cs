@@ -26,9 +26,10 @@ internal static class PatternEndpoints
             .WithDescription("zone: IANA name of the zone of the hours; UTC where left out.").Produces<SeasonView>().ProducesValidationProblem();
         patterns.MapGet("/transitions", Transitions).WithName("ListTransitions").WithSummary("What comes after a segment on the same connection, most frequent first")
             .WithDescription($"segment: needed. limit: 100 where left out, 10000 at most. {Paging.Words}").Produces<Page<TransitionView>>().ProducesValidationProblem();
-        patterns.MapGet("/hot-keys", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) =>
-                Paged(segment, offset, limit, cursor, http, history, s => queries.HotKeys(s, MaxLimit)))
-            .WithName("ListHotKeys").WithSummary("Keys that are used most, with the error bound of their counts").WithDescription(Words).Produces<Page<HotKeyView>>().ProducesValidationProblem();
+        patterns.MapGet("/hot-keys", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IClusterQueries cluster, IHistoryReader history) =>
+                Paged(segment, offset, limit, cursor, http, history, s => queries.HotKeys(s, MaxLimit), cluster.Summary().HotKeysUnknown))
+            .WithName("ListHotKeys").WithSummary("Keys that are used most, with the error bound of their counts")
+            .WithDescription($"Keys that a server measured come first; they name their node and have no counts. \"unknown\" says why no server does. {Words}").Produces<Page<HotKeyView>>().ProducesValidationProblem();
     }
 
     /// <summary>Seasons of the request rate.</summary>
@@ -61,11 +62,11 @@ internal static class PatternEndpoints
         return check.Refusal ?? Paged(segment, offset, limit, cursor, http, history, s => queries.Transitions(s!.Value));
     }
 
-    private static IResult Paged<T>(int? segment, int? offset, int? limit, string? cursor, HttpContext http, IHistoryReader history, Func<int?, IReadOnlyList<T>> read)
+    private static IResult Paged<T>(int? segment, int? offset, int? limit, string? cursor, HttpContext http, IHistoryReader history, Func<int?, IReadOnlyList<T>> read, string? unknown = null)
     {
         var check = new RequestCheck();
         check.Number("segment", segment, 0, 0, Math.Max(0, history.SegmentCount - 1));
         var paging = Paging.ReadByPlace(check, limit, cursor, offset, 100, MaxLimit);
-        return check.Refusal ?? Results.Ok(paging.ByPlace(read(segment), http));
+        return check.Refusal ?? Results.Ok(paging.ByPlace(read(segment), http) with { Unknown = unknown });
     }
 }

@@ -24,6 +24,7 @@ internal sealed class BodyExamples : IDocumentFilter
     private static readonly Dictionary<string, double> Numbers = new(StringComparer.Ordinal)
     {
         ["comfortZone"] = 0.7, ["quantile"] = 0.9, ["horizonHours"] = 24, ["hysteresis"] = 0.05, ["forecastTolerance"] = 0.35, ["factor"] = 1.4, ["traffic"] = 1.2, ["cutOverLimitMs"] = 500, ["lifeSeconds"] = 3600,
+        ["maxBytes"] = 8_388_608,
     };
 
     /// <inheritdoc/>

@@ -20,13 +20,35 @@ internal static class Banners
     public static bool IsStale(ClusterSummary summary, TimeSpan forecastEvery) =>
         summary.Now - summary.ForecastAt is { } age && age > 2 * forecastEvery && age > summary.ClockFactor * Making;
 
+    /// <summary>Lasting limits of the cluster. Each has its own line, so that a passing banner does not hide it.</summary>
+    public static IEnumerable<Banner> Standing(ClusterSummary summary)
+    {
+        if (summary.LoadEstimated is { } estimated)
+        {
+            yield return new Banner("warn", "Load is estimated.", Show.Sentence(estimated));
+        }
+
+        if (summary.AdviceOnly is { } advice)
+        {
+            yield return new Banner("accent", "Watch only.", Show.Sentence(advice));
+        }
+    }
+
     /// <summary>The banners of this moment; none when all is well.</summary>
     /// <param name="leaderless">How long the meta group has had no leader.</param>
     /// <param name="forecastEvery">Model time between two forecasts.</param>
     public static IReadOnlyList<Banner> Of(ClusterSummary summary, DisplayZone zone, TimeSpan leaderless, TimeSpan forecastEvery)
     {
         var banners = new List<Banner>();
-        if (summary.ClusterId.Length == 0)
+        var hasPrimaries = summary.Capabilities.HasPrimaries;
+        if (hasPrimaries && (summary.ClusterId.Length == 0 || !summary.Reachable))
+        {
+            var cause = summary.Alerts is [var first, ..] ? first.Detail : "ShardConsole keeps trying.";
+            banners.Add(summary.ClusterId.Length == 0
+                ? new Banner(summary.Alerts.Count > 0 ? "err" : "warn", "Not connected to the cluster.", cause)
+                : new Banner("err", "No node answers.", $"Values are the last known ones. {cause}"));
+        }
+        else if (summary.ClusterId.Length == 0)
         {
             banners.Add(new Banner("warn", "No cluster yet.", "It is founded as soon as enough nodes have joined."));
         }
@@ -37,12 +59,12 @@ internal static class Banners
 
         if (summary.Halted)
         {
-            var still = summary.MovesRunning == 0 ? "Nothing begins to move" : $"{Show.Of(summary.MovesRunning, "move")} {(summary.MovesRunning == 1 ? "stands" : "stand")} still";
+            var still = summary.MovesRunning == 0 || !summary.Capabilities.RetainsCopies ? "Nothing begins to move" : $"{Show.Of(summary.MovesRunning, "move")} {(summary.MovesRunning == 1 ? "stands" : "stand")} still";
             var waiting = summary.MovesWaiting == 0 ? "" : $", {summary.MovesWaiting} {(summary.MovesWaiting == 1 ? "waits" : "wait")}";
             banners.Add(new Banner("err", $"Halted{(summary.HaltedBy.Length > 0 ? " by " + summary.HaltedBy : "")}.", $"{still}{waiting}, plans are not applied. Settings are kept."));
         }
 
-        if (summary.Reachable && summary.MetaLeader.Length == 0 && leaderless >= Election)
+        if (!hasPrimaries && summary.Reachable && summary.MetaLeader.Length == 0 && leaderless >= Election)
         {
             banners.Add(new Banner("err", "The meta group has no leader.", "No migration can start, commit or be cancelled until a majority of its voters answers."));
         }

@@ -39,6 +39,8 @@ public sealed partial class GlobalBar
         }
     }
 
+    private string NodesUp => Queries.Nodes() is { Count: > 0 } nodes ? $"{nodes.Count(n => n.State == NodeHealth.Alive)} of {nodes.Count}" : Show.Nothing;
+
     private string Initials => string.Concat(UserName.Split('.', '-', ' ').Where(p => p.Length > 0).Take(2).Select(p => char.ToUpperInvariant(p[0])));
 
     private protected override Task LoadAsync(CancellationToken cancellation) => Task.CompletedTask;

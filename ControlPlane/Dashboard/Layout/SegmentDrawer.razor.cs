@@ -54,7 +54,9 @@ public sealed partial class SegmentDrawer
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private string Tab => Tabs.Contains(tab) ? tab! : Tabs[0];
+    private string[] ShownTabs => [.. Tabs.Where((_, i) => Metrics[i].IsMeasured(Can))];
+
+    private string Tab => ShownTabs.Contains(tab) ? tab! : Tabs[0];
 
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()

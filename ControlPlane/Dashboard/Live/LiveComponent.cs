@@ -17,6 +17,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     private long lastLoad;
     private bool loading;
     private bool again;
+    private FleetCapabilities? capabilities;
 
     /// <summary>Who looks; null in tests that do not care.</summary>
     [CascadingParameter]
@@ -33,6 +34,9 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 
     [Inject]
     private protected DisplayZone Zone { get; set; } = null!;
+
+    /// <summary>What the cluster can measure and how it moves data. Constant for the life of the process.</summary>
+    private protected FleetCapabilities Can => capabilities ??= Queries.Summary().Capabilities;
 
     /// <summary>Shortest time between two loads.</summary>
     private protected virtual TimeSpan Throttle => TimeSpan.FromSeconds(1);

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Text;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
@@ -14,12 +15,13 @@ namespace ShardConsole.ControlPlane.Load.AccessLog;
 /// Holds the sketch of access patterns: takes the samples of the nodes' reports and whole imported logs, lets it decay, and keeps what was last found in it. Safe for
 /// concurrent use; taking a report waits for a copy of the sketch at most.
 /// </summary>
-internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake) : IPatternQueries, IAccessPatterns
+internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, IFleet? fleet = null) : IPatternQueries, IAccessPatterns
 {
     /// <summary>Decays in a half-life.</summary>
     private const int DecaysPerHalfLife = 48;
 
     private readonly Lock gate = new();
+    private readonly Dictionary<NodeId, (long UnixMs, double PerSecond)> polledRates = [];
     private AccessSketch? sketch;
     private DateTimeOffset decayed;
     private volatile Findings found = new([], [], [], null);
@@ -73,6 +75,13 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake) :
             if (sketch is not { } own)
             {
                 return;
+            }
+
+            // Servers count commands per node only. Replicas are left out: their writes are those of their primaries.
+            if (report.Polled is { } polled)
+            {
+                var serves = report.Segments.Any(s => s.CpuMicros > 0);
+                polledRates[report.Node] = (report.BucketUnixMs, serves ? polled.Commands * 1000.0 / report.BucketMs : 0);
             }
 
             own.Break();
@@ -187,7 +196,9 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake) :
         lock (gate)
         {
             var top = segment is { } one ? sketch?.HotKeys.Top(one, count) : sketch?.HotKeys.Top(count);
-            return [.. (top ?? []).TakeWhile(k => k.Sure >= options.LeastCount).Select(HotKeyView.Of)];
+            var sampled = (top ?? []).TakeWhile(k => k.Sure >= options.LeastCount).Select(HotKeyView.Of);
+            var measured = (fleet?.State.HotKeys ?? []).Where(k => segment is null || k.Segment == segment).Select(HotKeyView.Of).ToList();
+            return [.. measured.Concat(sampled.Where(k => !measured.Exists(m => m.Hash == k.Hash))).Take(count)];
         }
     }
 
@@ -209,6 +220,8 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake) :
 
         lock (gate)
         {
+            var newest = polledRates.Values.Select(r => r.UnixMs).DefaultIfEmpty().Max();
+            served += polledRates.Values.Where(r => newest - r.UnixMs <= LoadReport.LongestBucketMs).Sum(r => r.PerSecond);
             return sketch is { Total: > 0 } own ? served / own.Total : 0;
         }
     }

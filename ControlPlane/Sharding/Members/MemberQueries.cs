@@ -29,7 +29,7 @@ internal sealed class MemberQueries : IMemberQueries, IIntegrityQueries, IDispos
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<MemberRow> Members() => MemberRows.Of(fleet.State, drains.Known);
+    public IReadOnlyList<MemberRow> Members() => MemberRows.Of(fleet.State, drains.Known, fleet.Capabilities.HasPrimaries);
 
     /// <inheritdoc/>
     public MemberRow? Member(string nameOrId)

@@ -14,8 +14,8 @@ internal static class MemberRows
     private const long SameBatchMs = 60_000;
 
     /// <summary>Members in the order of the snapshot, then the nodes beside them.</summary>
-    public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains) =>
-        [.. state.Nodes.Select(n => Row(state, n, drains)), .. state.Strangers.Select(s => new MemberRow(
+    public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains, bool hasPrimaries = false) =>
+        [.. state.Nodes.Select(n => Row(state, n, drains)).Select(m => hasPrimaries ? BySlots(state, m) : m), .. state.Strangers.Select(s => new MemberRow(
             s.Id, s.Name, "", "", NodeHealth.Alive, s.KnowsMap ? MemberStage.Left : MemberStage.Joining, [], 0, 0, new Dictionary<string, int>(), 0, 0, false, false, 0, "", null, null))];
 
     /// <summary>Name of a node; the beginning of its id where it is no member.</summary>
@@ -69,6 +69,25 @@ internal static class MemberRows
             node.Opinions.Count == 0 ? 0 : node.Opinions.Max(o => o.Incarnation), trips.Count == 0 ? 0 : trips[trips.Count / 2],
             node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, state.Map.Shards.Count(s => state.LeaderOf(s.Id) == node.Id), inMeta,
             state.MetaLeader == node.Id, share, node.Version, progress, node.HeardAt);
+    }
+
+    // A primary keeps its shard when it is emptied, so its stage follows from the slots that it owns.
+    private static MemberRow BySlots(FleetState state, MemberRow member)
+    {
+        var shards = state.Map.Shards.Where(s => s.Replicas.Contains(member.Id)).Select(s => s.Id).ToList();
+        var segments = state.Map.Owners.Count(shards.Contains);
+        var row = member with { Address = member.Name, Stage = segments == 0 ? MemberStage.Empty : MemberStage.Serving };
+        if (!state.Draining.Contains(member.Id))
+        {
+            return row;
+        }
+
+        var waiting = segments == 0 ? "" : $"{Show.Of(segments, "segment")} must move. Approve the plan of kind membership.";
+        return row with
+        {
+            Stage = segments == 0 ? MemberStage.Drained : MemberStage.Draining,
+            Progress = member.Progress! with { Groups = 1, Done = segments == 0 ? 1 : 0, Waiting = waiting },
+        };
     }
 
     private static MemberStage Stage(FleetState state, NodeId node, int held, MemberProgress? progress) =>

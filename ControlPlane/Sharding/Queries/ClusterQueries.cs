@@ -31,6 +31,8 @@ internal sealed class ClusterQueries(
     /// <inheritdoc/>
     public event Action? Changed;
 
+    private FleetControls Controls { get; } = new(fleet is IReplicaControl, fleet is IMemberControl, fleet is IIntegrity, fleet is IDiagnosis, fleet is IRequestMonitor);
+
     /// <inheritdoc/>
     public ClusterSummary Summary()
     {
@@ -48,6 +50,11 @@ internal sealed class ClusterQueries(
         {
             HaltedAt = state.HaltedAt is { } halted ? clock.ToModel(halted) : null,
             Capabilities = fleet.Capabilities,
+            Controls = Controls,
+            AdviceOnly = state.AdviceOnly,
+            LoadEstimated = state.LoadEstimated,
+            HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
+            Alerts = state.Alerts,
             ClientP99Ms = intake.Live?.ClientP99Ms ?? double.NaN,
         };
     }
@@ -56,10 +63,13 @@ internal sealed class ClusterQueries(
     public ShardMap Map() => fleet.State.Map;
 
     /// <inheritdoc/>
+    public SlotLayout? OwnLayout() => fleet.State.OwnLayout;
+
+    /// <inheritdoc/>
     public IReadOnlyList<NodeRow> Nodes()
     {
         var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
-        return nodeRows.Get([state, board, after, options], () => NodeRows.Of(state, board, after, options.ComfortZone));
+        return nodeRows.Get([state, board, after, options], () => NodeRows.Of(state, board, after, options.ComfortZone, fleet.Capabilities.HasPrimaries));
     }
 
     /// <inheritdoc/>
@@ -130,7 +140,7 @@ internal sealed class ClusterQueries(
     public async Task<IReadOnlyList<SearchHit>> SearchAsync(string text, CancellationToken cancellation)
     {
         text = text.Trim();
-        var hits = ClusterSearch.Find(text, fleet.State).ToList();
+        var hits = ClusterSearch.Find(text, fleet.State, fleet.Capabilities, Controls).ToList();
         if (text.Length >= 4 && text.All(char.IsAsciiHexDigitLower))
         {
             await using var db = await databases.CreateDbContextAsync(cancellation);
@@ -145,7 +155,7 @@ internal sealed class ClusterQueries(
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<MigrationRow> Migrations() => [.. fleet.State.Migrations.Select(m => MigrationRows.Of(m, fleet.State, clock))];
+    public IReadOnlyList<MigrationRow> Migrations() => [.. fleet.State.Migrations.Select(m => MigrationRows.Of(m, fleet.State, clock, fleet.Capabilities.RetainsCopies))];
 
     /// <inheritdoc/>
     public IReadOnlyList<MoveRate> MoveRates() => rates.All;
@@ -179,6 +189,7 @@ internal sealed class ClusterQueries(
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
         var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning));
+        found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })
         {

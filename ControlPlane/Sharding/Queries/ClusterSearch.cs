@@ -13,7 +13,7 @@ internal static partial class ClusterSearch
     private const string SlotPrefix = "slot:";
 
     /// <summary>The hits, the likeliest first; empty for an empty text or before the cluster is known.</summary>
-    public static IEnumerable<SearchHit> Find(string text, FleetState state)
+    public static IEnumerable<SearchHit> Find(string text, FleetState state, FleetCapabilities capabilities, FleetControls controls)
     {
         var map = state.Map;
         if (text.Length == 0)
@@ -21,12 +21,12 @@ internal static partial class ClusterSearch
             yield break;
         }
 
-        foreach (var page in SiteMap.For(administrator: false).Where(p => p.Title.Split(' ').Any(w => w.StartsWith(text, StringComparison.OrdinalIgnoreCase))))
+        foreach (var page in SiteMap.For(administrator: false, controls).Where(p => p.Title.Split(' ').Any(w => w.StartsWith(text, StringComparison.OrdinalIgnoreCase))))
         {
             yield return new SearchHit("page", page.Title, "Page", page.Url);
         }
 
-        foreach (var node in state.Nodes.Where(n => WithoutNoughts(n.Member.Name).Equals(WithoutNoughts(text), StringComparison.OrdinalIgnoreCase) || (text.Length >= 4 && n.Id.ToString().StartsWith(text, StringComparison.Ordinal))))
+        foreach (var node in state.Nodes.Where(n => WithoutNoughts(n.Member.Name).Equals(WithoutNoughts(text), StringComparison.OrdinalIgnoreCase) || (text.Length >= 4 && IsPartOf(text, n, capabilities))))
         {
             yield return new SearchHit("node", $"Node {node.Member.Name}", Show.Word(node.Health), Urls.Node(node.Member.Name));
         }
@@ -38,7 +38,9 @@ internal static partial class ClusterSearch
 
         if (ShardId.TryParse(text, out var shard) && map.Find(shard) is { } info)
         {
-            yield return new SearchHit("shard", $"Shard {shard}", $"{map.Owners.Count(o => o == shard)} segments, {info.Replicas.Length} replicas", Urls.HeatmapOf(shard));
+            yield return new SearchHit("shard", $"Shard {shard}", capabilities.HasPrimaries
+                ? $"{SegmentSlots.CountByShard(state).GetValueOrDefault(shard)} slots, primary {state.Find(state.LeaderOf(shard))?.Member.Name}"
+                : $"{map.Owners.Count(o => o == shard)} segments, {info.Replicas.Length} replicas", Urls.HeatmapOf(shard));
         }
 
         var isSlot = text.StartsWith(SlotPrefix, StringComparison.OrdinalIgnoreCase);
@@ -46,19 +48,19 @@ internal static partial class ClusterSearch
         {
             if (!isSlot && number < map.SegmentCount)
             {
-                yield return Segment("segment", $"Segment {number}", new SegmentId((ushort)number), map);
+                yield return Segment("segment", $"Segment {number}", new SegmentId((ushort)number), state);
             }
 
             if (number < Slot.Count)
             {
-                yield return Segment("slot", $"Slot {number}", map.SegmentOf(number), map);
+                yield return Segment("slot", $"Slot {number}", state.Layout.SegmentOf(number), state);
             }
         }
 
         // A key may be called so too.
         var none = isSlot && number >= Slot.Count ? $"there is no slot {number}, the last one is {Slot.Count - 1}; as a key " : "";
         var slot = Slot.Of(Encoding.UTF8.GetBytes(text));
-        yield return Segment("key", $"Key {text}", map.SegmentOf(slot), map, $"{none}slot {slot.ToString(CultureInfo.InvariantCulture)}, ");
+        yield return Segment("key", $"Key {text}", state.Layout.SegmentOf(slot), state, $"{none}slot {slot.ToString(CultureInfo.InvariantCulture)}, ");
     }
 
     // "n3" is "n003".
@@ -67,6 +69,15 @@ internal static partial class ClusterSearch
     [GeneratedRegex(@"(?<!\d)0+(?=\d)")]
     private static partial Regex LeadingNoughts();
 
-    private static SearchHit Segment(string kind, string title, SegmentId segment, ShardMap map, string before = "") =>
-        new(kind, title, $"{before}segment {segment} of shard {map.OwnerOf(segment)}", Urls.Segment(segment));
+    private static SearchHit Segment(string kind, string title, SegmentId segment, FleetState state, string before = "")
+    {
+        var shard = state.Map.OwnerOf(segment);
+        var slots = state.OwnLayout is null ? "" : $" (slots {Show.Slots(SegmentSlots.Of(state, segment).Text, 3)})";
+        return new(kind, title, $"{before}segment {segment}{slots} of shard {shard}", Urls.Segment(segment));
+    }
+
+    // A server is also found by its host, its port or its own node id.
+    private static bool IsPartOf(string text, FleetNode node, FleetCapabilities capabilities) =>
+        node.Id.ToString().StartsWith(text, StringComparison.Ordinal) || node.ServerId.StartsWith(text, StringComparison.Ordinal)
+        || (capabilities.HasPrimaries && node.Member.Name.Contains(text, StringComparison.OrdinalIgnoreCase));
 }

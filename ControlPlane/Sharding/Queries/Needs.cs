@@ -21,6 +21,10 @@ internal static class Needs
             string.Create(CultureInfo.InvariantCulture, $"{(count == 1 ? "" : "The newest: ")}{newest.Rule} ({newest.Zone}), load × {newest.Factor:0.0}, seen {newest.Seen} times."), Urls.Events, count == 1 ? "Look at it" : "Look at them", null),
     ];
 
+    /// <summary>The fleet's own alerts. They exist even if no node has ever answered.</summary>
+    public static IEnumerable<NeedsYou> OfAlerts(FleetState state, bool hasDoctor) => state.Alerts.Distinct().Select(alert =>
+        new NeedsYou("alert", alert.Title, alert.Detail, hasDoctor ? Urls.Doctor : Urls.Fleet, hasDoctor ? "Run the doctor" : "See the nodes", null));
+
     /// <summary>A key that is in use and expires soon.</summary>
     public static NeedsYou OfKey(ApiKeyRow key) => new(
         "key", $"The key {key.Name} expires", string.Create(CultureInfo.InvariantCulture, $"It is in use, and refused from {key.ExpiresAt:yyyy-MM-dd HH:mm} UTC on."), Urls.Access + "?tab=keys", "See the keys", null);
@@ -79,7 +83,14 @@ internal static class Needs
 
         foreach (var segment in board.Segments.Where(s => s.Now > board.ThresholdMillicores / 2).OrderByDescending(s => s.Now).Take(3))
         {
-            if (live?.HotKeys(segment.Segment, 1) is [{ Share: > HotKeySketch.HotShare } key])
+            if (state.HotKeys?.FirstOrDefault(k => k.Segment == segment.Segment.Value) is { ShareOfSegment: > HotKeySketch.HotShare } measured)
+            {
+                yield return new NeedsYou(
+                    "hot-key", $"One key makes segment {segment.Segment} hot",
+                    string.Create(c, $"{measured.Key} (slot {measured.Slot}): about {measured.ShareOfSegment:0 %} of its load. Moving the slot moves that load with it."),
+                    Urls.Segment(segment.Segment), "See the keys", null);
+            }
+            else if (live?.HotKeys(segment.Segment, 1) is [{ Share: > HotKeySketch.HotShare } key])
             {
                 yield return new NeedsYou(
                     "hot-key", $"One key makes segment {segment.Segment} hot", string.Create(c, $"{key.Key}: {key.Share:0 %} of its requests. Moving the segment moves the heat with it."),

@@ -10,16 +10,34 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal static class NodeRows
 {
     /// <summary>One row per member, in the order of the snapshot.</summary>
-    public static IReadOnlyList<NodeRow> Of(FleetState state, ScoreBoard? board, ScoreBoard? after, double comfortZone)
+    public static IReadOnlyList<NodeRow> Of(FleetState state, ScoreBoard? board, ScoreBoard? after, double comfortZone, bool hasPrimaries = false)
     {
+        var slots = SegmentSlots.CountByShard(state);
+
         // Scores of measured load have a peak too, but nothing is predicted by it.
         var forecast = board is { Reactive: null } ? board : null;
         var courses = (forecast?.Resources ?? []).ToLookup(r => r.Node);
         return
         [
             .. state.Nodes.Select(node => Row(state, node, forecast, courses[node.Id], Score(forecast, node.Id), Score(forecast is null ? null : after, node.Id), comfortZone)
-                with { CpuStarts = forecast?.Field.Starts ?? [] }),
+                with { CpuStarts = forecast?.Field.Starts ?? [], Draining = state.Draining.Contains(node.Id) })
+                .Select(row => row with { SlotCount = row.Leads.Sum(shard => slots.GetValueOrDefault(shard)) })
+                .Select(row => hasPrimaries ? WithRole(row, state) : row),
         ];
+    }
+
+    private static NodeRow WithRole(NodeRow row, FleetState state)
+    {
+        var node = state.Find(row.Id)!;
+        var (host, isPrimary) = (node.Member.Addresses.Host, row.Leads.Count > 0);
+        return row with
+        {
+            Role = isPrimary ? "primary" : "replica",
+            ReplicaOf = isPrimary || row.Follows.Count == 0 ? null : state.Find(state.LeaderOf(row.Follows[0]))?.Member.Name,
+            ServerId = node.ServerId,
+            Address = host.Contains(':', StringComparison.Ordinal) && !host.StartsWith('[') ? $"[{host}]{row.Address[host.Length..]}" : row.Address,
+            Dimensions = [.. row.Dimensions.Select(d => d.Name == "disk" ? new DimensionUse(d.Name, double.NaN, double.NaN, null, double.NaN, d.ComfortZone) : d)],
+        };
     }
 
     private static NodeScore? Score(ScoreBoard? board, NodeId node) => board?.Nodes.FirstOrDefault(n => n.Node == node);

@@ -23,12 +23,12 @@ internal static class SegmentDetails
         live?.Levels.TryGet(i, out keys, out bytes);
         var score = board is not null && i < board.Segments.Count ? board.Segments[i] : null;
         var known = forecast is not null && i < forecast.Models.Count ? forecast : null;
-        var first = i * state.Map.SlotsPerSegment;
+        var (first, last, slots) = SegmentSlots.Of(state, segment);
         return new SegmentDetail(
-            segment, first, first + state.Map.SlotsPerSegment - 1, shard, state.LeaderOf(shard), keys, bytes, Now(LoadMetric.Reads), Now(LoadMetric.Writes),
+            segment, first, last, shard, state.LeaderOf(shard), keys, bytes, Now(LoadMetric.Reads), Now(LoadMetric.Writes),
             Now(LoadMetric.Cpu), board?.Reactive is null ? score?.Peak ?? double.NaN : double.NaN, board?.Reactive is null ? score?.PeakAt : null,
             known?.Models[i] ?? "", known?.Errors[i] ?? double.NaN, LoadSeries.Of("mcore", i, known, past), hotKeys,
-            state.Map.Exceptions.FirstOrDefault(e => e.Segment == segment)?.Reason);
+            state.Map.Exceptions.FirstOrDefault(e => e.Segment == segment)?.Reason) { Slots = slots };
 
         double Now(LoadMetric metric) => live?.Now(metric)[i] ?? double.NaN;
     }

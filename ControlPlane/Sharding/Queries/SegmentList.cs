@@ -30,10 +30,10 @@ internal sealed class SegmentList(IFleet fleet, LoadIntake intake, ScoreKeeper s
                 live.Levels.TryGet(i, out keys, out bytes);
             }
 
-            var first = i * state.Map.SlotsPerSegment;
+            var (first, last, slots) = SegmentSlots.Of(state, new SegmentId((ushort)i));
             rows[i] = new SegmentRow(
-                new SegmentId((ushort)i), first, first + state.Map.SlotsPerSegment - 1, shard, leaders.GetValueOrDefault(shard), keys, bytes,
-                At(reads, i), At(writes, i), At(cpu, i), predicted?.Peak ?? double.NaN, predicted?.PeakAt, score?.Confidence ?? double.NaN);
+                new SegmentId((ushort)i), first, last, shard, leaders.GetValueOrDefault(shard), keys, bytes,
+                At(reads, i), At(writes, i), At(cpu, i), predicted?.Peak ?? double.NaN, predicted?.PeakAt, score?.Confidence ?? double.NaN) { Slots = slots };
         }
 
         return rows;

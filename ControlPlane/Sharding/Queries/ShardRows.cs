@@ -17,6 +17,7 @@ internal static class ShardRows
         var reads = live?.Now(LoadMetric.Reads);
         var writes = live?.Now(LoadMetric.Writes);
         var rows = new List<ShardRow>();
+        var slots = SegmentSlots.CountByShard(state);
         var owned = state.Map.Shards.ToDictionary(s => s.Id, _ => new List<int>());
         for (var i = 0; i < state.Map.SegmentCount; i++)
         {
@@ -39,6 +40,7 @@ internal static class ShardRows
             {
                 OverUntil = score is null ? null : OverUntil(board!, score),
                 PeakAfterPlan = planned.GetValueOrDefault(shard.Id, double.NaN),
+                SlotCount = slots.GetValueOrDefault(shard.Id),
             });
         }
 

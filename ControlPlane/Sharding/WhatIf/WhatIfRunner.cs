@@ -77,7 +77,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var draining = fleet.State.Draining.ToHashSet();
         PlannedPolicy Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, forecasts is null ? 60 : 300, forecasts)
         {
-            Pinned = pinned, Excluded = draining, Constraints = constraints, Steers = values.Values.Steering,
+            Pinned = pinned, Excluded = draining, Constraints = constraints, Steers = values.Values.Steering && fleet is IReplicaControl,
         };
         static (IPaperPolicy, Func<double?>) Plain(IPaperPolicy policy) => (policy, () => null);
         List<(string, Func<(IPaperPolicy, Func<double?>)>)> all =

@@ -74,14 +74,28 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
 
     public string MetaLeader { get; set; } = "n2";
 
-    public ClusterSummary Summary() => new(
+    /// <summary>Changes the summary, to stand for another kind of cluster.</summary>
+    public Func<ClusterSummary, ClusterSummary> Shape { get; set; } = summary => summary;
+
+    /// <summary>Changes each node likewise.</summary>
+    public Func<NodeRow, NodeRow> ShapeNode { get; set; } = node => node;
+
+    public SlotLayout? Layout { get; set; }
+
+    public SlotLayout? OwnLayout() => Layout;
+
+    public ClusterSummary Summary() => Shape(OwnSummary());
+
+    public IReadOnlyList<NodeRow> Nodes() => [.. OwnNodes().Select(ShapeNode)];
+
+    private ClusterSummary OwnSummary() => new(
         CurrentMap.SegmentCount == 0 ? "" : "c-9f31", "orders-eu", true, MetaLeader, CurrentMap.Epoch, Halted, Halted ? "ops-1" : "", Forecast?.MadeAt, null,
         MigrationRows.Count(m => !m.Status.Phase.IsEnded() && m.Status.Phase is not (MigrationPhase.Retaining or MigrationPhase.Cleaning)), Waiting ?? (MigrationRows.Count > 0 ? 3 : 0), Limits, MigrationRows.Sum(m => m.Status.BytesPerSecond), 1, Now, 1, false)
         { HaltedAt = Halted ? Now.AddMinutes(-5) : null };
 
     public ShardMap Map() => Failure is null ? CurrentMap : throw Failure;
 
-    public IReadOnlyList<NodeRow> Nodes() => CurrentMap.SegmentCount == 0 ? [] : [.. Enumerable.Range(1, 6).Select(i =>
+    private IReadOnlyList<NodeRow> OwnNodes() => CurrentMap.SegmentCount == 0 ? [] : [.. Enumerable.Range(1, 6).Select(i =>
     {
         var id = new NodeId((ulong)i);
         var leads = CurrentMap.Shards.Where(s => s.PreferredLeader == id).Select(s => s.Id).ToArray();
@@ -142,7 +156,7 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
         return Task.FromResult<SegmentDetail?>(new SegmentDetail(
             segment, segment.Value * 16, (segment.Value * 16) + 15, shard, NodeOf(shard), 24_010, 204_000_000, 180, 32, load.Cpu(segment.Value, Now), q50.Max(), Forecast.Starts[Array.IndexOf(q50, q50.Max())], "Holt-Winters, day", 0.62,
             new LoadSeries("mcore", past, [.. past.Select(t => load.Cpu(segment.Value, t))], Forecast.Starts, [.. q50.Select(v => v * 0.8)], q50, [.. q50.Select(v => v * 1.25)]),
-            [new HotKeyView(segment.Value, "cart:{eu-4471}:items", "0abc", 812, 830, 0.062), new HotKeyView(segment.Value, "cart:{eu-0912}:items", "0def", 640, 640, 0.048)], null));
+            [new HotKeyView(segment.Value, "cart:{eu-4471}:items", "0abc", 812, 830, 0.062), new HotKeyView(segment.Value, "cart:{eu-0912}:items", "0def", 640, 640, 0.048)], null) { Slots = Layout?.SlotsOf(segment).ToString() ?? "" });
     }
 
     public Task<IReadOnlyList<SearchHit>> SearchAsync(string text, CancellationToken cancellation) =>

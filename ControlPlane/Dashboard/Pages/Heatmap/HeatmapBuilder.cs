@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
@@ -237,9 +238,13 @@ internal static class HeatmapBuilder
         });
         var segmentRows = view.Rows == HeatmapRows.Segments;
         return new HeatmapMarks(
-            input.Map.SegmentCount, input.Map.SlotsPerSegment, view.Metric.Label(), view.Metric.Unit(), view.Order.ToString(), view.Rows.ToString(), [.. nodes],
+            input.Map.SegmentCount, input.Map.SlotsPerSegment, view.Metric.Label(input.Capabilities), view.Metric.Unit(), view.Order.ToString(), view.Rows.ToString(), [.. nodes],
             view.Mode == HeatmapMode.ActualAndForecast && segmentRows && view.Metric == LoadMetric.Cpu ? HeatmapHotSpots.Find(input, rows) : [],
             view.Mode == HeatmapMode.AfterPlan && segmentRows ? owners.MovedMarks(rows) : [],
-            input.Plan is null ? null : Labels.ShortId(input.Plan.Summary.Id));
+            input.Plan is null ? null : Labels.ShortId(input.Plan.Summary.Id))
+        {
+            Slots = input.Layout is { } layout ? [.. Enumerable.Range(0, layout.SegmentCount).Select(s => layout.SlotsOf(new SegmentId((ushort)s)).Brief())] : null,
+            HasPrimaries = input.Capabilities.HasPrimaries,
+        };
     }
 }

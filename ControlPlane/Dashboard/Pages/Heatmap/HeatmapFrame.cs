@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
@@ -22,7 +23,16 @@ internal sealed record NodeMark(string Name, double? Before, double? After);
 /// <param name="Unit">Of the values.</param>
 internal sealed record HeatmapMarks(
     int Segments, int SlotsPerSegment, string Metric, string Unit, string Order, string Rows, IReadOnlyList<NodeMark> Nodes,
-    IReadOnlyList<HotSpotMark> Hot, IReadOnlyList<MovedMark> Moved, string? Plan);
+    IReadOnlyList<HotSpotMark> Hot, IReadOnlyList<MovedMark> Moved, string? Plan)
+{
+    /// <summary>The slots of each segment, abridged; left out where segments are equal runs of <see cref="SlotsPerSegment"/> slots.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Slots { get; init; }
+
+    /// <summary>Shards have primaries instead of leaders; left out if not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasPrimaries { get; init; }
+}
 
 /// <summary>A cell whose value or 90th percentile is above the scale's top, where a byte says no more than "at least": what it is.</summary>
 /// <param name="Cell">Column × rows + row.</param>

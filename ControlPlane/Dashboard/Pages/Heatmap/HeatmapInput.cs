@@ -20,6 +20,12 @@ internal sealed record HeatmapInput(
     /// <summary>Scale of the last frame of this view: it stays in force while the values have not outgrown it by much, so that colours stand still and columns that did not change need not be sent again.</summary>
     public HeatmapScale? LastScale { get; init; }
 
+    /// <summary>The cluster's own grouping of slots; null where segments are equal runs.</summary>
+    public SlotLayout? Layout { get; init; }
+
+    /// <summary>Decides the terms in the frame.</summary>
+    public FleetCapabilities Capabilities { get; init; } = FleetCapabilities.All;
+
     /// <summary>Most rows that are sent.</summary>
     public const int MaxHeight = 2048;
 }

@@ -19,7 +19,6 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private static readonly string[] LeadItems = ["1 h before", "24 h before"];
     private static readonly string[] RowItems = ["Keyspace", "By shard", "By node", "Hottest ahead", "One a shard", "One a node"];
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut, LoadMetric.FollowerCpu, LoadMetric.Keys, LoadMetric.DataBytes];
-    private static readonly string[] MetricItems = [.. Metrics.Select(m => m.Label())];
 
     private ElementReference place;
     private IJSObjectReference? module;
@@ -61,6 +60,8 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private HeatmapView View { get; set; } = HeatmapView.Default;
 
     private string? ViewError { get; set; }
+
+    private string[] MetricItems => [.. Metrics.Where(m => m.IsMeasured(Can)).Select(m => m.Label(Can))];
 
     private string ModeWord => View.Mode switch { HeatmapMode.Error => "err", HeatmapMode.AfterPlan => "ap", _ => "af" };
 
@@ -318,6 +319,11 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     {
         var query = QueryHelpers.ParseQuery(new Uri(Navigation.Uri).Query);
         var (view, _, error) = HeatmapView.Parse(name => query.TryGetValue(name, out var value) ? value.ToString() : null);
+        if (view is not null && !view.Metric.IsMeasured(Can))
+        {
+            (view, error) = (null, Unsupported.Commands);
+        }
+
         View = view ?? HeatmapView.Default;
         if (Shell is { Narrow: true } && !query.ContainsKey("rows"))
         {
@@ -338,7 +344,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private static int AheadOf(string text) => text == "nothing" ? 0 : int.Parse(text.Split(' ')[0], CultureInfo.InvariantCulture);
 
-    private static LoadMetric MetricOf(string label) => Metrics.First(m => m.Label() == label);
+    private LoadMetric MetricOf(string label) => Metrics.First(m => m.Label(Can) == label);
 
     // Rows and their order are one choice: a shard's or node's row has no order of its own.
     private string RowText => RowItems[View.Rows switch { HeatmapRows.Shards => 4, HeatmapRows.Nodes => 5, _ => (int)View.Order }];

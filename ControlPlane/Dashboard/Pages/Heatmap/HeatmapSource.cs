@@ -175,7 +175,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         return new HeatmapInput(
             view, Math.Clamp(maxRows, 1, HeatmapInput.MaxHeight), summary.Now, SequenceOf(view, summary.Now, summary.ClockFactor), queries.Map(),
             [.. queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)], queries.Shards(), columns, first, values, low, high,
-            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan);
+            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan) { Layout = queries.OwnLayout(), Capabilities = summary.Capabilities };
     }
 
     // About a day at a time: weeks of forecasts an hour ahead are thousands of columns of all segments.

@@ -14,10 +14,12 @@ internal sealed record FirstStep(string Name, bool Done, string Detail)
     public static IReadOnlyList<FirstStep> Of(ClusterSummary summary, int nodes, double operations, double learnt, bool looked)
     {
         var (founded, forecast, loaded) = (summary.ClusterId.Length > 0 && nodes > 0, summary.ForecastAt is not null, operations > 0);
+        var polled = summary.Capabilities.HasPrimaries;
+        loaded |= polled && founded;
         return
         [
-            new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} of {summary.Name}" : "waits for the first nodes to join"),
-            new("Load", loaded || forecast, loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "seen before" : "waits for a client, or for a log of the past"),
+            new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} of {summary.Name}" : polled ? "waits for a server to respond" : "waits for the first nodes to join"),
+            new("Load", loaded || forecast, loaded && polled ? "polled from the servers" : loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "seen before" : "waits for a client, or for a log of the past"),
             new("A forecast", forecast, forecast ? "made, and made anew every few minutes" : learnt < 1 ? $"the history is being learnt, {Show.Percent(learnt)} of it so far" : loaded ? "waits for some minutes of load" : "waits for load"),
             new("A look at the plan", looked, looked ? "the planner looks after each forecast" : "follows the first forecast"),
         ];

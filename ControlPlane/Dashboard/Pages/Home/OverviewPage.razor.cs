@@ -45,6 +45,9 @@ public sealed partial class OverviewPage
 
     private double Comfort => Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).DefaultIfEmpty(0.7).First();
 
+    private (string Name, double Ratio) Fullest => Nodes.SelectMany(n => n.Dimensions.Where(d => d.Name == "memory" && double.IsFinite(d.Now)).Select(d => (n.Name, d.Now)))
+        .OrderByDescending(n => n.Now).FirstOrDefault(("", double.NaN));
+
     private bool PlanWaits => overview is { } o && double.IsFinite(o.BalanceAfterPlan) && o.Needs.Any(n => n.Kind == "plan");
 
     // By name while they fit, as everywhere; else those that will be fullest.
@@ -111,7 +114,8 @@ public sealed partial class OverviewPage
 
     // What it is all about: a shard that passes its threshold, else a node that leaves its comfort zone, else the most urgent thing to do.
     private (string What, string How)? Reason(DateTimeOffset now) =>
-        Crossing is { } shard ? (ThresholdWords.Of(shard, now, Zone), shard.CrossesAt > now ? $", in {Show.Duration(shard.CrossesAt!.Value - now)}" : "")
+        needs.Find(n => n.Kind == "alert") is { } alert ? (alert.Title.TrimEnd('.'), "")
+        : Crossing is { } shard ? (ThresholdWords.Of(shard, now, Zone), shard.CrossesAt > now ? $", in {Show.Duration(shard.CrossesAt!.Value - now)}" : "")
         : ComfortWords.First(Nodes) is { } node ? ComfortWords.Of(node, now, Zone)
         : needs is [var first, ..] ? (first.Title, first.Kind == "plan" ? $". {first.Detail.TrimEnd('.')}" : "")
         : null;
@@ -160,7 +164,7 @@ public sealed partial class OverviewPage
 
     private void TakeNeeds()
     {
-        var all = overview!.Needs.OrderBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
+        var all = overview!.Needs.OrderByDescending(n => n.Kind == "alert").ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
         needs = [.. all.Where(n => !Postponed.Rests(UserName, n.Title))];
         later = all.Count - needs.Count;
     }

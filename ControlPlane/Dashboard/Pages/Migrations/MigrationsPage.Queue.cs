@@ -42,12 +42,12 @@ public sealed partial class MigrationsPage
     }
 
     // In the order in which they are carried out.
-    private static IEnumerable<Queued> Of(PlanDetail plan) =>
+    private IEnumerable<Queued> Of(PlanDetail plan) =>
     [
         .. plan.Transfers.Where(t => t is { Begun: false, Outcome: null })
             .Select(t => new Queued(plan.Summary, t.Transfer.Number, $"{t.Transfer.Shard}, leadership", t.FromName, t.ToName, t.Transfer.To, null, t.BeginsAt)),
         .. plan.Moves.Where(m => m is { Phase: null, Outcome: null })
-            .Select(m => new Queued(plan.Summary, m.Move.Number, m.Move.Segment.ToString(), m.Move.From.ToString(), m.Move.To.ToString(), m.ToNode, m.Move.Bytes, m.BeginsAt)),
+            .Select(m => new Queued(plan.Summary, m.Move.Number, m.Move.Segment.ToString(), EndOf(m.Move.From, m.FromNode), EndOf(m.Move.To, m.ToNode), m.ToNode, m.Move.Bytes, m.BeginsAt) { Slots = m.Slots }),
         .. plan.Replacements.Where(r => r is { Begun: false, Outcome: null })
             .Select(r => new Queued(plan.Summary, r.Replacement.Number, $"{r.Replacement.Shard}, replica", r.FromName, r.ToName, r.Replacement.To, r.Replacement.Bytes, null)),
     ];
@@ -55,5 +55,8 @@ public sealed partial class MigrationsPage
     private string BeginsWhen(Queued queued) => (queued.BeginsAt ?? queued.Plan.StartAt) is { } at && at > Queries.Summary().Now ? $"begins {Zone.When(at, Queries.Summary().Now)}" : "in queue";
 
     /// <summary>A move, a transfer of leadership or a replacement of a replica. Bytes: what it copies; null: nothing.</summary>
-    private sealed record Queued(PlanSummary Plan, int Number, string What, string From, string To, NodeId ToNode, long? Bytes, DateTimeOffset? BeginsAt);
+    private sealed record Queued(PlanSummary Plan, int Number, string What, string From, string To, NodeId ToNode, long? Bytes, DateTimeOffset? BeginsAt)
+    {
+        public string Slots { get; init; } = "";
+    }
 }

@@ -3,6 +3,7 @@ using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
@@ -63,6 +64,9 @@ public sealed partial class MigrationsPage
 
     private protected override TimeSpan Throttle => TimeSpan.FromMilliseconds(250);
 
+    private IEnumerable<(MigrationPhase? Phase, string Label)> ShownBoard =>
+        Board.Where(b => Can.RetainsCopies || b.Phase is not (MigrationPhase.Verifying or MigrationPhase.Retaining));
+
     private ulong Opened => (ulong)(Urls.Number(Move) ?? 0);
 
     private string Listed => State is "finished" or "failed" ? State : "running";
@@ -90,8 +94,8 @@ public sealed partial class MigrationsPage
             var last = running.Where(r => double.IsFinite(r.EtaSeconds)).DefaultIfEmpty().MaxBy(r => r?.EtaSeconds ?? 0);
             return (s.MovesRunning == 0 ? "Nothing moves" : $"{Show.Of(s.MovesRunning, "move")} under way{(last is null ? "" : $", {(s.MovesWaiting > 0 ? "the last of these " : "")}ready at {Ready(last)}")}")
                 + (s.MovesWaiting > 0 ? $"; {s.MovesWaiting} {(s.MovesWaiting == 1 ? "waits" : "wait")}" : "")
-                + (kept > 0 ? $"; {kept} {(kept == 1 ? "has" : "have")} moved and {(kept == 1 ? "keeps its" : "keep their")} former copy for a while" : "")
-                + (s.MovesRunning == 0 ? "." : $". Copying {Show.ByteRate(s.CopyBytesPerSecond)} of at most {Show.ByteRate(s.Limits.ClusterBytesPerSecond)}.");
+                + (kept > 0 && !Can.RetainsCopies ? $"; {kept} handed over and being confirmed" : kept > 0 ? $"; {kept} {(kept == 1 ? "has" : "have")} moved and {(kept == 1 ? "keeps its" : "keep their")} former copy for a while" : "")
+                + (s.MovesRunning == 0 || (!Can.RetainsCopies && s.CopyBytesPerSecond == 0) ? "." : $". Copying {Show.ByteRate(s.CopyBytesPerSecond)} of at most {Show.ByteRate(s.Limits.ClusterBytesPerSecond)}.");
         }
     }
 
@@ -133,7 +137,7 @@ public sealed partial class MigrationsPage
 
     private void Toggle(ulong id) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("move", Opened == id ? (long?)null : (long)id));
 
-    private List<MigrationRow> PausableRows => [.. Shown.Where(r => r.Status.Phase.CanPause() && !r.Status.Paused)];
+    private List<MigrationRow> PausableRows => [.. Shown.Where(r => r.Status.Phase.CanPause() && !r.Status.Paused && (Can.RetainsCopies || r.Status.Phase == MigrationPhase.Preparing))];
 
     private List<MigrationRow> PausedRows => [.. Shown.Where(r => r.Status.Paused)];
 
@@ -172,7 +176,7 @@ public sealed partial class MigrationsPage
         {
             { x => x.Verb, title },
             { x => x.IsDestructive, change == MoveChange.Cancel },
-            { x => x.Happens, (string[])[$"Segments {string.Join(", ", rows.Take(12).Select(r => r.Status.Segment))}{(rows.Count > 12 ? " and others" : "")}: one call for each.", change switch
+            { x => x.Happens, (string[])[$"Segments {string.Join(", ", rows.Take(12).Select(r => r.Status.Segment))}{(rows.Count > 12 ? " and others" : "")}: one call for each.", !Can.RetainsCopies ? MoveAction.AtomicEffect(change) : change switch
                 {
                     MoveChange.Pause => "Copying stops where it is; writes still go to both sides.",
                     MoveChange.Resume => "Copying goes on from where it stopped.",
@@ -238,6 +242,23 @@ public sealed partial class MigrationsPage
 
         await ReloadAsync();
     }
+
+    // Servers that move slots themselves report little progress, and 0 then means unknown.
+    private string Known(double value, Func<double, string> show) => Can.RetainsCopies || value > 0 ? show(value) : Show.Nothing;
+
+    private string Origin(PhaseEntry entry, MigrationRow row) => string.Join(" · ", new[]
+    {
+        Can.HasPrimaries ? "" : $"meta {Show.Count((long)entry.RaftIndex)}",
+        entry.By.Length > 0 ? $"by {entry.By}" : "",
+        entry.Reason.Length > 0 ? Zone.InText(entry.Reason, row.StartedAt) : "",
+    }.Where(part => part.Length > 0));
+
+    // What a running move waits for, or why one did not complete.
+    private string? Note(MigrationStatus m) => !m.Phase.IsEnded() && m.WaitingFor is { Length: > 0 } waiting ? $"Waiting: {waiting}"
+        : !Can.RetainsCopies && m.Phase is MigrationPhase.Aborting or MigrationPhase.Aborted ? m.Log.LastOrDefault(e => e.Reason.Length > 0)?.Reason
+        : null;
+
+    private string EndOf(ShardId shard, NodeId node) => Can.HasPrimaries && !node.IsNone ? NameOf(node) : shard.ToString();
 
     private static string StateOf(MigrationRow row) => row.Status.Phase switch
     {

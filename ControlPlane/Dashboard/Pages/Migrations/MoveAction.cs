@@ -23,6 +23,21 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     public static IReadOnlyList<MoveAction> Of(MigrationStatus status) =>
         status.Phase.IsEnded() ? [] : status.Phase >= MigrationPhase.Retaining ? [Rollback, Finish] : [status.Paused ? Resume : Pause, Cancel];
 
+    /// <summary>The same for the cluster at hand. An atomic migration keeps no copy, and pauses only while it is queued.</summary>
+    public static IReadOnlyList<MoveAction> Of(MigrationStatus status, FleetCapabilities can) => can.RetainsCopies ? Of(status)
+        : [.. Of(status).Where(a => a == Resume || (a == Cancel && status.Phase.CanCancel()) || (a == Pause && status.Phase == MigrationPhase.Preparing)).Select(a => a with { IsAtomic = true })];
+
+    /// <summary>The servers move the slots themselves.</summary>
+    public bool IsAtomic { get; private init; }
+
+    /// <summary>What happens to atomic migrations.</summary>
+    public static string AtomicEffect(MoveChange change) => change switch
+    {
+        MoveChange.Pause => "The move stays queued until it is resumed. A copy that has begun cannot be paused.",
+        MoveChange.Resume => "The move begins when its turn comes and its checks pass.",
+        _ => "The slots stay with the source, unless the servers hand them over first. Slots that are copied in the same job are affected too.",
+    };
+
     /// <summary>Why it is not possible now; null where it is.</summary>
     public string? WhyNot(MigrationStatus m) => Change switch
     {
@@ -37,7 +52,7 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     public string Title(MigrationStatus m) => $"{Verb} the move of segment {m.Segment}";
 
     /// <summary>What happens, in order.</summary>
-    public string[] Happens(MigrationStatus m) => Change switch
+    public string[] Happens(MigrationStatus m) => IsAtomic ? [AtomicEffect(Change)] : Change switch
     {
         MoveChange.Pause => [$"Copying segment {m.Segment} to {m.To} stops where it is, after {Show.Bytes(m.CopiedBytes)} of {Show.Bytes(m.TotalBytes)}.", "Writes still go to both sides, so nothing is copied twice.", "It keeps its place among the moves at once."],
         MoveChange.Resume => [$"Copying segment {m.Segment} goes on from {Show.Bytes(m.CopiedBytes)}."],
@@ -58,6 +73,7 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     public string Undo() => Change switch
     {
         MoveChange.Pause => "Resume it at any time.",
+        MoveChange.Resume when IsAtomic => "Pause it again while it is queued.",
         MoveChange.Resume => "Pause it again until it is cut over.",
         MoveChange.Finish => "It cannot be undone: the segment goes back with a new plan only.",
         _ => "Move the segment with a new plan.",

@@ -64,7 +64,13 @@ public sealed partial class FleetPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private string View => ViewName is "shards" or ZonesName or MembersName ? ViewName : "nodes";
+    private string[] ShownViews => Can.HasPrimaries ? [.. Views.Where(v => v != MembersName)] : Views;
+
+    private IEnumerable<string> ShownDimensions => DimensionOrder.Where(d => d != "disk" || !Can.HasPrimaries);
+
+    private bool MayChangeReplicas => CanOperate && Queries.Summary().Controls.ChangesReplicas;
+
+    private string View => ShownViews.Contains(ViewName) ? ViewName! : "nodes";
 
     private List<ZoneRow> Zones => [.. Nodes.GroupBy(n => n.Zone.Length > 0 ? n.Zone : "no zone").OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => ZoneOf(g.Key, [.. g]))];
 
@@ -85,7 +91,7 @@ public sealed partial class FleetPage
     private DateTimeOffset? At => AtStep is > 0 and var step ? Steps[step - 1] : null;
 
     // By name, as everywhere; where they do not fit on a screen, those over a limit come before the others.
-    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
+    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), n.Role ?? "", .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
 
     private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && s.Peak > s.Threshold)];
 
@@ -98,7 +104,7 @@ public sealed partial class FleetPage
     {
         TakeFleet();
         var map = Queries.Map();
-        ring = MakeRing(map);
+        ring = Can.HasPrimaries ? MakeSlots(map.Epoch) : MakeRing(map);
         comfort = MakeComfort(Forecasts.Latest(LoadMetric.Cpu));
         return Task.CompletedTask;
     }
@@ -153,8 +159,15 @@ public sealed partial class FleetPage
         var ids = nodes.ConvertAll(n => n.Id);
         return new ZoneRow(
             name, nodes, Mean(n => Dimension(n, "cpu").Now), peaks / Math.Max(1, nodes.Sum(n => (double)n.Capacity.CpuMillicores)), nodes.MaxBy(n => Dimension(n, "cpu").Peak)!,
-            Shards.Count(s => s.Replicas.Count(ids.Contains) * 2 >= s.Replicas.Count && s.Replicas.Count > 0));
+            Shards.Count(s => s.Replicas.Count(ids.Contains) * (Can.HasPrimaries ? 1 : 2) >= s.Replicas.Count && s.Replicas.Count > 0));
     }
+
+    // A failover needs a replica outside the zone, and the votes of a majority of the primaries that own slots.
+    private (bool Warns, string Text) WithoutZone(ZoneRow zone) =>
+        !Can.HasPrimaries ? (zone.Stranded > 0, zone.Stranded > 0 ? $"{Show.Of(zone.Stranded, "shard")} would lose their majority" : "every shard keeps a majority")
+        : zone.Stranded > 0 ? (true, $"{Show.Of(zone.Stranded, "shard")} would have no node left")
+        : 2 * zone.Nodes.Count(n => n.SlotCount > 0) >= Nodes.Count(n => n.SlotCount > 0) ? (true, "no majority of primaries is left for a failover")
+        : (false, "every shard keeps a node");
 
     private string Helps(NodeRow node)
     {

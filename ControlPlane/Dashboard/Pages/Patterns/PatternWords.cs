@@ -49,4 +49,7 @@ internal static class PatternWords
     public static string Place(int hourOfWeek) => $"{Days[hourOfWeek / 24]} {hourOfWeek % 24:00}:00";
 
     private static IEnumerable<ShardId> Shards(IEnumerable<SegmentId> segments, ShardMap map) => segments.Where(s => s.Value < map.SegmentCount).Select(map.OwnerOf).Distinct().Order();
+
+    /// <summary>How often a key was sampled, or its share of the node that measured it.</summary>
+    public static string Seen(HotKeyView key) => key.ShareOfNode is { } share ? $"{Show.Percent(share)} of node" : Between(key.Least, key.Most);
 }

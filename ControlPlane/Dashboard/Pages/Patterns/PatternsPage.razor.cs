@@ -1,7 +1,9 @@
 using System.Globalization;
 using Microsoft.AspNetCore.Components;
+using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Patterns;
+using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
@@ -50,6 +52,9 @@ public sealed partial class PatternsPage
     [Inject]
     private ISeasonQueries SeasonQueries { get; set; } = null!;
 
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
     // What is found changes with hours, not with seconds.
     private protected override TimeSpan Throttle => TimeSpan.FromSeconds(5);
 
@@ -67,7 +72,7 @@ public sealed partial class PatternsPage
         _ => "segments in their shards; a line is two segments that one connection used within a second",
     };
 
-    private bool IsEmpty => Loaded && summary is { Accesses: <= 0 } && seasons.Peak < 0;
+    private bool IsEmpty => Loaded && summary is { Accesses: <= 0 } && seasons.Peak < 0 && keys.Count == 0;
 
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
@@ -81,6 +86,16 @@ public sealed partial class PatternsPage
         together = PatternWords.StaysTogether(links, map);
         cutClumps = clumps.Count(c => PatternWords.ShardCount(c.Segments, map) > 1);
         seasons = await SeasonQueries.SeasonsAsync(Queries.Summary().Now, Zone.Zone, cancellation);
+    }
+
+    private async Task MonitorAsync()
+    {
+        var parameters = new DialogParameters<MonitorDialog> { { x => x.By, UserName } };
+        var dialog = await Dialogs.ShowAsync<MonitorDialog>("Sample requests with MONITOR", parameters, DialogLook.Form);
+        if (await dialog.Result is { Canceled: false, Data: string captured })
+        {
+            Snackbar.Tell($"{captured} Patterns appear within a minute.", Severity.Info);
+        }
     }
 
     private void Go(string name, string? value) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter(name, value), replace: true);

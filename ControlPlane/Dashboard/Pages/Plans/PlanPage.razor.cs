@@ -74,6 +74,10 @@ public sealed partial class PlanPage
     private List<NodeEffect> ShownNodes => [.. (allNodes || plan!.Nodes.Count <= MostNodes ? plan!.Nodes
         : plan.Nodes.OrderByDescending(n => Math.Max(n.Before, n.After) > Comfort).ThenByDescending(n => Math.Abs(n.After - n.Before)).Take(MostNodes)).OrderBy(n => n.Name, StringComparer.Ordinal)];
 
+    private int SlotCount => plan!.Moves.Sum(m => SlotSet.Parse(m.Slots).Count);
+
+    private string SlotsFile => $"plan-{Labels.ShortId(plan!.Summary.Id)}-slots";
+
     private bool IsAhead => plan?.Summary.IsAhead == true;
 
     private int Actions => plan!.Summary.Moves + plan.Summary.Transfers + plan.Summary.Replacements;
@@ -104,7 +108,11 @@ public sealed partial class PlanPage
         string[] parts =
         [
             .. s.Transfers > 0 ? new[] { $"the leadership of {Few(plan.Transfers.Select(t => t.Transfer.Shard), "shard")} off {Few(plan.Transfers.Select(t => t.FromName), "node")}" } : [],
-            .. s.Moves > 0 ? new[] { $"{Show.Of(s.Moves, "segment")} off {Few(plan.Plan.Moves.Select(m => m.From), "shard")}" } : [],
+            .. s.Moves > 0 ? new[]
+            {
+                Can.HasPrimaries ? $"{Show.Of(SlotCount, "slot")} off {Few(plan.Moves.Select(m => NameOf(m.FromNode)), "node")}"
+                    : $"{Show.Of(s.Moves, "segment")} off {Few(plan.Plan.Moves.Select(m => m.From), "shard")}",
+            } : [],
             .. s.Replacements > 0 ? new[] { $"{Show.Of(s.Replacements, "replica")} off {Few(plan.Replacements.Select(r => r.FromName), "node")}" } : [],
         ];
         builder.AddContent(3, string.Join(" and ", parts));
@@ -213,7 +221,7 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var done = await AskAsync(
             $"Stop plan {Labels.ShortId(s.Id)}",
-            ["What has not begun does not begin.", "Moves under way are cancelled as long as they have not been committed; replicas under way go back.", "What is done stays where it is."],
+            ["What has not begun does not begin.", $"Moves under way are cancelled as long as they have not been committed{(Can.HasPrimaries ? "" : "; replicas under way go back")}.", "What is done stays where it is."],
             "Nothing: whoever owns a segment now goes on serving it.", "Take the plan back, or make a new one for what is left.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/stop", JsonSerializer.Serialize(new { reason = "…" })),
             async reason => await Plans.StopAsync(s.Id, null, UserName, reason, Gone));
@@ -248,7 +256,7 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var done = await AskAsync(
             $"Take back plan {Labels.ShortId(s.Id)}",
-            ["A new plan is proposed that brings each segment and each replica back to where this one took it from, as far as nothing has moved it since.", "It waits for approval like any other, and is carried out as moves of its own."],
+            [$"A new plan is proposed that brings each segment{(Can.HasPrimaries ? "" : " and each replica")} back to where this one took it from, as far as nothing has moved it since.", "It waits for approval like any other, and is carried out as moves of its own."],
             "Nothing: nothing moves before the new plan is approved.", "Reject the new plan.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/undo"),
             async _ => await Bench.UndoAsync(s.Id, UserName, Gone));
         Follow(done, "Proposed plan");
@@ -294,7 +302,9 @@ public sealed partial class PlanPage
         var done = await AskAsync(
             $"Schedule plan {Labels.ShortId(s.Id)} for the {word}",
             [timing == PlanTiming.Window ? "It starts when the next maintenance window opens, or now inside one." : "It starts where the forecast of the fleet's load is lowest before it would come too late.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
-            "Each segment is closed for some milliseconds when it changes its owner.", "Undo the schedule until it starts; roll back each move while its former copy is kept.",
+            Queries.Summary().AdviceOnly is not null ? "Nothing: this plan is advice, and scheduling it moves nothing."
+                : Can.RetainsCopies ? "Each segment is closed for some milliseconds when it changes its owner." : "The source pauses all writes briefly at each hand-over.",
+            Can.RetainsCopies ? "Undo the schedule until it starts; roll back each move while its former copy is kept." : "Undo the schedule until it starts. Slots that have moved return only with a new plan.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing.ToString().ToLowerInvariant(), reason = "…" }), plan.Etag),
             async reason => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, reason, Gone));
         if (done is not null)
@@ -343,9 +353,14 @@ public sealed partial class PlanPage
     private string Begin(DateTimeOffset? at, bool hasBegun) => at is { } then && (hasBegun || then > Queries.Summary().Now) ? Zone.When(then, Queries.Summary().Now)
         : PlanStates.IsEnded(plan!.Summary.State) ? Show.Nothing : "at once";
 
-    private string Slots(SegmentId segment)
+    private string Slots(PlanMove move)
     {
-        var per = Queries.Map().SlotsPerSegment;
+        if (Can.HasPrimaries)
+        {
+            return Show.Slots(move.Slots);
+        }
+
+        var (segment, per) = (move.Move.Segment, Queries.Map().SlotsPerSegment);
         return $"{segment.Value * per}–{(segment.Value * per) + per - 1}";
     }
 

@@ -22,7 +22,6 @@ public sealed partial class QualityPage
     private static readonly string[] Ranges = ["24h", "7d", "4w"];
     private static readonly string[] Models = [Experts.Auto, .. Experts.Names.Select(ModelWords.Of)];
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
-    private static readonly string[] MetricNames = [.. Metrics.Select(m => m.Label())];
 
     private ForecastFrame? frame;
     private ChartModel? fan;
@@ -80,7 +79,9 @@ public sealed partial class QualityPage
     // It reads days of history: every ten seconds is soon enough for figures that move by the hour, every minute where it is weeks.
     private protected override TimeSpan Throttle => TimeSpan.FromSeconds(Days == 1 ? 10 : 60);
 
-    private LoadMetric Metric => Enum.TryParse<LoadMetric>(MetricName, true, out var metric) && Metrics.Contains(metric) ? metric : LoadMetric.Cpu;
+    private string[] MetricNames => [.. Metrics.Where(m => m.IsMeasured(Can)).Select(m => m.Label())];
+
+    private LoadMetric Metric => Enum.TryParse<LoadMetric>(MetricName, true, out var metric) && Metrics.Contains(metric) && metric.IsMeasured(Can) ? metric : LoadMetric.Cpu;
 
     private int? Forced => Experts.NumberOf(Settings.Current().Values.ForecastModel);
 

@@ -256,4 +256,11 @@ public sealed partial class SettingsPage
         Snackbar.Tell(outcome.Done ? $"Undid version {version.Version}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         await Discard();
     }
+
+    private bool Applies(SettingField field) => field.Name switch
+    {
+        "steering" => Queries.Summary().Controls.ChangesReplicas,
+        "backOffP99Ms" => Can.CountsCommands,
+        _ => true,
+    };
 }

@@ -49,6 +49,9 @@ public sealed class ApiServer : IAsyncLifetime
 
     internal IJoinDesk? Join { get; init; }
 
+    /// <summary>Stands for a Valkey or Redis Cluster; null: our own nodes.</summary>
+    internal FakeServers? Servers { get; init; }
+
     // Who asks again and again until something has ended is not to be refused for it.
     internal ApiOptions Options { get; init; } = new() { PageRows = 10, MaxPageRows = 50, MaxColumns = 100, RequestBurst = 100_000 };
 
@@ -56,7 +59,7 @@ public sealed class ApiServer : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Cluster = new FakeCluster(World.Fleet);
+        Cluster = new FakeCluster(World.Fleet) { Shape = summary => Servers?.Shape(summary) ?? summary };
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { EnvironmentName = "Production", ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
@@ -72,7 +75,7 @@ public sealed class ApiServer : IAsyncLifetime
         var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
         var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);
         var desk = new MemberDesk(World.Fleet, drains, members, Starter, World.Audit, TimeProvider.System);
-        builder.Services.AddSingleton(join);
+        builder.Services.AddSingleton(join).AddSingleton(Servers ?? (IFleet)World.Fleet).AddSingleton<IMonitorDesk>(p => new MonitorDesk(p.GetRequiredService<IFleet>(), World.Audit));
         builder.Services.AddSingleton<IMemberQueries>(members).AddSingleton<IIntegrityQueries>(members).AddSingleton<IMemberDesk>(desk).AddSingleton<IIntegrityDesk>(desk);
         var whatIf = new WhatIfOptions();
         builder.Services.AddSingleton<IWhatIfDesk>(new WhatIfDesk(

@@ -28,9 +28,14 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
 
     public void RaiseChanged() => Changed?.Invoke();
 
-    public ClusterSummary Summary() => new(
+    /// <summary>Changes the summary, to stand for another kind of cluster.</summary>
+    public Func<ClusterSummary, ClusterSummary> Shape { get; init; } = summary => summary;
+
+    public SlotLayout? OwnLayout() => fleet.State.OwnLayout;
+
+    public ClusterSummary Summary() => Shape(new(
         Reports.Cluster, "test", true, "n1", fleet.State.Map.Epoch, fleet.State.Halted, fleet.State.HaltedBy, null, "nothing was measured yet", 0, 0, fleet.State.Limits,
-        double.NaN, 0, TestClock.Start, 1, false);
+        double.NaN, 0, TestClock.Start, 1, false));
 
     public ShardMap Map() => fleet.State.Map;
 

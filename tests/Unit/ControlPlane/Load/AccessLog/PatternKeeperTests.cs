@@ -37,6 +37,34 @@ public sealed class PatternKeeperTests : IDisposable
     }
 
     [Fact]
+    public void Hot_keys_that_servers_measured_need_no_samples()
+    {
+        fleet.Set(Reports.State() with { HotKeys = [new("cart:1", 1030, 4, "n1", 0.3, 0.8, TestClock.Start)] });
+        var keeper = new PatternKeeper(Options, intake, fleet);
+
+        var key = Assert.Single(keeper.HotKeys(4, 10));
+
+        Assert.Equal(("cart:1", "n1", 0.8, double.NaN, true), (key.Key, key.Node, key.Share, key.Least, key.SetsThePace));
+        Assert.Empty(keeper.HotKeys(5, 10));
+    }
+
+    [Fact]
+    public void Rates_of_a_polled_cluster_come_from_the_commands_of_its_primaries()
+    {
+        var keeper = new PatternKeeper(Options, intake, fleet);
+        keeper.Begin(64, null, TestClock.Start);
+        for (var i = 0; i < 50; i++)
+        {
+            var report = Sampled(i, (1, 4), (1, 6), (2, 8 + (i % 20)), (2, 40 + (i % 17)), (5, 20 + (i % 13)), (5, 33 + (i % 7)));
+            keeper.Take(report with { Segments = [Reports.Load(4, 0, cpuMicros: 5)], Polled = new(600, new HashSet<SegmentId>()) });
+        }
+
+        keeper.Look(keeper.Snapshot(), TestClock.Start);
+
+        Assert.Equal(100, keeper.LinkViews(4)[0].PerSecond, 1);
+    }
+
+    [Fact]
     public async Task Samples_of_reports_become_links_clumps_and_chains_with_their_rates()
     {
         var keeper = new PatternKeeper(Options, intake);

@@ -1,0 +1,66 @@
+using ShardConsole.ControlPlane.Api.Answers;
+using ShardConsole.ControlPlane.Api.Callers;
+using ShardConsole.ControlPlane.Api.Requests;
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Api.Endpoints;
+
+/// <summary>What is requested from Valkey and Redis servers on demand: the doctor's checks and MONITOR windows.</summary>
+internal static class DiagnosisEndpoints
+{
+    private const int MaxReason = 1000;
+    private const string Limits = "seconds: 1 to 30, default 5. maxBytes: per primary, 1024 to 67108864, default 8388608.";
+
+    /// <summary>Maps GET doctor, and GET and POST patterns/monitor.</summary>
+    public static void Map(RouteGroupBuilder api)
+    {
+        api.MapGet("/doctor", CheckAsync).WithTags("cluster").WithName("GetDoctor")
+            .WithSummary("Checks every Valkey or Redis server and lists what it lacks, with the line that fixes it")
+            .WithDescription("Changes nothing. A finding's level is what it prevents: watching, moves, or nothing (note).")
+            .Produces<DoctorReport>().ProducesProblem(409);
+        api.MapGet("/patterns/monitor", Estimate).WithTags("patterns").WithName("EstimateMonitor")
+            .WithSummary("Estimates what a MONITOR window would cost each primary")
+            .WithDescription($"Sends nothing to the cluster. CPU is a ratio of the node's capacity; above 1, clients wait. {Limits}")
+            .Produces<IReadOnlyList<MonitorCost>>().ProducesValidationProblem().ProducesProblem(409);
+        api.MapPost("/patterns/monitor", RunAsync).RequireAuthorization(Roles.Operator).WithTags("patterns").WithName("RunMonitor")
+            .WithSummary("Runs MONITOR on all primaries to sample access patterns, and responds when the window has ended")
+            .WithDescription($"This slows the servers: GET the estimate first. Keys are stored, values are not. {Limits}")
+            .Produces<MonitorAnswer>().ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503);
+    }
+
+    /// <summary>Requests a MONITOR window.</summary>
+    /// <param name="Reason">For the audit, 1 to 1000 characters; required.</param>
+    /// <param name="Seconds">Longest duration, 1 to 30; default 5.</param>
+    /// <param name="MaxBytes">Most bytes read from each primary, 1024 to 67108864; default 8388608.</param>
+    internal sealed record MonitorBody(string? Reason, int? Seconds, int? MaxBytes) : IBody;
+
+    /// <summary>What a MONITOR window captured.</summary>
+    internal sealed record MonitorAnswer(string Detail, IReadOnlyList<MonitorResult> Nodes);
+
+    private static async Task<IResult> CheckAsync(IDoctor doctor, CancellationToken cancellation) =>
+        await doctor.CheckAsync(cancellation) is { } report
+            ? Results.Ok(report)
+            : Refusals.Of(new Outcome(Unsupported.Code, Unsupported.Doctor));
+
+    private static IResult Estimate(int? seconds, int? maxBytes, IMonitorDesk desk)
+    {
+        var limits = LimitsOf(seconds, maxBytes);
+        return limits.Problem() is { } problem ? Refusals.Of(new Outcome("invalid", problem)) : Results.Ok(desk.Estimate(limits));
+    }
+
+    private static async Task<IResult> RunAsync(MonitorBody body, HttpContext http, IMonitorDesk desk, CancellationToken cancellation)
+    {
+        var check = new RequestCheck();
+        var reason = check.Text("reason", body.Reason, 1, MaxReason);
+        if (check.Refusal is { } refusal)
+        {
+            return refusal;
+        }
+
+        var (outcome, nodes) = await desk.RunAsync(LimitsOf(body.Seconds, body.MaxBytes), Caller.Of(http), reason, cancellation);
+        return outcome.Done ? Results.Ok(new MonitorAnswer(outcome.Detail, nodes)) : Refusals.Of(outcome);
+    }
+
+    private static MonitorLimits LimitsOf(int? seconds, int? maxBytes) =>
+        new(seconds ?? MonitorLimits.Default.Seconds, maxBytes ?? MonitorLimits.Default.MaxBytes);
+}

@@ -1,0 +1,23 @@
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>Why a feature does not apply to a cluster. The console and REST give the same reasons.</summary>
+internal static class Unsupported
+{
+    /// <summary>The outcome code.</summary>
+    public const string Code = "unsupported";
+
+    public const string Integrity =
+        "This cluster offers no digests of its data, so ShardConsole cannot compare or repair its replicas.";
+
+    public const string Membership =
+        "ShardConsole does not add, remove or promote nodes in this cluster. Use the cluster's own tools; changes appear here.";
+
+    public const string Doctor = "The doctor checks the setup of Valkey and Redis servers. This cluster's nodes need no such setup.";
+
+    public const string Monitor = "MONITOR windows apply to Valkey and Redis servers only.";
+
+    public const string Commands = "This cluster does not count reads and writes per slot.";
+
+    public const string HotKeys =
+        "No server reports hot keys: that needs the HOTKEYS command of recent Redis versions, and the right to run it.";
+}

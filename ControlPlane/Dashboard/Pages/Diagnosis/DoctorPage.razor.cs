@@ -1,0 +1,72 @@
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+using MudBlazor;
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Diagnosis;
+
+/// <summary>What each server lacks, and the line that fixes it.</summary>
+public sealed partial class DoctorPage
+{
+    private DoctorReport? report;
+    private bool isDue = true;
+    private bool isChecking;
+
+    [Inject]
+    private IDoctor Doctor { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Js { get; set; } = null!;
+
+    [Inject]
+    private ISnackbar Snackbar { get; set; } = null!;
+
+    private IEnumerable<NodeDiagnosis> ShownNodes => report!.Nodes.OrderByDescending(n => n.Findings.Max(f => (int?)f.Level) ?? -1);
+
+    private string Answer => report switch
+    {
+        null => "Checking every node.",
+        { Nodes.Count: 0 } => "No node was found.",
+        { CanWatch: false } => $"Load cannot be measured in full: {Affected(FindingLevel.Watching)}.",
+        { CanMove: false } => $"Load can be measured, but slots cannot be moved: {Affected(FindingLevel.Moves)}.",
+        _ => $"{Show.Of(report.Nodes.Count, "node")} checked: no server lacks anything for watching or for moves.",
+    };
+
+    // A check contacts every server, so it runs on request and not with every change of the cluster.
+    private protected override async Task LoadAsync(CancellationToken cancellation)
+    {
+        if (!isDue && LoadError is { } error)
+        {
+            throw new InvalidOperationException(error);
+        }
+
+        if (isDue)
+        {
+            isDue = false;
+            report = await Doctor.CheckAsync(cancellation);
+        }
+    }
+
+    private async Task CheckAgainAsync()
+    {
+        (isDue, isChecking) = (true, true);
+        await ReloadAsync();
+        isChecking = false;
+    }
+
+    private async Task CopyAsync(string fix)
+    {
+        var copied = await Js.InvokeAsync<bool>("shardConsole.copy", fix);
+        Snackbar.Tell(copied ? "Copied" : "The browser did not allow copying", copied ? Severity.Normal : Severity.Warning);
+    }
+
+    private string Affected(FindingLevel level) =>
+        $"see {report!.Nodes.Count(n => n.Findings.Any(f => f.Level == level))} of {Show.Of(report.Nodes.Count, "node")} below";
+
+    private static (string Text, string Tone) LevelOf(Finding finding) => finding.Level switch
+    {
+        FindingLevel.Watching => ("affects watching", "err"),
+        FindingLevel.Moves => ("prevents moves", "warn"),
+        _ => ("note", "plain"),
+    };
+}
