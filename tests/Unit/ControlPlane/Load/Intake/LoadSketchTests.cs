@@ -79,7 +79,7 @@ public sealed class LoadSketchTests
     [InlineData("")]
     public void A_text_is_found_as_all_that_it_may_mean(string text, params string[] expected)
     {
-        var hits = ClusterSearch.Find(text, Reports.State()).Where(h => h.Kind != "shard" || text.StartsWith('s'));
+        var hits = ClusterSearch.Find(text, Reports.State(), FleetCapabilities.All, FleetControls.OwnNodes).Where(h => h.Kind != "shard" || text.StartsWith('s'));
         Assert.Equal(expected, hits.Select(h => $"{h.Kind}:{h.Title}"));
     }
 
@@ -100,12 +100,12 @@ public sealed class LoadSketchTests
     [Fact]
     public void A_key_belongs_to_the_segment_of_its_slot()
     {
-        var hit = ClusterSearch.Find("foo", Reports.State()).Single();
+        var hit = ClusterSearch.Find("foo", Reports.State(), FleetCapabilities.All, FleetControls.OwnNodes).Single();
         Assert.Equal($"slot 12182, segment {12182 / 256} of shard s-02", hit.Detail);
         Assert.Equal(12182, Slot.Of("foo"u8));
     }
 
     [Fact]
     public void A_slot_that_there_is_not_is_told_to_whom_looks_for_it() =>
-        Assert.StartsWith("there is no slot 99999, the last one is 16383; as a key slot ", ClusterSearch.Find("slot:99999", Reports.State()).Single().Detail, StringComparison.Ordinal);
+        Assert.StartsWith("there is no slot 99999, the last one is 16383; as a key slot ", ClusterSearch.Find("slot:99999", Reports.State(), FleetCapabilities.All, FleetControls.OwnNodes).Single().Detail, StringComparison.Ordinal);
 }
