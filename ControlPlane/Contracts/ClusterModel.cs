@@ -77,7 +77,7 @@ internal sealed record NodeRow(
     /// <summary>Slots that it serves as leader or primary.</summary>
     public int SlotCount { get; init; }
 
-    /// <summary>"primary" or "replica"; null in a cluster without primaries.</summary>
+    /// <summary>"primary", "replica" or "unknown"; null in a cluster without primaries.</summary>
     public string? Role { get; init; }
 
     /// <summary>Name of a replica's primary; otherwise null.</summary>

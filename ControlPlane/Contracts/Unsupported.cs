@@ -19,5 +19,5 @@ internal static class Unsupported
     public const string Commands = "This cluster does not count reads and writes per slot.";
 
     public const string HotKeys =
-        "No server reports hot keys: that needs the HOTKEYS command of recent Redis versions, and the right to run it.";
+        "No server has reported hot keys. That needs the HOTKEYS command of recent Redis versions, and takes about a minute.";
 }

@@ -20,6 +20,7 @@ internal static class UnknownFields
     {
         new(typeof(ShardRow), NoCommands, [nameof(ShardRow.OpsPerSecond)]),
         new(typeof(Overview), NoCommands, [nameof(Overview.OpsPerSecond)], IsZero),
+        new(typeof(WhatIfColumn), NoCommands, [nameof(WhatIfColumn.ViolationMinutes), nameof(WhatIfColumn.HighestP99Ms)]),
         new(typeof(ScoreBreakdown), NoCommands,
         [
             nameof(ScoreBreakdown.Reads), nameof(ScoreBreakdown.Writes), nameof(ScoreBreakdown.Kib), nameof(ScoreBreakdown.Scans),
@@ -32,9 +33,8 @@ internal static class UnknownFields
         ]),
         new(typeof(MigrationStatus), NoCopies,
         [
-            nameof(MigrationStatus.CopiedKeys), nameof(MigrationStatus.CopiedBytes), nameof(MigrationStatus.BytesPerSecond),
             nameof(MigrationStatus.ShadowLag), nameof(MigrationStatus.CutOverMicros), nameof(MigrationStatus.RetainUntilUnixMs),
-            nameof(MigrationStatus.AllowedBytesPerSecond), nameof(MigrationStatus.CopyMs), nameof(MigrationStatus.PredictedCopyMs),
+            nameof(MigrationStatus.AllowedBytesPerSecond), nameof(MigrationStatus.PredictedCopyMs),
         ], IsZero),
         new(typeof(ScoreBreakdown), Primaries, [nameof(ScoreBreakdown.PeakDiskBytes)]),
         new(typeof(ClusterSummary), Primaries, [nameof(ClusterSummary.MetaLeader)]),

@@ -24,7 +24,7 @@ internal static class PlanEndpoints
         plans.MapGet("/{id}", GetAsync).WithName("GetPlan").WithSummary("A whole plan: moves with reasons, refusals, effects, its life so far")
             .WithDescription("id: the hash, or an unambiguous beginning of at least four digits. The answer carries an ETag.").Produces<PlanDetail>().ProducesProblem(404);
         plans.MapGet("/{id}/slots", SlotsAsync).WithName("GetPlanSlots").WithSummary("A plan's moves as slots with source and target, to carry out with other tools")
-            .WithDescription("Source and target are the shards' present primaries. format=csv returns the same rows as CSV.").Produces<IReadOnlyList<SlotMove>>().ProducesProblem(404);
+            .WithDescription("Source and target are the shards' present primaries. format=csv returns the same rows as CSV.").Produces<IReadOnlyList<PlanSlotRow>>().ProducesProblem(404);
         plans.MapGet("/{id}/courses", CoursesAsync).WithName("GetPlanCourses").WithSummary("What the coming hours are like without a move, with moves made only once a limit is passed, and with this plan")
             .WithDescription("courses is null while that is worked out, which the first call begins: ask again after some seconds. It stays null while there is no forecast.").Produces<CoursesAnswer>().ProducesProblem(404).ProducesProblem(409);
         var change = plans.MapGroup("").RequireAuthorization(Roles.Operator);
@@ -84,7 +84,7 @@ internal static class PlanEndpoints
     }
 
     private static async Task<IResult> SlotsAsync(string id, IPlanDesk desk, IClusterQueries queries, CancellationToken cancellation) =>
-        await desk.FindAsync(id, cancellation) is { } plan ? Results.Ok(SlotMove.Of(plan, queries.Nodes())) : Refusals.NotFound($"There is no plan {id}, or more than one begins so.");
+        await desk.FindAsync(id, cancellation) is { } plan ? Results.Ok(PlanSlotRow.Of(plan, queries.Nodes())) : Refusals.NotFound($"There is no plan {id}, or more than one begins so.");
 
     private static async Task<IResult> CoursesAsync(string id, IPlanDesk desk, ICourseDesk courses, CancellationToken cancellation)
     {

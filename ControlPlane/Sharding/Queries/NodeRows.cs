@@ -32,7 +32,7 @@ internal static class NodeRows
         var (host, isPrimary) = (node.Member.Addresses.Host, row.Leads.Count > 0);
         return row with
         {
-            Role = isPrimary ? "primary" : "replica",
+            Role = isPrimary ? "primary" : row.Follows.Count > 0 ? "replica" : "unknown",
             ReplicaOf = isPrimary || row.Follows.Count == 0 ? null : state.Find(state.LeaderOf(row.Follows[0]))?.Member.Name,
             ServerId = node.ServerId,
             Address = host.Contains(':', StringComparison.Ordinal) && !host.StartsWith('[') ? $"[{host}]{row.Address[host.Length..]}" : row.Address,

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Events;
 
@@ -12,10 +13,11 @@ internal static class EventEffect
 
     /// <summary>The chart; null where the newest forecast does not know the event yet or does not reach it, or nothing is known of its factor.</summary>
     /// <param name="forecast">Of CPU.</param>
-    public static ChartModel? Of(EventView view, ForecastFrame? forecast)
+    /// <param name="layout">Null where segments are equal runs of slots.</param>
+    public static ChartModel? Of(EventView view, ForecastFrame? forecast, SlotLayout? layout = null)
     {
         if (forecast is null || view.IsNew || view.FactorInForce is not { } factor || view.Next.Count == 0 || view.Next[0] >= forecast.Starts[^1] + forecast.Spans[^1]
-            || EventScope.Parse(view.Scope, forecast.Models.Count).Scope is not { } scope)
+            || EventScope.Parse(view.Scope, forecast.Models.Count, layout).Scope is not { } scope)
         {
             return null;
         }

@@ -243,8 +243,8 @@ public sealed partial class MigrationsPage
         await ReloadAsync();
     }
 
-    // Servers that move slots themselves report little progress, and 0 then means unknown.
-    private string Known(double value, Func<double, string> show) => Can.RetainsCopies || value > 0 ? show(value) : Show.Nothing;
+    // The size of an atomic move is measured just before its copy begins.
+    private bool IsSized(MigrationStatus m) => Can.RetainsCopies || m.Log.Any(e => e.Phase == MigrationPhase.Shadowing);
 
     private string Origin(PhaseEntry entry, MigrationRow row) => string.Join(" · ", new[]
     {

@@ -45,7 +45,7 @@ public sealed partial class FleetPage
         [
             $"{node.Name} receives no further slots.",
             $"A plan is proposed that moves its {Show.Of(node.SlotCount, "slot")} to other primaries, by predicted load and memory.",
-            "The node stays in the cluster. Remove it with the cluster's own tools when it is empty.",
+            "The node stays in the cluster, by default as a replica. Remove it with the cluster's own tools.",
         ];
         var call = new ApiCall("POST", DrainPath(node), JsonSerializer.Serialize(new { reason = "…" }));
         var undo = "Stop emptying it at any time. Slots that have moved return only with a new plan.";

@@ -7,12 +7,12 @@ internal static class PrimaryWords
 {
     /// <summary>"3 primaries, 3 replicas".</summary>
     public static string Roles(IReadOnlyList<NodeRow> nodes) =>
-        $"{Show.Of(nodes.Count(n => n.IsPrimary), "primary", "primaries")}, {Show.Of(nodes.Count(n => !n.IsPrimary), "replica")}";
+        Show.Of(nodes.Count(n => n.IsPrimary), "primary", "primaries") + ", " + Show.Of(nodes.Count(n => n.Role == "replica"), "replica");
 
     /// <summary>"primary of s-01", "replica of 10.0.0.1:6379".</summary>
     public static string Role(NodeRow node) =>
         node.IsPrimary ? $"primary of {string.Join(", ", node.Leads)}"
-        : node.ReplicaOf is { } primary ? $"replica of {primary}" : "replica";
+        : node.ReplicaOf is { } primary ? $"replica of {primary}" : node.Role ?? "";
 
     /// <summary>"1.2 GB of 4 GB".</summary>
     public static string Memory(NodeRow node) =>

@@ -44,7 +44,7 @@ public sealed class ServerClusterTests : IAsyncLifetime
         AssertNull(node.GetProperty("use"), "diskBytesPerSecond");
         AssertNull(limits, "retainSeconds", "clientP99GuardMicros", "cutOverLimitMs");
         AssertNull((await GetAsync("/members")).GetProperty("items")[0], "incarnation", "roundTripMicros", "inMetaGroup");
-        AssertNull(await GetAsync("/segments/3/score"), "reads", "writes", "peakDiskBytes");
+        AssertNull(await GetAsync("/segments/4/score"), "reads", "writes", "peakDiskBytes");
         Assert.Equal(4, limits.GetProperty("maxConcurrentMoves").GetInt32());
         Assert.Equal("", csv[1].Split(',')[Array.IndexOf(csv[0].Split(','), "opsPerSecond")]);
         Assert.Equal(Unsupported.HotKeys, (await GetAsync("/patterns/hot-keys")).GetProperty("unknown").GetString());
