@@ -56,7 +56,7 @@ internal sealed record HotKeyView(int Segment, string? Key, string Hash, double 
     public int? Slot { get; init; }
 
     /// <summary>More than half of its segment's accesses are of this key, and that is no chance of the samples: moving the segment moves the heat with it.</summary>
-    public bool SetsThePace => Node is not null ? Share > Half : Share > 0 && Share - (2 * Math.Sqrt(Half * Half * Share / Least)) > Half;
+    public bool SetsThePace => Node is not null ? Share > Half && ShareOfNode > Half : Share > 0 && Share - (2 * Math.Sqrt(Half * Half * Share / Least)) > Half;
 
     /// <summary>As it is told.</summary>
     public static HotKeyView Of(HeavyKey key) => new(key.Segment, key.Key, key.Hash.ToString("x16", CultureInfo.InvariantCulture), key.Sure, key.Count, key.Share);

@@ -38,6 +38,9 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Name of a node; "nobody" for the absent one.</summary>
     private protected string NameOf(NodeId node) => node.IsNone ? "nobody" : names.TryGetValue(node, out var found) ? found.Name : node.ToString()[..6];
 
+    /// <summary>Source or target of a move: its primary where the cluster has primaries and the shard still exists, otherwise the shard.</summary>
+    private protected string EndOf(ShardId shard, NodeId node) => Can.HasPrimaries && !node.IsNone ? NameOf(node) : shard.ToString();
+
     /// <summary>Place of a node; -1 for an unknown one.</summary>
     private protected int IndexOf(NodeId node) => names.TryGetValue(node, out var found) ? found.Index : -1;
 

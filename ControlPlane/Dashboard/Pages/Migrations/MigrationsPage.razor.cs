@@ -3,7 +3,6 @@ using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
@@ -257,8 +256,6 @@ public sealed partial class MigrationsPage
     private string? Note(MigrationStatus m) => !m.Phase.IsEnded() && m.WaitingFor is { Length: > 0 } waiting ? $"Waiting: {waiting}"
         : !Can.RetainsCopies && m.Phase is MigrationPhase.Aborting or MigrationPhase.Aborted ? m.Log.LastOrDefault(e => e.Reason.Length > 0)?.Reason
         : null;
-
-    private string EndOf(ShardId shard, NodeId node) => Can.HasPrimaries && !node.IsNone ? NameOf(node) : shard.ToString();
 
     private static string StateOf(MigrationRow row) => row.Status.Phase switch
     {

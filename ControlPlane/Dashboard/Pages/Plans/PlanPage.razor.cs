@@ -110,7 +110,7 @@ public sealed partial class PlanPage
             .. s.Transfers > 0 ? new[] { $"the leadership of {Few(plan.Transfers.Select(t => t.Transfer.Shard), "shard")} off {Few(plan.Transfers.Select(t => t.FromName), "node")}" } : [],
             .. s.Moves > 0 ? new[]
             {
-                Can.HasPrimaries ? $"{Show.Of(SlotCount, "slot")} off {Few(plan.Moves.Select(m => NameOf(m.FromNode)), "node")}"
+                Can.HasPrimaries ? $"{Show.Of(SlotCount, "slot")} off {Few(plan.Moves.Select(m => EndOf(m.Move.From, m.FromNode)), "node")}"
                     : $"{Show.Of(s.Moves, "segment")} off {Few(plan.Plan.Moves.Select(m => m.From), "shard")}",
             } : [],
             .. s.Replacements > 0 ? new[] { $"{Show.Of(s.Replacements, "replica")} off {Few(plan.Replacements.Select(r => r.FromName), "node")}" } : [],

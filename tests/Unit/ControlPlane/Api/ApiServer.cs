@@ -103,7 +103,13 @@ public sealed class ApiServer : IAsyncLifetime
         app.MapSecurity();
         app.MapApi();
         HeatmapEndpoint.Map(app);
-        SharedEndpoints.Use(app);
+
+        // Compiled handlers keep the JSON options of their server, and those depend on the cluster's capabilities.
+        if (Servers is null)
+        {
+            SharedEndpoints.Use(app);
+        }
+
         await app.StartAsync();
         var keys = app.Services.GetRequiredService<ApiKeyStore>();
         foreach (var role in Roles.All)

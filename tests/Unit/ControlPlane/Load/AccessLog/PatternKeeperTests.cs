@@ -39,7 +39,7 @@ public sealed class PatternKeeperTests : IDisposable
     [Fact]
     public void Hot_keys_that_servers_measured_need_no_samples()
     {
-        fleet.Set(Reports.State() with { HotKeys = [new("cart:1", 1030, 4, "n1", 0.3, 0.8, TestClock.Start)] });
+        fleet.Set(Reports.State() with { HotKeys = [new("cart:1", 1030, 4, "n1", 0.6, 0.8, TestClock.Start)] });
         var keeper = new PatternKeeper(Options, intake, fleet);
 
         var key = Assert.Single(keeper.HotKeys(4, 10));
