@@ -33,7 +33,7 @@ internal static class ApiRegistration
             // Of a misspelt field nobody would know that it was passed over: a plan meant for later would begin at once. The hub takes no objects.
             json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
         });
-        services.AddOptions<JsonOptions>().Configure<IServiceProvider>((json, provider) => NullUnknownFields(json.SerializerOptions, provider));
+        services.AddOptions<JsonOptions>().Configure<IClusterQueries>((json, queries) => NullUnknownFields(json.SerializerOptions, queries));
         services.AddSingleton<IDoctor, Doctor>();
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddSingleton<ClusterOperations>().AddSingleton<OperationDesk>().AddHostedService(p => p.GetRequiredService<OperationDesk>());
@@ -41,12 +41,12 @@ internal static class ApiRegistration
 
         // Of this hub alone: the console's circuits send more, and one that sends too much is closed.
         services.AddSignalR().AddHubOptions<ClusterHub>(hub => hub.MaximumReceiveMessageSize = 4096).AddJsonProtocol(json => ApiJson.Configure(json.PayloadSerializerOptions));
-        services.AddOptions<JsonHubProtocolOptions>().Configure<IServiceProvider>((json, provider) => NullUnknownFields(json.PayloadSerializerOptions, provider));
+        services.AddOptions<JsonHubProtocolOptions>().Configure<IClusterQueries>((json, queries) => NullUnknownFields(json.PayloadSerializerOptions, queries));
         return services.AddCallerLimits(options).AddOpenApiDocument();
     }
 
-    private static void NullUnknownFields(JsonSerializerOptions json, IServiceProvider provider) =>
-        UnknownFields.Configure(json, () => provider.GetRequiredService<IClusterQueries>().Summary().Capabilities);
+    private static void NullUnknownFields(JsonSerializerOptions json, IClusterQueries queries) =>
+        UnknownFields.Configure(json, () => queries.Summary().Capabilities);
 
     /// <summary>Puts the answers to errors and the limit of bodies in front of /api, and lets HEAD be asked of everything. Goes before routing and authentication.</summary>
     public static void UseApiErrors(this WebApplication app)
