@@ -15,7 +15,17 @@ public abstract class FleetContract(FleetHost host)
 
     private static int lastSegment;
 
-    private IFleet Fleet => host.Fleet;
+    private IFleet Fleet
+    {
+        get
+        {
+            Assert.SkipWhen(host.Missing is not null, host.Missing ?? "");
+            return host.Fleet;
+        }
+    }
+
+    /// <summary>The phase in which a successful move stays.</summary>
+    private MigrationPhase Moved => Fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : MigrationPhase.Done;
 
     [Fact]
     public void The_state_gives_every_segment_a_shard_whose_replicas_are_members()
@@ -33,6 +43,7 @@ public abstract class FleetContract(FleetHost host)
     [Fact]
     public async Task The_load_of_every_node_reaches_the_sink()
     {
+        Assert.NotEmpty(Fleet.State.Nodes);
         var reported = new ConcurrentDictionary<NodeId, bool>();
         void Note(LoadReport report) => reported[report.Node] = true;
         host.Sink.Taken += Note;
@@ -49,14 +60,14 @@ public abstract class FleetContract(FleetHost host)
         var (move, epoch) = (NewMove(), Fleet.State.Map.Epoch);
 
         var (first, second) = (await StartAsync(move), await StartAsync(move));
-        var state = await InPhaseAsync(first.Id, MigrationPhase.Retaining);
+        var state = await InPhaseAsync(first.Id, Moved);
 
         Assert.Equal((true, first.Id), (second.Accepted, second.Id));
         Assert.Equal(first.Id, Assert.Single(state.Migrations, m => m.PlanHash == move.PlanHash).Id);
         Assert.Equal(move.To, state.Map.OwnerOf(move.Segment));
         Assert.True(state.Map.Epoch > epoch);
         Assert.Equal(FleetRefusal.TooLate, (await ChangeAsync(first.Id, MoveChange.Cancel)).Refusal);
-        Assert.True((await ChangeAsync(first.Id, MoveChange.Finish)).Accepted);
+        Assert.Equal(Fleet.Capabilities.RetainsCopies, (await ChangeAsync(first.Id, MoveChange.Finish)).Accepted);
         await InPhaseAsync(first.Id, MigrationPhase.Done);
         Assert.Equal(first.Id, (await StartAsync(move)).Id);
     }
@@ -66,7 +77,7 @@ public abstract class FleetContract(FleetHost host)
     {
         var move = NewMove();
         var started = await StartAsync(move);
-        await InPhaseAsync(started.Id, MigrationPhase.Retaining);
+        await InPhaseAsync(started.Id, Moved);
 
         var rollback = await ChangeAsync(started.Id, MoveChange.Rollback);
 
@@ -185,3 +196,6 @@ public sealed class AgentFleetContractTests(AgentFleetHost host) : FleetContract
 
 [Collection<FleetContractCollection>]
 public sealed class SimulatedFleetContractTests(SimulatedFleetHost host) : FleetContract(host), IClassFixture<SimulatedFleetHost>;
+
+[Collection<FleetContractCollection>]
+public sealed class ValkeyFleetContractTests(ValkeyFleetHost host) : FleetContract(host), IClassFixture<ValkeyFleetHost>;

@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Hosting;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 
 namespace ShardConsole.EndToEnd.Fleets;
@@ -23,11 +24,19 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
 
     internal ILoadSink Sink => app!.Services.GetRequiredService<ILoadSink>();
 
+    /// <summary>Why this fleet cannot run here; null if it can.</summary>
+    public virtual string? Missing => null;
+
     public async ValueTask InitializeAsync()
     {
+        if (Missing is not null)
+        {
+            return;
+        }
+
         var builder = WebApplication.CreateBuilder(
             new WebApplicationOptions { ApplicationName = "ShardConsole.ControlPlane", ContentRootPath = AppContext.BaseDirectory });
-        builder.Configuration.AddCommandLine([$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings]);
+        builder.Configuration.AddCommandLine([$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings, .. await StartClusterAsync()]);
         builder.Logging.ClearProviders();
         var options = HostSettings.Read(builder.Configuration);
         builder.WebHost.UseUrls(options.ControlPlane.ListenUrls);
@@ -45,7 +54,7 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
         await Eventually.TrueAsync("the limits are set", async () => (await Fleet.SetLimitsAsync(TestCluster.Patient, default)).Accepted);
     }
 
-    public async ValueTask DisposeAsync()
+    public virtual async ValueTask DisposeAsync()
     {
         if (app is not null)
         {
@@ -57,6 +66,9 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
         directory.Delete(recursive: true);
         GC.SuppressFinalize(this);
     }
+
+    /// <summary>Starts servers that the control plane does not start itself, and returns the settings that name them.</summary>
+    protected virtual Task<string[]> StartClusterAsync() => Task.FromResult<string[]>([]);
 
     /// <summary>Waits for a matching snapshot. It wakes only on <see cref="IFleet.Changed"/>, which tests that event too.</summary>
     internal async Task<FleetState> UntilAsync(string what, Func<FleetState, bool> condition)
@@ -84,3 +96,22 @@ public sealed class AgentFleetHost() : FleetHost("LocalCluster:Nodes=3", "LocalC
 
 public sealed class SimulatedFleetHost() : FleetHost(
     "Fleet:Kind=simulated", "Simulated:Nodes=3", "Simulated:Segments=64", "Simulated:Days=1", "Simulated:NodeGigabytes=0.01");
+
+public sealed class ValkeyFleetHost() : FleetHost("Fleet:Kind=redis", "Redis:AllowMoves=true", "Redis:PollMs=250")
+{
+    private EngineCluster? cluster;
+
+    public override string? Missing => EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Valkey 9. See docs/design/testing.md." : null;
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        await (cluster?.DisposeAsync() ?? ValueTask.CompletedTask);
+    }
+
+    protected override async Task<string[]> StartClusterAsync()
+    {
+        cluster = await EngineCluster.StartAsync(Engine.Valkey);
+        return [$"Redis:Seeds={cluster.A.Name}"];
+    }
+}

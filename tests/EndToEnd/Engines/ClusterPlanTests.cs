@@ -1,0 +1,192 @@
+using System.Diagnostics;
+using System.Text.Json;
+using ShardConsole.EndToEnd.Harness;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.EndToEnd.Engines;
+
+/// <summary>The real program beside real servers: from measured load to a plan that is carried out, by REST.</summary>
+[Trait("Tier", "Slow")]
+public sealed class ClusterPlanTests
+{
+    private const string Password = "pw-of-the-cluster";
+
+    private static readonly string[] Secured = [$"requirepass {Password}", $"masterauth {Password}"];
+
+    private static readonly Dictionary<string, string> Quick = new()
+    {
+        ["SHARDCONSOLE_Redis__PollMs"] = "1000",
+        ["SHARDCONSOLE_Intake__LiveSeconds"] = "4",
+        ["SHARDCONSOLE_Redis__Password"] = Password,
+    };
+
+    /// <summary>Twenty busy slots on A and two each on B and C: 83, 8 and 8 % of the load.</summary>
+    private static readonly Dictionary<int, int> Skewed =
+        Enumerable.Range(0, 20).Select(i => 100 * i).Concat([6000, 6100, 12000, 12100]).ToDictionary(slot => slot, _ => 2);
+
+    [Theory]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task A_plan_evens_a_skewed_load_and_each_job_starts_once_although_the_control_plane_is_killed(Engine engine)
+    {
+        await using var cluster = await EngineCluster.StartAsync(engine, Secured);
+        await using var console = await StartAsync(cluster, "--allow-moves");
+        using var rest = await RestClient.SignInAsync(console);
+        await using var traffic = new SlotTraffic(cluster, Skewed);
+        await cluster.A.RunAsync("CONFIG SET rdb-key-save-delay 300000");
+        var plan = await ApproveLoadPlanAsync(rest, console);
+
+        await Eventually.TrueAsync("a job was sent", async () => (await cluster.A.JobsAsync()).Count > 0, () => console.Output);
+        await console.KillAndStartAsync();
+        await DoneAsync(rest, plan, console);
+        await traffic.DisposeAsync();
+
+        await cluster.SettleAsync();
+        var owners = new List<EngineServer>();
+        foreach (var (slot, acknowledged) in traffic.Acknowledged)
+        {
+            owners.Add(await cluster.OwnerOfAsync(slot));
+            Assert.Equal($"{acknowledged}", (await owners[^1].RunAsync($"GET {SlotTraffic.Counter(slot)}")).Text);
+        }
+
+        Assert.InRange(owners.CountBy(owner => owner).Max(o => o.Value), 8, 14);
+        var jobs = await cluster.A.JobsAsync();
+        Assert.Equal(jobs.Sum(job => job.Slots.Count), SlotSet.Of(jobs.SelectMany(job => job.Slots.Ranges)).Count);
+        Assert.DoesNotContain(Password, $"{console.Output}{await rest.GetAsync("/api/v1/audit?limit=200")}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_plan_that_is_only_advice_is_done_when_someone_has_carried_it_out_and_a_too_hot_slot_stays()
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
+        await using var console = await StartAsync(cluster);
+        using var rest = await RestClient.SignInAsync(console);
+        await using (new SlotTraffic(cluster, new Dictionary<int, int> { [300] = 40 }))
+        {
+            var reason = await Eventually.ValueAsync("the planner gives up on the slot", async () =>
+            {
+                var detail = await MakePlanAsync(rest, thresholdRatio: 0.6);
+                var refusal = detail?.GetProperty("refused").EnumerateArray().FirstOrDefault(r =>
+                    r.GetProperty("segment").GetInt32() == 18);
+                return detail?.GetProperty("moves").GetArrayLength() == 0 && refusal?.ValueKind == JsonValueKind.Object
+                    ? refusal.Value.GetProperty("reason").GetString() : null;
+            }, () => console.Output);
+            Assert.Contains("moving it would not help", reason, StringComparison.Ordinal);
+        }
+
+        await using var traffic = new SlotTraffic(cluster, Skewed);
+        var plan = await ApproveLoadPlanAsync(rest, console);
+        await Eventually.TrueAsync("the plan is held", async () =>
+            $"{await SummaryAsync(rest, plan, "held")}".Contains("advice", StringComparison.Ordinal));
+        Assert.Empty(await cluster.A.JobsAsync());
+
+        var names = (await rest.GetAsync("/api/v1/nodes")).Items().ToDictionary(n => n.Text("id"), n =>
+            cluster.Servers.Single(s => s.Name == n.Text("name")));
+        foreach (var move in (await rest.GetAsync($"/api/v1/plans/{plan}")).GetProperty("moves").EnumerateArray())
+        {
+            await cluster.SettleAsync();
+            await EngineCluster.MigrateAsync(names[move.Text("fromNode")], names[move.Text("toNode")], SlotSet.Parse(move.Text("slots")));
+        }
+
+        await DoneAsync(rest, plan, console);
+    }
+
+    [Fact]
+    public async Task A_new_primary_is_filled_and_an_old_one_emptied_by_load_and_a_revert_moves_slots_back()
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
+        await using var console = await StartAsync(cluster, "--allow-moves");
+        using var rest = await RestClient.SignInAsync(console);
+        await using var traffic = new SlotTraffic(cluster, Skewed);
+        await Eventually.TrueAsync("the load is measured", async () => await LoadAsync(rest) > 20);
+
+        var added = await cluster.AddAsync();
+        await CarryOutAsync(rest, console, $"Fills {added.Name}");
+        await cluster.SettleAsync();
+        Assert.InRange((await Task.WhenAll(Skewed.Keys.Select(cluster.OwnerOfAsync))).Count(owner => owner == added), 5, 14);
+
+        var gathered = (await rest.PostAsync("/api/v1/plans", new { segments = new[] { 600, 1000 }, together = true })).Text("id");
+        var before = (await rest.GetAsync("/api/v1/map")).GetProperty("owners").ToString();
+        Assert.True(await rest.ApproveAsync(gathered));
+        await DoneAsync(rest, gathered, console);
+        await rest.PostAsync($"/api/v1/plans/{gathered}/undo", new { });
+        await CarryOutAsync(rest, console, "Takes back");
+        Assert.Equal(before, (await rest.GetAsync("/api/v1/map")).GetProperty("owners").ToString());
+
+        await rest.PostAsync($"/api/v1/members/{cluster.A.Name}/drain", new { reason = "it goes" });
+        await CarryOutAsync(rest, console, $"Empties {cluster.A.Name}");
+        Assert.Equal(0, (await cluster.A.NodesAsync()).Single(n => n.IsSelf).Slots.Count);
+    }
+
+    [Fact]
+    public async Task The_doctor_prints_the_line_that_mends_a_node_and_exits_with_1()
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Redis8);
+        await cluster.B.RunAsync("CONFIG SET cluster-slot-stats-enabled no");
+        using var doctor = Process.Start(
+            new ProcessStartInfo(
+                "dotnet", [ConsoleProcess.Program, "doctor", "--redis", cluster.A.Name]) { RedirectStandardOutput = true })!;
+
+        var output = await doctor.StandardOutput.ReadToEndAsync();
+        await doctor.WaitForExitAsync();
+
+        Assert.Equal(1, doctor.ExitCode);
+        Assert.Contains($"redis-cli -h 127.0.0.1 -p {cluster.B.Port} CONFIG SET cluster-slot-stats-enabled \"cpu net\"\n", output,
+            StringComparison.Ordinal);
+        Assert.EndsWith("1 of 3 nodes need attention.\n", output, StringComparison.Ordinal);
+    }
+
+    private static Task<ConsoleProcess> StartAsync(EngineCluster cluster, params string[] flags) =>
+        ConsoleProcess.StartAsync(Quick, ["--fleet", "redis", "--redis", cluster.A.Name, .. flags]);
+
+    private static async Task<double> LoadAsync(RestClient rest) => (await rest.GetAsync("/api/v1/shards")).Items()
+        .Sum(shard => shard.GetProperty("now") is { ValueKind: JsonValueKind.Number } now ? now.GetDouble() : 0);
+
+    /// <summary>The cost of the traffic depends on the machine, so the threshold is a ratio of the measured load.</summary>
+    private static async Task<JsonElement?> MakePlanAsync(RestClient rest, double thresholdRatio)
+    {
+        if (await LoadAsync(rest) is not (> 20 and var load))
+        {
+            return null;
+        }
+
+        await rest.PutAsync(
+            "/api/v1/settings", new { thresholdMillicores = thresholdRatio * load, planAfterForecast = false, reason = "test" });
+        return await rest.GetAsync($"/api/v1/plans/{(await rest.PostAsync("/api/v1/plans", new { })).Text("id")}");
+    }
+
+    // While the measured load still rises, a plan can be too small.
+    private static Task<string> ApproveLoadPlanAsync(RestClient rest, ConsoleProcess console) => Eventually.ValueAsync(
+        "a plan is approved",
+        async () => await MakePlanAsync(rest, thresholdRatio: 0.45) is { } plan && plan.GetProperty("moves").GetArrayLength() >= 8
+            && plan.GetProperty("summary").Text("id") is var id && await rest.ApproveAsync(id) ? id : null,
+        () => console.Output);
+
+    private static async Task CarryOutAsync(RestClient rest, ConsoleProcess console, string reason)
+    {
+        var plan = await Eventually.ValueAsync($"a plan that {reason}", async () => (await rest.GetAsync("/api/v1/plans")).Items()
+            .Where(p => p.Text("state") == "Proposed" && p.Text("reason").StartsWith(reason, StringComparison.Ordinal))
+            .Select(p => p.Text("id")).FirstOrDefault(), () => console.Output);
+        Assert.True(await rest.ApproveAsync(plan));
+        await DoneAsync(rest, plan, console);
+    }
+
+    private static async Task<string?> SummaryAsync(RestClient rest, string plan, string field) =>
+        (await rest.GetAsync($"/api/v1/plans/{plan}")).GetProperty("summary").GetProperty(field).GetString();
+
+    private static async Task DoneAsync(RestClient rest, string plan, ConsoleProcess console)
+    {
+        var state = await Eventually.ValueAsync(
+            "the plan has ended", async () => await SummaryAsync(rest, plan, "state") is not ("Approved" or "Running") and var s ? s : null,
+            () => console.Output);
+        Assert.Equal("Done ", $"{state} {await SummaryAsync(rest, plan, "drift")}");
+    }
+}
+
+internal static class JsonAnswers
+{
+    public static string Text(this JsonElement element, string name) => element.GetProperty(name).GetString()!;
+
+    public static IEnumerable<JsonElement> Items(this JsonElement list) =>
+        (list.ValueKind == JsonValueKind.Array ? list : list.GetProperty("items")).EnumerateArray();
+}

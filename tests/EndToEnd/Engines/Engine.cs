@@ -1,0 +1,51 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+
+namespace ShardConsole.EndToEnd.Engines;
+
+public enum Engine
+{
+    Valkey,
+    Redis8,
+    Redis7,
+}
+
+/// <summary>Finds the servers that the tests run: in artifacts/engines, where .ci/run installs them, or on the PATH.</summary>
+internal static partial class EnginePrograms
+{
+    private static readonly ConcurrentDictionary<Engine, string?> Found = new();
+
+    public static string? Find(Engine engine) => Found.GetOrAdd(engine, Search);
+
+    /// <summary>The server program. Skips the test if it is missing.</summary>
+    public static string Require(Engine engine)
+    {
+        Assert.SkipWhen(Find(engine) is null, $"This test needs a {engine} server. See docs/design/testing.md.");
+        return Find(engine)!;
+    }
+
+    private static string? Search(Engine engine)
+    {
+        var installed = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../engines"));
+        return new[] { $"{installed}/valkey/bin", $"{installed}/redis/bin" }.Concat(Environment.GetEnvironmentVariable("PATH")!.Split(':'))
+            .Select(folder => Path.Combine(folder, engine == Engine.Valkey ? "valkey-server" : "redis-server"))
+            .FirstOrDefault(program => File.Exists(program) && EngineOf(program) == engine);
+    }
+
+    private static Engine? EngineOf(string program)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
+        var match = VersionLine().Match(process.StandardOutput.ReadToEnd());
+        return !match.Success ? null : (match.Groups[1].Value, Version.Parse(match.Groups[2].Value)) switch
+        {
+            ("Valkey", { Major: >= 9 }) => Engine.Valkey,
+            ("Redis", var version) when version >= new Version(8, 6) => Engine.Redis8,
+            ("Redis", { Major: 7 }) => Engine.Redis7,
+            _ => null,
+        };
+    }
+
+    [GeneratedRegex(@"^(\w+) server v=(\d+\.\d+)")]
+    private static partial Regex VersionLine();
+}

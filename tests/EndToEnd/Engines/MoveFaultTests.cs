@@ -1,0 +1,131 @@
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.EndToEnd.Engines;
+
+/// <summary>Servers are killed, restarted and failed over during a move. Afterwards every key is readable and has one owner.</summary>
+[Trait("Tier", "Slow")]
+public sealed class MoveFaultTests
+{
+    public enum Fault
+    {
+        KillSource,
+        KillTarget,
+        FailOverSource,
+        FailOverTarget,
+    }
+
+    public static MatrixTheoryData<Engine, Fault> Faults => new([Engine.Valkey, Engine.Redis8], Enum.GetValues<Fault>());
+
+    /// <summary>
+    /// The faults strike one cluster one after the other: while a move copies, while one is queued, and after a handover.
+    /// </summary>
+    [Theory]
+    [MemberData(nameof(Faults))]
+    public async Task The_move_reaches_the_shards_present_primary(Engine engine, Fault fault)
+    {
+        var isSource = fault is Fault.KillSource or Fault.FailOverSource;
+        await using var scene = await Scene.StartAsync(engine, prepare: async c =>
+        {
+            await c.FillAsync([16, 32]);
+            await c.AddReplicaAsync(isSource ? c.A : c.B);
+        });
+        var (cluster, steering) = (scene.Cluster, scene.Steering);
+        var (primary, replica) = (isSource ? cluster.A : cluster.B, cluster.Servers[3]);
+        var (shard, target) = (steering.ShardOf(primary), steering.ShardOf(cluster.B));
+        async Task StrikeAsync()
+        {
+            await (fault is Fault.KillSource or Fault.KillTarget ? primary.KillAsync() : Task.CompletedTask);
+            await cluster.FailOverAsync(replica, primary);
+            await (primary.IsUp ? Task.CompletedTask : primary.StartAsync());
+            (primary, replica) = (replica, primary);
+            await EngineCluster.SyncAsync(primary, replica);
+        }
+
+        var copying = await scene.CopyingAsync();
+        await StrikeAsync();
+        await steering.DoneAsync(copying);
+
+        await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 0 }, default);
+        var queued = (await steering.TryMoveAsync(16, target)).Id;
+        await StrikeAsync();
+        await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 1 }, default);
+        await steering.DoneAsync(queued);
+
+        var confirming = await HandOverAsync(scene, target);
+        await EngineCluster.SyncAsync(primary, replica);
+        cluster.C.Resume();
+        await StrikeAsync();
+        await steering.DoneAsync(confirming);
+
+        await scene.AssertOwnerAsync(isSource ? cluster.B : primary);
+        Assert.Equal(shard, steering.ShardOf(primary));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_kill_during_Valkeys_handover_loses_no_key(bool killSource)
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: c => c.AddReplicaAsync(killSource ? c.A : c.B));
+        var (cluster, killed) = (scene.Cluster, killSource ? scene.Cluster.A : scene.Cluster.B);
+        await cluster.A.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 1");
+        var move = await scene.Steering.MoveAsync(0, cluster.B);
+        await scene.Steering.UntilAsync(move, "it hands over", m => m.Phase == MigrationPhase.CuttingOver);
+
+        await killed.KillAsync();
+        await cluster.FailOverAsync(cluster.Servers[3], killed);
+        await killed.StartAsync();
+        await cluster.A.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 0");
+
+        await scene.Steering.DoneAsync(move);
+        await scene.AssertOwnerAsync(killSource ? cluster.B : cluster.Servers[3]);
+    }
+
+    [Theory]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task A_target_that_restarts_during_the_copy_gets_the_slots_by_a_new_job(Engine engine)
+    {
+        await using var scene = await Scene.StartAsync(engine);
+        var move = await scene.CopyingAsync();
+
+        await scene.Cluster.B.KillAsync();
+        await scene.Steering.WaitsAsync(move, scene.Cluster.B.Name);
+        await scene.Cluster.B.StartAsync();
+
+        Assert.Equal(2, (await scene.Steering.DoneAsync(move)).Attempt);
+        await scene.AssertOwnerAsync(scene.Cluster.B);
+    }
+
+    [Fact]
+    public async Task Keys_that_the_target_loses_after_the_handover_are_reported()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: c => c.FillAsync([32], 100));
+        var move = await HandOverAsync(scene, scene.Steering.ShardOf(scene.Cluster.B));
+
+        await scene.Cluster.B.RunAsync("FLUSHALL");
+
+        Assert.Contains("has 0 keys in the slots; the source had 100", await scene.Steering.AbortedAsync(move), StringComparison.Ordinal);
+        Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == "Slots 32-47 moved, but a check failed");
+    }
+
+    /// <summary>Moves slots 32-47 and leaves the move unconfirmed, with C stalled.</summary>
+    private static async Task<ulong> HandOverAsync(Scene scene, Shared.Cluster.ShardId target)
+    {
+        // The event is raised between the journal and the command.
+        var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        void StallOnceJournaled()
+        {
+            if (scene.Steering.State.Migrations is [.., { Segment.Value: 2, Phase: MigrationPhase.Shadowing }] && sent.TrySetResult())
+            {
+                scene.Cluster.C.Stall();
+            }
+        }
+
+        scene.Steering.Fleet.Changed += StallOnceJournaled;
+        var move = (await scene.Steering.TryMoveAsync(32, target)).Id;
+        await scene.Steering.WaitsAsync(move, $"{scene.Cluster.C.Name} does not name");
+        scene.Steering.Fleet.Changed -= StallOnceJournaled;
+        return move;
+    }
+}
