@@ -81,7 +81,15 @@ public sealed class ConsoleTests
     public async Task A_newcomer_creates_the_administrator_sees_heat_approves_a_plan_and_watches_it_finish()
     {
         Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
-        await using var console = await ConsoleProcess.StartAsync("--demo", "--forecast-minutes", "72");
+
+        // Forecasts are most of the demo's CPU time, and of a what-if replay's. The install tests run the demo at its full size.
+        var small = new Dictionary<string, string>
+        {
+            ["Node__Segments"] = "256",
+            ["SHARDCONSOLE_WhatIf__MaxSeries"] = "16",
+            ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
+        };
+        await using var console = await ConsoleProcess.StartAsync(small, "--demo", "--forecast-minutes", "72");
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });

@@ -12,7 +12,8 @@ public sealed partial class GameDayTests
     [Fact]
     public async Task A_simulated_fleet_is_planned_for_moved_and_labelled_and_the_scripts_of_the_documentation_run_on_it()
     {
-        await using var console = await ConsoleProcess.StartAsync("--fleet", "simulated", "--nodes", "25", "--segments", "256", "--clock", "60x");
+        await using var console = await ConsoleProcess.StartAsync(
+            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", "25", "--segments", "256", "--clock", "60x");
         using var rest = await RestClient.SignInAsync(console);
         Assert.True((await rest.GetAsync("/api/v1/cluster")).GetProperty("simulated").GetBoolean());
         await Eventually.TrueAsync("all nodes are there", async () => Items(await rest.GetAsync("/api/v1/nodes")).Count == 25, () => console.Output);

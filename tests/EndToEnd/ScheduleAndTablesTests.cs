@@ -17,7 +17,8 @@ public sealed class ScheduleAndTablesTests
     public async Task A_plan_s_start_is_moved_by_keys_and_pointer_scheduled_and_taken_back_and_long_tables_stay_short_in_the_page()
     {
         Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
-        await using var console = await ConsoleProcess.StartAsync("--fleet", "simulated", "--nodes", Nodes.ToString(CultureInfo.InvariantCulture), "--segments", "1024", "--clock", "1");
+        await using var console = await ConsoleProcess.StartAsync(
+            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", Nodes.ToString(CultureInfo.InvariantCulture), "--segments", "1024", "--clock", "1");
         using var rest = await RestClient.SignInAsync(console);
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);

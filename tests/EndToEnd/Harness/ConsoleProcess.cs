@@ -13,10 +13,12 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     private readonly ConcurrentQueue<string> output = new();
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-");
     private readonly List<string> arguments;
+    private readonly Dictionary<string, string> environment;
     private Process process;
 
-    private ConsoleProcess(IEnumerable<string> flags)
+    private ConsoleProcess(Dictionary<string, string> environment, IEnumerable<string> flags)
     {
+        this.environment = environment;
         arguments = [Program, "--data", folder.FullName, "--port", "0", "--base-port", "0", .. flags];
         process = Launch();
     }
@@ -31,6 +33,9 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         }
     }
 
+    /// <summary>Four days of simulated history instead of fourteen: learning it is most of a simulated cluster's CPU time.</summary>
+    public static Dictionary<string, string> ShortHistory => new() { ["SHARDCONSOLE_Simulated__Days"] = "4" };
+
     /// <summary>Its data folder.</summary>
     public string Folder => folder.FullName;
 
@@ -41,9 +46,12 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     public string SetupLink { get; private set; } = "";
 
     /// <summary>Starts it and waits for the link.</summary>
-    public static async Task<ConsoleProcess> StartAsync(params string[] flags)
+    public static Task<ConsoleProcess> StartAsync(params string[] flags) => StartAsync([], flags);
+
+    /// <summary>The same, with environment variables for settings that have no flag. Local nodes inherit them.</summary>
+    public static async Task<ConsoleProcess> StartAsync(Dictionary<string, string> environment, params string[] flags)
     {
-        var console = new ConsoleProcess(flags);
+        var console = new ConsoleProcess(environment, flags);
         console.SetupLink = await Eventually.ValueAsync(
             "the link of the first sign-in", () => Task.FromResult(console.output.Select(Link).FirstOrDefault(l => l is not null)), () => console.Output);
         return console;
@@ -89,6 +97,11 @@ internal sealed class ConsoleProcess : IAsyncDisposable
 
         // On the real clock a look that found nothing would cost a test a minute.
         start.Environment["SHARDCONSOLE_Planning__LookSeconds"] = "2";
+        foreach (var (name, value) in environment)
+        {
+            start.Environment[name] = value;
+        }
+
         var launched = Process.Start(start)!;
         launched.OutputDataReceived += (_, e) => output.Enqueue(e.Data ?? "");
         launched.ErrorDataReceived += (_, e) => output.Enqueue(e.Data ?? "");
