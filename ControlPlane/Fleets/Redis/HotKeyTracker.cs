@@ -19,6 +19,9 @@ internal sealed class HotKeyTracker(ClusterClient client)
     /// <summary>One command in this many is sampled.</summary>
     private const int SampleRatio = 10;
 
+    /// <summary>A key with less sampled time was seen a few times by chance.</summary>
+    private const int LeastMicros = 500;
+
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     /// <summary>How long another client's results are left for it to read, and a refusal is remembered.</summary>
@@ -46,7 +49,7 @@ internal sealed class HotKeyTracker(ClusterClient client)
         var sampled = (long?)result.GetValueOrDefault("sampled-commands-selected-slots-us");
         var all = Math.Max(1.0, sampled ?? (long?)result.GetValueOrDefault("all-commands-all-slots-us") / SampleRatio ?? 0);
         var nodeMicros = Math.Max(1.0, report?.Segments.Sum(s => s.CpuMicros) ?? 0);
-        return entries.ConvertAll(entry =>
+        return entries.FindAll(entry => entry.Micros >= LeastMicros).ConvertAll(entry =>
         {
             var (slot, share) = (Slot.Of(entry.Key), entry.Micros / Math.Max(all, entries.Sum(e => e.Micros)));
             var segment = view.Layout.SegmentOf(slot);

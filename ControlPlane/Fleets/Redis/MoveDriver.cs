@@ -93,9 +93,17 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
     {
         try
         {
-            await client.To(cancel.Server).AskAsync(
-                "CLUSTER", cancel.Dialect == MigrationDialect.Export
-                    ? ["CANCELSLOTMIGRATIONS"] : ["MIGRATION", "CANCEL", "ID", cancel.Job.Id]);
+            var server = client.To(cancel.Server);
+            if (cancel.Dialect == MigrationDialect.Import)
+            {
+                await server.AskAsync("CLUSTER", "MIGRATION", "CANCEL", "ID", cancel.Job.Id);
+            }
+            else if ((await SetupProbe.JobsAsync(server, cancel.Dialect)).Jobs.Where(j => j is { IsLive: true, IsImport: false }).ToList()
+                is [var only] && only.Id == cancel.Job.Id)
+            {
+                // This cancels all jobs of the source, and another tool may have started one since the poll.
+                await server.AskAsync("CLUSTER", "CANCELSLOTMIGRATIONS");
+            }
         }
         catch (ServerException e)
         {

@@ -24,11 +24,26 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
 
+    private readonly SemaphoreSlim one = new(1, 1);
     private readonly Dictionary<string, int> looksOver = [];
 
     /// <summary>Proposes the plan of a member that waits to be filled, or is to be emptied. Id of the outcome is the plan's.</summary>
     /// <param name="replicas">Its replicas go to others; so they do where it is dead.</param>
     public async Task<Outcome> MakeAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation)
+    {
+        // An operator's request and the job can come at the same moment, and each would propose a plan.
+        await one.WaitAsync(cancellation);
+        try
+        {
+            return await MakeAloneAsync(node, replicas, by, cancellation);
+        }
+        finally
+        {
+            one.Release();
+        }
+    }
+
+    private async Task<Outcome> MakeAloneAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation)
     {
         var state = fleet.State;
         if (fleet.Capabilities.HasPrimaries && (replicas || state.Find(node) is not { IsServing: true } || scores.Newest is null))

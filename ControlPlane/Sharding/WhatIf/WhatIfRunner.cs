@@ -78,6 +78,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         PlannedPolicy Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, forecasts is null ? 60 : 300, forecasts)
         {
             Pinned = pinned, Excluded = draining, Constraints = constraints, Steers = values.Values.Steering && fleet is IReplicaControl,
+            LeadersStay = fleet.Capabilities.HasPrimaries,
         };
         static (IPaperPolicy, Func<double?>) Plain(IPaperPolicy policy) => (policy, () => null);
         List<(string, Func<(IPaperPolicy, Func<double?>)>)> all =

@@ -12,6 +12,7 @@ internal sealed class EngineServer : IAsyncDisposable
     public const string Admin = "admin";
     public const string AdminPassword = "admin-secret-1";
 
+    private const int SigKill = 9;
     private const int SigCont = 18;
     private const int SigStop = 19;
 
@@ -109,6 +110,16 @@ internal sealed class EngineServer : IAsyncDisposable
     public void Stall() => IsUp = kill(process!.Id, SigStop) != 0;
 
     public void Resume() => IsUp = kill(process!.Id, SigCont) == 0;
+
+    /// <summary>Ends a fork that a test has slowed down. Redis leaves it running after its job has failed.</summary>
+    public void KillFork()
+    {
+        foreach (var child in File.ReadAllText($"/proc/{process!.Id}/task/{process.Id}/children")
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            _ = kill(int.Parse(child, null), SigKill);
+        }
+    }
 
     public async Task KillAsync()
     {

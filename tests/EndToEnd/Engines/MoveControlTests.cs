@@ -56,6 +56,7 @@ public sealed class MoveControlTests
 
         await steering.Fleet.SetHaltAsync(new SetHalt(true, "ops", "incident"), default);
         await steering.WaitsAsync(move, "halted by ops");
+        scene.Cluster.A.KillFork();
         await steering.StartAsync();
         await steering.WaitsAsync(move, "halted by ops");
         await scene.AssertOwnerAsync(scene.Cluster.A);

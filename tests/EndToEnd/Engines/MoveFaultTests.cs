@@ -38,6 +38,7 @@ public sealed class MoveFaultTests
             await cluster.FailOverAsync(replica, primary);
             await (primary.IsUp ? Task.CompletedTask : primary.StartAsync());
             (primary, replica) = (replica, primary);
+            cluster.A.KillFork();
             await EngineCluster.SyncAsync(primary, replica);
         }
 
@@ -68,14 +69,14 @@ public sealed class MoveFaultTests
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: c => c.AddReplicaAsync(killSource ? c.A : c.B));
         var (cluster, killed) = (scene.Cluster, killSource ? scene.Cluster.A : scene.Cluster.B);
-        await cluster.A.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 1");
+        await cluster.B.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 1");
         var move = await scene.Steering.MoveAsync(0, cluster.B);
         await scene.Steering.UntilAsync(move, "it hands over", m => m.Phase == MigrationPhase.CuttingOver);
 
         await killed.KillAsync();
         await cluster.FailOverAsync(cluster.Servers[3], killed);
         await killed.StartAsync();
-        await cluster.A.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 0");
+        await cluster.B.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 0");
 
         await scene.Steering.DoneAsync(move);
         await scene.AssertOwnerAsync(killSource ? cluster.B : cluster.Servers[3]);
@@ -92,6 +93,7 @@ public sealed class MoveFaultTests
         await scene.Cluster.B.KillAsync();
         await scene.Steering.WaitsAsync(move, scene.Cluster.B.Name);
         await scene.Cluster.B.StartAsync();
+        scene.Cluster.A.KillFork();
 
         Assert.Equal(2, (await scene.Steering.DoneAsync(move)).Attempt);
         await scene.AssertOwnerAsync(scene.Cluster.B);

@@ -33,8 +33,12 @@ public sealed class MoveGuardTests
 
         await scene.Steering.WaitsAsync(move, $"{marked.Name}: Slot 99 is marked as importing");
         Assert.Empty(await cluster.B.JobsAsync());
-        await (onReplica ? cluster.C.RunAsync("ACL SETUSER default +@all") : cluster.C.RunAsync("CLUSTER SETSLOT 99 STABLE"));
-        await scene.Steering.DoneAsync(move);
+        Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == $"A slot is open on {marked.Name}");
+        if (!onReplica)
+        {
+            await cluster.C.RunAsync("CLUSTER SETSLOT 99 STABLE");
+            await scene.Steering.DoneAsync(move);
+        }
     }
 
     [Theory]
@@ -164,8 +168,12 @@ public sealed class MoveGuardTests
     {
         await using var scene = await Scene.StartAsync(engine);
         var cluster = scene.Cluster;
+
+        // Valkey's target refuses the writes; Redis's target cannot reach the source.
         await (engine == Engine.Valkey ? cluster.B.RunAsync("ACL SETUSER default -@write")
-            : cluster.A.RunAsync("DEBUG ASM-FAILPOINT migrate-main-channel send-bulk-and-stream"));
+            : cluster.A.RunAsync($"CONFIG SET cluster-announce-port {FreePorts.Take(1)[0]}"));
+        await Eventually.TrueAsync("the target knows the source's port", async () =>
+            (await cluster.B.NodesAsync()).Any(n => n.Port == cluster.A.Port) == (engine == Engine.Valkey));
 
         var reason = await scene.Steering.AbortedAsync(await scene.Steering.MoveAsync(0, cluster.B));
 

@@ -29,7 +29,7 @@ internal sealed class Steering : IAsyncDisposable
 
     public Steering(EngineCluster cluster, Action<RedisOptions>? configure = null)
     {
-        Options = new RedisOptions { Seeds = cluster.A.Name, AllowMoves = true, PollMs = 250 };
+        Options = new RedisOptions { Seeds = cluster.A.Name, AllowMoves = true, PollMs = 1000 };
         configure?.Invoke(Options);
         folder = DataFolder.Open(directory.FullName, exclusive: true);
         DataRegistration.Migrate(folder);

@@ -130,7 +130,7 @@ internal sealed class CourseRun
         Member Room(MemberLoad m) => m.Member.Capacity.CpuMillicores <= 0 ? m.Member
             : m.Member with { Capacity = m.Member.Capacity with { CpuMillicores = Math.Max(1, m.Member.Capacity.CpuMillicores - (int)(m.BaseMillicores / scoring.ComfortZone)) } };
         var cluster = new PaperCluster(map, [.. input.Scores.Members.Select(Room)], input.Scores.Members.Where(m => !m.Alive).Select(m => m.Member.Id).ToHashSet(), input.SegmentBytes);
-        var policy = new PlannedPolicy(scoring, planning, (int)Tick.TotalSeconds, null) { Pinned = input.Pinned, Excluded = input.Excluded, Constraints = input.Constraints };
+        var policy = new PlannedPolicy(scoring, planning, (int)Tick.TotalSeconds, null) { LeadersStay = input.LeadersStay, Pinned = input.Pinned, Excluded = input.Excluded, Constraints = input.Constraints };
         var options = new PaperOptions
         {
             TickSeconds = (int)Tick.TotalSeconds, MovesAtOnce = input.MovesAtOnce, MovesPerNode = input.MovesPerNode, NodeBytesPerSecond = input.NodeBytesPerSecond ?? planning.CopyBytesPerSecond,

@@ -29,6 +29,9 @@ internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions plan
     /// <summary>Whether leadership is steered as well, before the planner is asked (<see cref="SteeringPlanner"/>).</summary>
     public bool Steers { get; init; }
 
+    /// <inheritdoc cref="PlanningInput.LeadersStay"/>
+    public bool LeadersStay { get; init; }
+
     /// <summary>Segments that must stay where they are.</summary>
     public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
 
@@ -107,6 +110,7 @@ internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions plan
         return new PlanningInput(moment.Now, Scorer.Run(measured, scoring), moment.SegmentBytes)
         {
             UnderWay = moment.UnderWay, Past = moment.Past, PastTransfers = moment.PastTransfers, Pinned = Pinned, Excluded = Excluded, Constraints = Constraints, Frozen = limits.Frozen,
+            LeadersStay = LeadersStay,
             MovesAtOnce = limits.MovesAtOnce, MovesPerNode = limits.MovesPerNode, ClockFactor = limits.ClockFactor,
             NodeBytesPerSecond = limits.ClockFactor * limits.NodeBytesPerSecond, ClusterBytesPerSecond = limits.ClockFactor * limits.ClusterBytesPerSecond,
         };

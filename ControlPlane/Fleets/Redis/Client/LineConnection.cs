@@ -53,7 +53,7 @@ internal sealed class LineConnection : IDisposable
         catch (Exception e) when (e is SocketException or IOException or AuthenticationException
             || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            throw Explain(e, address, access, isConnected: connection is not null);
+            throw Explain(e, access, isConnected: connection is not null);
         }
         finally
         {
@@ -100,21 +100,21 @@ internal sealed class LineConnection : IDisposable
 
     public void Dispose() => stream.Dispose();
 
-    private static ServerException Explain(Exception e, ServerAddress address, RedisAccess access, bool isConnected)
+    private static ServerException Explain(Exception e, RedisAccess access, bool isConnected)
     {
         var cause = e.GetBaseException().Message.TrimEnd('.');
         return (e, isConnected, access.UsesTls) switch
         {
-            (_, false, _) => new(ServerFault.Unreachable, $"Cannot connect to {address} ({(e is SocketException ? cause : "timed out")}). "
+            (_, false, _) => new(ServerFault.Unreachable, $"Cannot connect ({(e is SocketException ? cause : "timed out")}). "
                 + "Check that the server runs and is reachable; behind NAT, name its address with --redis-map."),
-            (OperationCanceledException, _, var tls) => new(ServerFault.Unreachable, $"{address} accepts connections but does not reply. "
+            (OperationCanceledException, _, var tls) => new(ServerFault.Unreachable, "It accepts connections but does not reply. "
                 + $"Check that the server is not stalled{(tls ? ", and that this is its TLS port" : "")}."),
             (AuthenticationException, _, _) when e.InnerException is null => new(ServerFault.Misconfigured,
-                $"The certificate of {address} is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
+                $"Its certificate is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
             (_, _, true) =>
-                new(ServerFault.Misconfigured, $"{address} ended the TLS connection ({cause}). Check that this is its TLS port, "
+                new(ServerFault.Misconfigured, $"It ended the TLS connection ({cause}). Check that this is its TLS port, "
                 + "and name a client certificate that it accepts with --redis-certificate and --redis-key."),
-            _ => new(ServerFault.Misconfigured, $"{address} closed the connection. If it expects TLS, use rediss:// or --redis-ca."),
+            _ => new(ServerFault.Misconfigured, "It closed the connection. If it expects TLS, use rediss:// or --redis-ca."),
         };
     }
 

@@ -26,13 +26,11 @@ internal sealed class ServerConnection : IDisposable
     private readonly string user;
     private volatile bool isBroken;
 
-    private ServerConnection(ConnectionMultiplexer multiplexer, ServerAddress address, string user)
+    private ServerConnection(ConnectionMultiplexer multiplexer, string user)
     {
-        (this.multiplexer, this.user, Address, server) = (multiplexer, user, address, multiplexer.GetServers()[0]);
+        (this.multiplexer, this.user, server) = (multiplexer, user, multiplexer.GetServers()[0]);
         multiplexer.ConnectionFailed += (_, _) => isBroken = true;
     }
-
-    public ServerAddress Address { get; }
 
     /// <inheritdoc cref="LineConnection.RequiresAuth"/>
     public bool RequiresAuth { get; private init; }
@@ -67,12 +65,12 @@ internal sealed class ServerConnection : IDisposable
         };
         try
         {
-            return new ServerConnection(
-                await ConnectionMultiplexer.ConnectAsync(options), address, access.User) { RequiresAuth = probe.RequiresAuth };
+            var multiplexer = await ConnectionMultiplexer.ConnectAsync(options);
+            return new ServerConnection(multiplexer, access.User) { RequiresAuth = probe.RequiresAuth };
         }
         catch (RedisConnectionException)
         {
-            throw Silent(address);
+            throw Silent();
         }
     }
 
@@ -102,7 +100,7 @@ internal sealed class ServerConnection : IDisposable
         catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
         {
             isBroken = true;
-            throw Silent(Address);
+            throw Silent();
         }
     }
 
@@ -112,8 +110,8 @@ internal sealed class ServerConnection : IDisposable
         multiplexer.Dispose();
     }
 
-    private static ServerException Silent(ServerAddress address) =>
-        new(ServerFault.Unreachable, $"{address} stopped replying. Check that the server runs and is not stalled.");
+    private static ServerException Silent() =>
+        new(ServerFault.Unreachable, "It stopped replying. Check that the server runs and is not stalled.");
 
 #pragma warning disable CA1308 // ACL rules are spelled in lower case.
     private static string RightOf(string command, object[] arguments, string error) =>

@@ -68,7 +68,8 @@ internal static class SetupProbe
     private static async Task<bool?> MayRunAsync(ServerConnection server, string user, params string[] command) =>
         (await server.AskAsync("ACL", ["DRYRUN", user, .. command]).OrErrorAsync()).Reply is { } reply ? reply.ToString() == "OK" : null;
 
-    private static async Task<(MigrationDialect, ImmutableArray<EngineJob>, string? Denied)> JobsAsync(
+    /// <summary>The server's dialect and migrations, or the right that listing them needs.</summary>
+    public static async Task<(MigrationDialect Dialect, ImmutableArray<EngineJob> Jobs, string? Denied)> JobsAsync(
         ServerConnection server, MigrationDialect? known)
     {
         foreach (var dialect in new[] { MigrationDialect.Export, MigrationDialect.Import }.Where(d => known is null || d == known))

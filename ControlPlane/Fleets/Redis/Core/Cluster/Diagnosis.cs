@@ -58,7 +58,8 @@ internal static class Diagnosis
     public static Finding? OpenSlot(Server server) => server.Now?.Self.OpenSlots is [var open, ..] all
         ? new(FindingLevel.Moves, $"Slot {open.Slot} is marked as {(open.IsImporting ? "importing" : "migrating")}"
             + $"{(all.Length > 1 ? $", and {all.Length - 1} more are open" : "")}. Let the key-by-key migration finish, or repair it.",
-            $"{server.Now.Info.Cli} --cluster fix {server.Now.Address}")
+            server.Line.IsPrimary ? $"{server.Now.Info.Cli} --cluster fix {server.Now.Address}"
+                : $"CLUSTER SETSLOT {open.Slot} STABLE, on this replica's primary")
         : null;
 
     public static Finding Right(Server server, string user, string right, FindingLevel level) =>

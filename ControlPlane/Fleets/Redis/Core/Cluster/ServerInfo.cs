@@ -67,5 +67,6 @@ internal sealed class ServerInfo
     private double Real(string name) => double.TryParse(this[name], CultureInfo.InvariantCulture, out var value) ? value : 0;
 
     private IEnumerable<KeyValuePair<string, string>> Numbered(string prefix) => fields.Where(f =>
-        f.Key.Length > prefix.Length && f.Key.StartsWith(prefix, StringComparison.Ordinal) && char.IsAsciiDigit(f.Key[prefix.Length]));
+        f.Key.Length > prefix.Length && f.Key.StartsWith(prefix, StringComparison.Ordinal)
+            && f.Key.Skip(prefix.Length).All(char.IsAsciiDigit));
 }

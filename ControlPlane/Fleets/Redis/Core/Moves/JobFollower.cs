@@ -78,9 +78,9 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             : null;
         var phase = listed.Exists(l => l.Job.IsHandingOver) ? MigrationPhase.CuttingOver : MigrationPhase.Shadowing;
         var progress = new MoveProgress(waiting, Copied: Math.Min(1, (counts.Target ?? 0) / Math.Max(1.0, job.Keys)));
+        var advanced = current.Select(m => m.Phase == MigrationPhase.Shadowing ? m.Enter(phase, now, "Handing over the slots.") : m);
         return (
-            current.Select(m => (m.Phase == MigrationPhase.Shadowing ? m.Enter(phase, now, "Handing over the slots.") : m)
-                with { Job = job with { Stop = stop }, Progress = progress }),
+            advanced.Select(m => m with { Job = job with { Stop = stop }, Progress = progress }),
             stop is not null && waiting is null ? new JobCancel(server!, job.Dialect, controlled) : null);
     }
 
