@@ -121,6 +121,8 @@ internal sealed record HostSettings(
         if (control.Demo)
         {
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
+            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("7", "15");
+            (derived["Demo:BaseOpsPerSecond"], derived["Demo:MaxBandOpsPerSecond"]) = ("1500", "8000");
         }
     }
 

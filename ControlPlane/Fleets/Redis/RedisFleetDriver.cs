@@ -24,6 +24,9 @@ internal sealed partial class RedisFleetDriver(
     /// <summary>While moves are open the cluster is polled this often per dozen nodes.</summary>
     private static readonly TimeSpan MoveTick = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>The same while all of them wait.</summary>
+    private static readonly TimeSpan WaitTick = TimeSpan.FromSeconds(1);
+
     private readonly Channel<bool> requests = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
@@ -59,7 +62,7 @@ internal sealed partial class RedisFleetDriver(
 
             LogAlerts();
             var untilLoad = period - time.GetElapsedTime(loadPolled!.Value);
-            var tick = fleet.Ledger?.Open.Any() == true ? MoveTick * Math.Max(1, fleet.State.Nodes.Count / 12.0) : untilLoad;
+            var tick = MovePace() * Math.Max(1, fleet.State.Nodes.Count / 12.0) ?? untilLoad;
             await WaitAsync(goesOn ? TimeSpan.Zero : tick < untilLoad ? tick : untilLoad, stopping);
         }
     }
@@ -96,6 +99,11 @@ internal sealed partial class RedisFleetDriver(
         // Only a poll that read the job lists may decide on moves.
         return hasMoves && await moves.TurnAsync(view, stopping);
     }
+
+    /// <summary>Null if no move needs a poll of its own: a halt or a pause can last for hours.</summary>
+    private TimeSpan? MovePace() => fleet.Ledger is not { } ledger ? null : ledger.Open
+        .Where(m => m.IsRunning || (ledger.Record.Halt is null && !m.Paused))
+        .Min(m => (TimeSpan?)(m.IsQueued && m.Progress.WaitingFor is not null ? WaitTick : MoveTick));
 
     private Ledger Adopt() => new(
         new ClusterRecord(ClusterRecord.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true)),

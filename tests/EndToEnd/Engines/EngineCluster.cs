@@ -102,13 +102,21 @@ internal sealed class EngineCluster(Engine engine, params string[] settings) : I
         return views.Count == 1;
     });
 
-    /// <summary>Promotes a replica: by handover if its primary is up, otherwise by force.</summary>
+    /// <summary>Promotes a replica without an election, since primaries vote for a shard only once per node timeout.</summary>
     public async Task FailOverAsync(EngineServer replica, EngineServer primary)
     {
-        await replica.RunAsync(primary.IsUp ? "CLUSTER FAILOVER" : "CLUSTER FAILOVER TAKEOVER");
-        await Eventually.TrueAsync("the replica is promoted", async () =>
-            (await replica.InfoAsync("replication"))["role"] == "master"
-                || (await replica.TryAsync("CLUSTER", "FAILOVER", primary.IsUp ? "FORCE" : "TAKEOVER")).IsError);
+        // The new epoch has to be above every one in use.
+        await (primary.IsUp ? SettleAsync() : Task.CompletedTask);
+        await replica.RunAsync("CLUSTER FAILOVER TAKEOVER");
+    }
+
+    /// <summary>Waits until a former primary replicates its successor. Redis may attach it to whoever took its last slots.</summary>
+    public static async Task FollowAsync(EngineServer primary, EngineServer former)
+    {
+        await Eventually.TrueAsync("the former primary follows", async () =>
+            (await former.NodesAsync()).Single(n => n.IsSelf).PrimaryId is { } id
+            && (id == primary.Id || !(await former.TryAsync("CLUSTER", "REPLICATE", primary.Id)).IsError));
+        await SyncAsync(primary, former);
     }
 
     public async Task<EngineServer> OwnerOfAsync(int slot)

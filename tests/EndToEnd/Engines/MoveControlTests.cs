@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
-using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -115,10 +114,12 @@ public sealed class MoveControlTests
     [InlineData(Engine.Redis8)]
     public async Task A_job_that_overruns_its_deadline_is_cancelled_and_tried_again(Engine engine)
     {
-        await using var scene = await Scene.StartAsync(engine, configure: o => o.MoveDeadlineSeconds = 3);
+        await using var scene = await Scene.StartAsync(engine);
         var move = await scene.CopyingAsync();
+        scene.Steering.Options.MoveDeadlineSeconds = 3;
+        await scene.Steering.StartAsync();
 
-        var retried = await scene.Steering.UntilAsync(move, "it is tried again", m => m.Attempt == 2);
+        var retried = await scene.Steering.UntilAsync(move, "it is tried again", m => m.Attempt > 1);
 
         Assert.Contains(retried.Log, entry => entry.Reason.Contains("took longer than 3 s", StringComparison.Ordinal));
     }

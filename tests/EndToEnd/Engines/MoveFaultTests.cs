@@ -39,7 +39,7 @@ public sealed class MoveFaultTests
             await (primary.IsUp ? Task.CompletedTask : primary.StartAsync());
             (primary, replica) = (replica, primary);
             cluster.A.KillFork();
-            await EngineCluster.SyncAsync(primary, replica);
+            await EngineCluster.FollowAsync(primary, replica);
         }
 
         var copying = await scene.CopyingAsync();

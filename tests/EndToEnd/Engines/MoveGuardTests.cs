@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;

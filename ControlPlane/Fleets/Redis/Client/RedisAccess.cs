@@ -87,8 +87,8 @@ internal sealed class RedisAccess
 
         throw new StartupException(mayEcho
             ? $"--redis {text} is not an address. Write HOST:PORT, redis://HOST:PORT or rediss://HOST:PORT."
-            : "--redis has an address that cannot be read. Write redis://USER@HOST:PORT as redis://HOST:PORT with --redis-user and "
-                + "--redis-password-file, or percent-encode the password.");
+            : "--redis has an address that cannot be read. Write redis://USER:PASSWORD@HOST:PORT and percent-encode the password, "
+                + "or use --redis-user and --redis-password-file.");
     }
 
     private static Dictionary<string, string> ParseMap(string text)

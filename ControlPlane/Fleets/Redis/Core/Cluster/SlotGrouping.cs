@@ -44,10 +44,32 @@ internal sealed class SlotGrouping
     /// <param name="fallback">Owns the segments in which no slot has an owner.</param>
     public static (SlotLayout Layout, ShardId[] Owners) Regroup(SlotLayout layout, IReadOnlyList<ShardId> slotOwners, ShardId fallback)
     {
-        ShardId Majority(int segment) => layout.SlotsOf(new SegmentId((ushort)segment)).Slots.Select(slot => slotOwners[slot])
-            .Where(o => o != default).CountBy(o => o).DefaultIfEmpty(new(fallback, 0)).MaxBy(p => p.Value).Key;
+        // Nearly every poll finds no split segment.
+        var owners = new ShardId[layout.SegmentCount];
+        var split = new HashSet<SegmentId>();
+        for (var slot = 0; slot < Slot.Count; slot++)
+        {
+            ref var owner = ref owners[layout.SegmentOf(slot).Value];
+            owner = owner == default ? slotOwners[slot] : owner;
+            if (slotOwners[slot] != owner && slotOwners[slot] != default)
+            {
+                split.Add(layout.SegmentOf(slot));
+            }
+        }
 
-        var grouping = new SlotGrouping(layout, slotOwners, [.. Enumerable.Range(0, layout.SegmentCount).Select(Majority)]);
+        owners.AsSpan().Replace(default, fallback);
+        if (split.Count == 0)
+        {
+            return (layout, owners);
+        }
+
+        foreach (var segment in split)
+        {
+            owners[segment.Value] = layout.SlotsOf(segment).Slots.Select(slot => slotOwners[slot]).Where(o => o != default)
+                .CountBy(o => o).MaxBy(p => p.Value).Key;
+        }
+
+        var grouping = new SlotGrouping(layout, slotOwners, owners);
         var changed = false;
         while (grouping.strays.TryDequeue(out var slot))
         {
