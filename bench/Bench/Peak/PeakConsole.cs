@@ -7,7 +7,8 @@ namespace ShardConsole.Bench;
 /// <summary>A plan that a policy approved.</summary>
 /// <param name="ApprovedAt">Model time.</param>
 /// <param name="DoneAt">Model time; null if it did not complete.</param>
-internal sealed record AppliedPlan(DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves);
+internal sealed record AppliedPlan(
+    DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves, int MovesDone);
 
 /// <summary>The control plane of a <see cref="PeakCluster"/>, driven over REST.</summary>
 internal sealed class PeakConsole(ConsoleClient client)
@@ -72,8 +73,8 @@ internal sealed class PeakConsole(ConsoleClient client)
                 .Min(entry => (DateTimeOffset?)entry.GetProperty("at").GetDateTimeOffset());
             if (When("Approved", "Scheduled") is { } approved)
             {
-                var moves = plan.GetProperty("moves").GetInt32();
-                plans.Add(new AppliedPlan(approved, When("Done"), Text(plan, "state"), BasisOf(plan), moves));
+                var (moves, done) = (plan.GetProperty("moves").GetInt32(), plan.GetProperty("movesDone").GetInt32());
+                plans.Add(new AppliedPlan(approved, When("Done"), Text(plan, "state"), BasisOf(plan), moves, done));
                 Console.Error.WriteLine($"plan: {Text(plan, "reason")}");
             }
         }

@@ -66,6 +66,7 @@ internal sealed class PeakReport(PeakSettings settings, PeakSeries series, IRead
         Row("p50, ms", r => PolicyResult.Quantile(r.Samples, 0.5));
         Row("p99, ms", r => PolicyResult.Quantile(r.Samples, 0.99));
         Row("p99 of the quiet hours, ms", QuietP99);
+        Row("p99 of the load generator's own delay, ms", r => PolicyResult.Quantile(r.Samples.Select(sample => sample.LateMs), 0.99));
         Row("longest, ms", r => PolicyResult.Quantile(r.Samples, 1));
         Row("slow seconds", r => r.SlowSeconds(SlowMs));
         Row("tenants moved before the peak", r => r.Moves.Count(move => move.At <= PeakAt));
@@ -78,7 +79,7 @@ internal sealed class PeakReport(PeakSettings settings, PeakSeries series, IRead
     {
         double Seconds(DateTimeOffset model) => (model - result.ModelStart).TotalSeconds / settings.Clock;
         var plans = result.Plans.Select(plan =>
-            $"{plan.Moves} moves planned on {plan.Basis}, approved {ModelTime(Seconds(plan.ApprovedAt))}, "
+            $"plan on {plan.Basis}, {plan.MovesDone} of {plan.Moves} moves made, approved {ModelTime(Seconds(plan.ApprovedAt))}, "
             + $"{(plan.DoneAt is { } done ? $"done {ModelTime(Seconds(done))}" : plan.State)}");
         foreach (var line in result.Notes.Concat(plans).Concat(result.Errors.Take(5).Select(error => $"{error.Value} errors: {error.Key}")))
         {

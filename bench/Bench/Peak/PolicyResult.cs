@@ -18,9 +18,12 @@ internal sealed record PolicyResult(
     public required IReadOnlyList<string> Notes { get; init; }
 
     /// <summary>A quantile of the latency in milliseconds, by nearest rank; NaN without samples.</summary>
-    public static double Quantile(IEnumerable<Sample> samples, double quantile)
+    public static double Quantile(IEnumerable<Sample> samples, double quantile) =>
+        Quantile(samples.Select(sample => sample.LatencyMs), quantile);
+
+    public static double Quantile(IEnumerable<double> values, double quantile)
     {
-        var sorted = samples.Select(sample => sample.LatencyMs).ToArray();
+        var sorted = values.ToArray();
         Array.Sort(sorted);
         return sorted.Length == 0 ? double.NaN : sorted[(int)Math.Ceiling(sorted.Length * quantile) - 1];
     }

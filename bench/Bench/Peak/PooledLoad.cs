@@ -4,7 +4,8 @@ using System.Text;
 namespace ShardConsole.Bench;
 
 /// <summary>A completed request. Its latency runs from the scheduled send time to the final reply.</summary>
-internal readonly record struct Sample(double Due, double LatencyMs);
+/// <param name="LateMs">The part of the latency for which the load generator was behind its schedule.</param>
+internal readonly record struct Sample(double Due, double LatencyMs, double LateMs);
 
 /// <summary>A tenant's new primary, as the clients learnt it from a redirect.</summary>
 internal readonly record struct Relocation(double At, int Tenant, int Primary);
@@ -96,7 +97,7 @@ internal sealed class PooledLoad : IDisposable
             for (var now = Now; more && next.Current.Due <= now; more = next.MoveNext())
             {
                 lastDue = next.Current.Due;
-                waiting[primaryOf[next.Current.Tenant]].Enqueue(next.Current);
+                waiting[primaryOf[next.Current.Tenant]].Enqueue(next.Current with { Late = now - lastDue });
             }
 
             Send();
@@ -196,7 +197,7 @@ internal sealed class PooledLoad : IDisposable
 
         if (request.Due >= 0)
         {
-            samples.Add(new Sample(request.Due, 1000 * (Now - request.Due)));
+            samples.Add(new Sample(request.Due, 1000 * (Now - request.Due), 1000 * request.Late));
         }
     }
 }

@@ -1,7 +1,8 @@
 namespace ShardConsole.Bench;
 
 /// <summary>A request and its scheduled send time, in seconds from the start of the replay.</summary>
-internal readonly record struct Request(double Due, int Tenant, int Key, bool IsWrite);
+/// <param name="Late">Seconds after <paramref name="Due"/> at which the load generator took it up.</param>
+internal readonly record struct Request(double Due, int Tenant, int Key, bool IsWrite, double Late = 0);
 
 /// <summary>Generates requests as a Poisson process. Fixed seeds give every policy the same requests at the same times.</summary>
 internal static class Schedule
