@@ -74,7 +74,8 @@ internal sealed class PeakConsole(ConsoleClient client)
             if (When("Approved", "Scheduled") is { } approved)
             {
                 var (moves, done) = (plan.GetProperty("moves").GetInt32(), plan.GetProperty("movesDone").GetInt32());
-                plans.Add(new AppliedPlan(approved, When("Done"), Text(plan, "state"), BasisOf(plan), moves, done));
+                var state = $"{Text(plan, "state")} ({Text(log[^1], "reason")})";
+                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done));
                 Console.Error.WriteLine($"plan: {Text(plan, "reason")}");
             }
         }

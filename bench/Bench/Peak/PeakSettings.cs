@@ -36,7 +36,7 @@ internal sealed record PeakSettings
     public double PeakRatio { get; init; } = 1.3;
 
     /// <summary>The same for each of the other primaries.</summary>
-    public double OthersRatio { get; init; } = 0.25;
+    public double OthersRatio { get; init; } = 0.15;
 
     /// <summary>The cgroup in which the quotas' cgroups are created; null for the benchmark's own.</summary>
     public string? Cgroup { get; init; }
