@@ -4,7 +4,7 @@ namespace ShardConsole.Bench;
 internal static class Calibration
 {
     private const double WarmUpRate = 2000;
-    private const int Rounds = 7;
+    private const int Rounds = 9;
     private const double RoundSeconds = 2;
 
     /// <summary>Requests per second, measured on a cluster of its own without a quota.</summary>
@@ -16,7 +16,7 @@ internal static class Calibration
         await WarmUpAsync(settings, load);
 
         // The cost of a request falls as the rate rises, so the rate is found by iteration, not from one measurement.
-        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60 : 15) };
+        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60 : 22) };
         for (var round = 0; round < Rounds; round++)
         {
             var requests = Schedule.Steady([1, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, RoundSeconds);
@@ -27,7 +27,7 @@ internal static class Calibration
             estimates.Add(estimates[^1] * settings.QuotaMillicores / millicores);
         }
 
-        return Math.Round(estimates.TakeLast(3).Order().ElementAt(1));
+        return Math.Round(estimates.TakeLast(5).Order().ElementAt(2));
     }
 
     /// <summary>Loads every primary until its code is compiled. Under a quota, compiling would stall a young node for seconds.</summary>

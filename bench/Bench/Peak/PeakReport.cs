@@ -18,6 +18,11 @@ internal sealed class PeakReport(PeakSettings settings, PeakSeries series, IRead
         Console.WriteLine($"A primary's capacity is {settings.QuotaMillicores} millicores, or {capacity:0} requests/s.");
         Console.WriteLine($"CPU quota by {string.Join(" and ", results.Select(result => result.Quota).Distinct())}");
         Console.WriteLine($"The peak exceeds that capacity from {ModelTime(PeakAt)}. A slow second has a p99 over {SlowMs:0.0} ms.");
+        if (results[0] is { Policy: PolicyRun.None } none && none.HourlyMillicores.Max(hour => hour[0]) < 0.97 * settings.QuotaMillicores)
+        {
+            Console.WriteLine("Warning: the peak did not saturate the first primary. Other work may have disturbed the calibration.");
+        }
+
         PrintHours();
         PrintTotals();
         foreach (var result in results)

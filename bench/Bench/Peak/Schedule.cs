@@ -7,7 +7,8 @@ internal readonly record struct Request(double Due, int Tenant, int Key, bool Is
 /// <summary>Generates requests as a Poisson process. Fixed seeds give every policy the same requests at the same times.</summary>
 internal static class Schedule
 {
-    public const double WriteShare = 0.1;
+    /// <summary>Small, since our nodes sync each write: with 10 %, syncs take most of a quota even in the quiet hours.</summary>
+    public const double WriteShare = 0.02;
 
     /// <summary>The replay.</summary>
     /// <param name="capacity">Requests per second that use up a primary's quota.</param>
