@@ -125,7 +125,8 @@ public sealed class ClusterPlanTests
         await cluster.B.RunAsync("CONFIG SET cluster-slot-stats-enabled no");
         using var doctor = Process.Start(
             new ProcessStartInfo(
-                "dotnet", [ConsoleProcess.Program, "doctor", "--redis", cluster.A.Name]) { RedirectStandardOutput = true })!;
+                "dotnet", [ConsoleProcess.Program, "doctor", "--redis", cluster.A.Name])
+            { RedirectStandardOutput = true })!;
 
         var output = await doctor.StandardOutput.ReadToEndAsync();
         await doctor.WaitForExitAsync();

@@ -36,7 +36,8 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
 
         var builder = WebApplication.CreateBuilder(
             new WebApplicationOptions { ApplicationName = "ShardConsole.ControlPlane", ContentRootPath = AppContext.BaseDirectory });
-        builder.Configuration.AddCommandLine([$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings, .. await StartClusterAsync()]);
+        builder.Configuration.AddCommandLine(
+            [$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings, .. await StartClusterAsync()]);
         builder.Logging.ClearProviders();
         var options = HostSettings.Read(builder.Configuration);
         builder.WebHost.UseUrls(options.ControlPlane.ListenUrls);
@@ -101,7 +102,8 @@ public sealed class ValkeyFleetHost() : FleetHost("Fleet:Kind=redis", "Redis:All
 {
     private EngineCluster? cluster;
 
-    public override string? Missing => EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Valkey 9. See docs/design/testing.md." : null;
+    public override string? Missing =>
+        EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Valkey 9. See docs/design/testing.md." : null;
 
     public override async ValueTask DisposeAsync()
     {

@@ -132,13 +132,14 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
 
     private static async Task<ServerInfo> ClusterInfoAsync(ServerConnection server) =>
         await server.AskAsync("CLUSTER", "INFO").OrErrorAsync() switch
-    {
-        ({ } reply, _) => new ServerInfo(reply.ToString()),
-        (_, { } e) when e.Fault == ServerFault.UnknownCommand || e.Message.Contains("cluster support disabled", StringComparison.Ordinal) =>
-            throw new ServerException(
-                ServerFault.Misconfigured, "It is not a cluster node. Name a server that runs with \"cluster-enabled yes\"."),
-        (_, var e) => throw e!,
-    };
+        {
+            ({ } reply, _) => new ServerInfo(reply.ToString()),
+            (_, { } e) when e.Fault == ServerFault.UnknownCommand
+                || e.Message.Contains("cluster support disabled", StringComparison.Ordinal) =>
+                throw new ServerException(
+                    ServerFault.Misconfigured, "It is not a cluster node. Name a server that runs with \"cluster-enabled yes\"."),
+            (_, var e) => throw e!,
+        };
 
     private static async Task<Counted?> CountersAsync(ServerConnection server, SlotStats stats, SlotSet owned)
     {
