@@ -121,8 +121,8 @@ internal sealed record HostSettings(
         if (control.Demo)
         {
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
-            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("7", "15");
-            (derived["Demo:BaseOpsPerSecond"], derived["Demo:MaxBandOpsPerSecond"]) = ("1500", "8000");
+            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "45");
+            (derived["Demo:HeatElsewhere"], derived["Demo:MaxBandOpsPerSecond"]) = ("0.02", "10000");
         }
     }
 

@@ -9,8 +9,8 @@ internal sealed class DemoOptions
     /// <summary>Sharding threshold of a demonstration, mcore: a machine of two cores must be able to pass it with everything on it.</summary>
     public const double DefaultThresholdMillicores = 25;
 
-    /// <summary>The same for Valkey, where a request costs a fraction and each of the three primaries is one shard.</summary>
-    public const double ValkeyThresholdMillicores = 12;
+    /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
+    public const double ValkeyThresholdMillicores = 36;
 
     /// <summary>Seed of everything that is drawn.</summary>
     public int Seed { get; set; } = 1;
