@@ -82,10 +82,9 @@ public sealed class ConsoleTests
     {
         Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
 
-        // Forecasts are most of the demo's CPU time, and of a what-if replay's. The install tests run the demo at its full size.
+        // Forecasts are most of a what-if replay's CPU time.
         var small = new Dictionary<string, string>
         {
-            ["Node__Segments"] = "256",
             ["SHARDCONSOLE_WhatIf__MaxSeries"] = "16",
             ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
         };

@@ -43,11 +43,10 @@ internal sealed class HotKeyTracker(ClusterClient client)
     private static List<ServerHotKey> Read(
         Dictionary<string, StackExchange.Redis.RedisResult> result, Server primary, ClusterView view, LoadReport? report)
     {
-        // Depending on the version, a key's time is that of the sampled commands or already scaled up to all of them.
+        // A key's time is that of the sampled commands; the total is that of all commands.
         var entries = (result.GetValueOrDefault("by-cpu-time-us")?.Items() ?? []).Chunk(2).Select(p =>
             (Key: (byte[])p[0]!, Micros: (long)p[^1])).ToList();
-        var sampled = (long?)result.GetValueOrDefault("sampled-commands-selected-slots-us");
-        var all = Math.Max(1.0, sampled ?? (long?)result.GetValueOrDefault("all-commands-all-slots-us") / SampleRatio ?? 0);
+        var all = Math.Max(1.0, (long?)result.GetValueOrDefault("all-commands-all-slots-us") / SampleRatio ?? 0);
         var nodeMicros = Math.Max(1.0, report?.Segments.Sum(s => s.CpuMicros) ?? 0);
         return entries.FindAll(entry => entry.Micros >= LeastMicros).ConvertAll(entry =>
         {

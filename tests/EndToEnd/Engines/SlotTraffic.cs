@@ -10,11 +10,12 @@ internal sealed class SlotTraffic : IAsyncDisposable
 
     private volatile bool isStopped;
     private readonly Task running;
+    private readonly bool awaitsReplies;
 
     /// <param name="weights">Commands per round for each slot.</param>
     /// <param name="valueBytes">0 for scripts that use CPU; otherwise SET with values of this size.</param>
     public SlotTraffic(EngineCluster cluster, IReadOnlyDictionary<int, int> weights, int valueBytes = 0) =>
-        running = Task.Run(() => RunAsync(cluster, weights, valueBytes));
+        (awaitsReplies, running) = (valueBytes == 0, Task.Run(() => RunAsync(cluster, weights, valueBytes)));
 
     /// <summary>Per slot; read it after <see cref="DisposeAsync"/>.</summary>
     public Dictionary<int, long> Acknowledged { get; } = [];
@@ -24,7 +25,9 @@ internal sealed class SlotTraffic : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         isStopped = true;
-        await running;
+
+        // During a move, Valkey with I/O threads can leave a pipeline of writes unanswered. Nothing counts their replies.
+        await (awaitsReplies ? running : Task.CompletedTask);
     }
 
     private async Task RunAsync(EngineCluster cluster, IReadOnlyDictionary<int, int> weights, int valueBytes)
