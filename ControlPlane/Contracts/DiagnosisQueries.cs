@@ -20,7 +20,7 @@ internal interface IDoctor
 }
 
 /// <summary>Runs MONITOR windows at an operator's request.</summary>
-internal interface IMonitorDesk
+internal interface IMonitorRunner
 {
     /// <summary>The expected cost per primary; empty if the cluster has no such windows. The limits must be valid.</summary>
     IReadOnlyList<MonitorCost> Estimate(MonitorLimits limits);

@@ -55,7 +55,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IPatternQueries>(Patterns).AddSingleton<ISeasonQueries>(Patterns);
         Services.AddSingleton<IEventDesk>(Events).AddSingleton<IScoreQueries>(Scores);
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);
-        Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorDesk>(p => new MonitorDesk(Servers, p.GetRequiredService<AuditTrail>()));
+        Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorRunner>(p => new MonitorRunner(Servers, p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton<HeatmapSource>();
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();

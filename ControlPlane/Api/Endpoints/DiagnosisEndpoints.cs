@@ -42,13 +42,13 @@ internal static class DiagnosisEndpoints
             ? Results.Ok(report)
             : Refusals.Of(new Outcome(Unsupported.Code, Unsupported.Doctor));
 
-    private static IResult Estimate(int? seconds, int? maxBytes, IMonitorDesk desk)
+    private static IResult Estimate(int? seconds, int? maxBytes, IMonitorRunner desk)
     {
         var limits = LimitsOf(seconds, maxBytes);
         return limits.Problem() is { } problem ? Refusals.Of(new Outcome("invalid", problem)) : Results.Ok(desk.Estimate(limits));
     }
 
-    private static async Task<IResult> RunAsync(MonitorBody body, HttpContext http, IMonitorDesk desk, CancellationToken cancellation)
+    private static async Task<IResult> RunAsync(MonitorBody body, HttpContext http, IMonitorRunner desk, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 1, MaxReason);

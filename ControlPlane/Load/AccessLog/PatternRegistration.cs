@@ -10,5 +10,5 @@ internal static class PatternRegistration
     public static IServiceCollection AddPatterns(this IServiceCollection services, PatternOptions options) => services
         .AddSingleton(options).AddSingleton<PatternStore>().AddSingleton<PatternKeeper>().AddSingleton<ISeasonQueries, SeasonReader>()
         .AddSingleton<IPatternQueries>(p => p.GetRequiredService<PatternKeeper>()).AddSingleton<IAccessPatterns>(p => p.GetRequiredService<PatternKeeper>())
-        .AddSingleton<IMonitorDesk, MonitorDesk>().AddHostedService<PatternDriver>();
+        .AddSingleton<IMonitorRunner, MonitorRunner>().AddHostedService<PatternDriver>();
 }

@@ -58,7 +58,7 @@ internal sealed class AdviceTracker(PlanStore plans)
         var found = open.FindAll(row => row.MigrationId == 0 && arrived.Exists(m => m.Number == row.Number));
         var isComplete = found.Count == open.Count && plan.Moves.All(row => row.Outcome is null or MoveOutcome.Done);
 
-        // A plan that nobody approved shows no progress, since it could still be approved as a whole.
+        // An unapproved plan shows no progress, since it could still be approved as a whole.
         foreach (var row in isComplete || PlanStates.Going.Contains(plan.State) ? found : [])
         {
             (row.Outcome, row.EndedAt) = (MoveOutcome.Done, now);

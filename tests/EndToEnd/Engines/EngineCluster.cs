@@ -110,7 +110,7 @@ internal sealed class EngineCluster(Engine engine, params string[] settings) : I
         await replica.RunAsync("CLUSTER FAILOVER TAKEOVER");
     }
 
-    /// <summary>Waits until a former primary replicates its successor. Redis may attach it to whoever took its last slots.</summary>
+    /// <summary>Waits until a former primary replicates its successor. Redis may attach it to the new owner of its slots.</summary>
     public static async Task FollowAsync(EngineServer primary, EngineServer former)
     {
         await Eventually.TrueAsync("the former primary follows", async () =>

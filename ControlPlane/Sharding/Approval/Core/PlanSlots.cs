@@ -20,7 +20,7 @@ internal static class PlanSlots
             && state.OwnLayout?.SlotsOf(segment) is { } now && now != slots
             ? $"another tool moved slots, so segment {segment} has slots {now.Brief()} instead of {slots.Brief()}" : null;
 
-    /// <summary>Primaries that the plan would leave without a slot although nobody asked to empty them.</summary>
+    /// <summary>Primaries that the plan would leave without a slot although they are not being emptied.</summary>
     public static IEnumerable<string> LastSlots(Plan plan, FleetState state)
     {
         var moving = plan.Moves.Select(m => (int)m.Segment.Value).ToHashSet();

@@ -75,7 +75,7 @@ public sealed class ApiServer : IAsyncLifetime
         var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
         var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);
         var desk = new MemberDesk(World.Fleet, drains, members, Starter, World.Audit, TimeProvider.System);
-        builder.Services.AddSingleton(join).AddSingleton(Servers ?? (IFleet)World.Fleet).AddSingleton<IMonitorDesk>(p => new MonitorDesk(p.GetRequiredService<IFleet>(), World.Audit));
+        builder.Services.AddSingleton(join).AddSingleton(Servers ?? (IFleet)World.Fleet).AddSingleton<IMonitorRunner>(p => new MonitorRunner(p.GetRequiredService<IFleet>(), World.Audit));
         builder.Services.AddSingleton<IMemberQueries>(members).AddSingleton<IIntegrityQueries>(members).AddSingleton<IMemberDesk>(desk).AddSingleton<IIntegrityDesk>(desk);
         var whatIf = new WhatIfOptions();
         builder.Services.AddSingleton<IWhatIfDesk>(new WhatIfDesk(

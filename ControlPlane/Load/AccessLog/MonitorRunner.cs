@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 namespace ShardConsole.ControlPlane.Load.AccessLog;
 
 /// <summary>Validates, audits and runs MONITOR windows.</summary>
-internal sealed class MonitorDesk(IFleet fleet, AuditTrail audit) : IMonitorDesk
+internal sealed class MonitorRunner(IFleet fleet, AuditTrail audit) : IMonitorRunner
 {
     /// <inheritdoc/>
     public IReadOnlyList<MonitorCost> Estimate(MonitorLimits limits) => fleet is IRequestMonitor monitor ? monitor.Estimate(limits) : [];
