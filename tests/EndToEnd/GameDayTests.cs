@@ -5,7 +5,7 @@ using ShardConsole.EndToEnd.Harness;
 
 namespace ShardConsole.EndToEnd;
 
-/// <summary>A game day: a simulated fleet from forecast to a committed move, and on it the scripts of docs/api.md.</summary>
+/// <summary>A game day: a simulated fleet from forecast to a committed move, and on it the scripts of docs/reference/rest-examples.md.</summary>
 [Trait("Tier", "Slow")]
 public sealed partial class GameDayTests
 {
@@ -36,7 +36,7 @@ public sealed partial class GameDayTests
     private static async Task ScriptsAsync(RestClient rest, string address)
     {
         var secret = (await rest.PostAsync("/api/v1/tokens", new { name = "scripts", role = "administrator", days = 1 })).GetProperty("secret").GetString()!;
-        var document = await File.ReadAllTextAsync(Path.Combine(Root(), "docs", "api.md"));
+        var document = await File.ReadAllTextAsync(Path.Combine(Root(), "docs", "reference", "rest-examples.md"));
         var blocks = Fenced().Matches(document).Select(m => (Language: m.Groups[1].Value, File: m.Groups[2].Value, Text: m.Groups[3].Value)).ToList();
         Assert.Equal((12, 12), (blocks.Count(b => b.Language == "bash"), blocks.Count(b => b is { Language: "python", File: "" })));
         var folder = Directory.CreateTempSubdirectory("shardconsole-scripts-");
@@ -58,7 +58,7 @@ public sealed partial class GameDayTests
                     (code, output) = await RunAsync(folder.FullName, language, text, address, secret);
                 }
 
-                Assert.True(code == 0, $"This script of docs/api.md ended with {code}:\n{text}\n{output}");
+                Assert.True(code == 0, $"This script of docs/reference/rest-examples.md ended with {code}:\n{text}\n{output}");
             }
         }
         finally
