@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Cli;
+using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
@@ -46,6 +47,11 @@ internal static class CommandLine
         {
             await error.WriteLineAsync(e.Message);
             return StartupException.ExitCode;
+        }
+        catch (RemoteException e)
+        {
+            await error.WriteLineAsync(e.Message);
+            return e.ExitCode;
         }
     }
 

@@ -1,0 +1,146 @@
+using System.Net.Http.Headers;
+using System.Text.Json;
+
+namespace ShardConsole.ControlPlane.Cli.Remote;
+
+/// <summary>
+/// Calls a control plane's REST API. Paths are relative to /api/v1/ and have no leading slash. Every failure is a
+/// <see cref="RemoteException"/>, whose exit code tells a change that was certainly not made from one whose outcome is unknown.
+/// </summary>
+internal sealed class ApiClient(Uri address, string key, HttpMessageHandler handler) : IDisposable
+{
+    private const int MaxBodyBytes = 64 << 20;
+    private const int MaxPages = 10_000;
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly HttpClient http = new(handler)
+    {
+        BaseAddress = new Uri(address, "api/v1/"),
+        Timeout = RequestTimeout,
+        MaxResponseContentBufferSize = MaxBodyBytes,
+        DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", key) },
+    };
+
+    /// <summary>The console's address, with a trailing slash.</summary>
+    public Uri Address => address;
+
+    public Task<JsonElement> GetAsync(string path, CancellationToken cancellation) => SendAsync(HttpMethod.Get, path, null, cancellation);
+
+    /// <summary>Reads all pages of a list into one array.</summary>
+    public async Task<JsonElement> ListAsync(string path, CancellationToken cancellation)
+    {
+        var (rows, query) = (new List<JsonElement>(), "");
+        for (var pages = 0; pages < MaxPages; pages++)
+        {
+            var page = ResponseJson.Read<ListPage>(await GetAsync(path + query, cancellation));
+            rows.AddRange(page.Items ?? throw ResponseJson.Unexpected("a list has no items"));
+            if (page.Cursor is null)
+            {
+                return JsonSerializer.SerializeToElement(rows);
+            }
+
+            query = $"{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}cursor={Uri.EscapeDataString(page.Cursor)}";
+        }
+
+        throw ResponseJson.Unexpected($"a list has more than {MaxPages} pages");
+    }
+
+    /// <summary>Sends an optional JSON body and returns the JSON response.</summary>
+    public async Task<JsonElement> SendAsync(HttpMethod method, string path, object? body, CancellationToken cancellation)
+    {
+        using var request = new HttpRequestMessage(method, path);
+        request.Content = body is null ? null : new StringContent(ResponseJson.Write(body), new MediaTypeHeaderValue("application/json"));
+        using var response = await SendAsync(request, HttpCompletionOption.ResponseContentRead, cancellation);
+        return await ParseAsync(response, cancellation) ?? throw NotTheApi(response);
+    }
+
+    /// <summary>Returns a successful response once its headers arrive. The caller disposes of it and limits its reads.</summary>
+    public Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancellation) =>
+        SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+
+    public void Dispose() => http.Dispose();
+
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, HttpCompletionOption until, CancellationToken cancellation)
+    {
+        var isChange = request.Method != HttpMethod.Get;
+        try
+        {
+            var response = await http.SendAsync(request, until, cancellation);
+            if (response.IsSuccessStatusCode)
+            {
+                return response;
+            }
+
+            using (response)
+            {
+                await response.Content.LoadIntoBufferAsync(MaxBodyBytes, cancellation);
+                throw Refusal(response, await ParseAsync(response, cancellation), isChange);
+            }
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError
+            is HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError or HttpRequestError.ProxyTunnelError)
+        {
+            throw new RemoteException(
+                ExitCodes.Unreachable, $"Cannot reach {address}: {e.Message}. Start the control plane, or correct SHARDCONSOLE_URL.");
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError is HttpRequestError.SecureConnectionError)
+        {
+            throw new RemoteException(
+                ExitCodes.Unreachable, $"TLS with {address} failed: {e.GetBaseException().Message} For a private CA, use --ca.");
+        }
+        catch (Exception e) when (e is HttpRequestException || (e is TaskCanceledException && !cancellation.IsCancellationRequested))
+        {
+            var cause = e is TaskCanceledException ? $"timed out after {RequestTimeout.TotalSeconds} s." : e.GetBaseException().Message;
+            throw NoResult($"No response from {address}: {cause}", isChange);
+        }
+    }
+
+    private RemoteException Refusal(HttpResponseMessage response, JsonElement? body, bool isChange)
+    {
+        var status = (int)response.StatusCode;
+        if (Text(body, "code") is not { } code || Text(body, "detail") is not { } detail)
+        {
+            return status >= 500 ? NoResult($"{address} responded with HTTP {status}.", isChange) : NotTheApi(response);
+        }
+
+        var (exitCode, message) = (status, code) switch
+        {
+            (401, _) => (ExitCodes.Denied, "The API key is unknown, revoked or expired. Check SHARDCONSOLE_KEY."),
+            (403, _) => (ExitCodes.Denied, detail),
+            (400, _) => (ExitCodes.Usage, detail),
+            (_, Contracts.Unsupported.Code) => (ExitCodes.Unsupported, detail),
+            (_, "unknown" or "internal") when isChange => (ExitCodes.Unknown, detail),
+            _ => (ExitCodes.Failed, detail),
+        };
+        return new RemoteException(exitCode, message) { Status = status, Code = code };
+    }
+
+    private RemoteException NotTheApi(HttpResponseMessage response) => new(
+        ExitCodes.Unreachable,
+        response.Headers.Location is { } target && (int)response.StatusCode is >= 300 and < 400
+            ? $"{address} redirects to {target}. Set SHARDCONSOLE_URL to the console's final address."
+            : $"{address} is not ShardConsole's API (HTTP {(int)response.StatusCode}). Correct SHARDCONSOLE_URL, including any path base.");
+
+    private static RemoteException NoResult(string message, bool isChange) => isChange
+        ? new(ExitCodes.Unknown, $"{message} The change may or may not have been made: check before you repeat it.")
+        : new(ExitCodes.Unreachable, message);
+
+    private static string? Text(JsonElement? body, string name) =>
+        body is { ValueKind: JsonValueKind.Object } json && json.TryGetProperty(name, out var value)
+            && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+
+    private static async Task<JsonElement?> ParseAsync(HttpResponseMessage response, CancellationToken cancellation)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize<JsonElement>(await response.Content.ReadAsByteArrayAsync(cancellation));
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record ListPage(IReadOnlyList<JsonElement>? Items, string? Cursor);
+}
