@@ -23,11 +23,11 @@ internal static class BacktestCommand
     public static Command Create()
     {
         var data = new Option<string>("--data") { Description = "Data folder of the control plane", DefaultValueFactory = _ => "data" };
-        var days = new Option<int>("--days") { Description = $"Days at the end of the history over which origins roll, 1..{BacktestRunner.MostDays}", DefaultValueFactory = _ => DefaultDays };
-        var every = new Option<int>("--every") { Description = "Minutes between two origins, a multiple of 5", DefaultValueFactory = _ => DefaultEvery };
-        var metric = new Option<string>("--metric") { Description = $"What is forecast: {string.Join(", ", Metrics)}", DefaultValueFactory = _ => $"{LoadMetric.Cpu}" };
-        var zone = new Option<string>("--zone") { Description = "Time zone whose days and weeks are learnt, an IANA name; what the control plane has as Forecasting:TimeZone", DefaultValueFactory = _ => "UTC" };
-        var command = new Command("backtest", "Forecasts the cluster's own past with rolling origins and compares that with what came.") { data, days, every, metric, zone };
+        var days = new Option<int>("--days") { Description = $"Days at the end of the history to test on, 1..{BacktestRunner.MostDays}", DefaultValueFactory = _ => DefaultDays };
+        var every = new Option<int>("--every") { Description = "Minutes between forecast origins, a multiple of 5", DefaultValueFactory = _ => DefaultEvery };
+        var metric = new Option<string>("--metric") { Description = $"Metric to forecast: {string.Join(", ", Metrics)}", DefaultValueFactory = _ => $"{LoadMetric.Cpu}" };
+        var zone = new Option<string>("--zone") { Description = "IANA time zone of the daily and weekly patterns; use the control plane's --time-zone", DefaultValueFactory = _ => "UTC" };
+        var command = new Command("backtest", "Measures forecast accuracy on the cluster's own history.") { data, days, every, metric, zone };
         command.SetAction((parsed, cancellation) => RunAsync(
             parsed.GetValue(data)!, parsed.GetValue(days), parsed.GetValue(every), parsed.GetValue(metric)!, parsed.GetValue(zone)!, cancellation));
         return command;

@@ -22,10 +22,10 @@ internal static class ForecastCommand
     {
         var input = new Option<string>("--input") { Description = "CSV of series_id,timestamp_utc_iso8601,value in regular steps, a series' rows together", Required = true };
         var horizon = new Option<int>("--horizon") { Description = $"Steps to forecast, 1..{MostHorizon}", Required = true };
-        var output = new Option<string>("--output") { Description = "Written: series_id,step,forecast,q05,q10,q25,q50,q75,q90,q95", Required = true };
-        var model = new Option<string>("--model") { Description = $"auto (all combined) or one alone: {string.Join(", ", Experts.Switches)}", DefaultValueFactory = _ => Experts.Auto };
+        var output = new Option<string>("--output") { Description = "CSV to write: series_id,step,forecast,q05,q10,q25,q50,q75,q90,q95", Required = true };
+        var model = new Option<string>("--model") { Description = $"auto (the ensemble) or one model: {string.Join(", ", Experts.Switches)}", DefaultValueFactory = _ => Experts.Auto };
         var events = new Option<string?>("--events") { Description = "CSV of name,series,rule,minutes,factor,zone: announced events. Rules: " + EventRule.Forms + "; factor: a number or learn" };
-        var zone = new Option<string>("--zone") { Description = "Time zone whose days and weeks are the seasons, an IANA name", DefaultValueFactory = _ => "UTC" };
+        var zone = new Option<string>("--zone") { Description = "IANA time zone of the daily and weekly patterns", DefaultValueFactory = _ => "UTC" };
         var command = new Command("forecast", "Forecasts every series of a CSV file.") { input, horizon, output, model, events, zone };
         command.SetAction((parsed, cancellation) => Task.Run(() => Run(
             parsed.GetValue(input)!, parsed.GetValue(horizon), parsed.GetValue(output)!, parsed.GetValue(model)!, parsed.GetValue(events), parsed.GetValue(zone)!, error, cancellation), CancellationToken.None));

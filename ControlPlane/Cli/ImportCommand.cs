@@ -25,15 +25,15 @@ internal static class ImportCommand
     {
         var file = new Argument<string>("file") { Description = "CSV of timestamp,key,op; gzip is recognised. A column client, connection, session or user tells which segments are used together" };
         var data = new Option<string>("--data") { Description = "Data folder of the control plane", DefaultValueFactory = _ => "data" };
-        var shift = new Option<ImportShift>("--shift") { Description = "Where the log's times are put: Auto, None or EndNow", DefaultValueFactory = _ => ImportShift.Auto };
-        var amplify = new Option<int>("--amplify") { Description = "How often each request counts", DefaultValueFactory = _ => 1 };
-        var spread = new Option<double>("--spread") { Description = "Log seconds over which a request counts that is counted more than once" };
-        var writeShare = new Option<double>("--write-share") { Description = "Ratio of the reads that count as writes, 0..1" };
-        var over = new Option<bool>("--over-measured") { Description = "The log stands also for times of which the cluster measured its own load" };
+        var shift = new Option<ImportShift>("--shift") { Description = "None keeps the log's times; EndNow makes it end now; Auto shifts it by whole days if it is outside the retained history", DefaultValueFactory = _ => ImportShift.Auto };
+        var amplify = new Option<int>("--amplify") { Description = "Count each request this many times", DefaultValueFactory = _ => 1 };
+        var spread = new Option<double>("--spread") { Description = "Log seconds over which an amplified request is spread" };
+        var writeShare = new Option<double>("--write-share") { Description = "Share of the reads to count as writes, 0..1" };
+        var over = new Option<bool>("--over-measured") { Description = "Let the log replace measured history" };
         var columns = new Option<string>("--columns") { Description = LogColumns.FlagHelp, DefaultValueFactory = _ => "" };
         var clock = new Option<double?>("--clock") { Description = "Model seconds per real second that rates are imported at. Default: the data folder's" };
-        var segments = new Option<int>("--segments") { Description = "Segments of the cluster, where the folder has seen none", DefaultValueFactory = _ => DefaultSegments };
-        var command = new Command("import", "Imports a historical query log, so that forecasts begin with it.") { file, data, shift, amplify, spread, writeShare, over, columns, clock, segments };
+        var segments = new Option<int>("--segments") { Description = "The cluster's segment count, if the data folder does not know it yet", DefaultValueFactory = _ => DefaultSegments };
+        var command = new Command("import", "Imports a historical query log, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, clock, segments };
         command.SetAction((parsed, cancellation) => RunAsync(
             parsed.GetValue(file)!, parsed.GetValue(data)!, new ImportSettings(
                 parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!),

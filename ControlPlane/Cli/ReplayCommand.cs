@@ -17,13 +17,13 @@ internal static class ReplayCommand
         var file = new Argument<string>("file") { Description = "CSV of timestamp,key,op; gzip is recognised" };
         var endpoint = new Option<string[]>("--endpoint") { Description = "host:port of a node; may be repeated. Default: 127.0.0.1:7001", AllowMultipleArgumentsPerToken = true };
         var speedUp = new Option<double>("--speed-up") { Description = "Log seconds per real second", DefaultValueFactory = _ => 1 };
-        var amplify = new Option<int>("--amplify") { Description = "Each request is repeated on so many derived keys of the same slot", DefaultValueFactory = _ => 1 };
+        var amplify = new Option<int>("--amplify") { Description = "Repeat each request on this many derived keys of the same slot", DefaultValueFactory = _ => 1 };
         var spread = new Option<double>("--spread") { Description = "Log seconds over which the repetitions of a request are spread; 0 sends them at once" };
-        var writeShare = new Option<double>("--write-share") { Description = "Ratio of the reads that are sent as writes, 0..1" };
+        var writeShare = new Option<double>("--write-share") { Description = "Share of the reads to send as writes, 0..1" };
         var valueBytes = new Option<int>("--value-bytes") { Description = "Length of written values", DefaultValueFactory = _ => 100 };
-        var workers = new Option<int>("--workers") { Description = "Requests under way at once", DefaultValueFactory = _ => 64 };
+        var workers = new Option<int>("--workers") { Description = "Requests in flight", DefaultValueFactory = _ => 64 };
         var connections = new Option<int>("--connections") { Description = "Connections to each node", DefaultValueFactory = _ => 2 };
-        var retrySeconds = new Option<double>("--retry-seconds") { Description = "How long one request is tried again", DefaultValueFactory = _ => 30 };
+        var retrySeconds = new Option<double>("--retry-seconds") { Description = "How long a request is retried", DefaultValueFactory = _ => 30 };
         var noVerify = new Option<bool>("--no-verify") { Description = "Do not read the written keys back at the end" };
         var from = new Option<string?>("--from") { Description = "Only requests at or after this log time" };
         var to = new Option<string?>("--to") { Description = "Only requests before this log time" };

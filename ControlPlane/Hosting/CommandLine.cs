@@ -18,16 +18,7 @@ internal static class CommandLine
             return NodeCommand.Run(nodeArguments, error);
         }
 
-        var root = new RootCommand("ShardConsole: a sharded key-value cluster that moves data before it gets hot. Without a command it runs the control plane.");
-        var options = new RunOptions(root);
-        root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
-        root.Subcommands.Add(NodeCommand.Create());
-        root.Subcommands.Add(DoctorCommand.Create());
-        root.Subcommands.Add(ReplayCommand.Create());
-        root.Subcommands.Add(ImportCommand.Create());
-        root.Subcommands.Add(ForecastCommand.Create(error));
-        root.Subcommands.Add(BacktestCommand.Create());
-        var result = root.Parse(args);
+        var result = Create(error).Parse(args);
         if (result.Errors.Count > 0)
         {
             // A misplaced redis:// address may hold a password.
@@ -53,6 +44,21 @@ internal static class CommandLine
             await error.WriteLineAsync(e.Message);
             return e.ExitCode;
         }
+    }
+
+    /// <summary>The root command with all subcommands.</summary>
+    public static RootCommand Create(TextWriter error)
+    {
+        var root = new RootCommand("ShardConsole: a sharded key-value cluster that moves data before it gets hot. Without a command it runs the control plane.");
+        var options = new RunOptions(root);
+        root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
+        root.Subcommands.Add(NodeCommand.Create());
+        root.Subcommands.Add(DoctorCommand.Create());
+        root.Subcommands.Add(ReplayCommand.Create());
+        root.Subcommands.Add(ImportCommand.Create());
+        root.Subcommands.Add(ForecastCommand.Create(error));
+        root.Subcommands.Add(BacktestCommand.Create());
+        return root;
     }
 
     private static void Stop(PosixSignalContext signal, CancellationTokenSource stop)

@@ -11,37 +11,37 @@ internal sealed class RunOptions
     /// <summary>Adds all flags to a command.</summary>
     public RunOptions(Command command)
     {
-        Add<string>(command, "--data", "ControlPlane:Data", "Folder of everything that is kept. Default: data; data/demo with --demo, data/game-day with a simulated fleet");
-        Add<int>(command, "--port", "ControlPlane:Port", "Port of the console; 0 takes a free one. Default: 5080");
-        Add<string>(command, "--bind", "ControlPlane:Bind", "Address to listen at. Default: 127.0.0.1");
-        Add<string>(command, "--urls", "ControlPlane:Urls", "Whole addresses to listen at, instead of --bind and --port");
-        Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate, and those behind it; the console is served over https then");
+        Add<string>(command, "--data", "ControlPlane:Data", "Data folder. Default: data, or a subfolder of it with --demo, --fleet redis or --fleet simulated");
+        Add<int>(command, "--port", "ControlPlane:Port", "Port of the console; 0 picks a free one. Default: 5080");
+        Add<string>(command, "--bind", "ControlPlane:Bind", "Address to listen on. Default: 127.0.0.1");
+        Add<string>(command, "--urls", "ControlPlane:Urls", "URLs to listen on, instead of --bind and --port");
+        Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate chain; turns on HTTPS");
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
-        Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "IP addresses and networks of proxies in front of the console, separated by commas: their X-Forwarded-For and X-Forwarded-Proto are believed. Default: none");
-        Add<string>(command, "--name", "ControlPlane:Name", "Name of the cluster for people. Default: local");
+        Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");
+        Add<string>(command, "--name", "ControlPlane:Name", "Display name of the cluster. Default: local");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");
-        Add<bool>(command, "--demo", "ControlPlane:Demo", "Generated load on a generated history of 14 model days");
-        Add<string>(command, "--fleet", "Fleet:Kind", "agents: ShardConsole's own nodes; redis: a Valkey or Redis Cluster; simulated: a game day with generated load. Default: agents");
+        Add<bool>(command, "--demo", "ControlPlane:Demo", "Generate load and 14 model days of history");
+        Add<string>(command, "--fleet", "Fleet:Kind", "agents: ShardConsole's own nodes; redis: a Valkey or Redis Cluster; simulated: simulated nodes with generated load. Default: agents");
         AddRedis(command);
         Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");
         Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey servers with I/O threads, although such moves can fail");
         Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated fleet, 1..1000. Default: 100");
         Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated fleet, a power of two from 64 to 16384. Default: 1024");
-        Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Node processes that are started; 0 for a cluster that runs elsewhere. Default: 3");
-        Add<int>(command, "--base-port", "LocalCluster:BasePort", "Port before those of the local nodes: 7000 is 7001 for the first; 0 takes free ones. Default: 7000");
-        Add<int>(command, "--replication-factor", "LocalCluster:ReplicationFactor", "Replicas of each shard when the local cluster is founded. Default: 3, or the number of nodes");
-        Add<int>(command, "--shards-per-node", "LocalCluster:ShardsPerNode", "Shards per node when the local cluster is founded. Default: 4");
-        Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "Capacity of each local node or Valkey or Redis server, thousandths of a core. Default: 500, or 1000 with --fleet redis");
-        Add<string>(command, "--seed-admin", "Fleet:SeedAdmin", "Admin addresses host:port of nodes that run elsewhere, separated by commas");
-        Add<string>(command, "--node-ca", "Fleet:NodeCa", "PEM file with the certificates that sign those of the nodes; their admin ports are called over TLS then (nodes with --tls-ca)");
+        Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Nodes to start on this machine; 0 for a remote cluster. Default: 3");
+        Add<int>(command, "--base-port", "LocalCluster:BasePort", "Local node i serves clients on this port plus i; 0 picks free ports. Default: 7000");
+        Add<int>(command, "--replication-factor", "LocalCluster:ReplicationFactor", "Replicas per shard when the local cluster is bootstrapped. Default: 3, or the number of nodes if that is less");
+        Add<int>(command, "--shards-per-node", "LocalCluster:ShardsPerNode", "Shards per node when the local cluster is bootstrapped. Default: 4");
+        Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "CPU capacity of each local node or Valkey or Redis server, in millicores. Default: 500, or 1000 with --fleet redis");
+        Add<string>(command, "--seed-admin", "Fleet:SeedAdmin", "Comma-separated admin addresses (host:port) of remote nodes");
+        Add<string>(command, "--node-ca", "Fleet:NodeCa", "PEM file with the CA of the nodes' certificates; turns on TLS to their admin ports");
         Add<string>(command, "--cluster-key-file", "Fleet:ClusterKeyFile", "File with the cluster key. Default: cluster.key in the data folder");
         Add<double>(command, "--forecast-minutes", "Jobs:ForecastMinutes", "Model minutes between two forecasts. Default: 5");
-        Add<string>(command, "--time-zone", "Forecasting:TimeZone", "The operator's time zone, an IANA name such as Europe/Berlin: forecasts learn its days and weeks. Default: UTC");
-        Add<string>(command, "--forecast-metrics", "Forecasting:Metrics", "Metrics that are learnt by themselves beside CPU, separated by commas: reads, writes, bytesIn, bytesOut. The others follow CPU by their ratio to it. Default: none");
-        Add<double>(command, "--threshold", "Scoring:ThresholdMillicores", "Sharding threshold, mcore");
-        Add<double>(command, "--quantile", "Scoring:Quantile", "Quantile of predicted load that is planned for, 0.5..0.99. Default: 0.9");
-        Add<double>(command, "--horizon-hours", "Scoring:HorizonHours", "How far ahead is planned, 1..48 h. Default: 24");
-        Add<double>(command, "--comfort-zone", "Scoring:ComfortZone", "Utilisation inside which a node is at ease, 0.05..1. Default: 0.7");
+        Add<string>(command, "--time-zone", "Forecasting:TimeZone", "IANA time zone of the daily and weekly patterns, such as Europe/Berlin. Default: UTC");
+        Add<string>(command, "--forecast-metrics", "Forecasting:Metrics", "Metrics to forecast independently of CPU, comma-separated: reads, writes, bytesIn, bytesOut. Default: none");
+        Add<double>(command, "--threshold", "Scoring:ThresholdMillicores", "Sharding threshold, in millicores. Default: 250; the demo, --fleet redis and --fleet simulated set their own");
+        Add<double>(command, "--quantile", "Scoring:Quantile", "Quantile of the forecast that is planned for, 0.5..0.99. Default: 0.9");
+        Add<double>(command, "--horizon-hours", "Scoring:HorizonHours", "Planning horizon, 1..48. Default: 24");
+        Add<double>(command, "--comfort-zone", "Scoring:ComfortZone", "Share of its capacity that a node should stay below, 0.05..1. Default: 0.7");
     }
 
     private RunOptions()

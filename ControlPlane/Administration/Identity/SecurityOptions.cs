@@ -1,42 +1,42 @@
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
-/// <summary>Limits of signing in. Real time.</summary>
+/// <summary>Sign-in, sessions and API keys. Durations are real time.</summary>
 internal sealed class SecurityOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Security";
 
-    /// <summary>How long the one-time link of a first start works, minutes, 1..1440.</summary>
+    /// <summary>Lifetime of the link that creates the first administrator, 1..1440.</summary>
     public int SetupLinkMinutes { get; set; } = 60;
 
-    /// <summary>How long a link for a new password works, minutes, 1..10080.</summary>
+    /// <summary>Lifetime of a password reset link, 1..10080.</summary>
     public int ResetLinkMinutes { get; set; } = 60;
 
-    /// <summary>Wrong passwords for one name from one address before it is locked there, 1..100.</summary>
+    /// <summary>Wrong passwords from one address that lock a name for that address, 1..100.</summary>
     public int MaxFailures { get; set; } = 5;
 
-    /// <summary>Wrong passwords for one name from all addresses before it is locked for everybody, 1..10000.</summary>
+    /// <summary>Wrong passwords from all addresses that lock a name for everybody, 1..10000.</summary>
     public int MaxFailuresAnywhere { get; set; } = 50;
 
-    /// <summary>How long a name stays locked, minutes, 1..1440.</summary>
+    /// <summary>Duration of a lockout, 1..1440.</summary>
     public int LockMinutes { get; set; } = 15;
 
-    /// <summary>How long a session lasts without use, hours, 1..720.</summary>
+    /// <summary>Idle timeout of a session, 1..720.</summary>
     public int SessionHours { get; set; } = 12;
 
-    /// <summary>Sessions that one person may have at once; a further one ends the oldest, 1..10000.</summary>
+    /// <summary>Sessions per user, 1..10000. A further one ends the oldest.</summary>
     public int MaxSessions { get; set; } = 100;
 
-    /// <summary>Shortest password, characters, 8..128.</summary>
+    /// <summary>Minimum password length, 8..128.</summary>
     public int MinPasswordLength { get; set; } = 10;
 
-    /// <summary>Names and addresses whose failures are remembered at once; the oldest is forgotten first.</summary>
+    /// <summary>Names and addresses whose failed sign-ins are tracked. The oldest is evicted first.</summary>
     public int MaxRememberedNames { get; set; } = 20_000;
 
-    /// <summary>Longest life of a new API key, days.</summary>
+    /// <summary>Maximum lifetime of a new API key.</summary>
     public int MaxKeyDays { get; set; } = 365;
 
-    /// <summary>Proxies that are believed who asks, and whether over https: IP addresses and networks, separated by commas; empty: none.</summary>
+    /// <summary>Comma-separated IP addresses and networks whose forwarded headers are trusted.</summary>
     public string TrustedProxies { get; set; } = "";
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -1,27 +1,27 @@
 namespace ShardConsole.ControlPlane.Administration.Settings;
 
-/// <summary>How plans are made and how long they wait.</summary>
+/// <summary>When plans are created, and how many are retained.</summary>
 internal sealed class ApprovalOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Approval";
 
-    /// <summary>Make a plan after each forecast.</summary>
+    /// <summary>Run the planner after each forecast.</summary>
     public bool PlanAfterForecast { get; set; } = true;
 
-    /// <summary>Plans that a list answers, newest first, 1..10000.</summary>
+    /// <summary>Plans in a list, newest first, 1..10000.</summary>
     public int MaxListed { get; set; } = 200;
 
-    /// <summary>Entries "nothing to do" that are kept, 1..10000; older ones are deleted.</summary>
+    /// <summary>"Nothing to do" results that are retained, 1..10000.</summary>
     public int KeptNothingToDo { get; set; } = 50;
 
-    /// <summary>Ended plans of steering that are kept, 1..100; older ones are deleted, or they would crowd all others out of the list. The audit keeps every transfer.</summary>
+    /// <summary>Finished leader balancing plans that are retained, 1..100. The audit log keeps every transfer.</summary>
     public int KeptSteering { get; set; } = 20;
 
-    /// <summary>Moves of the past that the planner is told of, model hours.</summary>
+    /// <summary>How far back the planner considers earlier moves, in model hours.</summary>
     public double PastHours { get; set; } = 12;
 
-    /// <summary>A member is dead for so many real seconds before a plan that replaces its replicas is proposed, 1..86400; the cluster replaces them by itself when its own grace time is over.</summary>
+    /// <summary>Real seconds that a node is down before a plan to replace its replicas is proposed, 1..86400.</summary>
     public double ReplaceDeadAfterSeconds { get; set; } = 60;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -1,36 +1,38 @@
 namespace ShardConsole.ControlPlane.Administration.Settings;
 
-/// <summary>How approved plans are carried out.</summary>
+/// <summary>How approved plans are executed.</summary>
 internal sealed class RolloutOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Rollout";
 
-    /// <summary>Real milliseconds between two looks at what is due, 50..10000.</summary>
+    /// <summary>Interval between checks for due moves, in real time, 50..10000.</summary>
     public int PollMs { get; set; } = 250;
 
-    /// <summary>Tries to start a move while the cluster cannot be reached, before the move counts as failed, 1..10000.</summary>
+    /// <summary>Attempts to start a move while the cluster is unreachable, before the move fails, 1..10000.</summary>
     public int MaxStartTries { get; set; } = 240;
 
-    /// <summary>Turns in a row in which the cluster does not name a started move, before its segment's owner tells how it ended, 1..10000.</summary>
+    /// <summary>
+    /// Polls in which the cluster does not report a started move, before the segment's owner decides its outcome, 1..10000.
+    /// </summary>
     public int MaxMissingTurns { get; set; } = 40;
 
-    /// <summary>Turns in a row in which leadership may stay where it was although the map names the new leader, before the transfer counts as failed, 1..10000.</summary>
+    /// <summary>Polls to wait for a new leader to take over, before the transfer fails, 1..10000.</summary>
     public int MaxTransferTurns { get; set; } = 120;
 
-    /// <summary>Turns in a row in which the work on a plan may go wrong in a way that nobody foresaw, before the plan fails, 1..10000.</summary>
+    /// <summary>Consecutive unexpected errors before a plan fails, 1..10000.</summary>
     public int MaxFaultyTurns { get; set; } = 40;
 
-    /// <summary>Replacements of replicas that one plan has under way at once, 1..64.</summary>
+    /// <summary>Concurrent replica changes per plan, 1..64.</summary>
     public int MaxReplicaChanges { get; set; } = 4;
 
-    /// <summary>A scheduled plan that could not begin within so many model minutes of its time expires, 1..10080.</summary>
+    /// <summary>Model minutes after its scheduled time at which a plan that could not start expires, 1..10080.</summary>
     public double ExpireMinutes { get; set; } = 120;
 
-    /// <summary>Moves that read from or write to one node at once, 1..64; the settings may say otherwise.</summary>
+    /// <summary>Concurrent moves from or to one node, 1..64. The settings can override it.</summary>
     public int MovesPerNode { get; set; } = 4;
 
-    /// <summary>No further move starts while the clients' 99th percentile is above, milliseconds; 0 is off; the settings may say otherwise.</summary>
+    /// <summary>Client p99 latency above which no further move starts; 0 disables the check. The settings can override it.</summary>
     public double BackOffP99Ms { get; set; }
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

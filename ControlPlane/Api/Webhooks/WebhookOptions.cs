@@ -1,18 +1,18 @@
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
-/// <summary>Limits of webhooks. Real time. Section "Webhooks".</summary>
+/// <summary>Webhook delivery. Durations are real time.</summary>
 internal sealed class WebhookOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Webhooks";
 
-    /// <summary>Webhooks at most, 1..100.</summary>
+    /// <summary>Maximum number of webhooks, 1..100.</summary>
     public int MaxWebhooks { get; set; } = 20;
 
-    /// <summary>Deliveries that may wait for one webhook, 1..100000; what comes beyond that is noted as failed.</summary>
+    /// <summary>Queued deliveries per webhook, 1..100000. Further ones are recorded as failed.</summary>
     public int MaxWaiting { get; set; } = 1000;
 
-    /// <summary>Ended deliveries that are kept for one webhook, 1..100000; the oldest goes first.</summary>
+    /// <summary>Finished deliveries that are retained per webhook, 1..100000.</summary>
     public int MaxKept { get; set; } = 500;
 
     /// <summary>Attempts of one delivery, 1..50.</summary>
@@ -24,19 +24,19 @@ internal sealed class WebhookOptions
     /// <summary>Longest wait between two attempts, seconds, at least the first one, 86400 at most.</summary>
     public double MaxRetrySeconds { get; set; } = 900;
 
-    /// <summary>Longest time that an attempt may take, seconds, 1..300.</summary>
+    /// <summary>Timeout of one attempt, 1..300.</summary>
     public double TimeoutSeconds { get; set; } = 10;
 
-    /// <summary>Time between two looks at what is to tell, milliseconds, 50..60000.</summary>
+    /// <summary>Interval between scans for new events, 50..60000.</summary>
     public int PollMs { get; set; } = 1000;
 
-    /// <summary>How long a node is away before it counts as lost, seconds, 0..86400.</summary>
+    /// <summary>How long a node is down before it is reported as lost, 0..86400.</summary>
     public double NodeLostSeconds { get; set; } = 15;
 
-    /// <summary>How far below 0 the skill has to fall before it counts as lost, 0..1.</summary>
+    /// <summary>How far below 0 forecast skill has to fall before it is reported as lost, 0..1.</summary>
     public double SkillMargin { get; set; } = 0.05;
 
-    /// <summary>Address of this console for people outside, for links ("https://console.example"); empty: links are paths.</summary>
+    /// <summary>External address of the console, for links in events. If it is empty, links are paths.</summary>
     public string PublicUrl { get; set; } = "";
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

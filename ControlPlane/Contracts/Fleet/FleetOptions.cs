@@ -1,12 +1,12 @@
 namespace ShardConsole.ControlPlane.Contracts.Fleet;
 
-/// <summary>How the nodes are reached. Section "Fleet".</summary>
+/// <summary>The kind of cluster, and how its nodes are reached.</summary>
 internal sealed class FleetOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Fleet";
 
-    /// <summary>What is steered: "agents" (node processes), "redis" (a Valkey or Redis Cluster) or "simulated" (a game day on paper, nothing is touched).</summary>
+    /// <summary>"agents" (ShardConsole's nodes), "redis" (a Valkey or Redis Cluster) or "simulated".</summary>
     public string Kind { get; set; } = "agents";
 
     /// <summary>Whether the fleet is simulated.</summary>
@@ -15,31 +15,31 @@ internal sealed class FleetOptions
     /// <summary>Whether the fleet is a Valkey or Redis Cluster.</summary>
     public bool IsRedis => Kind is "redis" or "valkey";
 
-    /// <summary>Admin addresses "host:port" of nodes that run elsewhere, separated by commas; the others are found through them.</summary>
+    /// <summary>Comma-separated admin addresses (host:port) of remote nodes. The other nodes are discovered through them.</summary>
     public string SeedAdmin { get; set; } = "";
 
-    /// <summary>File with the cluster key; empty: "cluster.key" in the data folder.</summary>
+    /// <summary>File with the cluster key. If it is empty, cluster.key in the data folder is used.</summary>
     public string ClusterKeyFile { get; set; } = "";
 
-    /// <summary>Real milliseconds between two looks at the nodes, 100..60000.</summary>
+    /// <summary>Interval between polls of the nodes, in real time, 100..60000.</summary>
     public int PollMs { get; set; } = 1000;
 
-    /// <summary>PEM file with the certificates that sign those of the nodes: their admin ports are called over TLS then. Empty: plainly.</summary>
+    /// <summary>PEM file with the CA of the nodes' certificates. Turns on TLS to their admin ports.</summary>
     public string NodeCa { get; set; } = "";
 
-    /// <summary>How long one node may take to answer, milliseconds, 100..60000.</summary>
+    /// <summary>Timeout of a request to one node, 100..60000.</summary>
     public int TimeoutMs { get; set; } = 2000;
 
-    /// <summary>How long a change is tried on one node after the other, milliseconds, 1000..120000.</summary>
+    /// <summary>How long a change is retried across the nodes, 1000..120000.</summary>
     public int ChangeMs { get; set; } = 10_000;
 
-    /// <summary>Pause before a change is tried again, milliseconds, 10..5000.</summary>
+    /// <summary>Delay before a change is retried, 10..5000.</summary>
     public int RetryMs { get; set; } = 200;
 
-    /// <summary>Largest answer of a node that is read, bytes, 64 KiB..256 MiB.</summary>
+    /// <summary>Largest response that is read from a node, 64 KiB..256 MiB.</summary>
     public int MaxAnswerBytes { get; set; } = 32 << 20;
 
-    /// <summary>A node that was heard within so many real seconds counts as alive, 1..600.</summary>
+    /// <summary>A node that was last seen within this many real seconds counts as up, 1..600.</summary>
     public double AliveSeconds { get; set; } = 5;
 
     /// <summary>The seeds, one by one.</summary>

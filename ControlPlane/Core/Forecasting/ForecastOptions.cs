@@ -1,15 +1,17 @@
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
-/// <summary>Settings of the forecaster. The defaults need no tuning; times are model time.</summary>
+/// <summary>The forecaster. Durations are model time.</summary>
 internal sealed class ForecastOptions
 {
-    /// <summary>Oldest history that is looked at, days, 1..28.</summary>
+    /// <summary>History that is used for training, 1..28.</summary>
     public int HistoryDays { get; init; } = 28;
 
-    /// <summary>The operator's time zone, an IANA name such as Europe/Berlin: its day and week are the seasons that are learnt, and rules of recurring spikes are proposed in it.</summary>
+    /// <summary>IANA time zone of the daily and weekly patterns, and of proposed events.</summary>
     public string TimeZone { get; init; } = "UTC";
 
-    /// <summary>Metrics that are learnt by themselves beside CPU, separated by commas: reads, writes, bytesIn, bytesOut. Each costs the time and memory of CPU again; the others follow CPU by their ratio to it.</summary>
+    /// <summary>
+    /// Metrics to forecast independently of CPU, comma-separated: reads, writes, bytesIn, bytesOut. Each costs as much as CPU does.
+    /// </summary>
     public string Metrics { get; init; } = "";
 
     /// <summary>Those of <see cref="Metrics"/> that there are, each once.</summary>

@@ -1,45 +1,45 @@
 namespace ShardConsole.ControlPlane.Core.Patterns;
 
-/// <summary>How access patterns are gathered and found. Section "Patterns".</summary>
+/// <summary>Detection of hot keys, co-access groups and access sequences.</summary>
 internal sealed class PatternOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Patterns";
 
-    /// <summary>Accesses of one connection belong together while no more milliseconds lie between two of them, 1..60000.</summary>
+    /// <summary>Longest gap between two related accesses of one connection, 1..60000.</summary>
     public int WindowMs { get; set; } = 1000;
 
-    /// <summary>Model hours after which an access counts half, 1..8760.</summary>
+    /// <summary>Half-life of access counts, in model hours, 1..8760.</summary>
     public double HalfLifeHours { get; set; } = 24;
 
-    /// <summary>Pairs, and as many chains, remembered per segment, 8..32.</summary>
+    /// <summary>Pairs, and also sequences, tracked per segment, 8..32.</summary>
     public int LinksPerSegment { get; set; } = 32;
 
-    /// <summary>Hot keys remembered per segment, 4..32.</summary>
+    /// <summary>Hot keys tracked per segment, 4..32.</summary>
     public int HotKeysPerSegment { get; set; } = 32;
 
-    /// <summary>Connections followed at once, 64..65536; beyond it the one that is silent longest is forgotten.</summary>
+    /// <summary>Connections tracked at once, 64..65536. The one that has been idle longest is evicted.</summary>
     public int Streams { get; set; } = 16384;
 
-    /// <summary>Characters of hot keys kept, all segments together, 0..8388608; beyond it a key is known by its hash alone.</summary>
+    /// <summary>Total characters of stored hot key names, 0..8388608. Further keys are known only by their hash.</summary>
     public int KeyCharacters { get; set; } = 4 << 20;
 
-    /// <summary>Accesses that a key, a pair or a chain must surely have had to be told of, 2..1000000.</summary>
+    /// <summary>Minimum count of a reported key, pair or sequence, 2..1000000.</summary>
     public double LeastCount { get; set; } = 8;
 
-    /// <summary>How many times more often than chance would have it, 1..1000.</summary>
+    /// <summary>Minimum ratio of a pattern's count to chance, 1..1000.</summary>
     public double LeastLift { get; set; } = 3;
 
-    /// <summary>How many standard deviations above chance, 0..100.</summary>
+    /// <summary>Minimum standard deviations above chance, 0..100.</summary>
     public double LeastDeviations { get; set; } = 6;
 
-    /// <summary>Share of its shared accesses that a segment must have with its clump to belong to it, 0..1.</summary>
+    /// <summary>Minimum share of a segment's co-accesses that must be within its group, 0..1.</summary>
     public double LeastShare { get; set; } = 0.1;
 
-    /// <summary>Heaviest links that clumps are looked for among, 1..1000000.</summary>
+    /// <summary>Number of strongest pairs that are searched for groups, 1..1000000.</summary>
     public int MaxLinks { get; set; } = 200_000;
 
-    /// <summary>Clumps told of, and chains, 1..10000.</summary>
+    /// <summary>Groups, and also sequences, that are reported, 1..10000.</summary>
     public int MaxFound { get; set; } = 1000;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

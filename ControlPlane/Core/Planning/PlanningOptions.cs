@@ -2,76 +2,79 @@ using ShardConsole.ControlPlane.Core.Planning.Search;
 
 namespace ShardConsole.ControlPlane.Core.Planning;
 
-/// <summary>Settings of the planner. Times are model time unless they say otherwise.</summary>
+/// <summary>The planner. Durations are model time unless stated otherwise.</summary>
 internal sealed record PlanningOptions
 {
-    /// <summary>Most moves in one plan, 1..1024.</summary>
+    /// <summary>Maximum moves per plan, 1..1024.</summary>
     public int MaxMoves { get; init; } = 32;
 
-    /// <summary>Most bytes that one plan may copy.</summary>
+    /// <summary>Maximum bytes that a plan copies.</summary>
     public long MaxBytes { get; init; } = 64L << 30;
 
-    /// <summary>A plan must save at least this many shard and node minutes over their limits, or it is not worth the trouble.</summary>
+    /// <summary>Minimum benefit of a plan: the shard and node minutes over a limit that it saves.</summary>
     public double MinGainMinutes { get; init; } = 5;
 
     /// <summary>
-    /// Predicted overload that copying a segment of average size has to save, minutes × ratio over a limit, 0 or more; larger ones have to save more. Below it the next forecast would
-    /// often ask for the way back. Of measured overload, which is certain, an eighth is enough (<see cref="PlanSearch.WorthOfCopying"/>).
+    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more, and measured overload an
+    /// eighth.
     /// </summary>
     public double MinReliefPerCopy { get; init; } = 4;
 
-    /// <summary>Hysteresis for measured load, 0..0.5: who is relieved is relieved to (1 − this) of the limit, and no target is filled above that. A forecast keeps its distance by the judged quantile.</summary>
+    /// <summary>
+    /// For measured load, the margin below the limit to rebalance to, 0..0.5. Forecasts get their margin from the quantile.
+    /// </summary>
     public double Hysteresis { get; init; } = 0.05;
 
-    /// <summary>A moved segment rests this long.</summary>
+    /// <summary>Minimum time between two moves of a segment.</summary>
     public double CoolDownMinutes { get; init; } = 30;
 
-    /// <summary>A moved segment does not go back to where it came from for this long.</summary>
+    /// <summary>Minimum time before a segment returns to a shard that it left.</summary>
     public double ReturnCoolDownMinutes { get; init; } = 1440;
 
-    /// <summary>Leadership of a shard does not go back to the node that it came from for this long. Nothing is copied for it, so it may follow the course of a day.</summary>
+    /// <summary>Minimum time before leadership returns to a node that it left.</summary>
     public double ReturnTransferMinutes { get; init; } = 120;
 
-    /// <summary>Least time between two plans of steering, and between two plans for load that stays over a limit, 1..3600 s.</summary>
+    /// <summary>Minimum interval between leader balancing plans, and between plans for a lasting overload, 1..3600.</summary>
     public int LookSeconds { get; init; } = 60;
 
-    /// <summary>Steering leaves a shard alone this long after its leadership has moved, for whatever cause, so that it cannot go to and fro from one look to the next.</summary>
+    /// <summary>How long leader balancing leaves a shard alone after any leader transfer.</summary>
     public double SteeringRestMinutes { get; init; } = 2;
 
-    /// <summary>Expected overload that each transfer of steering has to save, minutes × ratio over the comfort zone, above 0: the clients of its shard feel it. That of a shard which fills a node has to save twice as much.</summary>
+    /// <summary>
+    /// Minimum benefit of a transfer by leader balancing, in minutes × relative excess, above 0. A busy shard needs up to twice as much.
+    /// </summary>
     public double MinReliefPerSteering { get; init; } = 0.008;
 
-    /// <summary>How far a used shard's newest peak may be from the planned one, to the side on which the plan would be wrong, before the plan is stale; ratio of the sharding threshold.</summary>
+    /// <summary>Adverse change in a shard's predicted peak that makes a plan stale, as a ratio of the sharding threshold.</summary>
     public double ForecastTolerance { get; init; } = 0.35;
 
-    /// <summary>Copy rate that the planner takes a node to have, and that new replicas are taken to be fetched at, bytes per real second.</summary>
+    /// <summary>Assumed copy rate of a node, also for new replicas, per real second.</summary>
     public double CopyBytesPerSecond { get; init; } = 12_000_000;
 
-    /// <summary>What a move costs beside copying, real seconds.</summary>
+    /// <summary>Assumed duration of a move apart from copying, in real seconds.</summary>
     public double SecondsPerMove { get; init; } = 2;
 
-    /// <summary>CPU that copying costs at the leader of the source and at every replica of the target, core-milliseconds per megabyte (10⁶ bytes).</summary>
+    /// <summary>Assumed CPU cost of copying, at the source's leader and at each replica of the target.</summary>
     public double CopyMillisecondsPerMegabyte { get; init; } = 4;
 
-    /// <summary>
-    /// What it is worth that two segments that are asked for together once a second stay together: bytes that may be copied for it, 0 or more. A clump moves as one
-    /// where that is cheaper than tearing it.
-    /// </summary>
+    /// <summary>Bytes worth copying to keep together two segments that are co-accessed once a second.</summary>
     public double BytesPerCoAccess { get; init; } = 1_000_000;
 
-    /// <summary>Budget of a search: moves looked at, 1000..10000000. Not a time, so that the same input gives the same plan on every machine.</summary>
+    /// <summary>Search budget in evaluated moves, 1000..10000000. It is not a time, so every machine finds the same plan.</summary>
     public int MaxEvaluations { get; init; } = 200_000;
 
-    /// <summary>A cluster with at most this many ways to place its movable segments (four shards with twelve segments have 16.8 million) is searched completely, as far as the budget reaches, 0..1000000000; 0: never.</summary>
+    /// <summary>
+    /// Clusters with at most this many placements are searched exhaustively, within the budget, 0..1000000000. 0 disables that.
+    /// </summary>
     public int ExactAssignments { get; init; } = 20_000_000;
 
-    /// <summary>What is needed soon is planned first and by itself (<see cref="Planner.Near"/>); false: always the best for the whole horizon, which may begin at once.</summary>
+    /// <summary>Plan the next two hours first. If false, always plan for the whole horizon.</summary>
     public bool SoonFirst { get; init; } = true;
 
-    /// <summary>A new plan replaces a waiting one that still holds only if it leaves less overload by this ratio of what the waiting one saves, or takes less apart that is used together by this ratio of what the waiting one costs, 0..1.</summary>
+    /// <summary>How much better a new plan must be to replace a waiting one, in overload or in split co-access groups, 0..1.</summary>
     public double ReplaceGain { get; init; } = 0.2;
 
-    /// <summary>Most refusals that a result lists.</summary>
+    /// <summary>Rejected candidate moves that a result lists.</summary>
     public int MaxRefusals { get; init; } = 200;
 
     /// <summary>All problems of these settings, in words; empty when they are usable.</summary>

@@ -1,30 +1,35 @@
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
-/// <summary>Limits that scores are judged by.</summary>
+/// <summary>The limits that load scores are compared with.</summary>
 internal sealed class ScoringOptions
 {
-    /// <summary>The sharding threshold: largest load score that a shard may be predicted to reach, mcore, above 0.</summary>
+    /// <summary>
+    /// The sharding threshold: the highest load score that a shard should reach. The demo, Valkey, Redis and simulated clusters have
+    /// their own defaults.
+    /// </summary>
     public double ThresholdMillicores { get; init; } = 250;
 
-    /// <summary>The comfort zone: utilisation of CPU, memory, disk and network inside which a node is at ease, 0.05..1.</summary>
+    /// <summary>The share of its CPU, memory, disk and network capacity that a node should stay below, 0.05..1.</summary>
     public double ComfortZone { get; init; } = 0.7;
 
-    /// <summary>The quantile of predicted load that is judged, 0.5..0.99: 0.9 plans for load that comes one time in ten. Of measured load there is only one value.</summary>
+    /// <summary>The quantile of the forecast that is planned for, 0.5..0.99.</summary>
     public double Quantile { get; init; } = 0.9;
 
-    /// <summary>How far ahead is judged, 1..48 h. Beyond the 24 h that a forecast reaches, the same hours of the day before are taken to come again, with √2 of the spread.</summary>
+    /// <summary>The planning horizon, 1..48. Beyond 24 hours, the previous day's forecast repeats with a wider interval.</summary>
     public double HorizonHours { get; init; } = 24;
 
-    /// <summary>A forecast older than this is not used, model minutes.</summary>
+    /// <summary>
+    /// Model minutes after which a forecast is no longer used. The default rises with a fast clock or a long forecast interval.
+    /// </summary>
     public double ForecastMaxAgeMinutes { get; init; } = 15;
 
     /// <summary>
-    /// Largest standard deviation of the nodes' loads an hour ahead that is planned on, as a ratio of the loads, 0 or more; 0: any.
-    /// Above it, a forecast that predicts a clear rise is planned on with a wider margin, up to twice the value; otherwise measured load is used.
+    /// Largest relative forecast error, one hour ahead, that is planned on; 0 accepts any. Up to twice this value, a clear rise is still
+    /// planned for, with a wider margin.
     /// </summary>
     public double MostVague { get; init; } = 0.25;
 
-    /// <summary>How long measured load is taken to last when there is no usable forecast, minutes.</summary>
+    /// <summary>How long measured load is assumed to last when there is no usable forecast.</summary>
     public double ReactiveHorizonMinutes { get; init; } = 60;
 
     /// <summary>A sharding threshold that suits a cluster of such nodes, mcore: a fifth more than a shard's part of its node's comfort zone.</summary>

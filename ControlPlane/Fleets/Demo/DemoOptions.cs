@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
-/// <summary>The generated load of a demonstration. Section "Demo".</summary>
+/// <summary>The load that --demo generates.</summary>
 internal sealed class DemoOptions
 {
     /// <summary>Section of appsettings.json.</summary>
@@ -12,43 +12,45 @@ internal sealed class DemoOptions
     /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
     public const double ValkeyThresholdMillicores = 36;
 
-    /// <summary>Seed of everything that is drawn.</summary>
+    /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;
 
-    /// <summary>Model days of history that are generated, 1..28.</summary>
+    /// <summary>Model days of generated history, 1..28.</summary>
     public int Days { get; set; } = 14;
 
-    /// <summary>Requests a second that are spread over all segments, 1..10000.</summary>
+    /// <summary>Request rate of the background load, which covers all segments, 1..10000.</summary>
     public double BaseOpsPerSecond { get; set; } = 600;
 
-    /// <summary>CPU that those may cost on average, mcore over all leaders, 1..10000: where a request is dear fewer are sent, or no shard would have room for what is hot elsewhere.</summary>
+    /// <summary>
+    /// Cap on the mean CPU of the background load, over all leaders, 1..10000. It lowers the request rate on a slow machine.
+    /// </summary>
     public double BaseMillicores { get; set; } = 90;
 
-    /// <summary>CPU that the hot band is meant to cost at its peak, mcore over all leaders, 1..10000. Its requests follow from their measured cost.</summary>
+    /// <summary>Peak CPU of the hot segments, over all leaders, 1..10000.</summary>
     public double BandMillicores { get; set; } = 70;
 
-    /// <summary>Most requests a second of the hot band, 1..50000.</summary>
+    /// <summary>Cap on the request rate of the hot segments, 1..50000.</summary>
     public double MaxBandOpsPerSecond { get; set; } = 4000;
 
-    /// <summary>Ratio of writes, 0..1.</summary>
+    /// <summary>Share of writes, 0..1.</summary>
     public double WriteShare { get; set; } = 0.03;
 
-    /// <summary>Keys in each segment, 1..10000.</summary>
+    /// <summary>Keys per segment, 1..10000.</summary>
     public int KeysPerSegment { get; set; } = 20;
 
-    /// <summary>Length of a value, bytes, 1..65536.</summary>
+    /// <summary>Size of a value, 1..65536.</summary>
     public int ValueBytes { get; set; } = 100;
 
-    /// <summary>Requests under way at once, 1..10000; what would be more is not sent.</summary>
+    /// <summary>Requests in flight, 1..10000. Further ones are skipped.</summary>
     public int MaxInFlight { get; set; } = 512;
 
-    /// <summary>Part of the band that segments draw which are not of the shard that is to be hot, 0..1.</summary>
+    /// <summary>Share of the hot load that goes to segments outside the hot shard, 0..1.</summary>
     public double HeatElsewhere { get; set; } = 0.12;
 
-    /// <summary>Part of all requests that go to a few segments one after the other, 0..1: what the page of access patterns finds.</summary>
+    /// <summary>Share of requests that form co-access patterns, 0..1.</summary>
     public double BasketShare { get; set; } = 0.02;
 
-    /// <summary>Real seconds of load from which the cost of a request is taken, at the beginning and again and again, 1..60.</summary>
+    /// <summary>Real seconds over which the cost of a request is measured, at the start and periodically, 1..60.</summary>
     public int MeasureSeconds { get; set; } = 6;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
-/// <summary>The cluster of node processes that the control plane starts beside itself.</summary>
+/// <summary>The node processes that the control plane starts on its own machine.</summary>
 internal sealed class LocalClusterOptions
 {
     /// <summary>Section of appsettings.json.</summary>
@@ -9,46 +9,46 @@ internal sealed class LocalClusterOptions
     /// <summary>Most node processes, those that joined later included.</summary>
     public const int MaxNodes = 15;
 
-    /// <summary>Node processes that found the cluster, 0..15. 0: the cluster runs elsewhere.</summary>
+    /// <summary>Nodes that bootstrap the cluster, 0..15. Use 0 for a remote cluster.</summary>
     public int Nodes { get; set; } = 3;
 
     /// <summary>
-    /// Ports of node i (1-based): clients at base + i, peers at base + 100 + i, gossip at base + 200 + i, admin at base + 300 + i.
-    /// 0: free ports, chosen at the first start and kept with the data.
+    /// Node i uses this port plus i for clients, and 100, 200 and 300 more for peers, gossip and admin. 0 picks free ports and stores
+    /// them.
     /// </summary>
     public int BasePort { get; set; } = 7000;
 
     /// <summary>Address that the nodes bind and announce.</summary>
     public string Bind { get; set; } = "127.0.0.1";
 
-    /// <summary>Replicas of each shard; null for 3, or the number of nodes where there are fewer. Only read when the cluster is founded.</summary>
+    /// <summary>Replicas per shard at bootstrap. If unset, 3 or the number of nodes, whichever is less.</summary>
     public int? ReplicationFactor { get; set; }
 
-    /// <summary>Shards per node, 1..64. Only read when the cluster is founded.</summary>
+    /// <summary>Shards per node at bootstrap, 1..64.</summary>
     public int ShardsPerNode { get; set; } = 4;
 
-    /// <summary>Capacity of each node in thousandths of a core.</summary>
+    /// <summary>CPU capacity of each node.</summary>
     public int NodeCpuMillicores { get; set; } = 500;
 
-    /// <summary>Capacity of memory of each node, bytes; 0: what the machine has, divided by <see cref="Nodes"/>.</summary>
+    /// <summary>Memory capacity of each node. 0 divides the machine's memory among the nodes.</summary>
     public long NodeMemoryBytes { get; set; }
 
-    /// <summary>Path of the node program; empty for the one that was built with the control plane.</summary>
+    /// <summary>Path of the node program. If it is empty, the bundled one is used.</summary>
     public string AgentPath { get; set; } = "";
 
     /// <summary>The node program that is started.</summary>
     public string NodeProgram => AgentPath.Length > 0 ? AgentPath : AgentProgram.Path;
 
-    /// <summary>PEM file with the certificate of the console's port, which the nodes trust when they report; empty: the port has no TLS. Set by the host.</summary>
+    /// <summary>The console's certificate, which the nodes trust. The control plane sets this itself.</summary>
     public string ControlPlaneCertificate { get; set; } = "";
 
-    /// <summary>How long a node may take to stop before it is killed, seconds, 1..120.</summary>
+    /// <summary>Time that a node gets to stop before it is killed, 1..120.</summary>
     public int StopSeconds { get; set; } = 15;
 
-    /// <summary>Pause before a node that ended by itself is started again, seconds; doubles up to sixteen times this.</summary>
+    /// <summary>Delay before a node that exited is restarted. It doubles, up to sixteen times this value.</summary>
     public int RestartSeconds { get; set; } = 1;
 
-    /// <summary>How long a node that is replaced because the control plane has another address may take to serve before the next one is replaced, seconds, 1..600.</summary>
+    /// <summary>When nodes are restarted for a new control plane address, how long to wait for each to serve, 1..600.</summary>
     public int ServingSeconds { get; set; } = 60;
 
     /// <summary>All that is wrong with these options, one sentence each; empty when they can be used.</summary>

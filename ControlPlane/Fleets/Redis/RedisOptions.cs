@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
-/// <summary>How a Valkey or Redis Cluster is reached and steered. Section "Redis".</summary>
+/// <summary>How a Valkey or Redis Cluster is reached and steered.</summary>
 internal sealed class RedisOptions
 {
     public const string Section = "Redis";
@@ -11,9 +11,10 @@ internal sealed class RedisOptions
     /// <summary>The ACL user; empty for the default user.</summary>
     public string User { get; set; } = "";
 
-    /// <summary>Meant for the environment. It has no flag, since other users can read a command line.</summary>
+    /// <summary>The password. Set it in the environment; it has no flag, since other users can read a command line.</summary>
     public string Password { get; set; } = "";
 
+    /// <summary>File with the password in its first line.</summary>
     public string PasswordFile { get; set; } = "";
 
     /// <summary>
@@ -24,12 +25,13 @@ internal sealed class RedisOptions
     /// <summary>PEM file with the client certificate. Turns TLS on.</summary>
     public string Certificate { get; set; } = "";
 
+    /// <summary>PEM file with the client certificate's unencrypted key.</summary>
     public string Key { get; set; } = "";
 
     /// <summary>"announced=reachable" pairs, separated by commas. Both sides are "host:port", or both are hosts.</summary>
     public string Map { get; set; } = "";
 
-    /// <summary>Without it, nothing on the cluster is changed.</summary>
+    /// <summary>Let approved plans move slots. Without it, nothing on the cluster is changed.</summary>
     public bool AllowMoves { get; set; }
 
     /// <summary>Move slots from Valkey servers with I/O threads, although such moves can fail.</summary>

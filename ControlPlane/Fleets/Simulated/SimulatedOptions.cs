@@ -3,7 +3,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Simulated;
 
-/// <summary>The fleet of a game day: nodes that exist on paper only. Section "Simulated"; read with --fleet simulated.</summary>
+/// <summary>The cluster of --fleet simulated.</summary>
 internal sealed class SimulatedOptions
 {
     /// <summary>Section of appsettings.json.</summary>
@@ -12,34 +12,36 @@ internal sealed class SimulatedOptions
     /// <summary>How the id of each simulated cluster begins.</summary>
     public const string ClusterIdPrefix = "simulated-";
 
-    /// <summary>Nodes, 1..1000.</summary>
+    /// <summary>Number of nodes, 1..1000.</summary>
     public int Nodes { get; set; } = 100;
 
-    /// <summary>Segments, a power of two from 64 to 16384.</summary>
+    /// <summary>Number of segments, a power of two from 64 to 16384.</summary>
     public int Segments { get; set; } = 1024;
 
-    /// <summary>Shards of each node, 1..64; at most 65535 in all.</summary>
+    /// <summary>Shards per node, 1..64, and at most 65535 in total.</summary>
     public int ShardsPerNode { get; set; } = 4;
 
-    /// <summary>CPU of each node, thousandths of a core, 100..1000000.</summary>
+    /// <summary>CPU capacity of each node, 100..1000000.</summary>
     public int NodeCpuMillicores { get; set; } = 4000;
 
-    /// <summary>What the whole fleet needs on average, as a ratio of its CPU, 0.01..0.9.</summary>
+    /// <summary>Mean background load, as a share of the cluster's CPU, 0.01..0.9.</summary>
     public double EvenUse { get; set; } = 0.3;
 
-    /// <summary>What the hot band needs at its highest, as a ratio of the fleet's CPU, 0..0.9. It falls on few shards: every twenty-fifth before noon, others after it.</summary>
+    /// <summary>
+    /// Peak load of the hot segments, as a share of the cluster's CPU, 0..0.9. It falls on a few shards, which change at noon.
+    /// </summary>
     public double BandUse { get; set; } = 0.05;
 
-    /// <summary>Data of each node, replicas counted, gigabytes, 0.001..10000.</summary>
+    /// <summary>Data per node, including replicas, 0.001..10000.</summary>
     public double NodeGigabytes { get; set; } = 20;
 
-    /// <summary>Model days of history that are generated at the first start, 1..28; 0: 14 with at most 1024 segments, fewer with more, but not less than 2.</summary>
+    /// <summary>Model days of generated history, 1..28. 0 means 14 for up to 1024 segments, and down to 2 for more.</summary>
     public int Days { get; set; }
 
-    /// <summary>Real seconds between two reports of a node, 1..60; 0: 1 with at most 2048 segments, else 5.</summary>
+    /// <summary>Real seconds between a node's reports, 1..60. 0 means 1 for up to 2048 segments, and 5 for more.</summary>
     public int ReportSeconds { get; set; }
 
-    /// <summary>Seed of everything that is drawn.</summary>
+    /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;
 
     /// <summary>Id of the cluster that these options make. Those of real clusters have no hyphen.</summary>

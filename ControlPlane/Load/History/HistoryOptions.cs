@@ -1,30 +1,30 @@
 namespace ShardConsole.ControlPlane.Load.History;
 
-/// <summary>How much history is kept. Model time, but where another is named. Section "History".</summary>
+/// <summary>Retention of the load history. Durations are model time unless stated otherwise.</summary>
 internal sealed class HistoryOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "History";
 
-    /// <summary>How long 10 s frames are kept, hours, 1..720.</summary>
+    /// <summary>Retention at 10-second resolution, 1..720.</summary>
     public int TenSecondsHours { get; set; } = 6;
 
-    /// <summary>How long 1 min frames are kept, hours, 1..8760.</summary>
+    /// <summary>Retention at 1-minute resolution, 1..8760.</summary>
     public int MinuteHours { get; set; } = 72;
 
-    /// <summary>How long 5 min frames are kept, days, 15..3650: forecasts read fourteen.</summary>
+    /// <summary>Retention at 5-minute resolution, which forecasts are trained on, 15..3650.</summary>
     public int FiveMinutesDays { get; set; } = 42;
 
-    /// <summary>How long 1 h frames are kept, days, 15..36500.</summary>
+    /// <summary>Retention at 1-hour resolution, 15..36500.</summary>
     public int HourDays { get; set; } = 730;
 
-    /// <summary>How long it is kept what had been forecast, days, 1..3650: quality looks back four weeks.</summary>
+    /// <summary>Retention of past forecasts, which the quality report reads, 1..3650.</summary>
     public int ForecastDays { get; set; } = 28;
 
-    /// <summary>Real seconds between two writes of what has come, 1..60. A kill loses at most this much: as a gap.</summary>
+    /// <summary>Real seconds between writes to disk, 1..60. A crash loses at most this much history.</summary>
     public int FlushSeconds { get; set; } = 2;
 
-    /// <summary>Columns that one read may ask for, 100..1000000.</summary>
+    /// <summary>Time steps in one read, 100..1000000.</summary>
     public int MaxColumns { get; set; } = 20_000;
 
     /// <summary>How long frames of a tier are kept.</summary>

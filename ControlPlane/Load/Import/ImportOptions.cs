@@ -1,18 +1,18 @@
 namespace ShardConsole.ControlPlane.Load.Import;
 
-/// <summary>Limits of imports. Section "Import".</summary>
+/// <summary>Limits of query log imports.</summary>
 internal sealed class ImportOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Import";
 
-    /// <summary>Largest file that is taken, MiB, 1..1048576.</summary>
+    /// <summary>Maximum size of an uploaded file, in MiB, 1..1048576.</summary>
     public int MaxFileMegabytes { get; set; } = 4096;
 
-    /// <summary>Imports that may wait, 1..10000.</summary>
+    /// <summary>Queued imports, 1..10000.</summary>
     public int MaxWaiting { get; set; } = 100;
 
-    /// <summary>Imports that a list shows, 1..10000; the newest.</summary>
+    /// <summary>Imports in a list, newest first, 1..10000.</summary>
     public int MaxListed { get; set; } = 200;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -1,24 +1,24 @@
 namespace ShardConsole.ControlPlane.Load.Intake;
 
-/// <summary>How the nodes' reports are taken. Section "Intake".</summary>
+/// <summary>Processing of the nodes' load reports.</summary>
 internal sealed class IntakeOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Intake";
 
-    /// <summary>Largest report, bytes, 64 KiB..64 MiB.</summary>
+    /// <summary>Maximum size of a report, 64 KiB..64 MiB.</summary>
     public int MaxBodyBytes { get; set; } = 8 << 20;
 
-    /// <summary>Over how many real seconds "now" is a mean, 1..600.</summary>
+    /// <summary>Real seconds over which current load is averaged, 1..600.</summary>
     public double LiveSeconds { get; set; } = 20;
 
-    /// <summary>Hot keys remembered per segment, 4..1024.</summary>
+    /// <summary>Hot keys tracked per segment, 4..1024.</summary>
     public int HotKeys { get; set; } = 32;
 
-    /// <summary>Samples of a segment after which its hot keys' counts are halved, 100..1000000.</summary>
+    /// <summary>Samples of a segment after which its hot key counts are halved, 100..1000000.</summary>
     public int HotKeySamples { get; set; } = 5000;
 
-    /// <summary>Boots of which the taken sequences are remembered, 16..100000; the oldest is forgotten.</summary>
+    /// <summary>Node starts whose report numbers are tracked to drop duplicates, 16..100000.</summary>
     public int MaxBoots { get; set; } = 1024;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -18,7 +18,7 @@ public sealed record LogColumns(char Separator, int Time, int Key, int Op, int C
     public const int Most = 100;
 
     /// <summary>What the command line says of a mapping.</summary>
-    public const string FlagHelp = "What the columns hold, as the heading that the log lacks: timestamp,-,key,op,client; also with ; | a tab or blanks between them, as the log has";
+    public const string FlagHelp = "Column names for a log without a header, such as timestamp,-,key,op. Use the log's separator; - skips a column";
 
     private static readonly string[] TimeNames = ["timestamp", "time", "ts", "at"];
     private static readonly string[] OpNames = ["op", "operation", "command", "cmd", "method"];

@@ -1,39 +1,39 @@
 namespace ShardConsole.ControlPlane.Platform.Runtime;
 
-/// <summary>How the control plane itself is started. Section "ControlPlane" of appsettings.json, SHARDCONSOLE_ControlPlane__* of the environment, or flags.</summary>
+/// <summary>The control plane's address, data folder and clock.</summary>
 internal sealed class ControlPlaneOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "ControlPlane";
 
-    /// <summary>Folder of everything that is kept.</summary>
+    /// <summary>The data folder. By default, the demo, Valkey, Redis and simulated clusters use subfolders of it.</summary>
     public string Data { get; set; } = "data";
 
-    /// <summary>Address to listen at; loopback unless told otherwise.</summary>
+    /// <summary>Address to listen on.</summary>
     public string Bind { get; set; } = "127.0.0.1";
 
-    /// <summary>Port to listen at, 0..65535; 0 takes a free one.</summary>
+    /// <summary>Port to listen on, 0..65535. 0 picks a free one.</summary>
     public int Port { get; set; } = 5080;
 
-    /// <summary>Whole addresses, separated by semicolons; when set, <see cref="Bind"/> and <see cref="Port"/> are not read.</summary>
+    /// <summary>Semicolon-separated URLs to listen on, instead of <see cref="Bind"/> and <see cref="Port"/>.</summary>
     public string Urls { get; set; } = "";
 
-    /// <summary>PEM file with the certificate of the console's port, and those behind it; empty: no TLS.</summary>
+    /// <summary>PEM file with the console's certificate chain. Turns on HTTPS.</summary>
     public string TlsCertificate { get; set; } = "";
 
-    /// <summary>PEM file with the certificate's key, not encrypted; goes with <see cref="TlsCertificate"/>.</summary>
+    /// <summary>PEM file with the certificate's unencrypted key.</summary>
     public string TlsKey { get; set; } = "";
 
     /// <summary>Whether the console is served over https.</summary>
     public bool HasTls => TlsCertificate.Length > 0;
 
-    /// <summary>Model seconds per real second, 1..1000; null: 1, or 144 with <see cref="Demo"/>.</summary>
+    /// <summary>Model seconds per real second, 1..1000. If unset, 1, or 144 in the demo.</summary>
     public double? Clock { get; set; }
 
-    /// <summary>Generated load on a generated history.</summary>
+    /// <summary>Generate load and history.</summary>
     public bool Demo { get; set; }
 
-    /// <summary>Name for people.</summary>
+    /// <summary>Display name of the cluster.</summary>
     public string Name { get; set; } = "local";
 
     /// <summary>Model seconds per real second that are in force.</summary>

@@ -1,24 +1,21 @@
 namespace ShardConsole.ControlPlane.Platform.Runtime;
 
-/// <summary>What is done again and again. Section "Jobs".</summary>
+/// <summary>Recurring background jobs.</summary>
 internal sealed class JobsOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Jobs";
 
-    /// <summary>Model minutes between two forecasts, 1..1440.</summary>
+    /// <summary>Model minutes between forecasts, 1..1440.</summary>
     public double ForecastMinutes { get; set; } = 5;
 
-    /// <summary>
-    /// Shortest real time between two forecasts, seconds, 5..3600: at a fast clock the processor has to do something else too. Turns that
-    /// come due in between are merged.
-    /// </summary>
+    /// <summary>Minimum real time between forecasts, which matters with a fast clock, 5..3600.</summary>
     public int ForecastMinSeconds { get; set; } = 15;
 
-    /// <summary>Jobs that run at once, 1..16.</summary>
+    /// <summary>Concurrent jobs, 1..16.</summary>
     public int Workers { get; set; } = 2;
 
-    /// <summary>Real minutes between two deletions of what is older than it is kept, 1..1440.</summary>
+    /// <summary>Real minutes between deletions of data past its retention, 1..1440.</summary>
     public int TrimMinutes { get; set; } = 10;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

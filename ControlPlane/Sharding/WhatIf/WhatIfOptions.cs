@@ -1,30 +1,30 @@
 namespace ShardConsole.ControlPlane.Sharding.WhatIf;
 
-/// <summary>Limits of replays. Section "WhatIf".</summary>
+/// <summary>What-if replays.</summary>
 internal sealed class WhatIfOptions
 {
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "WhatIf";
 
-    /// <summary>Replays that may wait, 1..100.</summary>
+    /// <summary>Queued replays, 1..100.</summary>
     public int MaxWaiting { get; set; } = 8;
 
-    /// <summary>Replays that are kept, 1..1000; the oldest that has ended goes first.</summary>
+    /// <summary>Replays that are retained, 1..1000.</summary>
     public int MaxKept { get; set; } = 20;
 
-    /// <summary>Time between two forecasts of a replay, minutes, 5..1440. The product makes one every five; a replay of weeks would take long then.</summary>
+    /// <summary>Interval between forecasts within a replay, 5..1440. Shorter intervals make a replay slower.</summary>
     public int ForecastMinutes { get; set; } = 60;
 
-    /// <summary>Series that a replay forecasts, 2..16384: the heaviest segments alone, the others in pools.</summary>
+    /// <summary>Series that a replay forecasts, 2..16384. Beyond that, the lightest segments are pooled.</summary>
     public int MaxSeries { get; set; } = 192;
 
-    /// <summary>What a request needs on an idle node, ms, above 0.</summary>
+    /// <summary>Service time of a request in the latency model, above 0.</summary>
     public double ServiceMs { get; set; } = 0.2;
 
-    /// <summary>99th percentile over which a minute counts as violated, ms.</summary>
+    /// <summary>Target for p99 latency.</summary>
     public double TargetMs { get; set; } = 5;
 
-    /// <summary>CPU of copying, core-milliseconds per megabyte, at least 0.</summary>
+    /// <summary>Assumed CPU cost of copying.</summary>
     public double CopyMillisecondsPerMegabyte { get; set; } = 4;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

@@ -23,38 +23,45 @@ internal sealed record NodeFlag(string Flag, string Setting, string Description,
         Whole("--admin-port", "AdminPort", "HTTP port: health, metrics, admin", (o, v) => o.AdminPort = v),
         Text("--data", "Data", "Folder of the node's data", (o, v) => o.Data = v),
         Text("--pid-file", "PidFile", "File that holds the process id while the node runs", (o, v) => o.PidFile = v),
-        Text("--cluster-key-file", "ClusterKeyFile", "File with the key that nodes and control plane share", (o, v) => o.ClusterKeyFile = v),
-        Text("--join-token", "JoinToken", "Token by which a new node asks its seeds for that key; better in SHARDCONSOLE_JOIN_TOKEN, since others can read a command line", (o, v) => o.JoinToken = v),
-        new("--seed", "Seeds", "Gossip address host:port of a node to meet first; may be given several times", true, (o, v) => AddSeed(o, v)),
-        Whole("--found", "Found", "Found a new cluster as soon as this many nodes are there; where several are told to, the one with the lowest id does it. Where there is a cluster already, the node joins it", (o, v) => o.Found = v),
+        Text("--cluster-key-file", "ClusterKeyFile", "File with the cluster key. Default: cluster.key in the data folder", (o, v) => o.ClusterKeyFile = v),
+        Text("--join-token", "JoinToken", "Token with which a new node fetches the cluster key from a seed. Prefer the variable: other users can read a command line", (o, v) => o.JoinToken = v),
+        new("--seed", "Seeds", "Gossip address (host:port) of another node; may be repeated", true, (o, v) => AddSeed(o, v)),
+        Whole("--found", "Found", "Bootstrap a cluster once this many nodes are up, or join it if it exists. With 0, a node without seeds bootstraps alone", (o, v) => o.Found = v),
         Text("--zone", "Zone", "Failure zone label", (o, v) => o.Zone = v),
-        Whole("--cpu-millicores", "CpuMillicores", "Capacity in thousandths of a core; 0 is the whole machine", (o, v) => o.CpuMillicores = v),
-        Long("--memory-bytes", "MemoryBytes", "Capacity of memory; 0 is that of the machine", (o, v) => o.MemoryBytes = v),
-        Long("--disk-bytes-per-second", "DiskBytesPerSecond", "Capacity of disk I/O; 0 is not judged", (o, v) => o.DiskBytesPerSecond = v),
-        Long("--network-bytes-per-second", "NetworkBytesPerSecond", "Capacity of network; 0 is not judged", (o, v) => o.NetworkBytesPerSecond = v),
-        Long("--max-memory-bytes", "MaxMemoryBytes", "Memory of keys and values above which writes are answered OOM; 0 is no limit", (o, v) => o.MaxMemoryBytes = v),
-        Whole("--shards-per-node", "ShardsPerNode", "Shards that each node brings, 1..64; read when a cluster is founded", (o, v) => o.ShardsPerNode = v),
-        Whole("--segments", "Segments", "Segments, a power of two from 64 to 16384; read when a cluster is founded", (o, v) => o.Segments = v),
-        Whole("--replication-factor", "ReplicationFactor", "Replicas of each shard; read when a cluster is founded", (o, v) => o.ReplicationFactor = v),
-        Text("--control-plane", "ControlPlane", "Address of the control plane that gets the load reports", (o, v) => o.ControlPlane = v),
-        Text("--control-plane-certificate", "ControlPlaneCertificate", "PEM file with a certificate by which the control plane is trusted, beside those of the machine", (o, v) => o.ControlPlaneCertificate = v),
-        Text("--tls-certificate", "TlsCertificate", "PEM file with the certificate of the client port, and those behind it; clients speak TLS then", (o, v) => o.TlsCertificate = v),
+        Whole("--cpu-millicores", "CpuMillicores", "CPU capacity; 0 is the whole machine", (o, v) => o.CpuMillicores = v),
+        Long("--memory-bytes", "MemoryBytes", "Memory capacity; 0 is the whole machine or container", (o, v) => o.MemoryBytes = v),
+        Long("--disk-bytes-per-second", "DiskBytesPerSecond", "Disk I/O capacity; 0 leaves disk I/O out of planning", (o, v) => o.DiskBytesPerSecond = v),
+        Long("--network-bytes-per-second", "NetworkBytesPerSecond", "Network capacity; 0 leaves the network out of planning", (o, v) => o.NetworkBytesPerSecond = v),
+        Long("--max-memory-bytes", "MaxMemoryBytes", "Memory for keys and values above which writes get OOM; 0 is no limit", (o, v) => o.MaxMemoryBytes = v),
+        Whole("--shards-per-node", "ShardsPerNode", "Shards per node at bootstrap, 1..64", (o, v) => o.ShardsPerNode = v),
+        Whole("--segments", "Segments", "Number of segments at bootstrap, a power of two from 64 to 16384", (o, v) => o.Segments = v),
+        Whole("--replication-factor", "ReplicationFactor", "Replicas per shard at bootstrap. Default: 3, or the number of nodes if that is less", (o, v) => o.ReplicationFactor = v),
+        Text("--control-plane", "ControlPlane", "URL of the control plane, which receives the load reports", (o, v) => o.ControlPlane = v),
+        Text("--control-plane-certificate", "ControlPlaneCertificate", "PEM file with an additional certificate to trust for the control plane", (o, v) => o.ControlPlaneCertificate = v),
+        Text("--tls-certificate", "TlsCertificate", "PEM file with the node's certificate chain; turns on TLS on the client port", (o, v) => o.TlsCertificate = v),
         Text("--tls-key", "TlsKey", "PEM file with the certificate's key, not encrypted", (o, v) => o.TlsKey = v),
-        Text("--tls-ca", "TlsCa", "PEM file with the certificates that sign those of all nodes; the peer and admin ports speak TLS then", (o, v) => o.TlsCa = v),
-        Text("--password", "Password", "Password that clients must AUTH with; better in SHARDCONSOLE_PASSWORD, since others can read a command line", (o, v) => o.Password = v),
-        Whole("--tick-ms", "TickMs", "Length of one Raft tick, milliseconds", (o, v) => o.TickMs = v),
-        Whole("--election-ticks", "ElectionTicks", "Shortest election timeout, ticks", (o, v) => o.ElectionTicks = v),
-        Whole("--drain-ms", "DrainMs", "How long a stopping node hands over and drains, milliseconds", (o, v) => o.DrainMs = v),
-        Whole("--comfort-percent", "ComfortPercent", "Use of its capacity at which a node refuses more and keeps no copies of what it gave away; 0 is never", (o, v) => o.ComfortPercent = v),
-        Whole("--replace-dead-seconds", "ReplaceDeadSeconds", "How long a node is dead before its replicas are put elsewhere, seconds; 0 is never", (o, v) => o.ReplaceDeadSeconds = v),
-        Whole("--check-seconds", "CheckSeconds", "Time between two comparisons of the replicas of a shard, seconds; 0 is only on demand", (o, v) => o.CheckSeconds = v),
-        Whole("--gossip-probe-ms", "GossipProbeMs", "Probe interval of gossip, milliseconds", (o, v) => o.GossipProbeMs = v),
-        Whole("--gossip-push-pull-ms", "GossipPushPullMs", "Interval of gossip's push/pull, milliseconds", (o, v) => o.GossipPushPullMs = v),
-        Whole("--samples-per-second", "SamplesPerSecond", "Sampled queries a second that are reported", (o, v) => o.SamplesPerSecond = v),
+        Text("--tls-ca", "TlsCa", "PEM file with the CA of all node certificates; turns on TLS on the peer and admin ports", (o, v) => o.TlsCa = v),
+        Text("--password", "Password", "Password for AUTH. Prefer the variable: other users can read a command line", (o, v) => o.Password = v),
+        Whole("--tick-ms", "TickMs", "Length of a Raft tick, 10..1000", (o, v) => o.TickMs = v),
+        Whole("--election-ticks", "ElectionTicks", "Minimum election timeout, 5..100", (o, v) => o.ElectionTicks = v),
+        Whole("--drain-ms", "DrainMs", "Time that a stopping node gets to transfer leadership and send replies, 0..60000", (o, v) => o.DrainMs = v),
+        Whole("--comfort-percent", "ComfortPercent", "Utilisation above which a node refuses migrations and ends rollback windows early; 0 disables that", (o, v) => o.ComfortPercent = v),
+        Whole("--replace-dead-seconds", "ReplaceDeadSeconds", "How long a node is down before its replicas are re-created elsewhere; 0 is never", (o, v) => o.ReplaceDeadSeconds = v),
+        Whole("--check-seconds", "CheckSeconds", "Interval between consistency checks of a shard; 0 is only on demand", (o, v) => o.CheckSeconds = v),
+        Whole("--gossip-probe-ms", "GossipProbeMs", "Interval between gossip probes, 100..10000", (o, v) => o.GossipProbeMs = v),
+        Whole("--gossip-push-pull-ms", "GossipPushPullMs", "Interval between full gossip state exchanges, 1000..600000", (o, v) => o.GossipPushPullMs = v),
+        Whole("--samples-per-second", "SamplesPerSecond", "Requests sampled per second for hot keys and access patterns, 0..10000", (o, v) => o.SamplesPerSecond = v),
     ];
 
     /// <summary>"SHARDCONSOLE_CLIENT_PORT".</summary>
     public string Variable => "SHARDCONSOLE_" + Flag[2..].Replace('-', '_').ToUpperInvariant();
+
+    /// <summary>The value that applies when the option is not set; empty if there is none.</summary>
+    public string Default => typeof(NodeOptions).GetProperty(Setting)?.GetValue(new NodeOptions()) is IConvertible value
+        ? value.ToString(CultureInfo.InvariantCulture) : "";
+
+    /// <summary>The option's text in --help.</summary>
+    public string Help => Default.Length > 0 ? $"{Description}. Default: {Default} ({Variable})" : $"{Description} ({Variable})";
 
     private static NodeFlag Text(string flag, string setting, string description, Action<NodeOptions, string> set) =>
         new(flag, setting, description, false, (options, value) =>

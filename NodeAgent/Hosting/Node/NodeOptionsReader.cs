@@ -22,7 +22,7 @@ internal static class NodeOptionsReader
         root.HelpName = "shardconsole node";
         var flags = NodeFlag.All.Select(f => (Flag: f, Option: new Option<string[]>(f.Flag)
         {
-            Description = $"{f.Description} ({f.Variable})",
+            Description = f.Help,
             Arity = ArgumentArity.OneOrMore,
             AllowMultipleArgumentsPerToken = false,
         })).ToList();

@@ -1,0 +1,38 @@
+using ShardConsole.NodeAgent.Hosting.Node;
+using static ShardConsole.Unit.Manual.Markdown;
+
+namespace ShardConsole.Unit.Manual;
+
+/// <summary>Generates docs/reference/configuration.md.</summary>
+internal static class ConfigurationPage
+{
+    private const string Introduction = """
+        A flag overrides an environment variable, which overrides `appsettings.json` in the program's folder.
+
+        | source | control plane | node |
+        |---|---|---|
+        | [flag](cli.md) | `--port 5080` | `--client-port 7001` |
+        | environment | `SHARDCONSOLE_ControlPlane__Port=5080` | `SHARDCONSOLE_CLIENT_PORT=7001` |
+        | `appsettings.json` | `{"ControlPlane": {"Port": 5080}}` | `{"Node": {"ClientPort": 7001}}` |
+
+        An invalid value stops the program with exit code 2. Changes need a restart.
+        The console's [settings](../operations/plans-and-approval.md#settings) override the corresponding keys without one.
+
+        Each heading below is a section of `appsettings.json`. `Node` configures a node, and all others the control plane.
+        """;
+
+    public static string Generate()
+    {
+        var page = new Markdown("Configuration").Add(Introduction).Add("## Node").Table(
+            ["key", "flag", "default", "description"],
+            NodeFlag.All.Select(flag => new[] { Code(flag.Setting), Code(flag.Flag), Code(flag.Default), Plain(flag.Description) }));
+        foreach (var section in ConfigurationKey.All.GroupBy(key => key.Section))
+        {
+            page.Add($"## {section.Key}\n{section.First().SectionDescription}").Table(
+                ["key", "flag", "default", "description"],
+                section.Select(key => new[] { Code(key.Name), Code(key.Flag?.Name), Code(key.Default), key.Description }));
+        }
+
+        return page.ToString();
+    }
+}
