@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <summary>What the global bar shows. Times are model time.</summary>
 /// <param name="ClusterId">Identity; empty before the cluster was founded.</param>
 /// <param name="Name">Name for people.</param>
-/// <param name="Reachable">A node answered within the last 5 s.</param>
+/// <param name="Reachable">Nodes respond and every shard serves: the status is not "down".</param>
 /// <param name="MetaLeader">Name of the node that leads the meta group; empty without one.</param>
 /// <param name="ForecastAt">When the newest forecast was made; null before the first.</param>
 /// <param name="PlanningReactive">Why planning is reactive ("the forecast is worse than repeating yesterday", "the forecast is 25 minutes old, limit 15"); null when it is predictive.</param>
@@ -20,6 +20,21 @@ internal sealed record ClusterSummary(
     DateTimeOffset? ForecastAt, string? PlanningReactive, int MovesRunning, int MovesWaiting, MigrationLimits Limits, double CopyBytesPerSecond,
     int PlansWaiting, DateTimeOffset Now, double ClockFactor, bool Demo)
 {
+    /// <summary>"ok"; "degraded": every key is served, but a node or a replica is missing; "down": some or all keys are not served.</summary>
+    public ClusterStatus Status { get; init; }
+
+    /// <summary>Why the status is not "ok", in sentences; otherwise empty.</summary>
+    public string StatusReason { get; init; } = "";
+
+    /// <summary>Members that do not respond.</summary>
+    public int NodesDown { get; init; }
+
+    /// <summary>Shards whose keys cannot be written: they have no leader, no quorum or no working primary.</summary>
+    public int ShardsUnavailable { get; init; }
+
+    /// <summary>Shards that serve with fewer working replicas than they should have.</summary>
+    public int ShardsUnderReplicated { get; init; }
+
     /// <summary>When moves were halted, model time; null while they are not, or where it is not known.</summary>
     public DateTimeOffset? HaltedAt { get; init; }
 
@@ -110,9 +125,12 @@ internal sealed record ShardRow(
 
     /// <summary>Slots that it owns.</summary>
     public int SlotCount { get; init; }
+
+    /// <summary>"ok", "degraded" (under-replicated) or "down" (unavailable).</summary>
+    public ClusterStatus Status { get; init; }
 }
 
-/// <summary>Something that waits for a person. Kind: "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
+/// <summary>Something that waits for a person. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {
     /// <summary>Hash of the plan that may be approved; null for anything else.</summary>

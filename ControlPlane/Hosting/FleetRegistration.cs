@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Startup;
@@ -40,6 +41,7 @@ internal static class FleetRegistration
             AddAgents(services, options, key);
         }
 
+        services.AddSingleton<HealthMonitor>().AddHostedService(provider => provider.GetRequiredService<HealthMonitor>());
         return services.AddMembers().AddHostedService<ClusterWatch>();
     }
 

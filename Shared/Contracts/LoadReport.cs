@@ -41,7 +41,11 @@ public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, 
 /// <summary>What a node says of itself with every report.</summary>
 public sealed record NodeStatus(
     ulong Epoch, ulong MapDigest, NodeUse Use, long ConnectedClients, NodeId MetaLeader, bool Halted,
-    ImmutableArray<ReplicaStatus> Replicas, ImmutableArray<MigrationStatus> Migrations);
+    ImmutableArray<ReplicaStatus> Replicas, ImmutableArray<MigrationStatus> Migrations)
+{
+    /// <summary>What needs an operator. Null from an older node.</summary>
+    public IReadOnlyList<NodeProblem>? Problems { get; init; }
+}
 
 /// <summary>
 /// One node's bucket. Idempotent by (Node, Boot, Sequence): a second arrival changes nothing; a missing sequence is a gap, never a zero.

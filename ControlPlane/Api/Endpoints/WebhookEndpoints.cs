@@ -12,7 +12,7 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class WebhookEndpoints
 {
     private const string List = "deliveries";
-    private const string Words = "events: plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost. form: json (where left out) or slack ({\"text\": …}). "
+    private const string Words = "events: plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost, cluster-status. form: json (where left out) or slack ({\"text\": …}). "
         + "Each delivery carries X-ShardConsole-Signature: t=<Unix seconds>,v1=<HMAC-SHA256 of \"t.body\" with the secret, hexadecimal>, and X-ShardConsole-Delivery, the same at each attempt. "
         + "Any 2xx takes it; else it is tried again with growing waits, 410 ends it. One webhook hears in order.";
 

@@ -5,19 +5,20 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
-    WebhookStore store, WebhookSender sender, IFleet fleet, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log) : BackgroundService
+    WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log) : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
 
     /// <summary>One look: queues what came to be, and begins to send what is due. One caller at a time.</summary>
     public async Task TurnAsync(CancellationToken cancellation)
     {
-        await store.GatherAsync(Sight(), time.GetUtcNow(), cancellation);
+        await store.GatherAsync(Sight(), health.Settled, time.GetUtcNow(), cancellation);
         foreach (var (webhook, delivery) in await store.HeadsAsync(time.GetUtcNow(), cancellation))
         {
             if (!lines.TryGetValue(webhook.Id, out var line) || line.IsCompleted)

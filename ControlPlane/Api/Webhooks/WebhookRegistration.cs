@@ -2,6 +2,7 @@ using Microsoft.AspNetCore.DataProtection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
@@ -15,7 +16,7 @@ internal static class WebhookRegistration
         .AddSingleton(p => new WebhookSender(WebhookSender.NewHandler(), p.GetRequiredService<WebhookVault>(), options, cluster, TimeProvider.System))
         .AddSingleton<IWebhookDesk, WebhookDesk>()
         .AddHostedService(p => new WebhookDriver(
-            p.GetRequiredService<WebhookStore>(), p.GetRequiredService<WebhookSender>(), p.GetRequiredService<IFleet>(), p.GetRequiredService<ForecastStore>(), options, TimeProvider.System,
+            p.GetRequiredService<WebhookStore>(), p.GetRequiredService<WebhookSender>(), p.GetRequiredService<IFleet>(), p.GetRequiredService<HealthMonitor>(), p.GetRequiredService<ForecastStore>(), options, TimeProvider.System,
             new Random(System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue)),
             p.GetRequiredService<ILogger<WebhookDriver>>()));
 }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
@@ -20,7 +21,7 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     /// <summary>Looks at the audit and at how the cluster stands, and queues what came to be for the webhooks that want it. Answers how many deliveries it queued.</summary>
-    public async Task<int> GatherAsync(WebhookSight? sight, DateTimeOffset now, CancellationToken cancellation)
+    public async Task<int> GatherAsync(WebhookSight? sight, ClusterHealth? health, DateTimeOffset now, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var kept = await db.Settings.FirstOrDefaultAsync(s => s.Name == MemoryName, cancellation);
@@ -34,6 +35,12 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         var seen = memory.Audit;
         var rows = await db.Audit.AsNoTracking().Where(a => a.Id > seen).OrderBy(a => a.Id).Take(AuditBatch).ToListAsync(cancellation);
         var events = rows.Select(EventFinder.Of).OfType<WebhookEvent>().ToList();
+        if (health is not null && health.Status != memory.Status)
+        {
+            events.Add(StatusEvents.Of(health, now));
+            memory = memory with { Status = health.Status };
+        }
+
         if (sight is not null)
         {
             var (found, after) = EventFinder.Of(sight, memory, now, options);

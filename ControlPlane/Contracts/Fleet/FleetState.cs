@@ -68,6 +68,17 @@ internal sealed record FleetState(
     /// <summary>The serving node that says that it leads a shard, the newest term where several do; null where none does.</summary>
     public NodeId? ClaimedLeaderOf(ShardId shard) => Leaders.GetValue(Nodes, LeadersIn).TryGetValue(shard, out var leader) ? leader : null;
 
+    /// <summary>
+    /// The leader to show to users: unlike <see cref="LeaderOf"/>, never a node that is down or that reports another role.
+    /// The absent node where there is none.
+    /// </summary>
+    public NodeId ActingLeaderOf(ShardId shard) =>
+        Find(LeaderOf(shard)) is { Health: NodeHealth.Alive } node && (ClaimedLeaderOf(shard) is not null || node.Replicas.All(r => r.Shard != shard)) ? node.Id : default;
+
+    /// <summary>The meta group's leader, if it and a majority of the group are up; otherwise null.</summary>
+    public FleetNode? ActingMetaLeader =>
+        Find(MetaLeader) is { Health: NodeHealth.Alive } leader && 2 * MetaReplicas.Count(n => Find(n)?.Health != NodeHealth.Alive) < Math.Max(1, MetaReplicas.Count) ? leader : null;
+
     private static Dictionary<ShardId, NodeId> LeadersIn(IReadOnlyList<FleetNode> nodes)
     {
         var found = new Dictionary<ShardId, (NodeId Node, ulong Term)>();
@@ -104,6 +115,9 @@ internal sealed record FleetNode(
 
     /// <summary>What gossip says of it at the nodes that answer, itself included.</summary>
     public IReadOnlyList<MemberOpinion> Opinions { get; init; } = [];
+
+    /// <summary>What the node last reported as needing an operator.</summary>
+    public IReadOnlyList<NodeProblem> Problems { get; init; } = [];
 
     /// <summary>Whether the node can be asked for something.</summary>
     public bool IsServing => Health is NodeHealth.Alive or NodeHealth.Suspect;

@@ -41,20 +41,15 @@ internal static class Banners
     {
         var banners = new List<Banner>();
         var hasPrimaries = summary.Capabilities.HasPrimaries;
-        if (hasPrimaries && (summary.ClusterId.Length == 0 || !summary.Reachable))
+        if (summary.ClusterId.Length == 0)
         {
-            var cause = summary.Alerts is [var first, ..] ? first.Detail : "ShardConsole keeps trying.";
-            banners.Add(summary.ClusterId.Length == 0
-                ? new Banner(summary.Alerts.Count > 0 ? "err" : "warn", "Not connected to the cluster.", cause)
-                : new Banner("err", "No node answers.", $"Values are the last known ones. {cause}"));
+            banners.Add(!hasPrimaries ? new Banner("warn", "No cluster yet.", "It is founded as soon as enough nodes have joined.")
+                : summary.Alerts is [var first, ..] ? new Banner("err", "Not connected to the cluster.", first.Detail)
+                : new Banner("warn", "Not connected to the cluster.", "ShardConsole keeps trying."));
         }
-        else if (summary.ClusterId.Length == 0)
+        else if (summary.Status == ClusterStatus.Down)
         {
-            banners.Add(new Banner("warn", "No cluster yet.", "It is founded as soon as enough nodes have joined."));
-        }
-        else if (!summary.Reachable)
-        {
-            banners.Add(new Banner("err", "No node answers.", "Values are the last known ones. The cluster goes on by itself; look at the node processes."));
+            banners.Add(new Banner("err", "The cluster is down.", $"{summary.StatusReason} {(summary.Alerts is [var cause, ..] && hasPrimaries ? cause.Detail : "")}".TrimEnd()));
         }
 
         if (summary.Halted)
@@ -67,6 +62,11 @@ internal static class Banners
         if (!hasPrimaries && summary.Reachable && summary.MetaLeader.Length == 0 && leaderless >= Election)
         {
             banners.Add(new Banner("err", "The meta group has no leader.", "No migration can start, commit or be cancelled until a majority of its voters answers."));
+        }
+
+        if (summary.Status == ClusterStatus.Degraded)
+        {
+            banners.Add(new Banner("warn", "The cluster is degraded.", summary.StatusReason));
         }
 
         if (summary.PlanningReactive is { } why)

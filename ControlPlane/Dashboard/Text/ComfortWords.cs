@@ -27,8 +27,8 @@ internal static class ComfortWords
     /// <summary>Whether a node neither answers nor reports.</summary>
     public static bool IsAway(NodeRow node) => node.State is NodeHealth.Dead or NodeHealth.Unknown;
 
-    /// <summary>"n2 is away"; empty where all are there.</summary>
-    public static string Away(IReadOnlyList<NodeRow> nodes) => Names([.. nodes.Where(IsAway)], "is away", "are away");
+    /// <summary>"n2 is down"; empty where all are there.</summary>
+    public static string Away(IReadOnlyList<NodeRow> nodes) => Names([.. nodes.Where(IsAway)], "is down", "are down");
 
     /// <summary>"n3 leaves its comfort zone within the planning horizon", "n1 is outside its comfort zone"; empty where none does.</summary>
     public static string Leaving(IReadOnlyList<NodeRow> nodes)

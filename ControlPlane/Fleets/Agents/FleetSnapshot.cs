@@ -37,6 +37,7 @@ internal static class FleetSnapshot
             Retiring = cluster.Retiring.IsDefault ? [] : cluster.Retiring,
             ReplicaChanges = [.. (changes ?? []).OrderByDescending(c => c.Id)],
             Strangers = Strangers(cluster, heard, now, aliveFor),
+            Alerts = [.. NodeAlerts.Of(nodes)],
         };
         return state with { Integrity = IntegrityMerge.Of(state, integrity ?? ImmutableDictionary<NodeId, NodeIntegrity>.Empty) };
     }
@@ -65,6 +66,7 @@ internal static class FleetSnapshot
             member, isAlive ? NodeHealth.Alive : ByGossip(member.Id, heard, now, aliveFor), own?.Status.Use ?? NoUse, own?.Status.ConnectedClients ?? 0, own?.Version ?? "",
             own?.Status.Replicas ?? [], trips, own?.At)
         {
+            Problems = own?.Status.Problems ?? [],
             Opinions = [.. Answering(heard, now, aliveFor).SelectMany(h => h.Value.Gossip.Where(g => g.Node == member.Id).Select(g => new MemberOpinion(h.Key, HealthOf(g.State), g.Incarnation)))],
         };
     }

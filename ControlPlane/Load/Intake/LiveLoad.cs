@@ -11,8 +11,10 @@ namespace ShardConsole.ControlPlane.Load.Intake;
 /// The load of the last moments (a moving mean over <see cref="IntakeOptions.LiveSeconds"/> real seconds), hot keys and the measured cost of
 /// operations. Safe for concurrent use.
 /// </summary>
-internal sealed class LiveLoad(int segments, IntakeOptions options)
+internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider realTime)
 {
+    private static readonly TimeSpan LatencyValidFor = TimeSpan.FromMinutes(1);
+
     private readonly Lock gate = new();
     private readonly Dictionary<LoadMetric, float[]> rates = [];
     private readonly float[] scanned = [.. Enumerable.Repeat(float.NaN, segments)];
@@ -22,6 +24,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
     private readonly Dictionary<NodeId, NodeUse> uses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
     private double p99Micros;
+    private long servedAt;
     private (double Requests, double CpuMicros) total;
 
     /// <summary>Last known keys and bytes.</summary>
@@ -42,14 +45,14 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
         }
     }
 
-    /// <summary>The 99th percentile of service time, ms: of the segments' own, weighted by their operations. NaN while nothing was served.</summary>
+    /// <summary>The 99th percentile of service time, ms: of the segments' own, weighted by their operations. NaN if nothing was served in the last minute.</summary>
     public double ClientP99Ms
     {
         get
         {
             lock (gate)
             {
-                return p99Micros > 0 ? p99Micros / 1000 : double.NaN;
+                return HasLatency ? p99Micros / 1000 : double.NaN;
             }
         }
     }
@@ -77,6 +80,8 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
             }
         }
     }
+
+    private bool HasLatency => p99Micros > 0 && realTime.GetElapsedTime(servedAt) <= LatencyValidFor;
 
     /// <summary>Takes a report that was turned into a slice.</summary>
     public void Add(LoadReport report, LoadSlice slice)
@@ -264,7 +269,8 @@ internal sealed class LiveLoad(int segments, IntakeOptions options)
 
         if (operations > 0)
         {
-            p99Micros = p99Micros == 0 ? sum / operations : p99Micros + (weight * ((sum / operations) - p99Micros));
+            p99Micros = HasLatency ? p99Micros + (weight * ((sum / operations) - p99Micros)) : sum / operations;
+            servedAt = realTime.GetTimestamp();
         }
     }
 

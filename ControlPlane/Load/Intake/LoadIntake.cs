@@ -49,7 +49,7 @@ internal sealed class LoadIntake(
             }
         }
 
-        var load = new LiveLoad(segmentCount, options);
+        var load = new LiveLoad(segmentCount, options, realTime);
         await RestoreLevelsAsync(load.Levels, cancellation);
         live = load;
     }

@@ -33,11 +33,12 @@ internal static class MemberRows
 
         IReadOnlyList<NodeId> nodes = group == GroupId.Meta ? state.MetaReplicas : shard!.Replicas;
         var said = nodes.Select(n => (Node: n, Status: group == GroupId.Meta ? null : state.Find(n)?.Replicas.FirstOrDefault(r => r.Shard == group.Shard))).ToList();
-        var leader = group == GroupId.Meta ? state.MetaLeader : state.LeaderOf(group.Shard);
+        var leader = group == GroupId.Meta ? state.ActingMetaLeader?.Id : state.LeaderOf(group.Shard);
         var head = said.FirstOrDefault(s => s.Node == leader).Status?.Applied;
         return [.. said.Select(s => new ReplicaRow(
             s.Node, Name(state, s.Node), state.Find(s.Node)?.Member.Zone ?? "", state.Find(s.Node)?.Health ?? NodeHealth.Unknown,
-            group == GroupId.Meta ? s.Node == leader ? ReplicaRole.Leader : ReplicaRole.Follower : s.Status?.Role ?? ReplicaRole.Unknown, shard?.PreferredLeader == s.Node,
+            state.Find(s.Node)?.Health != NodeHealth.Alive ? ReplicaRole.Unknown
+            : group == GroupId.Meta ? s.Node == leader ? ReplicaRole.Leader : ReplicaRole.Follower : s.Status?.Role ?? ReplicaRole.Unknown, shard?.PreferredLeader == s.Node,
             s.Status?.Applied ?? 0, s.Status is { } own && head is { } applied ? Math.Max(0, (long)applied - (long)own.Applied) : -1))];
     }
 
@@ -67,8 +68,8 @@ internal static class MemberRows
             node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, held, progress),
             [.. node.Opinions.Where(o => o.State is NodeHealth.Suspect or NodeHealth.Dead).Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
             node.Opinions.Count == 0 ? 0 : node.Opinions.Max(o => o.Incarnation), trips.Count == 0 ? 0 : trips[trips.Count / 2],
-            node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, state.Map.Shards.Count(s => state.LeaderOf(s.Id) == node.Id), inMeta,
-            state.MetaLeader == node.Id, share, node.Version, progress, node.HeardAt);
+            node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, state.Map.Shards.Count(s => state.ActingLeaderOf(s.Id) == node.Id), inMeta,
+            state.ActingMetaLeader?.Id == node.Id, share, node.Version, progress, node.HeardAt);
     }
 
     // A primary keeps its shard when it is emptied, so its stage follows from the slots that it owns.

@@ -9,6 +9,8 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -17,7 +19,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>Answers what console and REST ask about the cluster, from fleet, load, history, forecasts and scores. Safe for concurrent use.</summary>
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
-    ControlPlaneOptions options, FleetOptions fleetOptions, PlanningOptions planning, ModelClock clock, TimeProvider realTime) : IClusterQueries
+    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan OverviewKept = TimeSpan.FromSeconds(1);
@@ -36,7 +38,7 @@ internal sealed class ClusterQueries(
     /// <inheritdoc/>
     public ClusterSummary Summary()
     {
-        var state = fleet.State;
+        var (state, health) = (fleet.State, monitor.Current);
         var running = state.Migrations.Where(m => !m.Phase.IsEnded()).ToList();
 
         // What is retained or cleaned takes no turn any more, and what the limits leave no turn yet is only prepared.
@@ -44,10 +46,15 @@ internal sealed class ClusterQueries(
         var prepared = running.Count(m => m.Phase == MigrationPhase.Preparing);
         var beginning = Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
         return new ClusterSummary(
-            state.ClusterId, options.Name, IsReachable(state), state.Find(state.MetaLeader)?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
+            state.ClusterId, options.Name, health.Status != ClusterStatus.Down, state.ActingMetaLeader?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
             forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "nothing was measured yet",
             busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.Factor, options.Demo)
         {
+            Status = health.Status,
+            StatusReason = health.Reason,
+            NodesDown = health.NodesDown,
+            ShardsUnavailable = health.ShardsUnavailable,
+            ShardsUnderReplicated = health.ShardsUnderReplicated,
             HaltedAt = state.HaltedAt is { } halted ? clock.ToModel(halted) : null,
             Capabilities = fleet.Capabilities,
             Controls = Controls,
@@ -55,7 +62,7 @@ internal sealed class ClusterQueries(
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
             Alerts = state.Alerts,
-            ClientP99Ms = intake.Live?.ClientP99Ms ?? double.NaN,
+            ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };
     }
 
@@ -76,7 +83,10 @@ internal sealed class ClusterQueries(
     public IReadOnlyList<ShardRow> Shards()
     {
         var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
-        return shardRows.Get([state, intake.Live, board, after, options], () => ShardRows.Of(state, intake.Live, board, options.ThresholdMillicores, after));
+        var health = monitor.Current;
+        return shardRows.Get(
+            [state, intake.Live, board, after, options, health],
+            () => [.. ShardRows.Of(state, intake.Live, board, options.ThresholdMillicores, after).Select(row => WithStatus(row, health))]);
     }
 
     /// <inheritdoc/>
@@ -118,8 +128,10 @@ internal sealed class ClusterQueries(
     {
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
-        return OverviewBuilder.Build(
+        var built = OverviewBuilder.Build(
             fleet.State, intake.Live, scores.Outlook, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
+        return monitor.Current.IsTotalOutage
+            ? built with { OpsPerSecond = 0, ReadRatio = double.NaN, BytesOutPerSecond = 0, ClientP99Ms = double.NaN } : built;
     }
 
     /// <inheritdoc/>
@@ -181,8 +193,9 @@ internal sealed class ClusterQueries(
     /// <summary>Tells that something has changed.</summary>
     public void RaiseChanged() => Changed?.Invoke();
 
-    private bool IsReachable(FleetState state) =>
-        state.AnsweredAt is { } at && realTime.GetUtcNow() - at <= TimeSpan.FromSeconds(fleetOptions.AliveSeconds);
+    // Nobody reports the load of an unavailable shard, so its moving mean would stay at the last value.
+    private static ShardRow WithStatus(ShardRow row, ClusterHealth health) => health.Of(row.Id) is var status && status == ClusterStatus.Down
+        ? row with { Status = status, OpsPerSecond = 0, Now = double.NaN } : row with { Status = status };
 
     private async Task<IReadOnlyList<NeedsYou>> MakeNeedsAsync(CancellationToken cancellation)
     {
@@ -202,7 +215,10 @@ internal sealed class ClusterQueries(
         var soon = realTime.GetUtcNow().AddDays(7);
         found.AddRange((await db.ApiKeys.AsNoTracking().Where(k => k.ExpiresAt != null && k.ExpiresAt < soon && k.LastUsedAt != null).ToListAsync(cancellation))
             .Where(k => k.ExpiresAt > realTime.GetUtcNow()).Select(Needs.OfKey));
-        return found;
+
+        // The outage names the nodes that are down.
+        return monitor.Settled is { Status: ClusterStatus.Down } outage
+            ? [new NeedsYou("outage", "The cluster is down", outage.Reason, Urls.Fleet, "See the nodes", null), .. found.Where(n => n.Kind != "node")] : found;
     }
 
     private sealed record PlanCounts(int Waiting, int MovesWaiting);

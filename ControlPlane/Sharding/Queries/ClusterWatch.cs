@@ -2,11 +2,12 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
 
 /// <summary>Gathers changes of the fleet, the load and the forecasts, refreshes what the queries answer from, and tells at most four times a second.</summary>
-internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts, ScoreKeeper scores, ClusterQueries queries, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
+internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
 {
     private const int TicksPerSecond = 4;
 
@@ -22,6 +23,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
     private async Task WorkAsync(CancellationToken stopping)
     {
         fleet.Changed += OnChanged;
+        health.Changed += OnChanged;
         forecasts.Changed += OnForecast;
         try
         {
@@ -42,6 +44,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
         finally
         {
             fleet.Changed -= OnChanged;
+            health.Changed -= OnChanged;
             forecasts.Changed -= OnForecast;
         }
     }

@@ -36,7 +36,7 @@ internal static class Needs
         var c = CultureInfo.InvariantCulture;
         foreach (var node in state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown))
         {
-            yield return new NeedsYou("node", $"Node {node.Member.Name} is away", "It neither answers nor reports.", Urls.Node(node.Member.Name), "Look at it", null);
+            yield return new NeedsYou("node", $"Node {node.Member.Name} is down", node.HeardAt is { } seen ? string.Create(c, $"Last seen {seen.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.") : "It has not responded since the control plane started.", Urls.Node(node.Member.Name), "See the node", null);
         }
 
         foreach (var shard in state.Integrity.Shards.Where(s => s.Last?.Outcome == CheckOutcome.Unrepaired))

@@ -16,10 +16,13 @@ internal static class NodeRows
 
         // Scores of measured load have a peak too, but nothing is predicted by it.
         var forecast = board is { Reactive: null } ? board : null;
+
+        // A primary keeps its role while it is down; a Raft leader does not.
+        var leads = state.Map.Shards.ToLookup(s => hasPrimaries ? state.LeaderOf(s.Id) : state.ActingLeaderOf(s.Id), s => s.Id);
         var courses = (forecast?.Resources ?? []).ToLookup(r => r.Node);
         return
         [
-            .. state.Nodes.Select(node => Row(state, node, forecast, courses[node.Id], Score(forecast, node.Id), Score(forecast is null ? null : after, node.Id), comfortZone)
+            .. state.Nodes.Select(node => Row(state, node, leads[node.Id], forecast, courses[node.Id], Score(forecast, node.Id), Score(forecast is null ? null : after, node.Id), comfortZone)
                 with { CpuStarts = forecast?.Field.Starts ?? [], Draining = state.Draining.Contains(node.Id) })
                 .Select(row => row with { SlotCount = row.Leads.Sum(shard => slots.GetValueOrDefault(shard)) })
                 .Select(row => hasPrimaries ? WithRole(row, state) : row),
@@ -42,9 +45,9 @@ internal static class NodeRows
 
     private static NodeScore? Score(ScoreBoard? board, NodeId node) => board?.Nodes.FirstOrDefault(n => n.Node == node);
 
-    private static NodeRow Row(FleetState state, FleetNode node, ScoreBoard? forecast, IEnumerable<ResourceCourse> courses, NodeScore? score, NodeScore? after, double comfortZone)
+    private static NodeRow Row(FleetState state, FleetNode node, IEnumerable<ShardId> led, ScoreBoard? forecast, IEnumerable<ResourceCourse> courses, NodeScore? score, NodeScore? after, double comfortZone)
     {
-        var leads = state.Map.Shards.Where(s => state.LeaderOf(s.Id) == node.Id).Select(s => s.Id).ToList();
+        var leads = led.ToList();
         var follows = state.Map.Shards.Where(s => s.Replicas.Contains(node.Id) && !leads.Contains(s.Id)).Select(s => s.Id).ToList();
 
         // What a node said last is not what it uses now.

@@ -25,7 +25,7 @@ internal static class SegmentDetails
         var known = forecast is not null && i < forecast.Models.Count ? forecast : null;
         var (first, last, slots) = SegmentSlots.Of(state, segment);
         return new SegmentDetail(
-            segment, first, last, shard, state.LeaderOf(shard), keys, bytes, Now(LoadMetric.Reads), Now(LoadMetric.Writes),
+            segment, first, last, shard, state.ActingLeaderOf(shard), keys, bytes, Now(LoadMetric.Reads), Now(LoadMetric.Writes),
             Now(LoadMetric.Cpu), board?.Reactive is null ? score?.Peak ?? double.NaN : double.NaN, board?.Reactive is null ? score?.PeakAt : null,
             known?.Models[i] ?? "", known?.Errors[i] ?? double.NaN, LoadSeries.Of("mcore", i, known, past), hotKeys,
             state.Map.Exceptions.FirstOrDefault(e => e.Segment == segment)?.Reason) { Slots = slots };

@@ -16,7 +16,7 @@ internal sealed class SegmentList(IFleet fleet, LoadIntake intake, ScoreKeeper s
         var state = fleet.State;
         var live = intake.Live;
         var board = scores.Newest is { } newest && newest.Segments.Count == state.Map.SegmentCount ? newest : null;
-        var leaders = state.Map.Shards.ToDictionary(s => s.Id, s => state.LeaderOf(s.Id));
+        var leaders = state.Map.Shards.ToDictionary(s => s.Id, s => state.ActingLeaderOf(s.Id));
         float[]? cpu = live?.Now(LoadMetric.Cpu), reads = live?.Now(LoadMetric.Reads), writes = live?.Now(LoadMetric.Writes);
         var rows = new SegmentRow[state.Map.SegmentCount];
         for (var i = 0; i < rows.Length; i++)

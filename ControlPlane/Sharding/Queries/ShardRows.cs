@@ -35,7 +35,7 @@ internal static class ShardRows
             var score = scores.GetValueOrDefault(shard.Id);
             var (keys, bytes) = Levels(live, segments);
             rows.Add(new ShardRow(
-                shard.Id, state.ClaimedLeaderOf(shard.Id) ?? default, shard.PreferredLeader, shard.Replicas, segments.Count, keys, bytes,
+                shard.Id, state.ClaimedLeaderOf(shard.Id) is null ? default : state.ActingLeaderOf(shard.Id), shard.PreferredLeader, shard.Replicas, segments.Count, keys, bytes,
                 Zero(Sum(reads, segments)) + Zero(Sum(writes, segments)), Sum(cpu, segments), score?.Peak ?? double.NaN, score?.PeakAt, threshold, score?.CrossesAt)
             {
                 OverUntil = score is null ? null : OverUntil(board!, score),

@@ -14,7 +14,7 @@ public sealed class LayerTests
             "Administration.Audit", "Administration.Identity", "Administration.Settings",
             "Load.History", "Load.Intake", "Load.AccessLog", "Load.Import",
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
-            "Sharding.Members", "Sharding.Approval", "Sharding.Rollout", "Sharding.WhatIf", "Sharding.Queries",
+            "Sharding.Health", "Sharding.Members", "Sharding.Approval", "Sharding.Rollout", "Sharding.WhatIf", "Sharding.Queries",
             "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
             "Api.Webhooks", "Api",
             "Dashboard",

@@ -11,6 +11,9 @@ namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 /// <param name="SkillLost">Whether it was told that the forecast lost its skill.</param>
 internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, DateTimeOffset> Away, IReadOnlyList<string> Lost, bool SkillLost)
 {
+    /// <summary>The status of the cluster that was last sent.</summary>
+    public ClusterStatus Status { get; init; }
+
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
 }

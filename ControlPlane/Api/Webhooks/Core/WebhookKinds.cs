@@ -9,6 +9,7 @@ internal static class WebhookKinds
     public const string MigrationFailed = "migration-failed";
     public const string NodeLost = "node-lost";
     public const string SkillLost = "skill-lost";
+    public const string ClusterStatus = "cluster-status";
 
     /// <summary>Sent by hand only; every webhook gets it.</summary>
     public const string Test = "test";
@@ -18,6 +19,7 @@ internal static class WebhookKinds
     [
         (PlanProposed, "A plan is proposed"), (PlanStale, "A plan went stale"), (PlanApproved, "A plan is approved or scheduled"),
         (MigrationFailed, "A migration did not end as planned"), (NodeLost, "A node is lost"), (SkillLost, "The forecast lost its skill"),
+        (ClusterStatus, "The cluster's status changes"),
     ];
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>

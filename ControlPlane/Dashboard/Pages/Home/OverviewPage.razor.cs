@@ -114,7 +114,7 @@ public sealed partial class OverviewPage
 
     // What it is all about: a shard that passes its threshold, else a node that leaves its comfort zone, else the most urgent thing to do.
     private (string What, string How)? Reason(DateTimeOffset now) =>
-        needs.Find(n => n.Kind == "alert") is { } alert ? (alert.Title.TrimEnd('.'), "")
+        needs.Find(n => n.Kind is "outage" or "alert") is { } alert ? (alert.Title.TrimEnd('.'), "")
         : Crossing is { } shard ? (ThresholdWords.Of(shard, now, Zone), shard.CrossesAt > now ? $", in {Show.Duration(shard.CrossesAt!.Value - now)}" : "")
         : ComfortWords.First(Nodes) is { } node ? ComfortWords.Of(node, now, Zone)
         : needs is [var first, ..] ? (first.Title, first.Kind == "plan" ? $". {first.Detail.TrimEnd('.')}" : "")
@@ -164,7 +164,7 @@ public sealed partial class OverviewPage
 
     private void TakeNeeds()
     {
-        var all = overview!.Needs.OrderByDescending(n => n.Kind == "alert").ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
+        var all = overview!.Needs.OrderByDescending(n => n.Kind is "outage" or "alert").ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
         needs = [.. all.Where(n => !Postponed.Rests(UserName, n.Title))];
         later = all.Count - needs.Count;
     }

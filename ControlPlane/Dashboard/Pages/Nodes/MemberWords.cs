@@ -11,7 +11,7 @@ internal static class MemberWords
     {
         var all = members.Where(m => m.Stage is not (MemberStage.Joining or MemberStage.Left)).ToList();
         List<string> parts = [];
-        Add(all.Where(m => m.State is NodeHealth.Dead or NodeHealth.Unknown), "is away", "are away");
+        Add(all.Where(m => m.State is NodeHealth.Dead or NodeHealth.Unknown), "is down", "are down");
         Add(all.Where(m => m.State == NodeHealth.Suspect || (m.State == NodeHealth.Alive && m.SuspectedBy.Count > 0)), "is suspected", "are suspected");
         parts.AddRange(all.Where(m => m.Progress is not null).Select(m => m.Stage == MemberStage.Drained ? $"{m.Name} is empty and may leave" : Progress(m)));
         Add(all.Where(m => m.Stage == MemberStage.Empty), "holds nothing yet: give it its share", "hold nothing yet: give them their share");

@@ -12,7 +12,7 @@ public sealed class ComfortWordsTests
     {
         NodeRow[] nodes = [Node("n1"), Node("n2", NodeHealth.Dead), Node("n3")];
 
-        Assert.Equal("n2 is away", ComfortWords.Away(nodes));
+        Assert.Equal("n2 is down", ComfortWords.Away(nodes));
         Assert.Equal("Two of 3 nodes stay inside their comfort zone", ComfortWords.Inside(nodes));
     }
 
@@ -59,7 +59,7 @@ public sealed class ComfortWordsTests
 
     [Fact]
     public void Many_nodes_are_counted_and_not_named() =>
-        Assert.Equal("5 nodes are away", ComfortWords.Away([.. Enumerable.Range(1, 5).Select(i => Node($"n{i}", NodeHealth.Dead))]));
+        Assert.Equal("5 nodes are down", ComfortWords.Away([.. Enumerable.Range(1, 5).Select(i => Node($"n{i}", NodeHealth.Dead))]));
 
     private static NodeRow Node(string name, NodeHealth state = NodeHealth.Alive, double now = 0.1, double peak = 0.2, double memory = 0.3) => new(
         new NodeId(1), name, "", state, new NodeCapacity(500, 1, 0, 0), new NodeUse(0, 0, 0, 0),

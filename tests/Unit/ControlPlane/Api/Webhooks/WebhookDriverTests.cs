@@ -5,8 +5,10 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.Support;
@@ -28,6 +30,7 @@ public sealed class WebhookDriverTests : IDisposable
     private readonly WebhookSender sender;
     private readonly WebhookDesk desk;
     private readonly WebhookDriver driver;
+    private readonly HealthMonitor health;
 
     public WebhookDriverTests()
     {
@@ -35,11 +38,13 @@ public sealed class WebhookDriverTests : IDisposable
         store = new WebhookStore(database, options);
         sender = new WebhookSender(receiver, vault, options, "orders-eu", time);
         desk = new WebhookDesk(database, store, sender, vault, audit, options, time);
+        health = new HealthMonitor(fleet, new FleetOptions(), time, NullLogger<HealthMonitor>.Instance);
         driver = NewDriver();
     }
 
     public void Dispose()
     {
+        health.Dispose();
         driver.Dispose();
         sender.Dispose();
         audit.Dispose();
@@ -114,7 +119,7 @@ public sealed class WebhookDriverTests : IDisposable
         await AddAsync("ops");
         await StepAsync();
         await TellAsync("aaaa");
-        await store.GatherAsync(null, time.GetUtcNow(), default);
+        await store.GatherAsync(null, null, time.GetUtcNow(), default);
         using var next = NewDriver();
         await next.TurnAsync(default);
         await next.IdleAsync();
@@ -188,7 +193,7 @@ public sealed class WebhookDriverTests : IDisposable
             await TellAsync($"aaa{i}");
         }
 
-        await store.GatherAsync(null, time.GetUtcNow(), default);
+        await store.GatherAsync(null, null, time.GetUtcNow(), default);
         var rows = await desk.DeliveriesAsync(1, 0, 10, default);
         Assert.Equal((4, 2), (rows.Count(r => r.State == "waiting"), rows.Count(r => r.State == "failed")));
         Assert.Contains("Webhooks:MaxWaiting", rows[0].Error, StringComparison.Ordinal);
@@ -274,8 +279,33 @@ public sealed class WebhookDriverTests : IDisposable
         Assert.Contains("Node n2 is lost", receiver.Taken[0].Body, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Each_change_of_the_status_is_sent_once_and_a_restart_repeats_none()
+    {
+        await AddAsync("ops", WebhookKinds.ClusterStatus);
+        foreach (var n2 in new[] { NodeHealth.Alive, NodeHealth.Dead, NodeHealth.Dead, NodeHealth.Alive })
+        {
+            for (var second = 0; second < 3; second++)
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                var state = Reports.State();
+                fleet.State = state with { AnsweredAt = time.GetUtcNow(), Nodes = [state.Nodes[0], state.Nodes[1] with { Health = n2 }] };
+                health.Check();
+            }
+
+            using var restarted = NewDriver();
+            await restarted.TurnAsync(default);
+            await restarted.IdleAsync();
+        }
+
+        Assert.Collection(
+            receiver.Taken,
+            down => Assert.Contains("2 of 2 shards are unavailable. Node n2 is down.\",\"by\":\"system\",\"subject\":\"down\"", down.Body, StringComparison.Ordinal),
+            ok => Assert.Contains("\"subject\":\"ok\"", ok.Body, StringComparison.Ordinal));
+    }
+
     private WebhookDriver NewDriver() =>
-        new(store, sender, fleet, new ForecastStore(database, new HistoryOptions()), options, time, new Random(1), NullLogger<WebhookDriver>.Instance);
+        new(store, sender, fleet, health, new ForecastStore(database, new HistoryOptions()), options, time, new Random(1), NullLogger<WebhookDriver>.Instance);
 
     private async Task<string> AddAsync(string name, string? only = null, string url = "https://hooks.example" + Path)
     {

@@ -52,6 +52,18 @@ public sealed class LoadIntakeTests : IDisposable
     }
 
     [Fact]
+    public async Task Latency_is_unknown_a_minute_after_the_last_request()
+    {
+        var (intake, _) = await StartAsync();
+        await intake.AcceptAsync(Reports.Report(Reports.N1, 1, Start, Reports.Load(4, 30)), default);
+        Assert.Equal(0.4, intake.Live!.ClientP99Ms);
+
+        real.Advance(TimeSpan.FromSeconds(61));
+
+        Assert.Equal(double.NaN, intake.Live.ClientP99Ms);
+    }
+
+    [Fact]
     public async Task A_report_that_comes_twice_changes_nothing_the_second_time()
     {
         var (intake, history) = await StartAsync();

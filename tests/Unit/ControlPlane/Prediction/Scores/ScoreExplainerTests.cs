@@ -11,7 +11,7 @@ public sealed class ScoreExplainerTests
     [Fact]
     public void Prices_are_learnt_from_reports_and_explain_the_present_load()
     {
-        var live = new LiveLoad(64, new IntakeOptions());
+        var live = new LiveLoad(64, new IntakeOptions(), TimeProvider.System);
         var levels = new SegmentLevels(64);
         for (var second = 1; second <= 400; second++)
         {

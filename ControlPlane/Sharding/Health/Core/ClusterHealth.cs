@@ -1,0 +1,25 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Health.Core;
+
+/// <summary>The health of the cluster at one moment. Immutable.</summary>
+/// <param name="Reason">Sentences that name what is wrong; empty if nothing is.</param>
+/// <param name="Shards">The shards that are not ok: down means unavailable, degraded means under-replicated.</param>
+internal sealed record ClusterHealth(ClusterStatus Status, string Reason, int NodesDown, IReadOnlyDictionary<ShardId, ClusterStatus> Shards)
+{
+    /// <summary>What a notification says in place of a reason when the status returns to ok.</summary>
+    public const string Recovered = "All nodes are up and all shards are fully replicated.";
+
+    public static readonly ClusterHealth Unknown =
+        new(ClusterStatus.Down, "No node has responded yet.", 0, new Dictionary<ShardId, ClusterStatus>());
+
+    /// <summary>No shard serves, so the last measured traffic and latency no longer hold.</summary>
+    public bool IsTotalOutage { get; init; }
+
+    public int ShardsUnavailable => Shards.Values.Count(status => status == ClusterStatus.Down);
+
+    public int ShardsUnderReplicated => Shards.Values.Count(status => status == ClusterStatus.Degraded);
+
+    public ClusterStatus Of(ShardId shard) => Shards.GetValueOrDefault(shard, ClusterStatus.Ok);
+}

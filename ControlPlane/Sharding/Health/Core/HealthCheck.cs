@@ -1,0 +1,84 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Health.Core;
+
+/// <summary>Derives the cluster's health from one snapshot, for every kind of fleet.</summary>
+internal static class HealthCheck
+{
+    /// <param name="isResponding">A node responded recently. Otherwise the snapshot is stale and every node counts as down.</param>
+    public static ClusterHealth Of(FleetState state, FleetCapabilities can, bool isResponding)
+    {
+        if (state.Map.SegmentCount == 0)
+        {
+            return ClusterHealth.Unknown;
+        }
+
+        var up = state.Nodes.Where(n => isResponding && n.Health == NodeHealth.Alive).ToDictionary(n => n.Id);
+        var usable = up.Values.Where(n => !n.Problems.Any(p => p.IsFault)).ToDictionary(n => n.Id);
+        var down = state.Nodes.Where(n => !up.ContainsKey(n.Id)).ToList();
+        var owners = state.Map.Owners.ToHashSet();
+        var expectedCopies = can.HasPrimaries ? CopiesBeforeFailover(state, down) : 0;
+        var shards = state.Map.Shards
+            .Select(s => (s.Id, Status: can.HasPrimaries ? OfPrimary(s, usable, expectedCopies) : OfGroup(s, state, can, usable)))
+            .Where(s => s.Status != ClusterStatus.Ok)
+            .ToDictionary(s => s.Id, s => owners.Contains(s.Id) ? s.Status : ClusterStatus.Degraded);
+        var health = new ClusterHealth(ClusterStatus.Ok, "", down.Count, shards);
+        var hasMetaLeader = can.HasPrimaries || state.ActingMetaLeader is not null;
+        List<string> reasons = [.. ShardReasons(health, state.Map.Shards.Length), .. NodeReasons(state, up, down)];
+        if (!hasMetaLeader && health.ShardsUnavailable == 0)
+        {
+            reasons.Add("The meta group has no leader, so migrations and membership changes wait.");
+        }
+
+        return health with
+        {
+            Status = health.ShardsUnavailable > 0 ? ClusterStatus.Down : reasons.Count > 0 ? ClusterStatus.Degraded : ClusterStatus.Ok,
+            Reason = string.Join(' ', reasons),
+            IsTotalOutage = health.ShardsUnavailable == owners.Count,
+        };
+    }
+
+    /// <summary>A Raft group serves while a majority of its replicas can write and one of them leads.</summary>
+    private static ClusterStatus OfGroup(ShardInfo shard, FleetState state, FleetCapabilities can, Dictionary<NodeId, FleetNode> usable)
+    {
+        // A real node omits a replica that is damaged or has stopped. A simulated node lists none until its first load report.
+        var working = shard.Replicas.Count(id =>
+            usable.TryGetValue(id, out var node) && (!can.ServesClients || node.Replicas.Any(r => r.Shard == shard.Id)));
+        var isLed = !can.ServesClients || (state.ClaimedLeaderOf(shard.Id) is { } leader && usable.ContainsKey(leader));
+        return 2 * working <= shard.Replicas.Length || !isLed ? ClusterStatus.Down
+            : working < shard.Replicas.Length ? ClusterStatus.Degraded : ClusterStatus.Ok;
+    }
+
+    private static ClusterStatus OfPrimary(ShardInfo shard, Dictionary<NodeId, FleetNode> usable, int expectedCopies) =>
+        !usable.ContainsKey(shard.PreferredLeader) ? ClusterStatus.Down
+        : shard.Replicas.Count(usable.ContainsKey) < Math.Max(shard.Replicas.Length, expectedCopies) ? ClusterStatus.Degraded
+        : ClusterStatus.Ok;
+
+    /// <summary>A failed-over primary belongs to no shard. While it is down, the largest shard sets the expectation.</summary>
+    private static int CopiesBeforeFailover(FleetState state, List<FleetNode> down) =>
+        down.Exists(node => !state.Map.Shards.Any(s => s.Replicas.Contains(node.Id))) ? state.Map.Shards.Max(s => s.Replicas.Length) : 0;
+
+    private static IEnumerable<string> ShardReasons(ClusterHealth health, int total)
+    {
+        (int Count, string State)[] counts =
+            [(health.ShardsUnavailable, "unavailable"), (health.ShardsUnderReplicated, "under-replicated")];
+        return counts.Where(c => c.Count > 0)
+            .Select(c => $"{c.Count} of {total} {(total == 1 ? "shard" : "shards")} {(c.Count == 1 ? "is" : "are")} {c.State}.");
+    }
+
+    private static IEnumerable<string> NodeReasons(FleetState state, Dictionary<NodeId, FleetNode> up, List<FleetNode> down)
+    {
+        if (down.Count > 0)
+        {
+            yield return up.Count == 0 ? "No node responds."
+                : down.Count == 1 ? $"Node {NodeAlerts.Names(down)} is down." : $"Nodes {NodeAlerts.Names(down)} are down.";
+        }
+
+        foreach (var alert in NodeAlerts.Of(state.Nodes.Where(n => up.ContainsKey(n.Id)), problem => problem.IsFault))
+        {
+            yield return $"{alert.Title}.";
+        }
+    }
+}

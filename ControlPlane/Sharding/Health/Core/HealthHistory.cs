@@ -1,0 +1,41 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Sharding.Health.Core;
+
+/// <summary>Debounces the status, so that an election or one late report raises no alarm. Not thread-safe.</summary>
+internal sealed class HealthHistory
+{
+    /// <summary>How long the status must differ from the published one before it is published.</summary>
+    public static readonly TimeSpan Hold = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long after the control plane's start the nodes may still be starting or undiscovered.</summary>
+    public static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(30);
+
+    private TimeSpan? differsSince;
+
+    public ClusterHealth Current { get; private set; } = ClusterHealth.Unknown;
+
+    /// <summary>False until the cluster was ok once or the startup grace has ended. Until then nobody is notified.</summary>
+    public bool IsSettled { get; private set; }
+
+    /// <summary>Takes an observation. Returns true if operators should be notified of <see cref="Current"/>.</summary>
+    /// <param name="now">Time since the control plane started.</param>
+    public bool Observe(ClusterHealth seen, TimeSpan now)
+    {
+        if (!IsSettled)
+        {
+            (Current, IsSettled) = (seen, seen.Status == ClusterStatus.Ok || now >= StartupGrace);
+            return IsSettled && seen.Status != ClusterStatus.Ok;
+        }
+
+        var differs = seen.Status != Current.Status;
+        differsSince = differs ? differsSince ?? now : null;
+        if (now - differsSince < Hold)
+        {
+            return false;
+        }
+
+        (Current, differsSince) = (seen, null);
+        return differs;
+    }
+}

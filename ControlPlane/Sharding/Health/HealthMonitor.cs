@@ -1,0 +1,61 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
+
+namespace ShardConsole.ControlPlane.Sharding.Health;
+
+/// <summary>Publishes the cluster's health and logs each change. It needs no database, so it works while the disk is full.</summary>
+internal sealed partial class HealthMonitor(IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log)
+    : BackgroundService
+{
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
+
+    private readonly HealthHistory history = new();
+    private long? started;
+    private volatile ClusterHealth current = ClusterHealth.Unknown;
+    private volatile bool isSettled;
+
+    /// <summary>Raised when the status or its reason has changed. Handlers must not block.</summary>
+    public event Action? Changed;
+
+    public ClusterHealth Current => current;
+
+    /// <summary>The health to notify others of; null while the cluster may still be starting.</summary>
+    public ClusterHealth? Settled => isSettled ? current : null;
+
+    /// <summary>Checks the fleet once. One caller at a time.</summary>
+    public void Check()
+    {
+        var (state, before) = (fleet.State, current);
+        var isResponding = time.GetUtcNow() - state.AnsweredAt <= TimeSpan.FromSeconds(options.AliveSeconds);
+        var seen = HealthCheck.Of(state, fleet.Capabilities, isResponding);
+        var notifies = history.Observe(seen, time.GetElapsedTime(started ??= time.GetTimestamp()));
+        current = history.Current;
+        isSettled = history.IsSettled;
+        if (notifies)
+        {
+            StatusChanged(log, Show.Word(seen.Status), seen.Status == ClusterStatus.Ok ? ClusterHealth.Recovered : seen.Reason);
+        }
+
+        if (current.Reason != before.Reason)
+        {
+            Changed?.Invoke();
+        }
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(Period, time);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            Check();
+        }
+    }
+
+    // The recovery is a warning too: a log that keeps only warnings must show where an outage ended.
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cluster status is {Status}. {Reason}")]
+    private static partial void StatusChanged(ILogger logger, string status, string reason);
+}

@@ -1,0 +1,45 @@
+using Bunit;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Layout;
+using ShardConsole.ControlPlane.Dashboard.Pages.Home;
+
+namespace ShardConsole.Components;
+
+/// <summary>The cluster's status in the top bar, the banner and the first tile.</summary>
+public sealed class HealthTests : ConsoleContext
+{
+    [Fact]
+    public void A_healthy_cluster_is_green()
+    {
+        Assert.Equal("Healthy", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.ok)").TextContent);
+        Assert.Equal("Healthy", RenderAs<OverviewPage>("viewer").Find(".figure:first-child .value.ok").TextContent);
+    }
+
+    [Fact]
+    public void An_outage_is_red_everywhere_and_cannot_be_postponed()
+    {
+        const string Reason = "12 of 12 shards are unavailable. Nodes n1, n2 are down.";
+        Cluster.Shape = s => s with { Status = ClusterStatus.Down, StatusReason = Reason, NodesDown = 2, ShardsUnavailable = 12 };
+        Cluster.Needs.Add(new NeedsYou("outage", "The cluster is down", Reason, Urls.Fleet, "See the nodes", null));
+
+        var (bar, page) = (RenderAs<GlobalBar>("operator"), RenderAs<OverviewPage>("operator"));
+
+        Assert.Equal("Down", bar.Find(".health .err:not(.dot)").TextContent);
+        Assert.Empty(bar.FindAll(".dot.ok"));
+        Assert.Contains(Reason, RenderAs<BannerLine>("operator").Find(".banner.err").TextContent, StringComparison.Ordinal);
+        Assert.Equal("Down", page.Find(".figure:first-child .value.err").TextContent);
+        Assert.Contains("2 nodes down, 12 shards unavailable", TextOf(page), StringComparison.Ordinal);
+        Assert.Equal("The cluster is down", page.Find(".answer b").TextContent);
+        Assert.Null(page.Find(".need").QuerySelector("button"));
+    }
+
+    [Fact]
+    public void A_degraded_cluster_counts_its_under_replicated_shards()
+    {
+        Cluster.Shape = s => s with { Status = ClusterStatus.Degraded, StatusReason = "n3", NodesDown = 1, ShardsUnderReplicated = 4 };
+
+        Assert.Equal("Degraded", RenderAs<GlobalBar>("viewer").Find(".health:has(.dot.warn)").TextContent);
+        Assert.Contains("1 node down, 4 shards under-replicated", TextOf(RenderAs<OverviewPage>("viewer")), StringComparison.Ordinal);
+        Assert.Equal("The cluster is degraded.", RenderAs<BannerLine>("viewer").Find(".banner.warn b").TextContent);
+    }
+}
