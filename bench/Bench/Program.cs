@@ -14,6 +14,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     MemoryBench.Create(),
     GossipBench.Create(),
     ForecastBench.Create(),
+    AccuracyBench.Create(),
     ScoreBench.Create(),
     EventBench.Create(),
     PatternBench.Create(),

@@ -55,9 +55,9 @@ internal sealed record LoopSettings
     /// <param name="run">Runs it; the exit code.</param>
     public static Command Command(Func<LoopSettings, Task<int>> run)
     {
-        var data = Path.Combine("..", "shared", "data");
-        var usual = new LoopSettings { Log = Path.Combine(data, "requests", "nasa_19950801.csv.gz"), Counts = Path.Combine(data, "web5m.csv.gz") };
-        var log = Given.Text("--log", usual.Log, "The request log: timestamp, key, operation; gzip. Only the default one gets a week of history added");
+        var usual = new LoopSettings { Log = Path.Combine("requests", "nasa_19950801.csv.gz"), Counts = "web5m.csv.gz" };
+        var data = Given.Text("--data", Path.Combine("..", "shared", "data"), $"Folder with {usual.Log} and {usual.Counts}");
+        var log = new Option<string?>("--log") { Description = "Another request log: timestamp, key, operation; gzip. It gets no week of history added" };
         var program = new Option<string?>("--program") { Description = "An installed shardconsole; otherwise the checkout is packed and installed" };
         var clock = Given.Number("--clock", usual.Clock, "Seconds of the log in a real second", least: 1);
         var amplify = Given.Whole("--amplify", usual.Amplify, "Requests that each logged one becomes");
@@ -72,12 +72,12 @@ internal sealed record LoopSettings
         var to = new Option<DateTimeOffset>("--to") { Description = "Time in the log at which the replay ends", DefaultValueFactory = _ => usual.To };
         var command = new Command("first-loop", "A real request log: history in, forecast, plan, approval, live moves under the replay; and beside it the same without moves.")
         {
-            log, program, clock, amplify, share, spread, writes, threshold, cpu, quantile, horizon, from, to,
+            data, log, program, clock, amplify, share, spread, writes, threshold, cpu, quantile, horizon, from, to,
         };
         command.SetAction((given, _) => run(new LoopSettings
         {
-            Log = given.GetValue(log)!,
-            Counts = given.GetValue(log) == usual.Log ? usual.Counts : null,
+            Log = given.GetValue(log) ?? Path.Combine(given.GetValue(data)!, usual.Log),
+            Counts = given.GetValue(log) is null ? Path.Combine(given.GetValue(data)!, usual.Counts!) : null,
             Program = given.GetValue(program),
             Clock = given.GetValue(clock),
             Amplify = given.GetValue(amplify),
