@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using ShardConsole.NodeAgent.Hosting.Admin;
 using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Hosting.Node;
+using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Options;
@@ -47,8 +48,9 @@ try
     Failpoint.Arm(failpoints);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
 
-    var tls = options.TlsCertificate.Length > 0 ? TlsFiles.Load(options.TlsCertificate, options.TlsKey, TimeProvider.System.GetUtcNow()) : null;
-    var trust = options.TlsCa.Length > 0 ? TlsFiles.LoadTrust("--tls-ca", options.TlsCa) : null;
+    var certificates = new TlsCertificates(TimeProvider.System);
+    var tls = options.TlsCertificate.Length > 0 ? certificates.LoadServer(options.TlsCertificate, options.TlsKey) : null;
+    var trust = options.TlsCa.Length > 0 ? certificates.LoadTrust("--tls-ca", options.TlsCa) : null;
     var asked = await KeyRequest.MaybeAsync(options, TimeProvider.System);
     var key = ClusterKey.Load(options);
     using var store = NodeRegistration.OpenStore(options);
@@ -61,6 +63,7 @@ try
     builder.Services.AddNode(options, store, key, trust);
     builder.Services.AddMigration(options);
     builder.Services.AddAntiEntropy(options);
+    builder.Services.AddHealth(certificates);
     builder.Logging.ClearProviders().AddSimpleConsole(console => console.SingleLine = true);
 
     // Waiting for data before a buffer is taken costs a call into the kernel for each batch, a tenth of a pipelined GET; a quiet connection holds a block instead.
@@ -83,7 +86,11 @@ try
         {
             if (wanted && tls is not null)
             {
-                listen.UseHttps(https => (https.ServerCertificate, https.ServerCertificateChain) = (tls.Certificate, tls.Chain));
+                listen.UseHttps(https =>
+                {
+                    (https.ServerCertificate, https.ServerCertificateChain) = (tls().TargetCertificate, [.. tls().IntermediateCertificates]);
+                    https.OnAuthenticate = (_, ssl) => ssl.ServerCertificateContext = tls();
+                });
             }
         }
 

@@ -1,4 +1,4 @@
-# Three nodes and a control plane. Create secrets/cluster.key first: see docs/operations/install.md.
+# Three nodes and a control plane. Create secrets/cluster.key and secrets/node.env (the client password) first: see docs/operations/install.md.
 
 x-service: &service
   image: shardconsole
@@ -36,6 +36,7 @@ services:
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
       - --control-plane=http://control-plane:5080
+    env_file: [secrets/node.env]
     volumes: ["node-1:/data"]
 
   node-2:
@@ -51,6 +52,7 @@ services:
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
       - --control-plane=http://control-plane:5080
+    env_file: [secrets/node.env]
     volumes: ["node-2:/data"]
 
   node-3:
@@ -66,6 +68,7 @@ services:
       - --data=/data/node
       - --cluster-key-file=/run/secrets/cluster-key
       - --control-plane=http://control-plane:5080
+    env_file: [secrets/node.env]
     volumes: ["node-3:/data"]
 
 secrets:

@@ -48,6 +48,9 @@ internal sealed class ApiOptions
     /// <summary>Minimum interval between pushes of the hub, 50..60000.</summary>
     public int PushMs { get; set; } = 250;
 
+    /// <summary>Whether /metrics needs an API key. A viewer's key with the scope "cluster" is enough.</summary>
+    public bool ProtectMetrics { get; set; }
+
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {

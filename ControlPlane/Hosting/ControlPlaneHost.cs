@@ -2,9 +2,11 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
@@ -44,7 +46,9 @@ internal static class ControlPlaneHost
             throw new StartupException(idle);
         }
 
-        var tls = settings.ControlPlane.HasTls ? TlsFiles.Load(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey, TimeProvider.System.GetUtcNow()) : null;
+        var certificates = new TlsCertificates(TimeProvider.System);
+        builder.Services.AddSingleton(certificates);
+        var tls = settings.ControlPlane.HasTls ? certificates.LoadServer(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey) : null;
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
         using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
@@ -64,7 +68,11 @@ internal static class ControlPlaneHost
             kestrel.AddServerHeader = false;
             if (tls is not null)
             {
-                kestrel.ConfigureHttpsDefaults(https => (https.ServerCertificate, https.ServerCertificateChain) = (tls.Certificate, tls.Chain));
+                kestrel.ConfigureHttpsDefaults(https =>
+                {
+                    (https.ServerCertificate, https.ServerCertificateChain) = (tls().TargetCertificate, [.. tls().IntermediateCertificates]);
+                    https.OnAuthenticate = (_, ssl) => ssl.ServerCertificateContext = tls();
+                });
             }
         });
         AddAll(builder.Services, settings, folder, clock);
@@ -115,6 +123,7 @@ internal static class ControlPlaneHost
         services.AddBacktests();
         services.AddWebhooks(settings.Webhooks, settings.ControlPlane.Name);
         services.AddApi(settings.Api);
+        services.AddMonitoring().AddHostedService<CertificateReloader>().TryAddSingleton<TlsCertificates>();
         services.AddDashboard();
     }
 
@@ -153,6 +162,7 @@ internal static class ControlPlaneHost
         app.MapIntake();
         app.MapSecurity();
         app.MapApi();
+        app.MapMonitoring();
         app.MapJobs();
         app.MapDashboard();
     }

@@ -26,7 +26,8 @@ internal static class FleetRegistration
         services.AddSingleton<IClusterQueries>(provider => provider.GetRequiredService<ClusterQueries>());
 
         // Registered before the fleet's driver, so it stops after it and its last flush has every report.
-        services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>()).AddHostedService<IntakeWriter>();
+        services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
+            .AddSingleton<IntakeWriter>().AddHostedService(provider => provider.GetRequiredService<IntakeWriter>());
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {
@@ -60,22 +61,22 @@ internal static class FleetRegistration
     private static void AddAgents(IServiceCollection services, FleetOptions options, ClusterKey key)
     {
         services.AddSingleton(provider => new AgentFleet(
-            new AgentClient(Http(options), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
+            new AgentClient(Http(options, provider), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));
         services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>().AddHostedService<ModelRetention>()
             .AddSingleton<IJoinDesk, JoinDesk>();
     }
 
-    private static HttpClient Http(FleetOptions options)
+    private static HttpClient Http(FleetOptions options, IServiceProvider provider)
     {
         var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5), ConnectTimeout = TimeSpan.FromMilliseconds(options.TimeoutMs), UseProxy = false };
         if (options.NodeCa.Length > 0)
         {
-            var trust = TlsFiles.LoadTrust("--node-ca", options.NodeCa);
-            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) => trust.Trusts(certificate, chain);
+            var trust = provider.GetRequiredService<TlsCertificates>().LoadTrust("--node-ca", options.NodeCa);
+            handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) => trust.Require(certificate, chain);
         }
 
-        return new HttpClient(handler) { MaxResponseContentBufferSize = options.MaxAnswerBytes };
+        return new HttpClient(new NodeRefusalLog(handler, provider.GetRequiredService<ILogger<NodeRefusalLog>>())) { MaxResponseContentBufferSize = options.MaxAnswerBytes };
     }
 
     private static List<string> Seeds(FleetOptions options, IServiceProvider provider)

@@ -18,6 +18,7 @@ internal sealed class RunOptions
         Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate chain; turns on HTTPS");
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
         Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");
+        Add<bool>(command, "--protect-metrics", "Api:ProtectMetrics", "Require an API key for /metrics");
         Add<string>(command, "--name", "ControlPlane:Name", "Display name of the cluster. Default: local");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");
         Add<bool>(command, "--demo", "ControlPlane:Demo", "Generate load and 14 model days of history");

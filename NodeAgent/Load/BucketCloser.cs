@@ -18,6 +18,7 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
     private readonly NetworkCounter peers;
     private readonly TimeProvider time;
     private readonly Random random;
+    private readonly LatencyTotals latencies = new();
     private LoadView last = LoadView.None;
     private long clientBytes;
     private long commands;
@@ -55,6 +56,7 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
         yield return new Metric(
             "shardconsole_latency_microseconds", "Service time of the last bucket's commands.", MetricKind.Gauge,
             [new MetricSample([("quantile", "0.5")], view.LatencyP50Micros), new MetricSample([("quantile", "0.99")], view.LatencyP99Micros)]);
+        yield return latencies.ToMetric();
         yield return Metric.Gauge("shardconsole_cpu_millicores", "CPU that the process used in the last bucket.", view.Use.CpuMillicores);
         yield return Metric.Gauge("shardconsole_memory_bytes", "Resident memory of the process.", view.Use.MemoryBytes);
         yield return Metric.Gauge("shardconsole_disk_bytes_per_second", "Disk I/O of the process in the last bucket.", view.Use.DiskBytesPerSecond);
@@ -112,6 +114,7 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
 
     private void Count(BucketTally counts)
     {
+        latencies.Add(tally.Latencies);
         Volatile.Write(ref commands, commands + counts.Segments.Sum(s => s.Commands));
         Volatile.Write(ref clientBytes, clientBytes + counts.Segments.Sum(s => s.BytesIn + s.BytesOut));
     }

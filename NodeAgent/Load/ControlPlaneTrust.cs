@@ -15,6 +15,9 @@ internal sealed class ControlPlaneTrust
 
     private ControlPlaneTrust(X509Certificate2Collection known) => this.known = known;
 
+    /// <summary>The certificate of the file that is valid longest.</summary>
+    public X509Certificate2 LastToExpire => known.MaxBy(certificate => certificate.NotAfter)!;
+
     /// <summary>Reads the file.</summary>
     /// <exception cref="StartupException">It cannot be read or holds no certificate.</exception>
     public static ControlPlaneTrust Load(string path)

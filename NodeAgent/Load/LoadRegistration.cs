@@ -1,6 +1,8 @@
+using System.Security.Authentication;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Load;
 
@@ -36,20 +38,23 @@ internal static class LoadRegistration
                 options,
                 provider.GetRequiredService<ReportBuffer>(),
                 provider.GetRequiredService<ExpectedLoad>(),
-                Client(node, provider.GetRequiredService<ClusterKey>()),
+                Client(node, provider.GetRequiredService<ClusterKey>(), provider.GetRequiredService<TlsCertificates>()),
                 provider.GetRequiredService<TimeProvider>(),
                 provider.GetRequiredService<ILogger<ReportClient>>()))
             .AddSingleton<IMetricsSource>(provider => provider.GetRequiredService<ReportClient>())
             .AddHostedService(provider => provider.GetRequiredService<ReportClient>());
     }
 
-    private static HttpClient Client(NodeOptions node, ClusterKey key)
+    private static HttpClient Client(NodeOptions node, ClusterKey key, TlsCertificates certificates)
     {
         // A connection is dropped now and then, so that a name that points elsewhere is looked up again.
         var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.FromMinutes(5), UseProxy = false };
         if (node.ControlPlaneCertificate.Length > 0)
         {
-            handler.SslOptions.RemoteCertificateValidationCallback = ControlPlaneTrust.Load(node.ControlPlaneCertificate).Check;
+            var path = node.ControlPlaneCertificate;
+            var trust = certificates.Load("--control-plane-certificate", [path], () => ControlPlaneTrust.Load(path), loaded => loaded.LastToExpire);
+            handler.SslOptions.RemoteCertificateValidationCallback = (sender, certificate, chain, errors) => trust().Check(sender, certificate, chain, errors)
+                ? true : throw new AuthenticationException($"its certificate is not trusted by --control-plane-certificate {path}: {errors}");
         }
 
         var http = new HttpClient(handler)

@@ -25,6 +25,9 @@ internal sealed class LoadTally(LoadRecorder recorder)
     private readonly Dictionary<int, Previous> previous = [];
     private readonly uint[] all = new uint[LatencyHistogram.Bins];
 
+    /// <summary>The service times of the last <see cref="Take"/>, one count per bin.</summary>
+    public ReadOnlySpan<uint> Latencies => all;
+
     /// <summary>What was counted since the last call.</summary>
     public BucketTally Take()
     {

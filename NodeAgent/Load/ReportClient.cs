@@ -73,7 +73,7 @@ internal sealed partial class ReportClient(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var failures = 0;
+        var (failures, loggedReason) = (0, "");
         try
         {
             while (true)
@@ -89,9 +89,10 @@ internal sealed partial class ReportClient(
                 if (outcome == PostOutcome.Away)
                 {
                     Interlocked.Increment(ref failed);
-                    if (++failures == 1)
+                    if (++failures == 1 || (reason.Length > 0 && reason != loggedReason))
                     {
-                        var answer = status?.ToString() ?? "no answer";
+                        loggedReason = reason;
+                        var answer = status?.ToString() ?? (reason.Length > 0 ? reason : "no answer");
                         Away(log, http.BaseAddress, answer, options.BufferedReports);
                     }
 
@@ -151,7 +152,7 @@ internal sealed partial class ReportClient(
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !stopping.IsCancellationRequested))
         {
-            return (null, "");
+            return (null, e is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } ? $"TLS handshake failed: {e.GetBaseException().Message}" : "");
         }
         catch (JsonException)
         {

@@ -3,6 +3,9 @@ namespace ShardConsole.Shared.Contracts;
 /// <summary>Paths of the node's admin port and of the control plane's intake. JSON in camel case (web defaults).</summary>
 public static class AdminRoutes
 {
+    /// <summary>GET: 200 "ok" while the process runs.</summary>
+    public const string Live = "/live";
+
     /// <summary>GET: 200 "ok" when the node serves, 503 with the reason when not.</summary>
     public const string Health = "/health";
 

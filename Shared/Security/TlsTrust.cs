@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -9,9 +10,16 @@ namespace ShardConsole.Shared.Security;
 /// </summary>
 public sealed class TlsTrust
 {
-    private readonly X509Certificate2Collection roots;
+    private readonly string source;
+    private readonly Func<X509Certificate2Collection> roots;
 
-    private TlsTrust(X509Certificate2Collection roots) => this.roots = roots;
+    private TlsTrust(string source, Func<X509Certificate2Collection> roots) => (this.source, this.roots) = (source, roots);
+
+    /// <summary>The root that is valid longest. During a rotation the file holds an old one too.</summary>
+    public X509Certificate2 LastToExpire => roots().MaxBy(root => root.NotAfter)!;
+
+    /// <summary>A trust that always decides as the current one does.</summary>
+    public static TlsTrust Following(Func<TlsTrust> current) => new(current().source, () => current().roots());
 
     /// <summary>Reads the text of a PEM file with one or several certificates.</summary>
     /// <param name="flag">Flag and path of the file, for the words of a problem.</param>
@@ -28,22 +36,29 @@ public sealed class TlsTrust
             throw new FormatException($"{flag} cannot be read as certificates in PEM: {e.Message}");
         }
 
-        return found.Count > 0 ? new TlsTrust(found) : throw new FormatException($"{flag} holds no certificate in PEM (a line \"-----BEGIN CERTIFICATE-----\"). Convert it with openssl x509.");
+        return found.Count > 0 ? new TlsTrust(flag, () => found) : throw new FormatException($"{flag} holds no certificate in PEM (a line \"-----BEGIN CERTIFICATE-----\"). Convert it with openssl x509.");
     }
 
     /// <summary>Whether a certificate that the other side showed is in force and signed by one of the roots. Nothing is asked of the network for it.</summary>
     /// <param name="certificate">What was shown; null: nothing.</param>
     /// <param name="shown">What came with it; null: nothing.</param>
-    public bool Trusts(X509Certificate? certificate, X509Chain? shown)
+    public bool Trusts(X509Certificate? certificate, X509Chain? shown) => WhyNot(certificate, shown) is null;
+
+    /// <summary>Like <see cref="Trusts"/>, for a validation callback: the handshake fails with the reason.</summary>
+    /// <exception cref="AuthenticationException">The certificate is not trusted.</exception>
+    public bool Require(X509Certificate? certificate, X509Chain? shown) =>
+        WhyNot(certificate, shown) is { } reason ? throw new AuthenticationException(reason) : true;
+
+    private string? WhyNot(X509Certificate? certificate, X509Chain? shown)
     {
         if (certificate is not X509Certificate2 own)
         {
-            return false;
+            return "The server sent no certificate.";
         }
 
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        chain.ChainPolicy.CustomTrustStore.AddRange(roots);
+        chain.ChainPolicy.CustomTrustStore.AddRange(roots());
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
         if (shown is not null)
@@ -55,6 +70,20 @@ public sealed class TlsTrust
             }
         }
 
-        return chain.Build(own);
+        return chain.Build(own) ? null : Explain(own, chain);
+    }
+
+    private string Explain(X509Certificate2 own, X509Chain chain)
+    {
+        if (chain.ChainElements.FirstOrDefault(e => e.ChainElementStatus.Any(s => s.Status.HasFlag(X509ChainStatusFlags.NotTimeValid))) is { Certificate: var old })
+        {
+            return $"The certificate \"{old.Subject}\" is valid only from {old.NotBefore.ToUniversalTime():u} to {old.NotAfter.ToUniversalTime():u}. Renew it, or correct the clock.";
+        }
+
+        var last = chain.ChainElements.LastOrDefault()?.Certificate ?? own;
+        return last.Subject != last.Issuer && chain.ChainElements.Any(e => roots().Any(root => root.RawDataMemory.Span.SequenceEqual(e.Certificate.RawDataMemory.Span)))
+            ? $"{source} holds an intermediate certificate without its root. Add the certificate of \"{last.Issuer}\" to that file."
+            : $"The certificate \"{own.Subject}\" of the issuer \"{own.Issuer}\" is not trusted by {source} ({string.Join(", ", chain.ChainStatus.Select(s => s.Status))}). "
+                + "That file needs the root CA, and the server's certificate file needs all intermediate certificates.";
     }
 }

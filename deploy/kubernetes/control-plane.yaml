@@ -54,10 +54,25 @@ spec:
           ports:
             - name: console
               containerPort: 5080
-          readinessProbe:
-            tcpSocket:
+          startupProbe:
+            httpGet:
+              path: /live
               port: console
             periodSeconds: 5
+            failureThreshold: 120
+          livenessProbe:
+            httpGet:
+              path: /live
+              port: console
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet:
+              path: /health
+              port: console
+            periodSeconds: 5
+            timeoutSeconds: 3
           resources:
             requests:
               cpu: 500m

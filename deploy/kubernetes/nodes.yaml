@@ -4,7 +4,7 @@ metadata:
   name: shardconsole-node
 spec:
   clusterIP: None
-  # A node is ready only after the bootstrap, for which the nodes have to resolve each other's names.
+  # A node is ready only while it has a quorum, for which the nodes have to resolve each other's names.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: shardconsole
@@ -91,6 +91,11 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: SHARDCONSOLE_PASSWORD
+              valueFrom:
+                secretKeyRef:
+                  name: shardconsole-client-password
+                  key: password
             - name: CPU_MILLICORES
               valueFrom:
                 resourceFieldRef:
@@ -108,7 +113,20 @@ spec:
               protocol: UDP
             - name: admin
               containerPort: 7301
-          # No liveness probe: a node loads all its data before it listens, and a restart does not fix what /health reports.
+          # A node loads all its data before it listens, so it gets an hour to start. With --tls-ca, each probe needs "scheme: HTTPS".
+          startupProbe:
+            httpGet:
+              path: /live
+              port: admin
+            periodSeconds: 5
+            failureThreshold: 720
+          livenessProbe:
+            httpGet:
+              path: /live
+              port: admin
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /health

@@ -1,5 +1,7 @@
 using Hangfire;
+using Hangfire.Common;
 using Hangfire.InMemory;
+using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
@@ -23,8 +25,9 @@ internal static class JobsRegistration
         services.AddHangfire(hangfire => hangfire.UseSimpleAssemblyNameTypeSerializer().UseRecommendedSerializerSettings()
             .UseDashboardStylesheet(typeof(JobsRegistration).Assembly, "jobs.css").UseDashboardJavaScript(typeof(JobsRegistration).Assembly, "jobs.js")
             .UseInMemoryStorage(new InMemoryStorageOptions { MaxExpirationTime = TimeSpan.FromHours(3) }));
-        services.AddHangfireServer(server =>
+        services.AddHangfireServer((provider, server) =>
         {
+            server.FilterProvider = new JobFilterProviderCollection(JobFilterProviders.Providers, new JobFilterCollection { provider.GetRequiredService<JobMetrics>() });
             server.WorkerCount = options.Workers;
             server.SchedulePollingInterval = TimeSpan.FromSeconds(1);
         });

@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
@@ -7,6 +8,11 @@ namespace ShardConsole.ControlPlane.Load.Intake;
 /// <summary>Writes what the intake took to the history, every <see cref="HistoryOptions.FlushSeconds"/>.</summary>
 internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions options, TimeProvider realTime, ILogger<IntakeWriter> log) : BackgroundService
 {
+    private volatile string? failure;
+
+    /// <summary>Why the latest write failed; null if it succeeded.</summary>
+    public string? Failure => failure;
+
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
@@ -30,11 +36,13 @@ internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions opt
             try
             {
                 await intake.FlushAsync(stopping);
+                failure = null;
             }
-            catch (DbException e)
+            catch (Exception e) when (e is DbException or DbUpdateException)
             {
                 // Nothing is lost yet: all of it is written with the next turn.
-                NotWritten(log, e.Message);
+                failure = e.GetBaseException().Message;
+                NotWritten(log, failure);
             }
         }
     }

@@ -16,6 +16,7 @@ internal static class AdminEndpoints
     /// <summary>Maps all routes; they need <see cref="IAdminBackend"/> and <see cref="ClusterKey"/> as services, and take every <see cref="IMetricsSource"/>.</summary>
     public static void MapAdmin(this IEndpointRouteBuilder routes)
     {
+        routes.MapGet(AdminRoutes.Live, () => Results.Text("ok"));
         routes.MapGet(AdminRoutes.Health, Health);
         routes.MapGet(AdminRoutes.Metrics, Metrics);
         var locked = routes.MapGroup("").AddEndpointFilter(RequireKey);

@@ -20,7 +20,7 @@ internal static class PrometheusWriter
             var first = family.First();
             CheckName(first.Name, colonAllowed: true);
             text.Append("# HELP ").Append(first.Name).Append(' ').Append(EscapeHelp(first.Help)).Append('\n');
-            text.Append("# TYPE ").Append(first.Name).Append(' ').Append(first.Kind == MetricKind.Counter ? "counter" : "gauge").Append('\n');
+            text.Append("# TYPE ").Append(first.Name).Append(' ').Append(first.Kind.ToString().ToLowerInvariant()).Append('\n');
             foreach (var sample in family.SelectMany(m => m.Samples))
             {
                 WriteSample(text, first.Name, sample);
@@ -32,7 +32,7 @@ internal static class PrometheusWriter
 
     private static void WriteSample(StringBuilder text, string name, MetricSample sample)
     {
-        text.Append(name);
+        text.Append(name).Append(sample.Suffix);
         for (var i = 0; i < sample.Labels.Count; i++)
         {
             var (label, value) = sample.Labels[i];

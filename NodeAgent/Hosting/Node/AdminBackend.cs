@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ShardConsole.NodeAgent.Coordination.Replicas;
 using ShardConsole.NodeAgent.Hosting.Admin;
+using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Replication.Drivers;
@@ -13,11 +14,11 @@ namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>The admin port's view of the node. Changes of the meta group are proposed here where this node leads it.</summary>
 internal sealed class AdminBackend(
-    NodeHost host, ClusterKnowledge knowledge, IMembership membership, IStatusSource status, ILoadView load, IMigrationView migrations, ReplicaDriver replicas, AntiEntropyDriver integrity, ulong boot, string name, TimeProvider time)
+    NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, IMembership membership, IStatusSource status, ILoadView load, IMigrationView migrations, ReplicaDriver replicas, AntiEntropyDriver integrity, ulong boot, string name, TimeProvider time)
     : IAdminBackend
 {
     /// <inheritdoc/>
-    public string? NotServing => host.NotServing;
+    public string? NotServing => health.NotServing;
 
     /// <inheritdoc/>
     public NodeState State() => new(

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using ShardConsole.NodeAgent.Hosting.Admin;
+using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Options;
@@ -48,7 +49,7 @@ internal static class NodeRegistration
             p.GetRequiredService<LifeMark>().IsOld))
         .AddSingleton<IStatusSource, NodeStatusSource>()
         .AddSingleton<IAdminBackend>(p => new AdminBackend(
-            p.GetRequiredService<NodeHost>(), p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<IStatusSource>(),
+            p.GetRequiredService<NodeHost>(), p.GetRequiredService<NodeHealthMonitor>(), p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<IStatusSource>(),
             p.GetRequiredService<ILoadView>(), p.GetRequiredService<IMigrationView>(), p.GetRequiredService<ReplicaDriver>(), p.GetRequiredService<AntiEntropyDriver>(), store.Identity.Boot, options.Name, p.GetRequiredService<TimeProvider>()))
         .AddSingleton<IMetricsSource, NodeMetrics>()
         .AddSingleton(new ReplicaOptions { ReplaceDeadMs = options.ReplaceDeadSeconds * 1000L })
@@ -74,6 +75,7 @@ internal static class NodeRegistration
         var host = services.GetRequiredService<NodeHost>();
         host.Replicas = replicas;
         host.Migrations = migrations;
+        services.GetRequiredService<ClientServices>().IsStoreFailing = () => host.Writer.LastError.Length > 0;
         var sender = services.GetRequiredService<ClientServices>().Sender;
         if (!sender.HasThread)
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Redis.Commands;
@@ -10,7 +11,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>What the node says of itself in its reports, its gossip and on its admin port.</summary>
-internal sealed class NodeStatusSource(NodeHost host, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations) : IStatusSource
+internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations) : IStatusSource
 {
     /// <inheritdoc/>
     public string ClusterId => host.Genesis?.ClusterId ?? "";
@@ -21,7 +22,10 @@ internal sealed class NodeStatusSource(NodeHost host, ClusterKnowledge knowledge
     /// <inheritdoc/>
     public NodeStatus Status() => new(
         knowledge.Map.Epoch, knowledge.MapDigest, new NodeUse(0, 0, 0, 0), clients.Clients.Count, knowledge.MetaLeader.Node, knowledge.State?.Halted ?? false,
-        Replicas(), [.. migrations.Migrations]);
+        Replicas(), [.. migrations.Migrations])
+    {
+        Problems = health.Problems,
+    };
 
     /// <inheritdoc/>
     public IReadOnlyList<SegmentHolding> Holdings()

@@ -211,7 +211,7 @@ internal sealed class PeerLink : IDisposable
 
             // Not before: a socket with an option that .NET does not know connects to no name.
             LimitSilence(socket);
-            fresh = await SecuredAsync(new NetworkStream(socket, ownsSocket: true), address.Host, limit.Token);
+            fresh = await SecuredAsync(new NetworkStream(socket, ownsSocket: true), address, limit.Token);
             var nonce = RandomNumberGenerator.GetBytes(PeerHandshake.NonceBytes);
             var call = PeerHandshake.Call(self, lane, nonce);
             await fresh.WriteAsync(call, limit.Token);
@@ -267,21 +267,27 @@ internal sealed class PeerLink : IDisposable
         : listener != peer ? $"is {listener}, not {peer}: another node has taken its address."
         : null;
 
-    private async Task<Stream> SecuredAsync(Stream plain, string host, CancellationToken cancellation)
+    private async Task<Stream> SecuredAsync(Stream plain, DnsEndPoint address, CancellationToken cancellation)
     {
         if (trust is null)
         {
             return plain;
         }
 
-        var tls = new SslStream(plain, leaveInnerStreamOpen: false, (_, certificate, chain, _) => trust.Trusts(certificate, chain));
+        var tls = new SslStream(plain, leaveInnerStreamOpen: false, (_, certificate, chain, _) => trust.Require(certificate, chain));
         try
         {
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = host }, cancellation);
+            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = address.Host }, cancellation);
             return tls;
         }
-        catch
+        catch (Exception e)
         {
+            if (e is AuthenticationException or IOException)
+            {
+                var remedy = e is IOException ? " Check that it runs with --tls-ca too." : "";
+                complain?.Invoke($"The TLS handshake with the node at {address.Host}:{address.Port} failed: {e.GetBaseException().Message}{remedy}");
+            }
+
             await tls.DisposeAsync();
             throw;
         }

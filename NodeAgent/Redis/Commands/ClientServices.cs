@@ -34,6 +34,9 @@ internal sealed class ClientServices(
 
     public ReplyMemory ReplyMemory { get; } = new(options.NodeOutputBytes);
 
+    /// <summary>Whether the disk is full or has failed. Set before the first client connects.</summary>
+    public Func<bool> IsStoreFailing { get; set; } = () => false;
+
     /// <summary>Reads under way that may hold a segment's lock for long: who serves others must not wait for it then.</summary>
     public ref int LongReads => ref longReads;
 

@@ -39,6 +39,9 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
     /// <summary>Transactions by how long each took, its fsync included, and where it was followed by one the moving of the write-ahead log. Read while it counts.</summary>
     public long[] CommitsByDuration { get; } = new long[DurationBoundsMs.Length + 1];
 
+    /// <summary>The sum of those durations.</summary>
+    public double CommitSeconds { get; private set; }
+
     /// <summary>True while the write-ahead log must not be moved into the database: a cut-over is under way. Set by the loop.</summary>
     public volatile bool HoldWalCheckpoint;
 
@@ -126,6 +129,7 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
         }
 
         CommitsByDuration[at]++;
+        CommitSeconds += took.TotalSeconds;
     }
 
     /// <summary>One try, between the failpoints of an append.</summary>

@@ -54,7 +54,10 @@ public sealed class DeployTests(Installation installation)
     {
         RunningProgram.SkipWithout("docker-compose");
 
-        var services = await RunningProgram.RunAsync(Checkout.Root, "docker-compose", "-f", "deploy/compose.yaml", "config", "--services");
+        await File.WriteAllTextAsync(Path.Combine(folder, "compose.yaml"), Checkout.Read("deploy/compose.yaml"));
+        await File.WriteAllTextAsync(Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "secrets")).FullName, "node.env"), "");
+
+        var services = await RunningProgram.RunAsync(folder, "docker-compose", "-f", "compose.yaml", "config", "--services");
 
         Assert.All(DeployFiles.Compose().Services, service => Assert.Contains(service.Host, services.Split('\n')));
     }
@@ -73,7 +76,7 @@ public sealed class DeployTests(Installation installation)
 
     private async Task RunClusterAsync(Deployment deployment)
     {
-        var probe = DeployFiles.One(Checkout.Read("deploy/kubernetes/nodes.yaml"), @"httpGet:\s+path: (.*)");
+        var probe = DeployFiles.One(Checkout.Read("deploy/kubernetes/nodes.yaml"), @"readinessProbe:\s+httpGet:\s+path: (.*)");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var loopback = new LoopbackDeployment(deployment, folder);
         var started = deployment.Services.Select(service => (Service: service, Program: loopback.Start(Command, service))).ToList();
@@ -88,6 +91,15 @@ public sealed class DeployTests(Installation installation)
         using var console = await ConsoleSession.OpenAsync(controlPlane);
         await controlPlane.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
         Assert.Equal(3, (await console.ListAsync("nodes")).Count);
+        await Assert.AllAsync(deployment.Services, async service =>
+        {
+            var manifest = Checkout.Read($"deploy/kubernetes/{(service.IsNode ? "nodes" : "control-plane")}.yaml");
+            foreach (var path in DeployFiles.All(manifest, @"httpGet:\s+path: (.*)"))
+            {
+                var url = $"http://127.0.0.1:{loopback.Port(service, service.IsNode ? 7301 : 5080)}{path}";
+                await Eventually.TrueAsync(url, async () => await http.GetStringAsync(url) == "ok");
+            }
+        });
 
         using var client = new ShardedClient([.. nodes.Select(node => loopback.Port(node.Service, 7001))]);
         Assert.Equal("+OK", (await client.RepeatAsync("SET", "a", "1")).ToString());

@@ -58,7 +58,7 @@ internal static class InfoSections
     private static IEnumerable<(string Name, string Value)> Persistence(ClientServices node) =>
     [
         ("loading", "0"), ("async_loading", "0"), ("rdb_bgsave_in_progress", "0"), ("rdb_last_bgsave_status", "ok"), ("aof_enabled", "1"),
-        ("aof_rewrite_in_progress", "0"), ("aof_last_bgrewrite_status", "ok"), ("aof_last_write_status", "ok"),
+        ("aof_rewrite_in_progress", "0"), ("aof_last_bgrewrite_status", "ok"), ("aof_last_write_status", node.IsStoreFailing() ? "err" : "ok"),
     ];
 
     private static IEnumerable<(string Name, string Value)> Stats(ClientServices node)

@@ -22,6 +22,7 @@ public sealed class EndpointTests
     private static readonly string[] Others =
     [
         "everybody /intake/v1/load", "everybody /password-reset", "everybody /session", "everybody /setup",
+        "everybody /health", "everybody /live", "everybody /metrics",
         "everybody /error", "everybody /forbidden", "everybody /not-found", "everybody /reset", "everybody /sign-in", "everybody /welcome",
         "viewer /", "viewer /api-calls", "viewer /audit", "viewer /doctor", "viewer /events", "viewer /fleet", "viewer /forecast", "viewer /heatmap", "viewer /import", "viewer /integrity", "viewer /migrations",
         "viewer /patterns", "viewer /plans", "viewer /plans/{Id}", "viewer /plans/{Id}/what-if", "viewer /settings", "viewer /what-if",

@@ -46,6 +46,7 @@ public sealed class AdminEndpointsTests
         Assert.Equal((200, "# HELP up Up.\n# TYPE up gauge\nup 1\n"), await SendAsync("GET", "/metrics", key: null));
         backend.NotServing = "no quorum";
         Assert.Equal((503, "no quorum"), await SendAsync("GET", "/health", key: null));
+        Assert.Equal((200, "ok"), await SendAsync("GET", "/live", key: null));
     }
 
     [Theory]

@@ -1,0 +1,212 @@
+# Each alert must fire for the instances named "bad", and not for "good". Series have one value a minute.
+rule_files:
+  - alerts.yaml
+
+evaluation_interval: 1m
+
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_status{status="down",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleClusterDown", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '0x26 1x3 0x30'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleClusterDegraded", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="shardconsole-node",instance="bad"}', values: '0x60'}
+      - {series: 'up{job="shardconsole-node",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleTargetDown", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_alerts{instance="bad"}', values: '2x60'}
+      - {series: 'shardconsole_cluster_alerts{instance="good"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleAlertShown", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_control_plane_healthy{instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_control_plane_healthy{instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleControlPlaneUnhealthy", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_certificate_expiry_seconds{file="tls-certificate",instance="bad"}', values: '864000x60'}
+      - {series: 'shardconsole_certificate_expiry_seconds{file="tls-certificate",instance="good"}', values: '2592000x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleCertificateExpiring", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_raft_leaderless_groups{instance="bad"}', values: '4x60'}
+      - {series: 'shardconsole_raft_leaderless_groups{instance="good"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleNoQuorum", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_node_healthy{instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_node_healthy{instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleNodeUnhealthy", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_store_disk_full{instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_store_disk_full{instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_store_disk_filled_total{instance="bad-earlier"}', values: '0x25 1x35'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleDiskFull", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+          - {labels: '{instance="bad-earlier"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_disk_free_bytes{instance="bad"}', values: '5x60'}
+      - {series: 'shardconsole_disk_free_bytes{instance="good"}', values: '50x60'}
+      - {series: 'shardconsole_disk_size_bytes{instance="bad"}', values: '100x60'}
+      - {series: 'shardconsole_disk_size_bytes{instance="good"}', values: '100x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleDiskAlmostFull", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="0.2",instance="bad"}', values: '0+90x60'}
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="0.2",instance="good"}', values: '0+100x60'}
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="0.5",instance="bad"}', values: '0+100x60'}
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="0.5",instance="good"}', values: '0+100x60'}
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="+Inf",instance="bad"}', values: '0+100x60'}
+      - {series: 'shardconsole_store_commit_duration_seconds_bucket{le="+Inf",instance="good"}', values: '0+100x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleSlowDisk", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_raft_elections_total{instance="bad"}', values: '0+10x60'}
+      - {series: 'shardconsole_raft_elections_total{instance="good"}', values: '0x20 26x40'}
+      - {series: 'shardconsole_shards{instance="bad"}', values: '12x60'}
+      - {series: 'shardconsole_shards{instance="good"}', values: '12x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleFrequentElections", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_replica_lag_entries{group="s-01",replica="n2",instance="bad"}', values: '20000x60'}
+      - {series: 'shardconsole_replica_lag_entries{group="s-01",replica="n2",instance="good"}', values: '50x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleReplicaLagging", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="bad"}', values: '1800x60'}
+      - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="good"}', values: '7200x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleShardNearThreshold", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_forecast_age_seconds{instance="bad"}', values: '0+60x60'}
+      - {series: 'shardconsole_forecast_age_seconds{instance="good"}', values: '290x60'}
+      - {series: 'shardconsole_forecast_interval_seconds{instance="bad"}', values: '300x60'}
+      - {series: 'shardconsole_forecast_interval_seconds{instance="good"}', values: '300x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleForecastStale", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_forecast_skill_ratio{horizon="1h",instance="bad"}', values: '-0.2x60'}
+      - {series: 'shardconsole_forecast_skill_ratio{horizon="1h",instance="good"}', values: '0.2x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleForecastSkillLost", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_job_runs_total{name="trim",result="failure",instance="bad"}', values: '0x20 1x40'}
+      - {series: 'shardconsole_job_runs_total{name="trim",result="failure",instance="good"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleJobFailing", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_plans{state="failed",instance="bad"}', values: '1x20 2x40'}
+      - {series: 'shardconsole_plans{state="failed",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsolePlanFailed", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_migrations{phase="shadowing",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_migrations{phase="shadowing",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_copy_bytes_per_second{instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_copy_bytes_per_second{instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_halted{instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_halted{instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleMigrationStalled", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}

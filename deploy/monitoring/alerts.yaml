@@ -1,0 +1,179 @@
+# Prometheus alert rules. Test them with: promtool test rules alerts.test.yaml
+# "runbook" is a path in ShardConsole's repository.
+groups:
+  - name: shardconsole-cluster
+    rules:
+      - alert: ShardConsoleClusterDown
+        expr: shardconsole_cluster_status{status="down"} == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Some or all keys of the cluster are not served."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-down
+
+      - alert: ShardConsoleClusterDegraded
+        expr: shardconsole_cluster_status{status="degraded"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A node or a replica is missing. Another failure may cause an outage."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-degraded
+
+      - alert: ShardConsoleTargetDown
+        expr: up{job=~"shardconsole-.+"} == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Prometheus cannot scrape {{ $labels.instance }}."
+          runbook: docs/operations/troubleshooting.md#a-process-cannot-be-scraped
+
+      - alert: ShardConsoleAlertShown
+        expr: shardconsole_cluster_alerts > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The console shows an alert that needs an operator."
+          runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
+
+      - alert: ShardConsoleControlPlaneUnhealthy
+        expr: shardconsole_control_plane_healthy == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The control plane {{ $labels.instance }} cannot write its database."
+          runbook: docs/operations/troubleshooting.md#the-control-plane-is-unhealthy
+
+      - alert: ShardConsoleCertificateExpiring
+        expr: shardconsole_certificate_expiry_seconds < 14 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "--{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          runbook: docs/operations/troubleshooting.md#a-certificate-expires
+
+  - name: shardconsole-nodes
+    rules:
+      - alert: ShardConsoleNoQuorum
+        expr: shardconsole_raft_leaderless_groups > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} Raft groups of {{ $labels.instance }} have no leader."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-down
+
+      - alert: ShardConsoleNodeUnhealthy
+        expr: shardconsole_node_healthy == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "/health of {{ $labels.instance }} returns 503."
+          runbook: docs/operations/troubleshooting.md#a-node-is-unhealthy
+
+      - alert: ShardConsoleDiskFull
+        expr: shardconsole_store_disk_full == 1 or increase(shardconsole_store_disk_filled_total[10m]) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full, or was within the last 10 minutes."
+          runbook: docs/operations/troubleshooting.md#a-disk-is-full
+
+      - alert: ShardConsoleDiskAlmostFull
+        expr: shardconsole_disk_free_bytes / shardconsole_disk_size_bytes < 0.1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} free."
+          runbook: docs/operations/troubleshooting.md#a-disk-is-full
+
+      - alert: ShardConsoleSlowDisk
+        expr: histogram_quantile(0.99, rate(shardconsole_store_commit_duration_seconds_bucket[5m])) > 0.2
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The p99 of commits on {{ $labels.instance }} exceeds 200 ms."
+          runbook: docs/operations/troubleshooting.md#a-disk-is-slow
+
+      - alert: ShardConsoleFrequentElections
+        expr: increase(shardconsole_raft_elections_total[15m]) > 5 * (shardconsole_shards + 1)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The Raft groups of {{ $labels.instance }} keep electing leaders."
+          runbook: docs/operations/troubleshooting.md#elections-are-frequent
+
+      - alert: ShardConsoleReplicaLagging
+        expr: max without (group) (shardconsole_replica_lag_entries) > 10000
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The replicas on {{ $labels.replica }} lag behind their leader {{ $labels.instance }}."
+          runbook: docs/operations/troubleshooting.md#a-replica-lags
+
+  - name: shardconsole-planning
+    rules:
+      - alert: ShardConsoleShardNearThreshold
+        expr: shardconsole_shard_time_to_threshold_seconds < 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Shard {{ $labels.shard }} exceeds its sharding threshold, or will within an hour."
+          runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
+
+      - alert: ShardConsoleForecastStale
+        expr: shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest forecast is older than three intervals."
+          runbook: docs/operations/troubleshooting.md#the-forecast-is-stale
+
+      - alert: ShardConsoleForecastSkillLost
+        expr: shardconsole_forecast_skill_ratio{horizon="1h"} < -0.05
+        for: 30m
+        labels:
+          severity: info
+        annotations:
+          summary: "The forecast is worse than the previous-day baseline."
+          runbook: docs/operations/troubleshooting.md#the-forecast-lost-its-skill
+
+      - alert: ShardConsoleJobFailing
+        expr: increase(shardconsole_job_runs_total{result="failure"}[30m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The job {{ $labels.name }} has failed within the last 30 minutes."
+          runbook: docs/operations/troubleshooting.md#a-job-fails
+
+      - alert: ShardConsolePlanFailed
+        expr: delta(shardconsole_plans{state="failed"}[30m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A plan has failed within the last 30 minutes."
+          runbook: docs/operations/troubleshooting.md#a-plan-failed
+
+      - alert: ShardConsoleMigrationStalled
+        expr: >-
+          sum without (phase) (shardconsole_cluster_migrations{phase=~"shadowing|verifying|cuttingover|aborting|rollingback"}) > 0
+          and shardconsole_cluster_copy_bytes_per_second == 0
+          and shardconsole_cluster_halted == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Migrations are under way, but nothing has been copied for 15 minutes."
+          runbook: docs/operations/troubleshooting.md#a-migration-is-stalled
