@@ -27,7 +27,7 @@ internal static class DoctorCommand
         HostSettings.AddConfiguration(configuration, flags);
         var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
         var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
-        var access = new RedisAccess(options, timeout, TimeProvider.System.GetUtcNow());
+        var access = new RedisAccess(options, timeout, TimeProvider.System);
         if (access.Seeds.Count == 0)
         {
             throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.");

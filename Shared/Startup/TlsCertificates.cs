@@ -129,7 +129,7 @@ public sealed class TlsCertificates(TimeProvider time)
             {
                 return string.Concat(paths.Select(path => Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))));
             }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
             {
                 // Loading reports which file it is.
                 return "";

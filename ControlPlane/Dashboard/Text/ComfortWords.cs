@@ -25,7 +25,7 @@ internal static class ComfortWords
     }
 
     /// <summary>Whether a node neither answers nor reports.</summary>
-    public static bool IsAway(NodeRow node) => node.State is NodeHealth.Dead or NodeHealth.Unknown;
+    public static bool IsAway(NodeRow node) => node.State != NodeHealth.Alive;
 
     /// <summary>"n2 is down"; empty where all are there.</summary>
     public static string Away(IReadOnlyList<NodeRow> nodes) => Names([.. nodes.Where(IsAway)], "is down", "are down");

@@ -67,7 +67,7 @@ internal sealed class DemoCluster : IAsyncDisposable
             await LaunchAsync(Path.Combine(dataFolder, $"valkey-{i + 1}"), ports[i][0], ports[i][1]);
         }
 
-        var access = new RedisAccess(new RedisOptions { Seeds = Seeds }, TimeSpan.FromSeconds(5), time.GetUtcNow());
+        var access = new RedisAccess(new RedisOptions { Seeds = Seeds }, TimeSpan.FromSeconds(5), time);
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100), time);
         var (began, problem) = (time.GetTimestamp(), "its servers did not find each other");
         while (await timer.WaitForNextTickAsync(cancellation) && time.GetElapsedTime(began) < Patience)

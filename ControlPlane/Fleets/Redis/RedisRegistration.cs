@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
@@ -9,7 +10,8 @@ internal static class RedisRegistration
 {
     public static IServiceCollection AddRedisFleet(this IServiceCollection services, RedisOptions options, FleetOptions fleet) => services
         .AddSingleton(options)
-        .AddSingleton(new RedisAccess(options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System.GetUtcNow()))
+        .AddSingleton(provider => new RedisAccess(
+            options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System, provider.GetService<TlsCertificates>()))
         .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySizes>()
         .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())

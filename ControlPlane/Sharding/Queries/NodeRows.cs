@@ -51,7 +51,7 @@ internal static class NodeRows
         var follows = state.Map.Shards.Where(s => s.Replicas.Contains(node.Id) && !leads.Contains(s.Id)).Select(s => s.Id).ToList();
 
         // What a node said last is not what it uses now.
-        var heard = node.HeardAt is not null && node.IsServing;
+        var heard = node.HeardAt is not null && node.Health == NodeHealth.Alive;
         var (capacity, use) = (node.Member.Capacity, heard ? node.Use : new NodeUse(0, 0, 0, 0));
         DimensionUse Use(string name, double used, double whole, IReadOnlyList<double>? perStep) => Dimension(name, heard && whole > 0 ? used / whole : double.NaN, perStep, forecast, comfortZone);
         IReadOnlyList<double>? Course(NodeResource resource) => courses.FirstOrDefault(c => c.Resource == resource)?.PerStep;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -38,6 +39,16 @@ public abstract class FleetContract(FleetHost host)
         Assert.All(state.Map.Shards, shard => Assert.Contains(state.LeaderOf(shard.Id), shard.Replicas));
         Assert.All(state.Map.Shards.SelectMany(s => s.Replicas), node => Assert.NotNull(state.Find(node)));
         Assert.Equal(state.Nodes.Select(n => n.Member.Name).Order(StringComparer.Ordinal), state.Nodes.Select(n => n.Member.Name));
+    }
+
+    [Fact]
+    public async Task A_cluster_with_all_of_its_nodes_has_the_status_ok()
+    {
+        Assert.NotEmpty(Fleet.State.Nodes);
+
+        await Eventually.TrueAsync(
+            "the status is ok", () => Task.FromResult(host.Queries.Summary().Status == ClusterStatus.Ok),
+            () => host.Queries.Summary().StatusReason);
     }
 
     [Fact]

@@ -22,6 +22,8 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
 
     internal IFleet Fleet => app!.Services.GetRequiredService<IFleet>();
 
+    internal IClusterQueries Queries => app!.Services.GetRequiredService<IClusterQueries>();
+
     internal ILoadSink Sink => app!.Services.GetRequiredService<ILoadSink>();
 
     /// <summary>Why this fleet cannot run here; null if it can.</summary>

@@ -12,10 +12,11 @@ internal sealed class RedisAccess
 
     private readonly Dictionary<string, string> map;
     private readonly TlsTrust? trust;
-    private readonly SslStreamCertificateContext? identity;
+    private readonly Func<SslStreamCertificateContext>? identity;
 
+    /// <param name="certificates">Reloads the TLS files; null if they are read only once.</param>
     /// <exception cref="StartupException">An address or a file is wrong.</exception>
-    public RedisAccess(RedisOptions options, TimeSpan timeout, DateTimeOffset now)
+    public RedisAccess(RedisOptions options, TimeSpan timeout, TimeProvider time, TlsCertificates? certificates = null)
     {
         var seeds = Split(options.Seeds).Select(seed =>
             ParseSeed(seed, mayEcho: !options.Seeds.Contains('@', StringComparison.Ordinal))).ToList();
@@ -28,8 +29,11 @@ internal sealed class RedisAccess
         User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
         Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
             : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
-        trust = options.Ca.Length > 0 ? TlsFiles.LoadTrust("--redis-ca", options.Ca) : null;
-        identity = options.Certificate.Length + options.Key.Length > 0 ? LoadIdentity(options, now) : null;
+        certificates ??= new TlsCertificates(time);
+        trust = options.Ca.Length > 0 ? certificates.LoadTrust("--redis-ca", options.Ca) : null;
+        identity = options.Certificate.Length + options.Key.Length == 0 ? null : certificates.Load(
+            "--redis-certificate", [options.Certificate, options.Key], () => LoadIdentity(options, time.GetUtcNow()),
+            context => context.TargetCertificate);
         UsesTls = trust is not null || identity is not null || seeds.Exists(s => s.Tls == true);
     }
 
@@ -60,8 +64,8 @@ internal sealed class RedisAccess
     public SslClientAuthenticationOptions TlsOptions(string host) => new()
     {
         TargetHost = System.Net.IPAddress.TryParse(host, out _) && Seeds.Count > 0 ? Seeds[0].Host : host,
-        ClientCertificateContext = identity,
-        RemoteCertificateValidationCallback = trust is null ? null : (_, certificate, chain, _) => trust.Trusts(certificate, chain),
+        ClientCertificateContext = identity?.Invoke(),
+        RemoteCertificateValidationCallback = trust is null ? null : (_, certificate, chain, _) => trust.Require(certificate, chain),
     };
 
     private static string[] Split(string list) => list.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);

@@ -7,7 +7,7 @@ namespace ShardConsole.NodeAgent.Hosting.Node.Health;
 internal readonly record struct Leadership(GroupId Group, ulong Term, bool HasLeader);
 
 /// <summary>Tells an election from a lost quorum, and counts elections. Time is an argument. Not thread-safe.</summary>
-/// <param name="graceMs">How long a group may be without a leader before that is a problem.</param>
+/// <param name="graceMs">How long a group may be without a leader before that is a problem; three times that at the start.</param>
 internal sealed class LeaderWatch(long graceMs)
 {
     private const int MostNames = 5;
@@ -41,7 +41,9 @@ internal sealed class LeaderWatch(long graceMs)
             groups[group] = (term, hasLeader ? null : since ?? nowMs);
         }
 
-        Leaderless = [.. seen.Select(s => s.Group).Where(group => nowMs - groups[group].LeaderlessSince >= graceMs)];
+        // At a start the other nodes may be starting too.
+        var limitMs = HasStarted ? graceMs : 3 * graceMs;
+        Leaderless = [.. seen.Select(s => s.Group).Where(group => nowMs - groups[group].LeaderlessSince >= limitMs)];
         HasStarted |= seen.All(s => s.HasLeader);
     }
 }

@@ -59,5 +59,5 @@ public sealed class RedisAccessTests
         Assert.Equal("pass word", access.Password);
     }
 
-    private static RedisAccess Read(RedisOptions options) => new(options, TimeSpan.FromSeconds(1), DateTimeOffset.UnixEpoch);
+    private static RedisAccess Read(RedisOptions options) => new(options, TimeSpan.FromSeconds(1), TimeProvider.System);
 }

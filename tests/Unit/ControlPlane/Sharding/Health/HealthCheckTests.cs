@@ -39,12 +39,13 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
-    public void Nodes_that_are_down_lead_nothing()
+    public void Nodes_that_are_down_lead_nothing_and_show_no_old_figures()
     {
         var state = Serving(1, 2).WithDown(1, 2);
 
         Assert.Null(state.ActingMetaLeader);
         Assert.All(NodeRows.Of(state, null, null, 0.7), node => Assert.Empty(node.Leads));
+        Assert.Equal([double.NaN, double.NaN, 0], NodeRows.Of(state, null, null, 0.7).Select(node => node.Dimensions[0].Now));
         Assert.All(ShardRows.Of(state, null, null, 100), shard => Assert.True(shard.Leader.IsNone));
         Assert.All(MemberRows.Of(state, []), member => Assert.Equal((0, false), (member.Leads, member.LeadsMetaGroup)));
         Assert.DoesNotContain(MemberRows.Replicas(state, GroupId.Of(S(1)))!, replica => replica.Role == ReplicaRole.Leader);

@@ -13,9 +13,10 @@ public sealed class LeaderWatchTests
     public void A_node_has_started_once_all_of_its_groups_are_led()
     {
         watch.Observe([new(GroupId.Meta, 4, true), new(Shard, 4, false)], 0);
+        watch.Observe([new(GroupId.Meta, 4, true), new(Shard, 4, false)], 8000);
         Assert.Equal((false, null), (watch.HasStarted, watch.Problem));
 
-        watch.Observe([new(GroupId.Meta, 4, true), new(Shard, 5, true)], 100);
+        watch.Observe([new(GroupId.Meta, 4, true), new(Shard, 5, true)], 8100);
         Assert.True(watch.HasStarted);
     }
 
@@ -33,6 +34,7 @@ public sealed class LeaderWatchTests
     [Fact]
     public void A_group_that_stays_without_a_leader_is_named_until_it_has_one_or_is_gone()
     {
+        watch.Observe([new(GroupId.Meta, 1, true), new(Shard, 1, true)], 0);
         watch.Observe([new(GroupId.Meta, 1, false), new(Shard, 1, false)], 0);
         watch.Observe([new(GroupId.Meta, 1, false), new(Shard, 1, false)], 3000);
         Assert.StartsWith("No leader for meta, s-07: ", watch.Problem?.Detail, StringComparison.Ordinal);
