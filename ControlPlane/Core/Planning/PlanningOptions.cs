@@ -1,5 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
-
 namespace ShardConsole.ControlPlane.Core.Planning;
 
 /// <summary>The planner. Durations are model time unless stated otherwise.</summary>
