@@ -57,7 +57,7 @@ try
     KeyFingerprint.Check(options, key, store.Identity.ClusterId.Length > 0);
     var seen = await TwinCheck.ThrowIfThereIsOneAsync(GossipOptions.From(options, store.Identity.Node, store.Identity.ClusterId, key), GenesisStore.Read(store));
     builder.Services.AddSingleton(LifeMark.Begin(options.Data, seen, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
-    builder.Services.AddSingleton(options).AddSingleton(key).AddSingleton(TimeProvider.System);
+    builder.Services.AddSingleton(options).AddSingleton(key).AddClusterClock();
     builder.Services.AddLoad(options);
     builder.Services.AddClientProtocol();
     builder.Services.AddNode(options, store, key, trust);

@@ -81,6 +81,12 @@ internal enum Invariant
     /// <summary>An operator's control is accepted in exactly the phases in which it is offered.</summary>
     ControlsKeepToPhases,
 
+    /// <summary>No key expires early while a majority of clocks is right.</summary>
+    NoEarlyExpiry,
+
+    /// <summary>No key outlives its expiry while a majority of clocks is right.</summary>
+    NoLateExpiry,
+
     /// <summary>A core raised an alarm for the operator.</summary>
     Alarm,
 }

@@ -116,4 +116,10 @@ internal enum Planted : long
 
     /// <summary>A target serves its copy as soon as that is ready, whatever M decides.</summary>
     ServeWhenReady = 1L << 36,
+
+    /// <summary>A leader stamps entries with its system clock instead of cluster time.</summary>
+    StampBySystemClock = 1L << 44,
+
+    /// <summary>A shard keeps a time that ran ahead, and passes it on with its segments.</summary>
+    ShardTimeStaysAhead = 1L << 45,
 }

@@ -66,6 +66,13 @@ internal sealed class SimNode
 
     /// <summary>Virtual Unix milliseconds as it believes them to be.</summary>
     public long UnixMs => world.UnixMs + WallOffsetMs;
+
+    /// <summary>Its cluster time; null in runs that stamp entries with the system clock.</summary>
+    public SimClock? Time { get; private set; }
+
+    /// <summary>It is up and not paused.</summary>
+    public bool IsRunning => IsUp && world.Now >= pausedUntil;
+
     public CopyBudget Budget { get; private set; } = new(1, 0);
 
     public SimReplica Replica(GroupId group) => group == GroupId.Meta ? Meta : Shards[group.Value - 1];
@@ -81,6 +88,7 @@ internal sealed class SimNode
         life++;
         world.Note(EventKind.Start, Id);
         Budget = new CopyBudget(1_000_000, world.NowMicros);
+        Time = world.Options.Skews ? new SimClock(world, this) : null;
         Store?.Start();
         Meta.Start();
         foreach (var shard in Shards)
@@ -177,6 +185,7 @@ internal sealed class SimNode
             return;
         }
 
+        Time?.Step();
         Meta.Step();
         foreach (var shard in Shards)
         {

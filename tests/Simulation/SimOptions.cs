@@ -13,7 +13,7 @@ internal sealed record SimOptions(int Seed)
     public const int SegmentCount = 64;
 
     /// <summary>Names of the profiles of faults.</summary>
-    public static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store"];
+    public static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store", "skew"];
 
     /// <summary>Nodes, 1 to 9; each leads one shard and holds a replica of every group, or of some where replicas are replaced.</summary>
     public int Nodes { get; init; } = 3;
@@ -47,6 +47,9 @@ internal sealed record SimOptions(int Seed)
 
     /// <summary>Clocks run at different speed, and wall clocks jump.</summary>
     public bool Clocks { get; init; }
+
+    /// <summary>Nodes use cluster time, and <see cref="ClockSkew"/> moves their system clocks in place of <see cref="Clocks"/>.</summary>
+    public bool Skews { get; init; }
 
     /// <summary>Leadership is handed over.</summary>
     public bool Transfers { get; init; }
@@ -129,6 +132,7 @@ internal sealed record SimOptions(int Seed)
         "store" => new SimOptions(seed) { Stores = true, DiskFaults = true, Transfers = true, Expires = true },
         "network" => new SimOptions(seed) { Crashes = false, Flapping = true, Loss = 0.08, Duplicate = 0.08, Transfers = true, Splits = true, SmallMessages = seed % 2 == 0 },
         "clock" => new SimOptions(seed) { Pauses = true, Clocks = true, Transfers = true, Squeezes = true, Expires = true },
+        "skew" => new SimOptions(seed) { Skews = true, Clocks = true, Pauses = true, Transfers = true, Splits = true, Clients = 2 },
         "migration" => new SimOptions(seed) { Transfers = true, MigrationEveryMs = 150, Expires = true, Aims = true },
         "moves" => new SimOptions(seed) { Transfers = true, MigrationEveryMs = 150, Expires = true },
         "connections" => new SimOptions(seed) { ConnectionsEnd = true, Pauses = true, Clocks = true, Transfers = true, Flapping = seed % 2 == 0, Replaces = seed % 3 == 0 },

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
@@ -48,7 +49,8 @@ internal abstract partial class SimReplica(World world, SimNode node, GroupId gr
     public ulong? OpenedBy => hosted.OpenedBy(group);
 
     /// <summary>It leads and has applied an entry of its own term.</summary>
-    public bool Serves => Core is { Role: RaftRole.Leader, CommittedInTerm: true } core && appliedTerm == core.Term;
+    public bool Serves => Core is { Role: RaftRole.Leader, CommittedInTerm: true } core && appliedTerm == core.Term
+        && (Group == GroupId.Meta || Node.Time?.Status != ClockStatus.Unknown);
 
     public bool HoldsLease => Core is { } core && (LeaseClock < LeaseUntil(core) || world.Options.Planted.HasFlag(Planted.ReadWithoutLease));
 

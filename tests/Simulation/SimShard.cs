@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
@@ -13,7 +14,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
     private readonly Dictionary<SegmentId, long> frozenSince = [];
     private readonly Dictionary<SegmentId, SimCommand> unapplied = [];
     private ulong leaderTerm;
-    private long lastTimeMs;
+    private GroupClock clock = new();
 
     public ShardId Shard => shard;
 
@@ -21,8 +22,12 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
 
     public ShardLeaderCore? Leader { get; private set; }
 
+    /// <summary>The time that the next entry gets, Unix milliseconds.</summary>
+    public long TimeMs => clock.Stamp(Machine!.GroupTimeMs, Node.Time?.NowMs ?? Node.UnixMs, Node.Time?.CeilingMs ?? long.MaxValue);
+
     public override void Start()
     {
+        clock = new GroupClock();
         Leader = null;
         Machine = World.NewMachine(World.Options, World.Genesis, shard);
         foreach (var (segment, (state, data, index)) in checkpoints)
@@ -77,10 +82,9 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
 
     public void OnMessage(ShardMessage message) => Leader?.OnMessage(message, World.NowMicros);
 
-    /// <summary>Proposes with the leader's time, which never goes back.</summary>
+    /// <summary>Proposes with the leader's time.</summary>
     public bool ProposeTimed(byte[] entry, Action<bool?>? done = null)
     {
-        lastTimeMs = Math.Max(Math.Max(lastTimeMs, Node.UnixMs), Machine!.GroupTimeMs);
         var head = ShardEntryCodec.Head(entry);
         if (head.Kind == ShardEntryKind.Activate && World.Options.Planted.HasFlag(Planted.ReuseAnEpoch))
         {
@@ -92,7 +96,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
             unapplied[head.Segment] = SimCommand.Decode(ShardEntryCodec.Body(entry));
         }
 
-        ShardEntryCodec.RaiseTime(entry, lastTimeMs);
+        ShardEntryCodec.RaiseTime(entry, TimeMs);
         return Propose(entry, done);
     }
 
@@ -141,6 +145,11 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
 
         if (World.Now % 20 == 0)
         {
+            if (Node.Time is { } time)
+            {
+                clock.Tick(Machine!.GroupTimeMs, time.NowMs, time.CeilingMs, Node.Clock);
+            }
+
             Leader.Tick(World.NowMicros);
             PlantedProposals();
         }

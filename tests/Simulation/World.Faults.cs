@@ -81,7 +81,7 @@ internal sealed partial class World
             node.Pause(Random.Next(20, 900));
         }
 
-        if (Options.Clocks && Random.Next(900) == 0)
+        if (Options.Clocks && !Options.Skews && Random.Next(900) == 0)
         {
             node.WallOffsetMs = Random.Next(-20_000, 20_000);
         }

@@ -33,6 +33,7 @@ internal sealed partial class World : IDisposable
         Keys = [.. FindKeys("k", 10, null)];
         ExpiringKeys = [.. FindKeys("x", 2, [.. Keys.Select(k => k.Segment).Distinct()])];
         Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimClient(this, i))];
+        Skew = options.Skews ? new ClockSkew(this) : null;
     }
 
     public SimOptions Options { get; }
@@ -46,6 +47,7 @@ internal sealed partial class World : IDisposable
     public List<SimNode> Nodes { get; }
     public ClientLedger Ledger { get; } = new();
     public SimClient[] Clients { get; }
+    public ClockSkew? Skew { get; }
     public (string Key, SegmentId Segment)[] Keys { get; }
 
     /// <summary>Keys that expire; in the same segments, of no client.</summary>
@@ -91,6 +93,7 @@ internal sealed partial class World : IDisposable
         {
             Step();
             Disturb();
+            Skew?.Step();
             begun += Random.Next(Options.MigrationEveryMs) == 0 ? BeginMigration() : 0;
             if (Options.Aims)
             {

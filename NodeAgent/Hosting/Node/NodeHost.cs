@@ -40,13 +40,13 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <param name="isOld">The data folder is known to be older than the node's last run.</param>
     public NodeHost(
         NodeOptions options, NodeStore store, ClusterKnowledge knowledge, IMembership membership, PeerHub hub, ILoadRecorder load, ICommandExecutor executor,
-        TimeProvider time, ILogger<NodeHost> log, bool isOld = false)
+        ClusterClock time, ILogger<NodeHost> log, bool isOld = false)
     {
         this.isOld = isOld;
         (this.options, this.store, this.knowledge, this.membership, this.hub, this.log) = (options, store, knowledge, membership, hub, log);
         var loopOptions = new RaftLoopOptions { TickMs = options.TickMs, ElectionTicks = options.ElectionTicks };
         writer = new StoreWriter(store, loopOptions, time);
-        services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes);
+        services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes) { Clock = time };
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
         opener = new GroupOpener(store, Loop, services, store.Identity.Node);
         snapshotSender = new SnapshotSender(hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));

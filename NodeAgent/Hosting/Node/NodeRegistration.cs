@@ -45,7 +45,7 @@ internal static class NodeRegistration
         .AddSingleton<PeerConnectionHandler>()
         .AddSingleton(p => new NodeHost(
             options, store, p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<PeerHub>(),
-            p.GetRequiredService<ILoadRecorder>(), p.GetRequiredService<ICommandExecutor>(), p.GetRequiredService<TimeProvider>(), p.GetRequiredService<ILogger<NodeHost>>(),
+            p.GetRequiredService<ILoadRecorder>(), p.GetRequiredService<ICommandExecutor>(), p.GetRequiredService<ClusterClock>(), p.GetRequiredService<ILogger<NodeHost>>(),
             p.GetRequiredService<LifeMark>().IsOld))
         .AddSingleton<IStatusSource, NodeStatusSource>()
         .AddSingleton<IAdminBackend>(p => new AdminBackend(
@@ -72,6 +72,7 @@ internal static class NodeRegistration
         var replicas = services.GetRequiredService<ReplicaDriver>();
         replicas.Listen();
         services.GetRequiredService<AntiEntropyDriver>().Listen();
+        services.GetRequiredService<ClockDriver>().Listen();
         var host = services.GetRequiredService<NodeHost>();
         host.Replicas = replicas;
         host.Migrations = migrations;

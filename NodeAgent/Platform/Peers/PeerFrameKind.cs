@@ -40,6 +40,12 @@ internal enum PeerFrameKind : byte
 
     /// <summary>Whether it may.</summary>
     FoundingAnswer = 12,
+
+    /// <summary>Requests the receiver's time. A version that does not know a kind skips the frame.</summary>
+    ClockRequest = 20,
+
+    /// <summary>The sender's time.</summary>
+    ClockResponse = 21,
 }
 
 /// <summary>Two connections lead to each peer, so that a heartbeat never waits behind bulk data.</summary>

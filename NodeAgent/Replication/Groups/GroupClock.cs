@@ -1,33 +1,44 @@
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>
-/// The time of a shard's group while it is ahead of this node's clock. A leader whose clock was ahead, if only for a moment, leaves its time in the log; if the group's time stood still
-/// until all clocks have caught up, no key would expire until then. So it goes on, a little slower than real time, until the clock is there. One thread calls <see cref="Tick"/> and <see cref="Raise"/>, any may read.
+/// The lower bound of a shard's time. The previous leader, or a segment's previous owner, may have been slightly ahead of this node; the
+/// shard's time then advances slower than real time until the node's clock has caught up. A time above the ceiling came from a wrong clock
+/// and is ignored. All times are Unix milliseconds. One thread writes; any thread may call <see cref="At"/>.
 /// </summary>
 internal sealed class GroupClock
 {
-    // What expires in ten seconds lasts eleven meanwhile, and an hour is caught up in ten.
+    // While catching up, a TTL of ten seconds lasts eleven.
     private const int Slower = 10;
 
     private long aheadMs;
+    private long stampedMs;
     private long tickedAt;
 
-    /// <summary>The group's time, Unix milliseconds.</summary>
-    /// <param name="seenMs">The latest that was seen in an applied entry.</param>
-    public long At(long seenMs) => Math.Max(seenMs, Volatile.Read(ref aheadMs));
+    /// <summary>The lower bound.</summary>
+    /// <param name="seenMs">The time of the last applied entry.</param>
+    /// <param name="ceilingMs">The latest plausible time.</param>
+    public long At(long seenMs, long ceilingMs) => Math.Max(Plausible(seenMs, ceilingMs), Plausible(Volatile.Read(ref aheadMs), ceilingMs));
 
-    /// <summary>The time is never before this one again: that of another group, whose clients have seen it.</summary>
-    public void Raise(long toMs) => Volatile.Write(ref aheadMs, Math.Max(aheadMs, toMs));
+    /// <summary>Raises the bound to another shard's time, which its clients may have observed.</summary>
+    public void Raise(long toMs, long ceilingMs) => Volatile.Write(ref aheadMs, At(toMs, ceilingMs));
 
-    /// <summary>Time has passed.</summary>
-    /// <param name="seenMs">The latest that was seen in an applied entry, Unix milliseconds.</param>
-    /// <param name="clockMs">What this node's clock says, Unix milliseconds.</param>
-    /// <param name="now">Milliseconds of a clock that nobody sets.</param>
-    public void Tick(long seenMs, long clockMs, long now)
+    /// <summary>Returns the time for a new entry.</summary>
+    public long Stamp(long seenMs, long clockMs, long ceilingMs) =>
+        stampedMs = Math.Max(Math.Max(Plausible(stampedMs, ceilingMs), At(seenMs, ceilingMs)), clockMs);
+
+    /// <summary>Advances the bound while it is ahead of the node's clock.</summary>
+    /// <param name="seenMs">The time of the last applied entry.</param>
+    /// <param name="clockMs">The node's cluster time.</param>
+    /// <param name="ceilingMs">The latest plausible time.</param>
+    /// <param name="now">Monotonic milliseconds.</param>
+    public void Tick(long seenMs, long clockMs, long ceilingMs, long now)
     {
         var passed = now - tickedAt;
-        var goneOn = aheadMs == 0 ? seenMs : Math.Max(seenMs, aheadMs + passed - (passed / Slower));
-        Volatile.Write(ref aheadMs, goneOn > clockMs ? goneOn : 0);
+        var ahead = Plausible(aheadMs, ceilingMs);
+        var advanced = Math.Max(Plausible(seenMs, ceilingMs), ahead == 0 ? 0 : ahead + passed - (passed / Slower));
+        Volatile.Write(ref aheadMs, advanced > clockMs ? advanced : 0);
         tickedAt = now;
     }
+
+    private static long Plausible(long timeMs, long ceilingMs) => timeMs <= ceilingMs ? timeMs : 0;
 }

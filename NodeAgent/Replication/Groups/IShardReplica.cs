@@ -50,7 +50,7 @@ internal interface IShardReplica
     /// <summary>Term in which this replica leads and has applied an entry of its own; 0 when it must not serve.</summary>
     ulong ServingTerm { get; }
 
-    /// <summary>The group's time, Unix milliseconds: the latest that was seen in an applied entry, or later where that is ahead of this node's clock. The leader's time is never before it.</summary>
+    /// <summary>The lower bound of the shard's time, Unix milliseconds: see <see cref="GroupClock"/>.</summary>
     long GroupTimeMs { get; }
 
     /// <summary>True where the lease of this term was valid at a moment. The moment is read after the value was taken, and the reply goes out after that.</summary>

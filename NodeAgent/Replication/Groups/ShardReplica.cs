@@ -1,4 +1,5 @@
 using System.Buffers;
+using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -72,7 +73,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     public ulong ServingTerm => Volatile.Read(ref servingTerm);
 
     /// <inheritdoc/>
-    public long GroupTimeMs => clock.At(machine.GroupTimeMs);
+    public long GroupTimeMs => clock.At(machine.GroupTimeMs, CeilingMs);
 
     /// <inheritdoc/>
     public bool FreshFollower => loop.Now < Volatile.Read(ref freshUntil);
@@ -85,6 +86,11 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
     /// <summary>Takes part in comparisons of replicas; null until it is attached.</summary>
     public IShardChecking? Checking { get; set; }
+
+    // Until cluster time is known, a wrong system clock could expire keys.
+    private bool KnowsTime => services.Clock?.Status != ClockStatus.Unknown;
+
+    private long CeilingMs => services.Clock?.CeilingMs ?? long.MaxValue;
 
     /// <inheritdoc/>
     public bool HoldsLease(ulong term, long timestamp) => term != 0 && Volatile.Read(ref servingTerm) == term && timestamp < Volatile.Read(ref leaseEnd);
@@ -119,9 +125,9 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         Propose(ShardEntryKind.Expire, segment, key, false, waiter);
 
     /// <summary>The group's time is at least this from now on. On the loop's thread.</summary>
-    public void RaiseTime(long toMs) => clock.Raise(toMs);
+    public void RaiseTime(long toMs) => clock.Raise(toMs, CeilingMs);
 
-    /// <summary>Gives an entry the leader's time: never before one that is in the log. On the loop's thread.</summary>
+    /// <summary>Gives an entry the shard's time. On the loop's thread.</summary>
     public void Stamp(Span<byte> entry) => Stamp(entry, services.Time.GetUtcNow().ToUnixTimeMilliseconds());
 
     /// <summary>Makes the entry of a client's write and proposes it. On the loop's thread, whose time is <paramref name="now"/>: entries of one millisecond share one look at the clock.</summary>
@@ -144,7 +150,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     /// <inheritdoc/>
     public override void OnTick(long now)
     {
-        clock.Tick(machine.GroupTimeMs, services.Time.GetUtcNow().ToUnixTimeMilliseconds(), now);
+        clock.Tick(machine.GroupTimeMs, services.Time.GetUtcNow().ToUnixTimeMilliseconds(), CeilingMs, now);
         ExpireActively();
         MaybeReturnLeadership(now);
         checkpoints.Tick();
@@ -191,7 +197,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     /// <inheritdoc/>
     protected override void OnStepped(long now)
     {
-        var serving = IsServing ? Core.Term : 0;
+        var serving = IsServing && KnowsTime ? Core.Term : 0;
         var known = KnownLeader;
         var changed = serving != servingTerm || known != leader;
         if (serving == 0)
@@ -211,7 +217,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
         Volatile.Write(ref servingTerm, serving);
         Volatile.Write(ref leader, known);
-        Volatile.Write(ref freshUntil, Core.HeardAt is { } heard && Applied >= Core.HeardCommit ? heard + services.Options.FollowerStalenessMs : 0);
+        Volatile.Write(ref freshUntil, KnowsTime && Core.HeardAt is { } heard && Applied >= Core.HeardCommit ? heard + services.Options.FollowerStalenessMs : 0);
         NoteFollowing(now);
         if (changed)
         {
@@ -243,7 +249,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
     private void Stamp(Span<byte> entry, long utcMs)
     {
-        lastStampMs = Math.Max(Math.Max(lastStampMs, GroupTimeMs), utcMs);
+        lastStampMs = clock.Stamp(machine.GroupTimeMs, utcMs, CeilingMs);
         ShardEntryCodec.RaiseTime(entry, lastStampMs);
     }
 

@@ -7,4 +7,8 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// <summary>What all shard replicas of the node share.</summary>
 /// <param name="MaxMemoryBytes">Memory of keys and values beyond which writes that may add data are refused; 0: no limit.</param>
 internal sealed record ShardServices(
-    RaftLoopOptions Options, ClusterKnowledge Knowledge, NodeStore Store, StoreWriter Writer, ILoadRecorder Load, ICommandExecutor Executor, TimeProvider Time, long MaxMemoryBytes);
+    RaftLoopOptions Options, ClusterKnowledge Knowledge, NodeStore Store, StoreWriter Writer, ILoadRecorder Load, ICommandExecutor Executor, TimeProvider Time, long MaxMemoryBytes)
+{
+    /// <summary>Says how far <see cref="Time"/> can be trusted. Null: without limit.</summary>
+    public ClusterClock? Clock { get; init; }
+}

@@ -35,6 +35,9 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     /// <summary>By which its next process gets the cluster key; empty: it has it.</summary>
     public string JoinToken { get; set; } = "";
 
+    /// <summary>Extra environment variables for its next process.</summary>
+    public Dictionary<string, string> Variables { get; } = [];
+
     /// <summary>Port on which its peers call.</summary>
     public int PeerPort => ports[1];
 
@@ -79,6 +82,11 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
         };
         start.Environment["SHARDCONSOLE_FAILPOINT"] = failpoint;
         start.Environment["SHARDCONSOLE_JOIN_TOKEN"] = JoinToken;
+        foreach (var (variable, value) in Variables)
+        {
+            start.Environment[variable] = value;
+        }
+
         if (SystemGroup is { } group)
         {
             // It becomes the node: the process id stays.

@@ -29,7 +29,7 @@ public sealed class LayerTests
             "Store", "Store.Failpoints",
             "Membership",
             "Load",
-            "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy",
+            "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy", "Coordination.Clocks",
             "Replication.Groups", "Replication.Drivers",
             "Redis.ClientSockets", "Redis.Resp", "Redis.Routing", "Redis.Commands", "Redis.Clients",
             "Hosting.Admin", "Hosting.Inspection", "Hosting.Node",

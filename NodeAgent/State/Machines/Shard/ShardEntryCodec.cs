@@ -35,6 +35,9 @@ internal static class ShardEntryCodec
     /// <summary>Deletion of a key that was met expired.</summary>
     public static byte[] Expire(SegmentId segment, ReadOnlySpan<byte> key) => Build(ShardEntryKind.Expire, segment, key);
 
+    /// <summary>An entry that only records the leader's time. It is the expiry of the empty key, which every version can apply.</summary>
+    public static byte[] TimeMark() => Expire(default, []);
+
     /// <summary>Clears all of the segments or none.</summary>
     public static byte[] Flush(IReadOnlyList<SegmentId> segments)
     {

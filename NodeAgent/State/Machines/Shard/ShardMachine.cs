@@ -60,7 +60,7 @@ internal sealed partial class ShardMachine
     /// <summary>Index of the last entry that was handed to <see cref="Apply"/>. While the log is replayed, segments may stand later.</summary>
     public ulong AppliedIndex { get; private set; }
 
-    /// <summary>Latest time in an applied entry, Unix milliseconds. A leader gives no entry an earlier one: see <see cref="ShardEntryCodec.RaiseTime"/>.</summary>
+    /// <summary>Time of the last applied entry, Unix milliseconds. It goes back only when a leader corrects a time that ran ahead.</summary>
     public long GroupTimeMs { get; private set; }
 
     public SegmentReplica Segment(SegmentId id) => segments[id.Value];
@@ -189,7 +189,7 @@ internal sealed partial class ShardMachine
         }
 
         var head = ShardEntryCodec.Head(data);
-        GroupTimeMs = Math.Max(GroupTimeMs, head.TimeMs);
+        GroupTimeMs = head.TimeMs;
         if (head.Kind == ShardEntryKind.Flush)
         {
             return ApplyFlush(entry, reply);
