@@ -124,13 +124,16 @@ internal sealed partial class NodeStore
     }
 
     /// <summary>Sets the connection up and answers the format version, 0 for a store that is not finished.</summary>
-    private static int Configure(StoreDatabase database, StoreOptions options)
+    internal static int Configure(StoreDatabase database, StoreOptions options)
     {
         // Exclusive before the first access: the index of the write-ahead log is then in this process's memory, and a second process is refused.
         database.Execute("PRAGMA locking_mode = EXCLUSIVE");
         database.Execute($"PRAGMA page_size = {options.PageSizeBytes}");
         database.Execute($"PRAGMA cache_size = -{options.CacheBytes / 1024}");
         database.Execute("PRAGMA synchronous = FULL");
+
+        // On macOS, a plain fsync leaves data in the drive's cache.
+        database.Execute("PRAGMA fullfsync = ON");
         database.Execute("PRAGMA temp_store = MEMORY");
         database.Execute("PRAGMA cell_size_check = ON");
         if (database.Execute("PRAGMA application_id") == "0")

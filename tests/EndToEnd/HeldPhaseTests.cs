@@ -54,17 +54,19 @@ public sealed class HeldPhaseTests
         await RefusedAsync(cluster, held, "too-late", "pause", "resume", "finish");
         await RefusedAsync(cluster, held, "not-retained", "rollback");
 
-        // The segment is closed: held, then answered as not executed. All others are served.
-        var key = move.Keys(1, "c").Single();
-        await Eventually.TrueAsync("the segment is closed", async () =>
-        {
-            using var client = await RespConnection.OpenAsync((await cluster.LeaderOfAsync(move.From)).ClientPort);
-            return (await client.ExecuteAsync("SET", key, "0")).ToString().StartsWith("-TRYAGAIN", StringComparison.Ordinal);
-        }, () => cluster.Output);
+        // The segment is closed: its commands are held until the abort. All others are served.
+        var source = await cluster.LeaderOfAsync(move.From);
+        await Eventually.TrueAsync(
+            "the segment is closed",
+            async () => await cluster.Admin.MetricAsync(source, "shardconsole_segments{state=\"frozen\"}") == 1,
+            () => cluster.Output);
+        using var client = await RespConnection.OpenAsync(source.ClientPort, Eventually.Guard);
+        var write = client.ExecuteAsync("SET", move.Keys(1, "h").Single(), "0");
 
         await writer.WaitForMoreAsync(50);
         Assert.Equal(MigrationPhase.CuttingOver, (await cluster.Admin.FindMigrationAsync(held))!.Phase);
         await AcceptedAsync(cluster, held, "cancel");
+        Assert.Matches(@"^(\+OK|-MOVED|-CLUSTERDOWN|-UNKNOWN)", (await write).ToString());
         Assert.Equal(MigrationPhase.Aborted, (await cluster.WaitForMigrationAsync(held, "ends", m => m.Phase.IsEnded())).Phase);
         Assert.Equal(move.From, (await cluster.MapAsync()).OwnerOf(move.Segment));
         await RefusedAsync(cluster, held, "too-late", "pause", "resume", "cancel", "rollback", "finish");

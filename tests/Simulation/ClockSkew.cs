@@ -81,7 +81,9 @@ internal sealed class ClockSkew(World world)
             // The value is the true expiry time; 0 marks a key written while most clocks were wrong.
             var ttlMs = world.Random.Next(100, 4000);
             var due = (isChecking ? world.UnixMs + ttlMs : 0).ToString(CultureInfo.InvariantCulture);
-            leader.ProposeTimed(ShardEntryCodec.Command(segment, new SimCommand(key, due, false, leader.TimeMs + ttlMs).Encode()));
+            var isAbsolute = isChecking && world.Random.Next(2) == 0;
+            var command = new SimCommand(key, due, false, (isAbsolute ? world.UnixMs : leader.TimeMs) + ttlMs);
+            leader.ProposeTimed(ShardEntryCodec.Command(segment, command.Encode()));
             return;
         }
 

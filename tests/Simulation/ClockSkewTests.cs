@@ -8,7 +8,7 @@ public sealed class ClockSkewTests
     [InlineData(3, 3)] // All clocks start a day ahead.
     public void Keys_expire_on_time_while_a_minority_of_clocks_jumps(int seed, int nodes)
     {
-        using var world = new World(SimOptions.Of("skew", seed)! with { Nodes = nodes });
+        using var world = new World(SimOptions.Of("skew", seed)! with { Nodes = nodes, DisturbedMs = seed % 3 == 0 ? 12_000 : 6000 });
 
         world.Run();
 

@@ -7,6 +7,7 @@ public sealed class PlantedBugTests
     {
         [Planted.RestartedVoterInsideALease] = 90, [Planted.CommitOfOlderTerm] = 44, [Planted.TornTransactionKept] = 16,
         [Planted.ReopenedReplicaVotes] = 141, [Planted.RepairUnderWrites] = 28, [Planted.ServeWhenReady] = 526,
+        [Planted.ShardTimeStaysAhead] = 3,
     };
 
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Select(b => b.Bug.ToString())];

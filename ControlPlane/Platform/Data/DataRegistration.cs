@@ -42,7 +42,8 @@ internal static class DataRegistration
 
     /// <summary>Chooses SQLite at <paramref name="path"/>.</summary>
     public static void Configure(DbContextOptionsBuilder options, string path) =>
-        options.UseSqlite(new SqliteConnectionStringBuilder { DataSource = path, DefaultTimeout = BusySeconds }.ToString());
+        options.UseSqlite(new SqliteConnectionStringBuilder { DataSource = path, DefaultTimeout = BusySeconds }.ToString())
+            .AddInterceptors(FullSyncInterceptor.Instance);
 
     /// <summary>Lets the tool that writes migrations make a context.</summary>
     internal sealed class DesignTimeFactory : IDesignTimeDbContextFactory<ControlPlaneDb>

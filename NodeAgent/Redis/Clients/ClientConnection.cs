@@ -261,7 +261,8 @@ internal sealed class ClientConnection
                 await ring.WhenRoomAsync();
                 break;
             case ClientStep.Hold:
-                client.HoldEnded = !await hold.WaitAsync(pending.Change);
+                client.HoldEnded = !await hold.WaitAsync(pending.Change, client.AwaitsOwner);
+                client.AwaitsOwner = false;
                 break;
             case ClientStep.Confirm:
                 await ConfirmAsync();
@@ -340,7 +341,7 @@ internal sealed class ClientConnection
         }
         else
         {
-            client.HoldEnded = !await hold.WaitAsync(pending.Change);
+            client.HoldEnded = !await hold.WaitAsync(pending.Change, awaitsOwner: outcome == ProposalOutcome.NotOwned);
         }
     }
 

@@ -136,6 +136,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
                 case RouteKind.Answer:
                     return AnswerError(route.Error!);
                 case RouteKind.Hold:
+                    client.AwaitsOwner = route.AwaitsOwner;
                     return ClientStep.Hold;
                 default:
                     verdict = TryRead(route, spec, args);
@@ -173,6 +174,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
                 pending.Change = services.View.NextChange;
                 return ClientStep.Expire;
             default:
+                client.AwaitsOwner = true;
                 return client.HoldEnded ? AnswerError(Replies.TryAgain) : ClientStep.Hold;
         }
     }
@@ -284,6 +286,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
 
         if (route.Kind == RouteKind.Hold)
         {
+            client.AwaitsOwner = route.AwaitsOwner;
             return ClientStep.Hold;
         }
 
@@ -307,6 +310,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         }
 
         mayBeBusy = true;
+        slot.ExtraBytes = prepares.ExtraBytes;
         Sample(spec, args, route);
         lastTicks = services.Clock.GetTimestamp();
         slot.CpuTicks = ProcessorTime.Of(lastTicks - startedAt) + overheadTicks;

@@ -291,7 +291,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
                     route.Replica!.Propose(slot.Segment, slot.Command, slot.Spec.Has(CommandFlags.DenyOom), slot);
                     return null;
                 case RouteKind.Hold:
-                    holdEnded = !await hold.WaitAsync(change);
+                    holdEnded = !await hold.WaitAsync(change, route.AwaitsOwner);
                     break;
                 default:
                     return route.Error ?? Replies.TryAgain;

@@ -57,6 +57,9 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services) : IProp
     /// <inheritdoc/>
     public int Protocol { get; private set; }
 
+    /// <inheritdoc/>
+    public long ExtraBytes { get; set; }
+
     private int BytesIn { get; set; }
 
     private long StartedAt { get; set; }

@@ -15,6 +15,9 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     /// <summary>Whether the time of holding is over: the command must answer now.</summary>
     public bool HoldEnded { get; set; }
 
+    /// <summary>Of the hold that the command has just asked for: see <see cref="HoldTimer.WaitAsync"/>.</summary>
+    public bool AwaitsOwner { get; set; }
+
     /// <summary>Whether the command runs on a worker of its own, where it holds up nobody.</summary>
     public bool IsOffloaded { get; set; }
 

@@ -11,8 +11,6 @@ namespace ShardConsole.NodeAgent.Redis.Commands;
 /// </summary>
 internal static class KeyspaceFlush
 {
-    private const string LeadsNothing = "READONLY You can't write against a read only replica.";
-
     /// <summary>Null when all is cleared; else the error, which says whether some of it was.</summary>
     public static async Task<string?> RunAsync(ClientServices services)
     {
@@ -33,7 +31,7 @@ internal static class KeyspaceFlush
             return Replies.LeaderChanged;
         }
 
-        return shards.Leading.Count == 0 ? LeadsNothing : await FlushAsync(view, shards.Leading.Select(l => l.Replica), hold);
+        return await FlushAsync(view, shards.Leading.Select(l => l.Replica), hold);
     }
 
     /// <summary>Null: the time of holding is over, and nobody is known to lead some shard with a replica here.</summary>
@@ -96,7 +94,7 @@ internal static class KeyspaceFlush
                 outcome = await waiter.Outcome;
             }
 
-            if (outcome != ProposalOutcome.NotOwned || !await hold.WaitAsync(change))
+            if (outcome != ProposalOutcome.NotOwned || !await hold.WaitAsync(change, awaitsOwner: true))
             {
                 return outcome;
             }

@@ -89,6 +89,7 @@ internal static class LedSegments
         answered = client.HoldEnded;
         if (!answered)
         {
+            client.AwaitsOwner = error == Replies.TryAgain;
             return NodeVerdict.Hold;
         }
 

@@ -18,6 +18,9 @@ internal sealed class PrepareContext(TimeProvider clock, int maxValueBytes)
     /// <summary>Whether the reply may be as large as a value: set by the command's own check, or by its flags.</summary>
     public bool RepliesLarge { get; set; }
 
+    /// <summary>The most memory that the command may take beyond its own size. Set by commands that pad or copy values.</summary>
+    public long ExtraBytes { get; set; }
+
     /// <summary>The leader's time, Unix milliseconds, never before the group's.</summary>
     public long NowMs => nowMs != 0 ? nowMs : nowMs = Math.Max(groupTimeMs, clock.GetUtcNow().ToUnixTimeMilliseconds());
 
@@ -39,6 +42,7 @@ internal sealed class PrepareContext(TimeProvider clock, int maxValueBytes)
     {
         this.groupTimeMs = groupTimeMs;
         nowMs = 0;
+        ExtraBytes = 0;
         RepliesLarge = spec.Has(CommandFlags.LargeReply);
         encoder.Clear();
         if (spec.Prepare is not null && !spec.Prepare(this, args, reply))

@@ -20,7 +20,7 @@ internal sealed class ClientProtocolOptions
     /// <summary>Password of the default user; empty: none is asked.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary>How long a command is held while its segment changes its owner or its shard elects, milliseconds, 0 .. 10,000; then TRYAGAIN or CLUSTERDOWN.</summary>
+    /// <summary>How long a command is held while its shard elects, milliseconds, 0 .. 10,000. A cut-over holds it longer, unless this is 0.</summary>
     public int HoldMs { get; set; } = 200;
 
     /// <summary>

@@ -9,17 +9,13 @@ internal readonly record struct SlotRange(int Start, int End);
 
 /// <summary>A node as Redis Cluster clients are told of it.</summary>
 /// <param name="Member">The node.</param>
-/// <param name="Master">Itself where it is announced as a master; else the node whose copies it is announced to hold.</param>
 /// <param name="IsAlive">Whether gossip holds it for reachable.</param>
-/// <param name="Ranges">What it leads, ascending; empty for a replica.</param>
-internal sealed record AnnouncedNode(Member Member, NodeId Master, bool IsAlive, ImmutableArray<SlotRange> Ranges)
-{
-    public bool IsMaster => Master == Member.Id;
-}
+/// <param name="Ranges">What it leads, ascending; may be empty.</param>
+internal sealed record AnnouncedNode(Member Member, bool IsAlive, ImmutableArray<SlotRange> Ranges);
 
 /// <summary>
-/// The cluster in Redis's terms, made once per answer from one map, so that CLUSTER SLOTS, SHARDS and NODES agree. A node that leads anything is a master and nothing
-/// else, because clients keep one role per address; a node that leads nothing is a replica of the one master with which it shares most shards.
+/// The cluster in Redis's terms, made once per answer from one map, so that CLUSTER SLOTS, SHARDS and NODES agree. Every node is a master,
+/// with or without slots: any node may lead a shard at any moment, and clients that cached a replica role refuse to write to it.
 /// </summary>
 internal sealed class ClusterTopology
 {
@@ -39,10 +35,6 @@ internal sealed class ClusterTopology
     /// <summary>Ranges of slots with a known leader, ascending; neighbours have different leaders or a gap between them.</summary>
     public ImmutableArray<(SlotRange Range, NodeId Leader)> Ranges { get; }
 
-    /// <summary>The nodes announced for a master: itself, then its replicas by name.</summary>
-    public IEnumerable<AnnouncedNode> Group(NodeId master) =>
-        Nodes.Where(n => n.Master == master).OrderBy(n => n.IsMaster ? 0 : 1);
-
     public static ClusterTopology Of(INodeView view)
     {
         var map = view.Map;
@@ -50,7 +42,7 @@ internal sealed class ClusterTopology
         var leaders = map.Shards.ToDictionary(s => s.Id, s => view.LeaderOf(s.Id) is var leader && members.ContainsKey(leader) ? leader : default);
         var ranges = Merge(map, leaders);
         var nodes = members.Values.OrderBy(m => m.Name, StringComparer.Ordinal).ThenBy(m => m.Id).Select(member => new AnnouncedNode(
-            member, MasterOf(member.Id, map, leaders), member.Id == view.Self || view.IsAlive(member.Id),
+            member, member.Id == view.Self || view.IsAlive(member.Id),
             [.. ranges.Where(r => r.Leader == member.Id).Select(r => r.Range)]));
         return new ClusterTopology(map.Epoch, [.. nodes], ranges);
     }
@@ -79,17 +71,5 @@ internal sealed class ClusterTopology
         }
 
         return ranges.ToImmutable();
-    }
-
-    private static NodeId MasterOf(NodeId node, ShardMap map, Dictionary<ShardId, NodeId> leaders)
-    {
-        if (leaders.ContainsValue(node))
-        {
-            return node;
-        }
-
-        var shared = map.Shards.Where(s => s.Replicas.Contains(node)).Select(s => leaders[s.Id]).Where(l => !l.IsNone)
-            .GroupBy(l => l).OrderByDescending(g => g.Count()).ThenBy(g => g.Key).FirstOrDefault();
-        return shared?.Key ?? node;
     }
 }

@@ -27,6 +27,11 @@ internal enum RouteKind : byte
 /// <param name="Error">The answer, where there is one.</param>
 internal readonly record struct CommandRoute(RouteKind Kind, SegmentId Segment, IShardReplica? Replica, ulong Term, string? Error)
 {
+    /// <summary>Of a hold: a cut-over or a new leader on this node is about to decide, so the command may wait longer.</summary>
+    public bool AwaitsOwner { get; init; }
+
+    public static CommandRoute AwaitOwner(SegmentId segment) => Hold(segment) with { AwaitsOwner = true };
+
     public static CommandRoute Serve(SegmentId segment, IShardReplica replica, ulong term) => new(RouteKind.Serve, segment, replica, term, null);
 
     public static CommandRoute ServeStale(SegmentId segment, IShardReplica replica) => new(RouteKind.ServeStale, segment, replica, 0, null);

@@ -91,7 +91,7 @@ internal sealed class CommandRouter(INodeView view)
                 }
 
                 // Frozen: the owner is being decided. Absent, Importing, Retained: this group does not know yet what the map already says.
-                return holdEnded ? CommandRoute.Answer(segment, Replies.TryAgain) : CommandRoute.Hold(segment);
+                return holdEnded ? CommandRoute.Answer(segment, Replies.TryAgain) : CommandRoute.AwaitOwner(segment);
             }
 
             if (mayBeStale && here.FreshFollower && StateOf(here, segment).State == SegmentState.Owned)
@@ -112,7 +112,9 @@ internal sealed class CommandRouter(INodeView view)
         }
 
         // No leader is known, it is dead, or it is this node, which has not applied an entry of its own term yet. An election will settle it.
-        return holdEnded ? CommandRoute.Answer(segment, Replies.NoLeader) : CommandRoute.Hold(segment);
+        return holdEnded ? CommandRoute.Answer(segment, Replies.NoLeader)
+            : leader == view.Self && view.Replica(owner)?.Leader == leader ? CommandRoute.AwaitOwner(segment)
+            : CommandRoute.Hold(segment);
     }
 
     private static bool IsServed(IShardReplica replica, SegmentId segment)

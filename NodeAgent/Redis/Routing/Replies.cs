@@ -10,7 +10,6 @@ namespace ShardConsole.NodeAgent.Redis.Routing;
 /// <item><term>MOVED</term><description>Certainly not executed: another node leads the slot's segment.</description></item>
 /// <item><term>TRYAGAIN</term><description>Certainly not executed: the segment is changing its owner, the group's queue is full, or not every node has said yet that it knows the command; send it again.</description></item>
 /// <item><term>CLUSTERDOWN</term><description>Certainly not executed: there is no map, or nobody is known to lead; for FLUSHALL also: a shard changed its leader a moment ago.</description></item>
-/// <item><term>READONLY</term><description>Certainly not executed: FLUSHALL at a node that leads nothing.</description></item>
 /// <item><term>CROSSSLOT, ERR, WRONGTYPE, NOAUTH, WRONGPASS, NOPROTO</term><description>Certainly not executed: the command itself is wrong, or not allowed.</description></item>
 /// <item><term>OOM</term><description>Certainly not executed: the memory limit is reached.</description></item>
 /// <item><term>MISCONF</term><description>Certainly not executed: the node's disk is full or failed; reads go on.</description></item>

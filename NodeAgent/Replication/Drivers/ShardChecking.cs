@@ -17,7 +17,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
     private const int TakeOverMs = 60_000;
 
     private readonly AntiEntropyReplicaCore pictures = new(replica.Id);
-    private readonly List<ILoopProposal> held = [];
+    private readonly List<ShardProposal> held = [];
     private AntiEntropyLeaderCore? core;
     private OrphanCore? orphans;
     private long takeOverUntil;
@@ -34,7 +34,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
     public bool IsBusy => core is not null && (core.Step != CheckStep.Idle || core.NextAtMs == 0);
 
     /// <inheritdoc/>
-    public bool TryHold(ILoopProposal proposal, ShardEntryKind kind, SegmentId segment)
+    public bool TryHold(ShardProposal proposal, ShardEntryKind kind, SegmentId segment)
     {
         if (core?.Held is not { } waiting || (kind != ShardEntryKind.Flush && segment != waiting) || held.Count >= driver.Options.MaxHeldWrites)
         {
@@ -222,7 +222,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
         held.Clear();
         foreach (var proposal in waiting)
         {
-            proposal.Begin(now);
+            proposal.Propose(now);
         }
     }
 

@@ -48,6 +48,9 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
     public int CommandLevel => known.State?.CommandLevel ?? 1;
 
     /// <inheritdoc/>
+    public int CutOverLimitMs => (known.State?.Limits ?? MigrationLimits.Default).CutOverLimitMs;
+
+    /// <inheritdoc/>
     public Task NextChange => change.Task;
 
     /// <inheritdoc/>

@@ -35,6 +35,9 @@ internal interface INodeView
     /// <summary>Commands up to this level are known to all members: see <see cref="CommandSpec.Level"/>.</summary>
     int CommandLevel { get; }
 
+    /// <summary>The time after which the meta group aborts a cut-over, milliseconds.</summary>
+    int CutOverLimitMs { get; }
+
     /// <summary>Round-trip figures to peers for CLUSTER LINKS: node, sent and received bytes, connected since (Unix ms).</summary>
     IReadOnlyList<(NodeId Node, long SendBufferBytes, long ConnectedSinceMs)> Links { get; }
 

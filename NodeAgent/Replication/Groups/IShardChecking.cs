@@ -14,7 +14,7 @@ internal interface IShardChecking
     bool IsBusy { get; }
 
     /// <summary>Keeps a client's write back where its segment is held; it is begun again when that is over. False: propose it.</summary>
-    bool TryHold(ILoopProposal proposal, ShardEntryKind kind, SegmentId segment);
+    bool TryHold(ShardProposal proposal, ShardEntryKind kind, SegmentId segment);
 
     /// <summary>The replica serves in this term from now on; 0: it no longer does.</summary>
     void OnTerm(ulong servingTerm, long now);

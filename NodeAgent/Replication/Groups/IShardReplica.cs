@@ -34,6 +34,9 @@ internal interface IProposalWaiter
     /// <summary>RESP version in which the reply is written, 2 or 3.</summary>
     int Protocol { get; }
 
+    /// <summary>The most memory that the command may take beyond its own size, in bytes.</summary>
+    long ExtraBytes => 0;
+
     /// <param name="outcome">How it ended.</param>
     /// <param name="reply">The command's RESP reply when applied; valid during the call only.</param>
     void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply);

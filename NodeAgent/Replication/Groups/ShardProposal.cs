@@ -8,15 +8,31 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, IProposalWaiter waiter)
     : ILoopProposal, IEntryWaiter
 {
+    private MemoryBudget? reservedIn;
+
     /// <summary>RESP version of the reply.</summary>
     public int Protocol => waiter.Protocol;
 
+    /// <summary>Memory that is reserved while the write is in flight; 0 if the memory limit does not apply to it.</summary>
+    public long GrowthBytes { get; init; }
+
     /// <inheritdoc/>
-    public void Begin(long now)
+    public void Begin(long now) => replica.Admission.Submit(this, now);
+
+    /// <summary>The memory limit allows the write: reserves its memory and proposes it.</summary>
+    public void Admit(MemoryBudget memory, long now)
+    {
+        memory.Reserve(GrowthBytes);
+        reservedIn = memory;
+        Propose(now);
+    }
+
+    /// <summary>Proposes an admitted write, unless a repair or a leader transfer holds it back; they call this again.</summary>
+    public void Propose(long now)
     {
         if (!replica.IsServing)
         {
-            waiter.Complete(ProposalOutcome.NotLeader, default);
+            Fail(ProposalOutcome.NotLeader);
             return;
         }
 
@@ -32,7 +48,7 @@ internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, S
 
         if (!replica.TryPropose(kind, segment, body.Span, this, now))
         {
-            waiter.Complete(ProposalOutcome.Busy, default);
+            Fail(ProposalOutcome.Busy);
         }
     }
 
@@ -41,11 +57,20 @@ internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, S
 
     /// <summary>The entry was applied.</summary>
     public void Applied(bool executed, ArrayBufferWriter<byte> reply) =>
-        waiter.Complete(executed ? ProposalOutcome.Applied : ProposalOutcome.NotOwned, reply.WrittenSpan);
+        Complete(executed ? ProposalOutcome.Applied : ProposalOutcome.NotOwned, reply.WrittenSpan);
 
     /// <inheritdoc/>
-    public void Lost() => waiter.Complete(ProposalOutcome.Unknown, default);
+    public void Lost() => Fail(ProposalOutcome.Unknown);
 
     /// <inheritdoc/>
-    public void Overwritten() => waiter.Complete(ProposalOutcome.NotLeader, default);
+    public void Overwritten() => Fail(ProposalOutcome.NotLeader);
+
+    /// <summary>Ends the write without a reply of its command.</summary>
+    public void Fail(ProposalOutcome outcome) => Complete(outcome, default);
+
+    private void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
+    {
+        reservedIn?.Release(GrowthBytes);
+        waiter.Complete(outcome, reply);
+    }
 }

@@ -40,7 +40,7 @@ internal sealed partial class ShardReplica
         heldBack.Clear();
         foreach (var proposal in waiting)
         {
-            proposal.Begin(now);
+            proposal.Propose(now);
         }
     }
 
@@ -49,6 +49,7 @@ internal sealed partial class ShardReplica
     {
         heldBack.ForEach(p => p.Overwritten());
         heldBack.Clear();
+        Admission.RefuseAll();
     }
 
     private void MaybeReturnLeadership(long now)

@@ -3,7 +3,6 @@ using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
-using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
 using ShardConsole.Shared.Cluster;
@@ -58,6 +57,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         gates = [.. machine.Segments.Select(_ => new Lock())];
         checkpoints = new CheckpointRound(this, loop, services);
         fetcher = new LogFetcher(this, loop, services.Store, services.Options);
+        Admission = new WriteAdmission(services.Memory, services.Options.MaxWaitingPerGroup);
     }
 
     /// <inheritdoc/>
@@ -80,6 +80,9 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
     /// <inheritdoc/>
     public TimeSpan? Following => loop.Now is var now && now < Volatile.Read(ref heardUntil) ? TimeSpan.FromMilliseconds(now - Volatile.Read(ref followingSince)) : null;
+
+    /// <summary>Clients' writes pass through it first.</summary>
+    public WriteAdmission Admission { get; }
 
     /// <summary>Does what a leader owes to migrations; null on replicas of a node without them.</summary>
     public IShardLeading? Leading { get; set; }
@@ -230,6 +233,12 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         Leading?.OnStepped(now);
         Checking?.OnStepped(now);
         BeginHeldBack(now);
+        if (serving == 0)
+        {
+            Admission.RefuseAll();
+        }
+
+        Admission.Resume(now);
     }
 
     private void NoteFollowing(long now)
@@ -263,13 +272,10 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         {
             waiter.Complete(ProposalOutcome.StorageFailed, default);
         }
-        else if (mayAddData && services.MaxMemoryBytes > 0 && NativeArena.Shared.BytesInUse > services.MaxMemoryBytes)
-        {
-            waiter.Complete(ProposalOutcome.OutOfMemory, default);
-        }
         else
         {
-            loop.Propose(new ShardProposal(this, kind, segment, body, waiter));
+            var growthBytes = mayAddData ? services.Memory.Estimate(body.Length, waiter.ExtraBytes) : 0;
+            loop.Propose(new ShardProposal(this, kind, segment, body, waiter) { GrowthBytes = growthBytes });
         }
     }
 

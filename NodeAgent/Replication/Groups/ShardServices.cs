@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
@@ -11,4 +12,7 @@ internal sealed record ShardServices(
 {
     /// <summary>Says how far <see cref="Time"/> can be trusted. Null: without limit.</summary>
     public ClusterClock? Clock { get; init; }
+
+    /// <summary>Enforces <see cref="MaxMemoryBytes"/>.</summary>
+    public MemoryBudget Memory { get; init; } = new(MaxMemoryBytes, static () => NativeArena.Shared.BytesInUse);
 }

@@ -58,9 +58,11 @@ internal sealed class BitFieldCommands : ICommandFamily
         if (error is not null)
         {
             reply.Error(error);
+            return false;
         }
 
-        return error is null;
+        context.ExtraBytes = steps.Where(s => s.Action != BitFieldAction.Get).Select(s => s.LastByte).DefaultIfEmpty().Max();
+        return true;
     }
 
     private static void Change(WriteContext context, CommandArgs args, RespWriter reply)

@@ -29,6 +29,7 @@ internal sealed class BitWriteCommands : ICommandFamily
         var error = !RespNumber.TryParseInteger(args[2], out var offset) || offset < 0 || offset >> 3 >= context.MaxValueBytes ? BitReadCommands.BadOffset
             : !args[3].SequenceEqual("0"u8) && !args[3].SequenceEqual("1"u8) ? "ERR bit is not an integer or out of range"
             : null;
+        context.ExtraBytes = offset >> 3;
         if (error is not null)
         {
             reply.Error(error);
@@ -57,6 +58,7 @@ internal sealed class BitWriteCommands : ICommandFamily
         var error = args.Is(1, "NOT"u8) ? args.Count > 4 ? "ERR BITOP NOT must be called with a single source key." : null
             : args.Is(1, "AND"u8) || args.Is(1, "OR"u8) || args.Is(1, "XOR"u8) ? null
             : Errors.Syntax;
+        context.ExtraBytes = context.MaxValueBytes;
         if (error is not null)
         {
             reply.Error(error);

@@ -48,6 +48,7 @@ internal sealed class RenameCommands : ICommandFamily
 
     private static bool PrepareCopy(PrepareContext context, CommandArgs args, RespWriter reply)
     {
+        context.ExtraBytes = context.MaxValueBytes;
         var error = ReadOptions(args, out _);
         if (error is not null)
         {

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Resp;
-using ShardConsole.NodeAgent.Redis.Routing;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
@@ -111,8 +110,6 @@ internal sealed class AuthCommands : ICommandFamily
 
     private static void Answer(ClientContext client, RespWriter reply)
     {
-        var topology = ClusterTopology.Of(client.Services.View);
-        var self = topology.Nodes.FirstOrDefault(n => n.Member.Id == client.Services.View.Self);
         reply.Map(7);
         reply.Bulk("server"u8);
         reply.Bulk("redis"u8);
@@ -125,7 +122,7 @@ internal sealed class AuthCommands : ICommandFamily
         reply.Bulk("mode"u8);
         reply.Bulk("cluster"u8);
         reply.Bulk("role"u8);
-        reply.Bulk(self is { IsMaster: false } ? "replica"u8 : "master"u8);
+        reply.Bulk("master"u8);
         reply.Bulk("modules"u8);
         reply.Array(0);
     }

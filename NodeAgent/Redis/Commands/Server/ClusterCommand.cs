@@ -56,27 +56,23 @@ internal sealed class ClusterCommand : ICommandFamily
         reply.Array(topology.Ranges.Length);
         foreach (var (range, leader) in topology.Ranges)
         {
-            var group = topology.Group(leader).ToList();
-            reply.Array(2 + group.Count);
+            var member = topology.Nodes.First(n => n.Member.Id == leader).Member;
+            reply.Array(3);
             reply.Integer(range.Start);
             reply.Integer(range.End);
-            foreach (var node in group)
-            {
-                reply.Array(4);
-                reply.Bulk(node.Member.Addresses.Host);
-                reply.Integer(node.Member.Addresses.ClientPort);
-                reply.Bulk(node.Member.Id.ToRedisId());
-                reply.Array(0);
-            }
+            reply.Array(4);
+            reply.Bulk(member.Addresses.Host);
+            reply.Integer(member.Addresses.ClientPort);
+            reply.Bulk(member.Id.ToRedisId());
+            reply.Array(0);
         }
     }
 
     private static void Shards(ClientContext client, CommandArgs args, RespWriter reply)
     {
         var topology = ClusterTopology.Of(client.Services.View);
-        var masters = topology.Nodes.Where(n => n.IsMaster).ToList();
-        reply.Array(masters.Count);
-        foreach (var master in masters)
+        reply.Array(topology.Nodes.Length);
+        foreach (var master in topology.Nodes)
         {
             reply.Map(2);
             reply.Bulk("slots"u8);
@@ -87,13 +83,9 @@ internal sealed class ClusterCommand : ICommandFamily
                 reply.Integer(range.End);
             }
 
-            var group = topology.Group(master.Member.Id).ToList();
             reply.Bulk("nodes"u8);
-            reply.Array(group.Count);
-            foreach (var node in group)
-            {
-                WriteShardNode(node, reply);
-            }
+            reply.Array(1);
+            WriteShardNode(master, reply);
         }
     }
 
@@ -109,7 +101,7 @@ internal sealed class ClusterCommand : ICommandFamily
         reply.Bulk("endpoint"u8);
         reply.Bulk(node.Member.Addresses.Host);
         reply.Bulk("role"u8);
-        reply.Bulk(node.IsMaster ? "master"u8 : "replica"u8);
+        reply.Bulk("master"u8);
         reply.Bulk("replication-offset"u8);
         reply.Integer(0);
         reply.Bulk("health"u8);
@@ -127,8 +119,7 @@ internal sealed class ClusterCommand : ICommandFamily
             var isSelf = node.Member.Id == view.Self;
             var address = node.Member.Addresses;
             text.Append(CultureInfo.InvariantCulture, $"{node.Member.Id.ToRedisId()} {address.Host}:{address.ClientPort}@{address.PeerPort} ");
-            text.Append(isSelf ? "myself," : "").Append(node.IsMaster ? "master" : "slave").Append(node.IsAlive ? "" : ",fail").Append(' ');
-            text.Append(node.IsMaster ? "-" : node.Master.ToRedisId());
+            text.Append(isSelf ? "myself," : "").Append(node.IsAlive ? "master -" : "master,fail -");
             text.Append(CultureInfo.InvariantCulture, $" 0 {(isSelf || !node.IsAlive ? 0 : nowMs)} {topology.Epoch} {(node.IsAlive ? "connected" : "disconnected")}");
             foreach (var range in node.Ranges)
             {

@@ -1,8 +1,8 @@
 using System.Globalization;
 using ShardConsole.NodeAgent.Redis.Resp;
-using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
@@ -46,10 +46,12 @@ internal static class InfoSections
     {
         var (_, _, dataBytes) = CountHeld(node.View, onlyLed: false);
         var resident = Environment.WorkingSet;
-        var managed = GC.GetTotalMemory(forceFullCollection: false);
+
+        // The figure that maxmemory limits.
+        var used = NativeArena.Shared.BytesInUse;
         return
         [
-            ("used_memory", Text(managed + dataBytes)), ("used_memory_human", Human(managed + dataBytes)), ("used_memory_rss", Text(resident)),
+            ("used_memory", Text(used)), ("used_memory_human", Human(used)), ("used_memory_rss", Text(resident)),
             ("used_memory_rss_human", Human(resident)), ("used_memory_dataset", Text(dataBytes)), ("total_system_memory", Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
             ("maxmemory", Text(node.Facts.MaxMemoryBytes)), ("maxmemory_human", Human(node.Facts.MaxMemoryBytes)), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
         ];
@@ -72,28 +74,12 @@ internal static class InfoSections
         ];
     }
 
-    private static IEnumerable<(string Name, string Value)> Replication(ClientServices node)
-    {
-        var topology = ClusterTopology.Of(node.View);
-        var self = topology.Nodes.FirstOrDefault(n => n.Member.Id == node.View.Self);
-        if (self is { IsMaster: false })
-        {
-            var master = topology.Nodes.First(n => n.Member.Id == self.Master);
-            return
-            [
-                ("role", "slave"), ("master_host", master.Member.Addresses.Host), ("master_port", Text(master.Member.Addresses.ClientPort)),
-                ("master_link_status", master.IsAlive ? "up" : "down"), ("slave_read_only", "1"), ("connected_slaves", "0"), ("master_replid", node.Facts.RunId),
-            ];
-        }
-
-        var replicas = topology.Group(node.View.Self).Where(n => !n.IsMaster).ToList();
-        return
-        [
-            ("role", "master"), ("connected_slaves", Text(replicas.Count)),
-            .. replicas.Select((n, i) => ("slave" + Text(i), $"ip={n.Member.Addresses.Host},port={Text(n.Member.Addresses.ClientPort)},state=online,offset=0,lag=0")),
-            ("master_failover_state", "no-failover"), ("master_replid", node.Facts.RunId), ("master_repl_offset", "0"),
-        ];
-    }
+    /// <summary>Every node is a master: see <see cref="Routing.ClusterTopology"/>.</summary>
+    private static IEnumerable<(string Name, string Value)> Replication(ClientServices node) =>
+    [
+        ("role", "master"), ("connected_slaves", "0"), ("master_failover_state", "no-failover"), ("master_replid", node.Facts.RunId),
+        ("master_repl_offset", "0"),
+    ];
 
     private static IEnumerable<(string Name, string Value)> Cpu(ClientServices node)
     {

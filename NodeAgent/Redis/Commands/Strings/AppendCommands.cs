@@ -57,6 +57,7 @@ internal sealed class AppendCommands : ICommandFamily
             return false;
         }
 
+        context.ExtraBytes = Math.Min(offset, context.MaxValueBytes);
         context.Rewrite().Add("SETRANGE"u8).Add(args[1]).Add(offset).Add(args[3]).Add(context.MaxValueBytes);
         return true;
     }

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
@@ -97,7 +98,7 @@ public sealed class MovingSegmentTests : OneNodeScript
         var held = NextHold();
         await client.SendAsync(string.Concat(Enumerable.Repeat(command, 1000)));
         await held;
-        Clock.Advance(TimeSpan.FromMilliseconds(client.Options.HoldMs));
+        Clock.Advance(TimeSpan.FromMilliseconds(View.CutOverLimitMs + HoldTimer.AbortMs));
         await client.ExpectAsync(string.Concat(Enumerable.Repeat($"-{Replies.TryAgain}\r\n", 1000)));
 
         // What comes later is held anew.
@@ -121,9 +122,34 @@ public sealed class MovingSegmentTests : OneNodeScript
         var held = NextHold();
         Replica.Apply(Replica.Kept[99]);
         await held;
-        Clock.Advance(TimeSpan.FromMilliseconds(client.Options.HoldMs));
+        Clock.Advance(TimeSpan.FromMilliseconds(View.CutOverLimitMs + HoldTimer.AbortMs));
 
         await client.ExpectAsync(string.Concat(Enumerable.Repeat($"-{Replies.TryAgain}\r\n", 100)));
+    }
+
+    [Theory]
+    [InlineData("GET a", "$-1", 500)]
+    [InlineData("SET a 1", "+OK", 500)]
+    [InlineData("SET a 1", "+OK", 10_000)]
+    [InlineData("DBSIZE", ":0", 500)]
+    [InlineData("FLUSHALL", "+OK", 500)]
+    public async Task A_command_outwaits_a_cut_over_that_runs_into_its_limit(string command, string reply, int limitMs)
+    {
+        await using var client = Connect();
+        var segment = Replica.Segment(new SegmentId(SegmentOfA));
+        (segment.State, View.CutOverLimitMs) = (SegmentState.Frozen, limitMs);
+        var held = NextHold();
+        await client.SendAsync(command + "\r\n");
+        await held;
+        var answered = client.ExpectAsync(reply + "\r\n");
+
+        held = NextHold();
+        Clock.Advance(TimeSpan.FromMilliseconds(limitMs + 1000));
+        await Task.WhenAny(held, answered);
+        segment.State = SegmentState.Owned;
+        View.Change();
+
+        await answered;
     }
 
     [Fact]

@@ -22,28 +22,20 @@ public sealed class ClusterTopologyTests
     }
 
     [Fact]
-    public void A_node_that_leads_anything_is_a_master_and_nothing_else()
+    public async Task A_node_that_leads_nothing_is_still_a_master()
     {
         var view = new FakeNodeView(nodes: 3, segmentCount: 64);
-
-        Assert.All(ClusterTopology.Of(view).Nodes, n => Assert.True(n.IsMaster));
-        Assert.All(view.Map.Shards, s => Assert.Single(ClusterTopology.Of(view).Group(view.Leaders[s.Id])));
-    }
-
-    [Fact]
-    public void A_node_that_leads_nothing_is_a_replica_of_the_master_with_which_it_shares_most_shards()
-    {
-        var view = new FakeNodeView(nodes: 3, segmentCount: 64, shardsPerNode: 2);
         foreach (var shard in view.Map.Shards)
         {
-            view.Leaders[shard.Id] = shard.PreferredLeader == new NodeId(3) ? new NodeId(2) : shard.PreferredLeader;
+            view.Leaders[shard.Id] = new NodeId(2);
         }
 
-        var topology = ClusterTopology.Of(view);
+        await using var client = new TestClient(view);
 
-        Assert.Equal([new NodeId(1), new NodeId(2), new NodeId(2)], topology.Nodes.Select(n => n.Master));
-        Assert.Equal([new NodeId(2), new NodeId(3)], topology.Group(new NodeId(2)).Select(n => n.Member.Id));
-        Assert.Empty(topology.Nodes[2].Ranges);
+        Assert.Contains("role:master\r\n", await client.CallAsync("INFO replication"), StringComparison.Ordinal);
+        Assert.Contains("myself,master - 0 0 1 connected\n", await client.CallAsync("CLUSTER NODES"), StringComparison.Ordinal);
+        Assert.DoesNotContain("10.0.0.1", await client.CallAsync("CLUSTER SLOTS"), StringComparison.Ordinal);
+        Assert.Equal("+OK\r\n", await client.CallAsync("FLUSHALL"));
     }
 
     [Fact]
@@ -68,18 +60,19 @@ public sealed class ClusterTopologyTests
         string Node(string id, int n) => $"*4\r\n$8\r\n10.0.0.{n}\r\n:700{n}\r\n$40\r\n{id}\r\n*0\r\n";
 
         Assert.Equal(
-            $"*3\r\n*4\r\n:0\r\n:8191\r\n{Node(one, 1)}{Node(three, 3)}*3\r\n:8192\r\n:12287\r\n{Node(two, 2)}*4\r\n:12288\r\n:16383\r\n{Node(one, 1)}{Node(three, 3)}",
+            $"*3\r\n*3\r\n:0\r\n:8191\r\n{Node(one, 1)}*3\r\n:8192\r\n:12287\r\n{Node(two, 2)}*3\r\n:12288\r\n:16383\r\n{Node(one, 1)}",
             await client.CallAsync("CLUSTER SLOTS"));
         var nodes = $"{one} 10.0.0.1:7001@7101 myself,master - 0 0 1 connected 0-8191 12288-16383\n"
             + $"{two} 10.0.0.2:7002@7102 master - 0 1000000000000 1 connected 8192-12287\n"
-            + $"{three} 10.0.0.3:7003@7103 slave,fail {one} 0 0 1 disconnected\n";
+            + $"{three} 10.0.0.3:7003@7103 master,fail - 0 0 1 disconnected\n";
         Assert.Equal($"${nodes.Length}\r\n{nodes}\r\n", await client.CallAsync("CLUSTER NODES"));
         string ShardNode(string id, int n, string role, string health) =>
             $"*14\r\n$2\r\nid\r\n$40\r\n{id}\r\n$4\r\nport\r\n:700{n}\r\n$2\r\nip\r\n$8\r\n10.0.0.{n}\r\n$8\r\nendpoint\r\n$8\r\n10.0.0.{n}\r\n"
             + $"$4\r\nrole\r\n${role.Length}\r\n{role}\r\n$18\r\nreplication-offset\r\n:0\r\n$6\r\nhealth\r\n${health.Length}\r\n{health}\r\n";
         Assert.Equal(
-            $"*2\r\n*4\r\n$5\r\nslots\r\n*4\r\n:0\r\n:8191\r\n:12288\r\n:16383\r\n$5\r\nnodes\r\n*2\r\n{ShardNode(one, 1, "master", "online")}{ShardNode(three, 3, "replica", "failed")}"
-            + $"*4\r\n$5\r\nslots\r\n*2\r\n:8192\r\n:12287\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(two, 2, "master", "online")}",
+            $"*3\r\n*4\r\n$5\r\nslots\r\n*4\r\n:0\r\n:8191\r\n:12288\r\n:16383\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(one, 1, "master", "online")}"
+            + $"*4\r\n$5\r\nslots\r\n*2\r\n:8192\r\n:12287\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(two, 2, "master", "online")}"
+            + $"*4\r\n$5\r\nslots\r\n*0\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(three, 3, "master", "failed")}",
             await client.CallAsync("CLUSTER SHARDS"));
     }
 

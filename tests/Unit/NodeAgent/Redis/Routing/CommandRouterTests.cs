@@ -59,7 +59,7 @@ public sealed class CommandRouterTests
     {
         State(state);
 
-        Assert.Equal(CommandRoute.Hold(Segment), Resolve());
+        Assert.Equal(CommandRoute.AwaitOwner(Segment), Resolve());
         Assert.Equal(CommandRoute.Answer(Segment, Replies.TryAgain), Resolve(holdEnded: true));
     }
 
@@ -85,7 +85,7 @@ public sealed class CommandRouterTests
         State(SegmentState.Frozen);
         target.Segment(Segment).State = SegmentState.Importing;
 
-        Assert.Equal(CommandRoute.Hold(Segment), Resolve());
+        Assert.Equal(CommandRoute.AwaitOwner(Segment), Resolve());
         Assert.Equal(CommandRoute.Answer(Segment, Replies.TryAgain), Resolve(holdEnded: true));
     }
 
@@ -100,7 +100,7 @@ public sealed class CommandRouterTests
         var segment = target.Segment(Segment);
         (segment.State, segment.Ready, segment.DecidedOwner) = (SegmentState.Importing, ready, decided ? target.Shard : default);
 
-        Assert.Equal(served ? CommandRoute.Serve(Segment, target, 1) : CommandRoute.Hold(Segment), Resolve());
+        Assert.Equal(served ? CommandRoute.Serve(Segment, target, 1) : CommandRoute.AwaitOwner(Segment), Resolve());
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class CommandRouterTests
     {
         owner.ServingTerm = 0;
 
-        Assert.Equal(CommandRoute.Hold(Segment), Resolve());
+        Assert.Equal(CommandRoute.AwaitOwner(Segment), Resolve());
         Assert.Equal(CommandRoute.Answer(Segment, Replies.NoLeader), Resolve(holdEnded: true));
         Assert.False(router.TryLocate(0, out _));
     }

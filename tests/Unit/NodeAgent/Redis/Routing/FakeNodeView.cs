@@ -52,6 +52,8 @@ internal sealed class FakeNodeView : INodeView
 
     public int CommandLevel { get; set; } = MetaCommand.NewestLevel;
 
+    public int CutOverLimitMs { get; set; } = 500;
+
     public static Member Member(int n) => new(
         new NodeId((ulong)n), $"n{n}", "", new NodeCapacity(500, 0, 0, 0), new NodeAddresses($"10.0.0.{n}", 7000 + n, 7100 + n, 7200 + n, 7300 + n));
 
