@@ -33,7 +33,9 @@ public sealed class WrongClockTests
 
         clock.Shift(0);
         await WaitForOffsetAsync(cluster, node, 0);
-        Assert.Equal((60, 60, 60), (await CountAsync(client, "before"), await CountAsync(client, "ahead"), await CountAsync(client, "behind")));
+        Assert.Equal(60, await CountAsync(client, "before"));
+        Assert.Equal(60, await CountAsync(client, "ahead"));
+        Assert.Equal(60, await CountAsync(client, "behind"));
         Assert.Contains("s ahead of cluster time and is ignored", node.Output, StringComparison.Ordinal);
     }
 
@@ -51,7 +53,8 @@ public sealed class WrongClockTests
         await WriteAsync(client, "ahead", "EX", 3600);
 
         clock.Shift(0);
-        await Eventually.TrueAsync("a shard is set back", () => Task.FromResult(node.Output.Contains("is set back", StringComparison.Ordinal)));
+        await Eventually.TrueAsync(
+            "a shard is set back", () => Task.FromResult(node.Output.Contains("is set back", StringComparison.Ordinal)));
         await WriteAsync(client, "after", "EXAT", TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 3600);
 
         Assert.Equal((60, 60), (await CountAsync(client, "ahead"), await CountAsync(client, "after")));

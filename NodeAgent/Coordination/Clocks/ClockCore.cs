@@ -69,7 +69,8 @@ internal sealed class ClockCore(NodeId self)
         }
 
         Interval Offset(long time) => new(time - now, time - sent);
-        readings[from] = new Reading(sent, Offset(response.WallMicros), response.ClusterMicros == 0 ? null : Offset(response.ClusterMicros));
+        Interval? cluster = response.ClusterMicros == 0 ? null : Offset(response.ClusterMicros);
+        readings[from] = new Reading(sent, Offset(response.WallMicros), cluster);
     }
 
     /// <summary>Recomputes cluster time.</summary>
@@ -128,7 +129,8 @@ internal sealed class ClockCore(NodeId self)
     {
         var majority = (members / 2) + 1;
         return clocks.Count < majority ? null : new Interval(
-            clocks.Select(c => c.Low).OrderDescending().ElementAt(majority - 1), clocks.Select(c => c.High).Order().ElementAt(majority - 1));
+            clocks.Select(c => c.Low).OrderDescending().ElementAt(majority - 1),
+            clocks.Select(c => c.High).Order().ElementAt(majority - 1));
     }
 
     /// <summary>Invariant: Low &lt;= High. For bounds this holds because two majorities share a clock.</summary>

@@ -8,7 +8,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Replication.Drivers;
 
-/// <summary>Runs <see cref="ClockCore"/> on the raft loop: polls peers, publishes cluster time and corrects shards that ran ahead.</summary>
+/// <summary>Runs <see cref="ClockCore"/> on the raft loop: polls peers, publishes the time and corrects shards that ran ahead.</summary>
 internal sealed partial class ClockDriver(
     IGroupHost host, ClusterKnowledge knowledge, PeerHub hub, ClusterClock clock, ILogger<ClockDriver> log) : IMetricsSource
 {
@@ -101,7 +101,7 @@ internal sealed partial class ClockDriver(
         Report(previous);
     }
 
-    /// <summary>Leaders already ignore a time above the ceiling. An entry removes it from an idle shard's replicated state as well.</summary>
+    /// <summary>Leaders already ignore a time above the ceiling. An entry also removes it from an idle shard's state.</summary>
     private void CorrectShards()
     {
         foreach (var shard in host.Shards)
@@ -153,7 +153,8 @@ internal sealed partial class ClockDriver(
 
     private static partial class Log
     {
-        [LoggerMessage(LogLevel.Warning, "The system clock is {Seconds:F1} s {Direction} cluster time and is ignored. Check NTP on this host")]
+        [LoggerMessage(LogLevel.Warning,
+            "The system clock is {Seconds:F1} s {Direction} cluster time and is ignored. Check NTP on this host")]
         public static partial void Skewed(ILogger logger, double seconds, string direction);
 
         [LoggerMessage(LogLevel.Information, "The system clock agrees with cluster time again")]

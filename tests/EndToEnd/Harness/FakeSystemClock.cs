@@ -21,7 +21,8 @@ internal sealed class FakeSystemClock
 
     /// <summary>Path of Debian's libfaketime; null if it is not installed.</summary>
     public static string? Library => !OperatingSystem.IsLinux() ? null
-        : Directory.EnumerateDirectories("/usr/lib").Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
+        : Directory.EnumerateDirectories("/usr/lib")
+            .Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
 
     /// <summary>Sets the offset from real time. The node picks it up within two seconds.</summary>
     public void Shift(int seconds)

@@ -148,7 +148,8 @@ public sealed class ClockCoreTests
         Assert.Null(ClockMessage.Read(frame.WrittenSpan[..^1]));
     }
 
-    private void Respond(ulong peer, long error) => core.OnResponse(new NodeId(peer), new ClockMessage(now, now + TrueOffset + error, 0), now);
+    private void Respond(ulong peer, long error) =>
+        core.OnResponse(new NodeId(peer), new ClockMessage(now, now + TrueOffset + error, 0), now);
 
     private void Update(long own, bool leads = false)
     {
