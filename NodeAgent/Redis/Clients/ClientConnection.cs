@@ -125,7 +125,17 @@ internal sealed class ClientConnection
         var step = ExecuteOrRefuse();
         while (step is not (ClientStep.NeedMore or ClientStep.Close) && !output.IsClosed)
         {
-            await WaitAsync(step);
+            if (step == ClientStep.Offload)
+            {
+                // Not in WaitAsync: its task can complete before it is awaited, and this loop would then stay on the socket thread.
+                pending.IsOffloaded = true;
+                await Task.Yield();
+            }
+            else
+            {
+                await WaitAsync(step);
+            }
+
             step = ExecuteOrRefuse();
         }
 
@@ -269,10 +279,6 @@ internal sealed class ClientConnection
                 break;
             case ClientStep.Expire:
                 await ExpireAsync();
-                break;
-            case ClientStep.Offload:
-                pending.IsOffloaded = true;
-                await Task.Yield();
                 break;
             case ClientStep.Await:
                 executor.AnswerError(await client.Continuation!);
