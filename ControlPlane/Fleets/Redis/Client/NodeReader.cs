@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
-using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
@@ -81,25 +79,6 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         closing.Dispose();
     }
 
-    private static SlotCounters ParseCounters(RedisResult entry)
-    {
-        var (counters, fields) = (new SlotCounters((int)entry[0], 0, 0, 0, 0), entry[1]);
-        for (var i = 0; i + 1 < fields.Length; i += 2)
-        {
-            counters = fields[i].ToString() switch
-            {
-                "key-count" => counters with { Keys = (long)fields[i + 1] },
-                "cpu-usec" => counters with { CpuMicros = (long)fields[i + 1] },
-                "network-bytes-in" => counters with { BytesIn = (long)fields[i + 1] },
-                "network-bytes-out" => counters with { BytesOut = (long)fields[i + 1] },
-                "memory-bytes" => counters with { MemoryBytes = (long)fields[i + 1] },
-                _ => counters,
-            };
-        }
-
-        return counters;
-    }
-
     // The order matters. A job that has ended shows its result in CLUSTER NODES, and INFO's offset covers the slots listed there.
     private async Task<NodeSnapshot> ReadAsync(ServerConnection server, PollDepth depth)
     {
@@ -117,13 +96,11 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
             ?? throw new FormatException("CLUSTER NODES has no line for the server itself.");
         var owned = view.FirstOrDefault(line => line.Id == (self.PrimaryId ?? self.Id))?.Slots ?? SlotSet.Empty;
 
-        // INFO is sent right behind the counters, so that both describe the same moment.
-        var counters = depth.HasFlag(PollDepth.Load) ? CountersAsync(server, setup.Stats, owned) : Task.FromResult<Counted?>(null);
-        var (info, at) = (server.AskAsync("INFO"), time.GetUtcNow());
-        await Task.WhenAll(counters, info);
-        var counted = await counters;
+        // INFO comes last, so that a reset of the counters while they are read shows in it.
+        var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned) : null;
+        var (at, info) = (time.GetUtcNow(), await server.AskAsync("INFO"));
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
-        return new NodeSnapshot(address, at, new ServerInfo((await info).ToString()), clusterInfo["cluster_state"] == "ok", view, setup)
+        return new NodeSnapshot(address, at, new ServerInfo(info.ToString()), clusterInfo["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
             Counters = counted?.Slots,
@@ -140,26 +117,4 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
                     ServerFault.Misconfigured, "It is not a cluster node. Name a server that runs with \"cluster-enabled yes\"."),
             (_, var e) => throw e!,
         };
-
-    private static async Task<Counted?> CountersAsync(ServerConnection server, SlotStats stats, SlotSet owned)
-    {
-        if (stats is SlotStats.Denied or SlotStats.Unsupported)
-        {
-            var keys = await Task.WhenAll(owned.Slots.Select(slot => server.AskAsync("CLUSTER", "COUNTKEYSINSLOT", slot)));
-            return new Counted(stats, [.. owned.Slots.Zip(keys, (slot, count) => new SlotCounters(slot, (long)count, 0, 0, 0))]);
-        }
-
-        // The setting and the right can change between two probes of the setup.
-        var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 0, Slot.Count - 1).OrErrorAsync();
-        if (reply is null)
-        {
-            return error!.Fault == ServerFault.Denied ? await CountersAsync(server, SlotStats.Denied, owned) : throw error;
-        }
-
-        var entries = reply.Items();
-        stats = entries.Length == 0 ? stats : entries[0][1].Fields().ContainsKey("cpu-usec") ? SlotStats.Enabled : SlotStats.Disabled;
-        return new Counted(stats, [.. entries.Select(ParseCounters)]);
-    }
-
-    private sealed record Counted(SlotStats Stats, ImmutableArray<SlotCounters> Slots);
 }

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Cluster;
+using RedisResult = StackExchange.Redis.RedisResult;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
+
+/// <summary>The counters of a server's slots, and whether they include load.</summary>
+internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters> Slots);
+
+/// <summary>Reads the counters of a server's slots in pieces. One reply for 5,000 slots would stall its clients for 4 ms.</summary>
+internal static class SlotStatsReader
+{
+    private const int SlotsPerPiece = 256;
+
+    /// <param name="stats">What the last probe found. The setting and the right can have changed since.</param>
+    /// <param name="owned">The slots of the server's shard.</param>
+    public static async Task<SlotReading> ReadAsync(ServerConnection server, SlotStats stats, SlotSet owned)
+    {
+        if (stats is SlotStats.Denied or SlotStats.Unsupported)
+        {
+            return new SlotReading(stats, await CountKeysAsync(server, owned));
+        }
+
+        var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
+        foreach (var piece in Pieces(owned))
+        {
+            var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
+            if (reply is null)
+            {
+                return error!.Fault == ServerFault.Denied ? await ReadAsync(server, SlotStats.Denied, owned) : throw error;
+            }
+
+            if (reply.Items() is [var first, ..] entries)
+            {
+                var names = first[1].Items().Chunk(2).Select(field => field[0].ToString()).ToList();
+                var found = names.Contains("cpu-usec") ? SlotStats.Enabled : SlotStats.Disabled;
+
+                // If the setting changed between two pieces, some of the counters are missing.
+                stats = slots.Count == 0 || found == stats ? found : SlotStats.Disabled;
+                slots.AddRange(entries.Select(ParserFor(names)));
+            }
+        }
+
+        return new SlotReading(stats, slots.DrainToImmutable());
+    }
+
+    /// <summary>Ranges with a bounded number of owned slots. They cover all slots, so slots that have just arrived are read too.</summary>
+    public static IEnumerable<SlotRange> Pieces(SlotSet owned)
+    {
+        var starts = owned.Slots.Where((_, i) => i > 0 && i % SlotsPerPiece == 0).Prepend(0).ToList();
+        return starts.Zip(starts.Skip(1).Append(Slot.Count), (first, next) => new SlotRange(first, next - 1));
+    }
+
+    private static async Task<ImmutableArray<SlotCounters>> CountKeysAsync(ServerConnection server, SlotSet owned)
+    {
+        var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
+        foreach (var piece in owned.Slots.Chunk(SlotsPerPiece))
+        {
+            var keys = await Task.WhenAll(piece.Select(slot => server.AskAsync("CLUSTER", "COUNTKEYSINSLOT", slot)));
+            slots.AddRange(piece.Zip(keys, (slot, count) => new SlotCounters(slot, (long)count, 0, 0, 0)));
+        }
+
+        return slots.DrainToImmutable();
+    }
+
+    // Every entry of a reply lists the same fields in the same order.
+    private static Func<RedisResult, SlotCounters> ParserFor(List<string> names)
+    {
+        Func<RedisResult, long?> Field(string name) =>
+            names.IndexOf(name) is >= 0 and var at ? entry => (long)entry[1][(2 * at) + 1] : _ => null;
+        var (keys, cpu, memory) = (Field("key-count"), Field("cpu-usec"), Field("memory-bytes"));
+        var (bytesIn, bytesOut) = (Field("network-bytes-in"), Field("network-bytes-out"));
+        return e => new SlotCounters((int)e[0], keys(e) ?? 0, cpu(e) ?? 0, bytesIn(e) ?? 0, bytesOut(e) ?? 0, memory(e));
+    }
+}
