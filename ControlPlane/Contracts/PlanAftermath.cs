@@ -33,7 +33,7 @@ internal sealed record PlanAftermath(DateTimeOffset From, DateTimeOffset Until, 
     /// <param name="now">Later than <see cref="Until"/>.</param>
     public PlanAftermath Add(ScoreBoard board, DateTimeOffset now)
     {
-        var capacities = board.Members.ToDictionary(m => m.Member.Id, m => (double)m.Member.Capacity.CpuMillicores);
+        var capacities = board.Members.ToDictionary(m => m.Member.Id, m => m.TakesLoad ? (double)m.Member.Capacity.CpuMillicores : 0);
         var ratios = board.Nodes.Where(n => capacities[n.Node] > 0 && double.IsFinite(n.Now)).Select(n => n.Now / capacities[n.Node]).ToArray();
         var over = board.Shards.Count(s => s.Now > board.ThresholdMillicores) + ratios.Count(r => r > board.ComfortZone);
         var minutes = now - Until <= LongestGap ? (now - Until).TotalMinutes : 0;

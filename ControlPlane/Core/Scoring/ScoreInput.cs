@@ -10,6 +10,12 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <param name="Use">Its process's own use over the last minute; null while unknown.</param>
 internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 {
+    /// <summary>Its role in a cluster where replicas cannot take over load; null where every node can.</summary>
+    public bool? IsPrimary { get; init; }
+
+    /// <summary>Whether a plan can give it load. Other nodes count neither as capacity nor in the imbalance.</summary>
+    public bool TakesLoad => IsPrimary != false;
+
     /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
     public double BaseMillicores { get; init; }
 }

@@ -187,7 +187,11 @@ internal sealed class ScoreKeeper(
             return null;
         }
 
-        var members = fleet.State.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id)) { BaseMillicores = live.BaseOf(n.Id) }).ToList();
+        var members = fleet.State.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
+        {
+            BaseMillicores = live.BaseOf(n.Id),
+            IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
+        }).ToList();
         var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu) };
         Func<LoadMetric, ForecastResult?> forecastOf = show ? Shown : forecasts.LatestResult;
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, forecastOf(LoadMetric.Cpu), forecastOf(LoadMetric.FollowerCpu))

@@ -32,13 +32,13 @@ internal static class OverviewBuilder
     /// <summary>Highest load of a node ÷ highest mean load of all nodes.</summary>
     private static double Balance(ScoreBoard? board)
     {
-        if (board is null || board.Nodes.Count == 0)
+        if (board?.Nodes.Where((_, i) => board.Members[i].TakesLoad).ToList() is not [_, ..] nodes)
         {
             return double.NaN;
         }
 
-        var mean = Enumerable.Range(0, board.Field.StepCount).Max(k => board.Nodes.Average(n => n.PerStep[k]));
-        return mean > 0 ? board.Nodes.Max(n => n.Peak) / mean : double.NaN;
+        var mean = Enumerable.Range(0, board.Field.StepCount).Max(k => nodes.Average(n => n.PerStep[k]));
+        return mean > 0 ? nodes.Max(n => n.Peak) / mean : double.NaN;
     }
 
     private static LoadSeries Fleet(ScoreBoard? predicted, SegmentMatrix past)

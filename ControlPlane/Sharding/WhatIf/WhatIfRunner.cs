@@ -45,6 +45,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var policies = await PoliciesAsync(change, loads, from, cancellation);
         var paper = Limits(change, state, from, to);
         var ticks = Math.Max(5, (int)((to - from).TotalMinutes / Columns / 5) * 5);
+        var replicas = state.Nodes.Where(n => fleet.Capabilities.HasPrimaries && !n.Replicas.Any(FleetNode.Leads)).Select(n => n.Id).ToHashSet();
         var found = new List<WhatIfColumn>();
         foreach (var (name, policy) in policies)
         {
@@ -56,7 +57,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
                 progress((found.Count + run.Progress) / policies.Count);
             }
             while (run.Step());
-            found.Add(Column(name, run.Result(), cluster.Members, skill()));
+            found.Add(Column(name, run.Result(), cluster.Members, replicas, skill()));
         }
 
         return (from, to, found);
@@ -145,9 +146,9 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         return bytes;
     }
 
-    private static WhatIfColumn Column(string name, PaperResult result, IReadOnlyList<Member> members, double? skill)
+    private static WhatIfColumn Column(string name, PaperResult result, IReadOnlyList<Member> members, HashSet<NodeId> replicas, double? skill)
     {
-        var balances = result.Utilisation.Select(c => c.Where(float.IsFinite).ToArray()).Where(c => c.Length > 0 && c.Average() > 0).Select(c => (double)c.Max() / c.Average()).Order().ToArray();
+        var balances = result.Utilisation.Select(c => c.Where((use, n) => float.IsFinite(use) && !replicas.Contains(members[n].Id)).ToArray()).Where(c => c.Length > 0 && c.Average() > 0).Select(c => (double)c.Max() / c.Average()).Order().ToArray();
         var judged = Enumerable.Range(0, members.Count).Where(n => result.Utilisation.Any(c => float.IsFinite(c[n]))).OrderBy(n => members[n].Name, StringComparer.Ordinal).ToArray();
         return new WhatIfColumn(
             name, result.OverloadNodeMinutes, result.ViolationMinutes, result.WorstP99Ms, result.Peak, balances.Length == 0 ? double.NaN : balances[balances.Length / 2], result.Done, result.Reversed,

@@ -87,7 +87,7 @@ internal static class PlanReport
     private static double Balance(PlanningInput input, Layout layout, bool after)
     {
         var nodes = layout.Members.Select((n, i) => (Node: n, Capacity: (double)input.Scores.Members[i].Member.Capacity.CpuMillicores))
-            .Where(n => double.IsFinite(n.Node.Limit)).ToArray();
+            .Where((n, i) => double.IsFinite(n.Node.Limit) && input.Scores.Members[i].TakesLoad).ToArray();
         if (nodes.Length == 0)
         {
             return double.NaN;

@@ -10,6 +10,9 @@ internal static class SizingAdvice
     /// <summary>A cluster that needs at most this share of its nodes is called too large.</summary>
     private const double Roomy = 0.6;
 
+    /// <summary>A Valkey or Redis Cluster needs a majority of its primaries to fail one over.</summary>
+    private const int LeastPrimaries = 3;
+
     /// <summary>The advice with its numbers, by what is shortest; null where the size fits, or where no capacity is known. Needs nodes of equal capacity to count in nodes: takes their mean.</summary>
     public static string? Of(ScoreBoard board)
     {
@@ -22,19 +25,20 @@ internal static class SizingAdvice
         }
 
         // As many copies as there are now must still find a node each.
-        var replicas = board.Map.Shards.Select(s => s.Replicas.Length).DefaultIfEmpty(1).Max();
+        var replicas = board.Members.Any(m => m.IsPrimary is not null) ? Math.Min(LeastPrimaries, need.Alive) : board.Map.Shards.Select(s => s.Replicas.Length).DefaultIfEmpty(1).Max();
         var needed = Math.Max(replicas, need.Nodes);
+        var (one, many) = board.Members.Any(m => m.IsPrimary is not null) ? ("primary", "primaries") : ("node", "nodes");
         var resource = need.Resource is { } other ? $" of {Words.Of(other)}" : "";
         var figures = string.Create(
             CultureInfo.InvariantCulture,
             $"the nodes together are predicted to need {Amount(need.Highest)}{resource} at {Words.Time(need.At, board.MadeAt)}; inside the comfort zone of {Words.Percent(board.ComfortZone)} a node carries {(need.Resource is null ? $"{need.Each:0}" : Amount(need.Each))}");
         if (needed > need.Alive)
         {
-            return $"Too small: {figures}, so {needed} nodes are needed and {need.Alive} {(need.Alive == 1 ? "is" : "are")} alive: add {needed - need.Alive}. No move can make up for that.";
+            return $"Too small: {figures}, so {needed} {many} are needed and {need.Alive} {(need.Alive == 1 ? "is" : "are")} alive: add {needed - need.Alive}. No move can make up for that.";
         }
 
         return need.Alive > replicas && needed <= Roomy * need.Alive
-            ? $"Too large: {figures}, so {needed} {(needed == 1 ? "node" : "nodes")} would do and {need.Alive} are alive."
+            ? $"Too large: {figures}, so {needed} {(needed == 1 ? one : many)} would do and {need.Alive} are alive."
             : null;
 
         string Amount(double value) => need.Resource is null ? string.Create(CultureInfo.InvariantCulture, $"{value:0} mcore") : Words.Amount(need.Resource, value);
@@ -43,7 +47,7 @@ internal static class SizingAdvice
     // How many nodes one resource asks for at its highest; null where no living node has a limit. The nodes' own quantiles are not added: their peaks seldom meet.
     private static Needed? Need(ScoreBoard board, ILookup<NodeId, (int Segment, LoadRole Role)> hosted, NodeResource? resource, LoadField field, Func<int, double> capacityOf, Func<int, double> baseOf)
     {
-        int[] limited = [.. Enumerable.Range(0, board.Members.Count).Where(i => board.Members[i].Alive && capacityOf(i) > 0)];
+        int[] limited = [.. Enumerable.Range(0, board.Members.Count).Where(i => board.Members[i] is { Alive: true, TakesLoad: true } && capacityOf(i) > 0)];
         if (limited.Length == 0)
         {
             return null;

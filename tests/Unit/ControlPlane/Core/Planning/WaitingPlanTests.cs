@@ -72,6 +72,20 @@ public sealed class WaitingPlanTests
         Assert.Contains("so 2 nodes would do and 4 are alive", large.Sizing, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(90, "so 4 primaries are needed and 3 are alive: add 1")]
+    [InlineData(10, null)]
+    public void Replicas_of_a_Valkey_cluster_count_neither_as_capacity_nor_in_the_imbalance(double load, string? advice)
+    {
+        var input = new ClusterCase { Nodes = 6, Shards = 3, CpuMillicores = 100 }.With(1, load).With(2, load).With(3, load).Plan();
+        var members = input.Scores.Members.Select((member, i) => member with { IsPrimary = i < 3 }).ToList();
+
+        var result = Planner.Run(input with { Scores = input.Scores with { Members = members } }, Options);
+
+        Assert.Equal(1, result.Figures.BalanceBefore, 3);
+        Assert.Equal(advice, result.Sizing?.Split(", ")[^1].Split('.')[0]);
+    }
+
     [Fact]
     public void Sizing_advice_does_not_take_all_nodes_to_peak_at_once()
     {
