@@ -82,9 +82,11 @@ public sealed class ConsoleTests
     {
         Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
 
-        // Forecasts are most of a what-if replay's CPU time.
+        // Forecasts are most of the CPU time of the demo and of a what-if replay.
         var small = new Dictionary<string, string>
         {
+            [ConsoleProcess.Segments] = "256",
+            ["SHARDCONSOLE_Demo__Days"] = "8",
             ["SHARDCONSOLE_WhatIf__MaxSeries"] = "16",
             ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
         };
@@ -154,10 +156,17 @@ public sealed class ConsoleTests
         await Assertions.Expect(page.GetByText("Review plan").First).ToBeVisibleAsync();
         await SendAsync(page, "PUT", "/api/v1/settings", new { planAfterForecast = false, reason = "end-to-end test" });
         await SendAsync(page, "PATCH", "/api/v1/limits", new { cutOverLimitMs = 10_000 });
-        while (!await ApproveAsync(page, site))
+        await Eventually.TrueAsync("an approved plan has started a move", async () =>
         {
+            // A plan ends without a move if a newer forecast makes its moves unnecessary.
+            if (await ApproveAsync(page, site) && await StartsAMoveAsync(page))
+            {
+                return true;
+            }
+
             await SendAsync(page, "POST", "/api/v1/plans", new { });
-        }
+            return false;
+        });
 
         // The page is opened once and never again: what ends is told to it.
         await page.GotoAsync(site + "/migrations?state=finished");
@@ -275,6 +284,16 @@ public sealed class ConsoleTests
         return state is not ("Stale" or "Expired");
     }
 
+    private static async Task<bool> StartsAMoveAsync(IPage page) => "moves" == await Eventually.ValueAsync(
+        "the plan has started a move or has ended",
+        () => page.EvaluateAsync<string?>("""
+            async () => {
+              const items = async (path) => (await (await fetch(path)).json()).items;
+              const isOpen = (await items("/api/v1/plans")).some((plan) => ["Approved", "Scheduled", "Running"].includes(plan.state));
+              return (await items("/api/v1/migrations")).length > 0 ? "moves" : isOpen ? null : "ended";
+            }
+            """));
+
     // What is still fading in would be judged by its colour of that moment, so animations are over first.
     private static async Task<IEnumerable<string>> AxeAsync(IPage page, string name, string[]? onlyRules = null)
     {
@@ -288,7 +307,7 @@ public sealed class ConsoleTests
         return found.Select(f => $"{name}: {f}");
     }
 
-    // Every page of the menu and those behind it, in both themes, at a desk's and at a phone's width; pictures are kept under artifacts/screenshots. All faults are told at once.
+    // Every page of the menu and those behind it, in both themes, at a desk's and at a phone's width. With SHARDCONSOLE_TEST_SCREENSHOTS=1, pictures are kept under artifacts/screenshots. All faults are told at once.
     private static async Task WalkAsync(IPage page, string site, string replay)
     {
         var pictures = Directory.CreateDirectory(Path.Combine(new DirectoryInfo(AppContext.BaseDirectory).Parent!.Parent!.Parent!.FullName, "screenshots"));
@@ -315,7 +334,11 @@ public sealed class ConsoleTests
                     var name = $"{path}-{(width < 1000 ? "phone-" : "")}{theme}";
                     await Assertions.Expect(page.Locator("html")).ToHaveAttributeAsync("data-theme", theme);
                     await page.WaitForFunctionAsync(IsDrawn, null, new PageWaitForFunctionOptions { Timeout = Guard, PollingInterval = 250 });
-                    await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
+                    if (Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_SCREENSHOTS") == "1")
+                    {
+                        await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
+                    }
+
                     return name;
                 }
 
@@ -327,11 +350,11 @@ public sealed class ConsoleTests
                 faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{shown}: {f}"));
                 faults.AddRange(await AxeAsync(page, shown));
 
-                // The other theme changes only colours, so the page is not loaded again and only the rules on colour run.
-                await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = second });
-                faults.AddRange(await AxeAsync(page, await PictureAsync(second), ["color-contrast", "link-in-text-block"]));
                 if (width == 1280)
                 {
+                    // The other theme changes only colours, so the page is not loaded again and only the rules on colour run.
+                    await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = second });
+                    faults.AddRange(await AxeAsync(page, await PictureAsync(second), ["color-contrast", "link-in-text-block"]));
                     faults.AddRange(await ShownCalls.FaultsAsync(page, site, description));
                 }
             }

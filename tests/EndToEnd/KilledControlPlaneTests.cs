@@ -12,7 +12,7 @@ public sealed class KilledControlPlaneTests(ITestOutputHelper output)
     [Fact]
     public async Task A_plan_is_carried_out_exactly_once_although_the_control_plane_is_killed_at_every_move()
     {
-        await using var console = await ConsoleProcess.StartAsync("--node-cpu", "100000");
+        await using var console = await ConsoleProcess.StartAsync(new Dictionary<string, string> { [ConsoleProcess.Segments] = "128" }, "--node-cpu", "100000");
         using var rest = await RestClient.SignInAsync(console);
         await Eventually.TrueAsync("three members serve", async () => (await rest.GetAsync("/api/v1/members")).GetProperty("items").EnumerateArray().Count(m => m.GetProperty("stage").GetString() == "Serving") == 3, () => console.Output);
 

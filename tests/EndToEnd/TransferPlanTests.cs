@@ -19,7 +19,9 @@ public sealed class TransferPlanTests
     /// <param name="transferred">Gets leadership off the busy node; the transfer, when it has ended.</param>
     private static async Task HandOverAsync(Func<RestClient, string, ConsoleProcess, Task<JsonElement>> transferred)
     {
-        await using var console = await ConsoleProcess.StartAsync();
+        // The smallest comfort zone is 5 % of a node, which the readers have to exceed even on a busy machine.
+        var quick = new Dictionary<string, string> { ["SHARDCONSOLE_Intake__LiveSeconds"] = "5", [ConsoleProcess.Segments] = "128" };
+        await using var console = await ConsoleProcess.StartAsync(quick, "--node-cpu", "300");
         using var rest = await RestClient.SignInAsync(console);
         var map = await Eventually.ValueAsync<object>(
             "every node has reported its use", async () => (await NodesAsync(rest)) is { Count: 3 } nodes && nodes.All(n => Cpu(n) > 0) ? await rest.GetAsync("/api/v1/map") : null, () => console.Output) is JsonElement found ? found : default;

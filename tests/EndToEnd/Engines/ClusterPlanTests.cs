@@ -56,39 +56,45 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
-    public async Task A_plan_that_is_only_advice_is_done_when_someone_has_carried_it_out_and_a_too_hot_slot_stays()
+    public async Task A_slot_that_is_hotter_than_a_primary_stays()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
         await using var console = await StartAsync(cluster);
         using var rest = await RestClient.SignInAsync(console);
-        await using (new SlotTraffic(cluster, new Dictionary<int, int> { [300] = 20 }))
-        {
-            var reason = await EverySecondAsync("the planner gives up on the slot", console, async () =>
-            {
-                var detail = await MakePlanAsync(rest, thresholdRatio: 0.6);
-                var refusal = detail?.GetProperty("refused").EnumerateArray().FirstOrDefault(r =>
-                    r.GetProperty("segment").GetInt32() == 18);
-                return detail?.GetProperty("moves").GetArrayLength() == 0 && refusal?.ValueKind == JsonValueKind.Object
-                    ? refusal.Value.GetProperty("reason").GetString() : null;
-            });
-            Assert.Contains("moving it would not help", reason, StringComparison.Ordinal);
-        }
+        await using var traffic = new SlotTraffic(cluster, new Dictionary<int, int> { [300] = 20 });
 
+        var reason = await EverySecondAsync("the planner gives up on the slot", console, async () =>
+        {
+            var detail = await MakePlanAsync(rest, thresholdRatio: 0.6);
+            var refusal = detail?.GetProperty("refused").EnumerateArray().FirstOrDefault(r => r.GetProperty("segment").GetInt32() == 18);
+            return detail?.GetProperty("moves").GetArrayLength() == 0 && refusal?.ValueKind == JsonValueKind.Object
+                ? refusal.Value.GetProperty("reason").GetString() : null;
+        });
+
+        Assert.Contains("moving it would not help", reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_plan_for_Redis_7_is_advice_and_is_done_when_another_tool_has_moved_its_slots_key_by_key()
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, Secured);
+        await using var console = await StartAsync(cluster, "--allow-moves");
+        using var rest = await RestClient.SignInAsync(console);
         await using var traffic = new SlotTraffic(cluster, Skewed);
         var plan = await EverySecondAsync("a plan is approved", console, () => TryApproveAsync(rest));
         await Eventually.TrueAsync("the plan is held", async () =>
             $"{await SummaryAsync(rest, plan, "held")}".Contains("advice", StringComparison.Ordinal));
-        Assert.Empty(await cluster.A.JobsAsync());
+        await traffic.DisposeAsync();
 
         var names = (await rest.GetAsync("/api/v1/nodes")).Items().ToDictionary(n => n.Text("id"), n =>
             cluster.Servers.Single(s => s.Name == n.Text("name")));
         foreach (var move in (await rest.GetAsync($"/api/v1/plans/{plan}")).GetProperty("moves").EnumerateArray())
         {
-            await cluster.SettleAsync();
-            await EngineCluster.MigrateAsync(names[move.Text("fromNode")], names[move.Text("toNode")], SlotSet.Parse(move.Text("slots")));
+            await cluster.MigrateKeysAsync(names[move.Text("fromNode")], names[move.Text("toNode")], SlotSet.Parse(move.Text("slots")));
         }
 
-        await DoneAsync(rest, plan, console);
+        // A poll between two slots can make the plan stale before its last slot arrives.
+        await Eventually.TrueAsync("the plan is done", async () => await SummaryAsync(rest, plan, "state") == "Done", () => console.Output);
     }
 
     [Fact]

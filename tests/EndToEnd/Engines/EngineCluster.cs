@@ -179,6 +179,26 @@ internal sealed class EngineCluster(Engine engine, params string[] settings) : I
             !wait || !(await from.NodesAsync()).First(n => n.IsSelf).Slots.Overlaps(slots));
     }
 
+    /// <summary>Moves slots key by key, as redis-cli --cluster reshard does.</summary>
+    public async Task MigrateKeysAsync(EngineServer from, EngineServer to, SlotSet slots)
+    {
+        foreach (var slot in slots.Slots)
+        {
+            await to.RunAsync($"CLUSTER SETSLOT {slot} IMPORTING {from.Id}");
+            await from.RunAsync($"CLUSTER SETSLOT {slot} MIGRATING {to.Id}");
+            foreach (var key in (await from.RunAsync($"CLUSTER GETKEYSINSLOT {slot} 1000")).Items)
+            {
+                await from.RunAsync(
+                    $"MIGRATE 127.0.0.1 {to.Port} {key.Text} 0 60000 AUTH2 {EngineServer.Admin} {EngineServer.AdminPassword}");
+            }
+
+            foreach (var server in Servers.OrderBy(s => s != to))
+            {
+                await server.RunAsync($"CLUSTER SETSLOT {slot} NODE {to.Id}");
+            }
+        }
+    }
+
     public Task RunOnAllAsync(string command) => Task.WhenAll(Servers.Where(s => s.IsUp).Select(s => s.RunAsync(command)));
 
     public async ValueTask DisposeAsync() => await Task.WhenAll(Servers.Select(s => s.DisposeAsync().AsTask()));

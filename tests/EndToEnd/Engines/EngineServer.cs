@@ -112,21 +112,24 @@ internal sealed class EngineServer : IAsyncDisposable
     public void Resume() => IsUp = kill(process!.Id, SigCont) == 0;
 
     /// <summary>Ends a fork that a test has slowed down. Redis leaves it running after its job has failed.</summary>
-    public void KillFork()
-    {
-        foreach (var child in File.ReadAllText($"/proc/{process!.Id}/task/{process.Id}/children")
-            .Split(' ', StringSplitOptions.RemoveEmptyEntries))
-        {
-            _ = kill(int.Parse(child, null), SigKill);
-        }
-    }
+    public void KillFork() => SignalFork(SigKill);
+
+    /// <summary>Stops the fork, so that it ignores the server's request to end.</summary>
+    public void StallFork() => SignalFork(SigStop);
 
     public async Task KillAsync()
     {
         IsUp = false;
         if (process is not null)
         {
-            process.Kill(entireProcessTree: true);
+            // Killing the process tree would read all of /proc. The server is stopped first, so that it starts no further fork.
+            if (!process.HasExited)
+            {
+                _ = kill(process.Id, SigStop);
+                KillFork();
+                process.Kill();
+            }
+
             await process.WaitForExitAsync();
             process.Dispose();
             process = null;
@@ -137,6 +140,15 @@ internal sealed class EngineServer : IAsyncDisposable
     {
         await KillAsync();
         folder.Delete(recursive: true);
+    }
+
+    private void SignalFork(int signal)
+    {
+        var children = File.ReadAllText($"/proc/{process!.Id}/task/{process.Id}/children");
+        foreach (var child in children.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            _ = kill(int.Parse(child, null), signal);
+        }
     }
 
 #pragma warning disable SYSLIB1054, CA5392 // one call without marshalling does not need generated code

@@ -31,6 +31,22 @@ public sealed class MoveControlTests
     }
 
     [Fact]
+    public async Task A_fork_that_outlives_its_cancelled_job_is_an_alert_until_it_ends()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey);
+        var (steering, source, move) = (scene.Steering, scene.Cluster.A, await scene.CopyingAsync());
+        source.StallFork();
+
+        await steering.ChangeAsync(move, MoveChange.Cancel);
+
+        var alert = Assert.Single((await steering.UntilAsync("the fork is reported", state => state.Alerts.Count > 0)).Alerts);
+        Assert.Equal($"A migration's fork is stuck on {source.Name}", alert.Title);
+        source.KillFork();
+        await steering.UntilAsync("the alert is cleared", state => state.Alerts.Count == 0);
+        await scene.AssertOwnerAsync(source);
+    }
+
+    [Fact]
     public async Task Cancelling_on_Valkey_spares_another_tools_job_and_says_so()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);

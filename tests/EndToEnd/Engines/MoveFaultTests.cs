@@ -63,20 +63,25 @@ public sealed class MoveFaultTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_kill_during_Valkeys_handover_loses_no_key(bool killSource)
+    [InlineData(Engine.Valkey, true)]
+    [InlineData(Engine.Valkey, false)]
+    [InlineData(Engine.Redis8, true)]
+    [InlineData(Engine.Redis8, false)]
+    public async Task A_kill_during_the_handover_loses_no_key(Engine engine, bool killSource)
     {
-        await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: c => c.AddReplicaAsync(killSource ? c.A : c.B));
+        await using var scene = await Scene.StartAsync(engine, prepare: c => c.AddReplicaAsync(killSource ? c.A : c.B));
         var (cluster, killed) = (scene.Cluster, killSource ? scene.Cluster.A : scene.Cluster.B);
-        await cluster.B.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 1");
+        Task HoldHandoverAsync(bool hold) => cluster.B.RunAsync(engine == Engine.Valkey
+            ? $"DEBUG SLOTMIGRATION PREVENT-FAILOVER {(hold ? 1 : 0)}"
+            : $"DEBUG ASM-FAILPOINT {(hold ? "import-main-channel takeover" : " ")}");
+        await HoldHandoverAsync(true);
         var move = await scene.Steering.MoveAsync(0, cluster.B);
         await scene.Steering.UntilAsync(move, "it hands over", m => m.Phase == MigrationPhase.CuttingOver);
 
         await killed.KillAsync();
         await cluster.FailOverAsync(cluster.Servers[3], killed);
         await killed.StartAsync();
-        await cluster.B.RunAsync("DEBUG SLOTMIGRATION PREVENT-FAILOVER 0");
+        await HoldHandoverAsync(false);
 
         await scene.Steering.DoneAsync(move);
         await scene.AssertOwnerAsync(killSource ? cluster.B : cluster.Servers[3]);

@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.EndToEnd.Engines;
 
@@ -32,7 +33,7 @@ internal sealed class Steering : IAsyncDisposable
         Options = new RedisOptions { Seeds = cluster.A.Name, AllowMoves = true, PollMs = 1000 };
         configure?.Invoke(Options);
         folder = DataFolder.Open(directory.FullName, exclusive: true);
-        DataRegistration.Migrate(folder);
+        File.WriteAllBytes(folder.DatabasePath, EmptyDatabase.Bytes);
     }
 
     public RedisOptions Options { get; }

@@ -8,6 +8,9 @@ namespace ShardConsole.EndToEnd.Harness;
 /// <summary>The control plane with its local nodes, started as a person starts it, in a folder of its own on free ports.</summary>
 internal sealed class ConsoleProcess : IAsyncDisposable
 {
+    /// <summary>The environment variable with the number of segments of local nodes. Fewer segments make forecasts cheaper.</summary>
+    public const string Segments = "Node__Segments";
+
     private const int SigTerm = 15;
 
     private readonly ConcurrentQueue<string> output = new();
@@ -53,7 +56,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     {
         var console = new ConsoleProcess(environment, flags);
         console.SetupLink = await Eventually.ValueAsync(
-            "the link of the first sign-in", () => Task.FromResult(console.output.Select(Link).FirstOrDefault(l => l is not null)), () => console.Output);
+            "the link of the first sign-in", () => Task.FromResult(console.Lines().Select(Link).FirstOrDefault(l => l is not null)), () => console.Output);
         return console;
     }
 
@@ -66,7 +69,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         arguments[arguments.IndexOf("--port") + 1] = new Uri(SetupLink).Port.ToString(CultureInfo.InvariantCulture);
         output.Clear();
         process = Launch();
-        await Eventually.TrueAsync("it listens again", () => Task.FromResult(output.Any(l => l.StartsWith("Console at", StringComparison.Ordinal))), () => Output);
+        await Eventually.TrueAsync("it listens again", () => Task.FromResult(Lines().Any(l => l.StartsWith("Console at", StringComparison.Ordinal))), () => Output);
     }
 
     /// <summary>Asks it to stop, which stops its nodes, and removes the folder.</summary>
@@ -90,6 +93,9 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         process.Dispose();
         folder.Delete(recursive: true);
     }
+
+    /// <summary>Fails if the program has ended, so that a wait for a line ends at once.</summary>
+    private ConcurrentQueue<string> Lines() => process.HasExited ? throw new InvalidOperationException($"Exit code {process.ExitCode}:\n{Output}") : output;
 
     private Process Launch()
     {

@@ -8,8 +8,8 @@ internal static class Checkout
 
     public static string Dotnet { get; } = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
 
-    /// <summary>Build options that leave no server running and skip the analyzers, which the checkout's own build runs.</summary>
-    public static string[] QuickBuild { get; } = ["--disable-build-servers", "-p:RunAnalyzers=false"];
+    /// <summary>Skips the analyzers, which the checkout's own build runs, and reuses that build's compiler server.</summary>
+    public static string[] QuickBuild { get; } = ["-nodeReuse:false", "-p:RunAnalyzers=false"];
 
     public static bool HasGit => RunningProgram.IsOnPath("git") && Path.Exists(Path.Combine(Root, ".git"));
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;
 
@@ -22,7 +23,8 @@ public sealed partial class InstallTests(Installation installation)
     {
         // Only the sharding threshold causes a plan, and the forecast is used however much this machine's load adds to its error.
         string[] command = [installation.Command(kind), .. AnyPorts, "--node-cpu", "1000000", "--shards-per-node", "2"];
-        using var program = Installation.Start(folder, command, new() { ["SHARDCONSOLE_Scoring__MostVague"] = "0" });
+        using var program = Installation.Start(
+            folder, command, new() { ["SHARDCONSOLE_Scoring__MostVague"] = "0", [ConsoleProcess.Segments] = "128" });
         using var console = await ConsoleSession.OpenAsync(program);
         await program.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
         var keys = await KeysOfOneShardAsync(console);
@@ -62,6 +64,21 @@ public sealed partial class InstallTests(Installation installation)
 
         Assert.True(Directory.Exists(Path.Combine(folder, "data", "demo")));
         Assert.Equal(0, await program.StopAsync());
+    }
+
+    [Fact]
+    public async Task The_demo_on_Valkey_measures_three_primaries_and_stops_them()
+    {
+        File.CreateSymbolicLink(Path.Combine(folder, "valkey-server"), EnginePrograms.Require(Engine.Valkey));
+        string[] command = [installation.Command(InstallKind.Tool), "--demo", "--fleet", "redis", "--port", "0"];
+        using var program = Installation.Start(folder, command, new() { ["SHARDCONSOLE_Demo__Days"] = "1" });
+        using var console = await ConsoleSession.OpenAsync(program);
+
+        await program.UntilAsync("keys on all primaries", async () => await console.OfAllShardsAsync("keys") is [> 0, > 0, > 0]);
+
+        var servers = Directory.GetFiles(folder, "pid", SearchOption.AllDirectories).Select(f => File.ReadLines(f).First()).ToList();
+        Assert.Equal((3, 0), (servers.Count, await program.StopAsync()));
+        Assert.DoesNotContain(servers, id => Directory.Exists($"/proc/{id}"));
     }
 
     [Theory]

@@ -7,30 +7,12 @@ namespace ShardConsole.Unit.Support;
 /// <summary>A control plane's data folder with an empty database, gone with the test.</summary>
 internal sealed class TestDatabase : IDbContextFactory<ControlPlaneDb>, IDisposable
 {
-    /// <summary>The database file after all migrations. Copying it is far quicker than migrating for each test.</summary>
-    private static readonly Lazy<byte[]> Migrated = new(() =>
-    {
-        var directory = Directory.CreateTempSubdirectory("shardconsole-template-");
-        byte[] file;
-        using (var folder = DataFolder.Open(directory.FullName, exclusive: false))
-        {
-            DataRegistration.Migrate(folder);
-
-            // Closing the last connection moves the write-ahead log into the file.
-            SqliteConnection.ClearAllPools();
-            file = File.ReadAllBytes(folder.DatabasePath);
-        }
-
-        directory.Delete(recursive: true);
-        return file;
-    });
-
     private readonly DbContextOptions<ControlPlaneDb> options;
 
     public TestDatabase()
     {
         Folder = DataFolder.Open(Directory.CreateTempSubdirectory("shardconsole-unit-").FullName, exclusive: false);
-        File.WriteAllBytes(Folder.DatabasePath, Migrated.Value);
+        File.WriteAllBytes(Folder.DatabasePath, EmptyDatabase.Bytes);
         var builder = new DbContextOptionsBuilder<ControlPlaneDb>();
         DataRegistration.Configure(builder, Folder.DatabasePath);
         options = builder.AddInterceptors(Crashes).Options;
