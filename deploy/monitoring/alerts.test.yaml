@@ -147,6 +147,18 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'shardconsole_clock_offset_seconds{instance="bad"}', values: '-5x60'}
+      - {series: 'shardconsole_clock_offset_seconds{instance="good"}', values: '0.02x60'}
+      - {series: 'shardconsole_clock_majority{instance="bad-majority"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleClockOffset", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+          - {labels: '{instance="bad-majority"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="bad"}', values: '1800x60'}
       - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="good"}', values: '7200x60'}
     promql_expr_test:

@@ -121,6 +121,15 @@ groups:
           summary: "The replicas on {{ $labels.replica }} lag behind their leader {{ $labels.instance }}."
           runbook: docs/operations/troubleshooting.md#a-replica-lags
 
+      - alert: ShardConsoleClockOffset
+        expr: abs(shardconsole_clock_offset_seconds) > 1 or shardconsole_clock_majority == 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off by more than a second, or no majority of clocks agrees."
+          runbook: docs/operations/troubleshooting.md#a-clock-is-wrong
+
   - name: shardconsole-planning
     rules:
       - alert: ShardConsoleShardNearThreshold
