@@ -10,6 +10,7 @@ using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Backup;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Sharding.Queries;
 
@@ -34,7 +35,7 @@ internal static class ApiRegistration
             json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
         });
         services.AddOptions<JsonOptions>().Configure<IClusterQueries>((json, queries) => NullUnknownFields(json.SerializerOptions, queries));
-        services.AddSingleton<IDoctor, Doctor>();
+        services.AddSingleton<IDoctor, Doctor>().AddSingleton<BackupJob>();
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddSingleton<ClusterOperations>().AddSingleton<OperationDesk>().AddHostedService(p => p.GetRequiredService<OperationDesk>());
         services.AddProblemDetails();
@@ -91,6 +92,7 @@ internal static class ApiRegistration
         AuditEndpoints.Map(api);
         OperationEndpoints.Map(api);
         WebhookEndpoints.Map(app);
+        BackupEndpoints.Map(app);
         app.MapHub<ClusterHub>(ClusterHub.Path);
         app.UseOpenApi();
     }

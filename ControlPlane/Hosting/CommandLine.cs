@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Cli;
+using ShardConsole.ControlPlane.Cli.Backups;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.Shared.Startup;
 
@@ -54,6 +55,9 @@ internal static class CommandLine
         root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
         root.Subcommands.Add(NodeCommand.Create());
         root.Subcommands.Add(DoctorCommand.Create());
+        root.Subcommands.Add(BackupCommand.Create(error));
+        root.Subcommands.Add(RestoreCommand.Create(error));
+        root.Subcommands.Add(ExportCommand.Create(error));
         root.Subcommands.Add(ReplayCommand.Create());
         root.Subcommands.Add(ImportCommand.Create());
         root.Subcommands.Add(ForecastCommand.Create(error));

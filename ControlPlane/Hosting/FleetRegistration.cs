@@ -60,6 +60,8 @@ internal static class FleetRegistration
 
     private static void AddAgents(IServiceCollection services, FleetOptions options, ClusterKey key)
     {
+        services.AddSingleton<IShardSnapshots>(provider =>
+            new AgentSnapshots(provider.GetRequiredService<IFleet>(), new AgentClient(Http(options, provider), key, options)));
         services.AddSingleton(provider => new AgentFleet(
             new AgentClient(Http(options, provider), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));

@@ -33,6 +33,9 @@ public static class AdminRoutes
     /// <summary>POST <see cref="TransferLeader"/> to /v1/shards/{id}/leader: <see cref="MetaAnswer"/>, 202, 409 when refused, 421.</summary>
     public static string LeaderOf(Cluster.ShardId shard) => $"{Shards}/{shard}/leader";
 
+    /// <summary>POST <see cref="Backup.ShardPartRequest"/>: the shard's keys as backup frames; 409 from a node that does not lead it.</summary>
+    public static string SnapshotOf(Cluster.ShardId shard) => $"{Shards}/{shard}/snapshot";
+
     /// <summary>GET: <see cref="NodeIntegrity"/>, of the shards that the node leads or has compared.</summary>
     public const string Integrity = "/v1/integrity";
 

@@ -95,6 +95,14 @@ internal sealed class AgentClient(HttpClient http, ClusterKey key, FleetOptions 
         }
     }
 
+    /// <summary>Posts a request and returns once the headers arrive. Failures are exceptions, and the caller limits the time.</summary>
+    public async Task<HttpResponseMessage> OpenAsync<T>(string address, string path, T body, CancellationToken cancellation)
+    {
+        using var request = Request(HttpMethod.Post, address, path);
+        request.Content = JsonContent.Create(body, options: Json);
+        return await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+    }
+
     private sealed record Problem(string? Detail);
 
     private static bool IsNoAnswer(Exception e, CancellationToken cancellation) =>

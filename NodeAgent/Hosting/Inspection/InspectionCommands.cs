@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Store.Failpoints;
+using ShardConsole.Shared.Backup;
 using ShardConsole.Shared.Security;
 using ShardConsole.Shared.Startup;
 
@@ -15,6 +16,7 @@ internal static class InspectionCommands
         Beside being a node, the program looks into the data folder of one that does not run:
           verify FOLDER   checks every checksum, log and checkpoint: exit code 0 sound, 1 damaged, 2 not checked
           dump FOLDER     prints the segments and keys with their digests, to be compared between replicas
+          export FOLDER   prints the keys as commands for redis-cli --pipe
           failpoints      lists where SHARDCONSOLE_FAILPOINT lets a node die, fail or wait, for tests
         And it lets others join:
           join-token FILE  prints a token that lasts an hour, made with the cluster key in FILE (cluster.key in a node's data folder)
@@ -29,13 +31,15 @@ internal static class InspectionCommands
         {
             switch (arguments)
             {
-                case ["verify" or "dump" or "failpoints" or "join-token", "--help" or "-h" or "-?"]:
+                case ["verify" or "dump" or "export" or "failpoints" or "join-token", "--help" or "-h" or "-?"]:
                     output.WriteLine(Help);
                     return 0;
                 case ["verify", var data]:
                     return VerifyCommand.Run(data, output);
                 case ["dump", var data]:
                     return DumpCommand.Run(data, new CommandExecutor(CommandTable.Default), output);
+                case ["export", var data]:
+                    return ExportCommand.Run(data, new CommandExecutor(CommandTable.Default), RespExport.OpenStandardOutput(), errors);
                 case ["failpoints"]:
                     output.WriteLine("SHARDCONSOLE_FAILPOINT=point[@n|@n-|@n-m]:kill|error|full|lose|sleep=ms, several separated by commas; n counts the hits of the point from 1.");
                     foreach (var (point, about) in FailpointList.All)
@@ -48,8 +52,8 @@ internal static class InspectionCommands
                     var key = ClusterKey.Load(new NodeOptions { ClusterKeyFile = file });
                     output.WriteLine(JoinToken.Issue(key.Bytes.Span, RandomNumberGenerator.GetBytes(JoinToken.IdBytes), TimeProvider.System.GetUtcNow() + JoinToken.UsualLife).Text);
                     return 0;
-                case ["verify" or "dump" or "failpoints" or "join-token", ..]:
-                    errors.WriteLine("shardconsole node verify FOLDER | dump FOLDER | failpoints | join-token FILE: verify and dump take the data folder of a node that does not run, join-token the file with the cluster key.");
+                case ["verify" or "dump" or "export" or "failpoints" or "join-token", ..]:
+                    errors.WriteLine("shardconsole node verify FOLDER | dump FOLDER | export FOLDER | failpoints | join-token FILE: verify, dump and export take the data folder of a node that does not run, join-token the file with the cluster key.");
                     return Wrong;
                 default:
                     return null;

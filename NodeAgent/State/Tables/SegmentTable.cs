@@ -56,6 +56,9 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Null, or sees every change.</summary>
     public ITableObserver? Observer { get; set; }
 
+    /// <summary>Null, or the snapshot that is told of every change before it is made.</summary>
+    public TableSnapshot? Snapshot { get; set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -128,7 +131,7 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, MaxValueBytes, nameof(value));
-        BeginChange();
+        BeginChange(key);
         if (current is null)
         {
             current = NewBuckets(1, out currentCapacity);
@@ -180,7 +183,7 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Changes only the expiry (0: none). False when the key is not there.</summary>
     public bool SetExpiry(ReadOnlySpan<byte> key, long expiresAtMs)
     {
-        BeginChange();
+        BeginChange(key);
         var hash = TableHash.OfKey(key);
         var place = FindPlace(hash, key, out var bucket);
         if (place < 0)
@@ -223,7 +226,7 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Removes a key. False when it was not there.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
-        BeginChange();
+        BeginChange(key);
         var hash = TableHash.OfKey(key);
         var place = FindPlace(hash, key, out var bucket);
         if (place < 0)
@@ -323,6 +326,12 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     }
 
     private void Tell(byte* item) => Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+
+    private void BeginChange(ReadOnlySpan<byte> key)
+    {
+        BeginChange();
+        Snapshot?.BeforeChange(key);
+    }
 
     private void BeginChange()
     {

@@ -87,8 +87,25 @@ internal sealed unsafe partial class SegmentTable
         }
     }
 
+    /// <summary>Moves the buckets to a table that the snapshot owns, so that clearing or dropping this one copies nothing.</summary>
+    private void LeaveBucketsTo(TableSnapshot snapshot)
+    {
+        var heir = new SegmentTable(arena, splitBytes) { Count = Count };
+        (heir.level, heir.split, heir.currentCapacity, heir.nextCapacity) = (level, split, currentCapacity, nextCapacity);
+        heir.current = current;
+        heir.next = next;
+        current = next = null;
+        (currentCapacity, nextCapacity, Snapshot) = (0, 0, null);
+        snapshot.Inherit(heir);
+    }
+
     private void FreeAll()
     {
+        if (Snapshot is { } snapshot)
+        {
+            LeaveBucketsTo(snapshot);
+        }
+
         if (current is not null)
         {
             for (var i = split; i < 1 << level; i++)

@@ -11,7 +11,7 @@ internal sealed unsafe partial class SegmentTable
     /// <returns>False where nothing was changed and the value has to be set whole: it is missing or not large, its block has no room for the part, or a lease holds it.</returns>
     public bool TryOverwrite(ReadOnlySpan<byte> key, int offset, ReadOnlySpan<byte> part)
     {
-        BeginChange();
+        BeginChange(key);
         var hash = TableHash.OfKey(key);
         var place = FindPlace(hash, key, out var bucket);
         if (place < 0 || !TableItem.IsLarge(bucket->At(place)))

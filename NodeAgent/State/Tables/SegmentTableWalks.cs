@@ -288,6 +288,7 @@ internal sealed unsafe partial class SegmentTable
             if (item is not null && TableHash.OfKey(TableItem.Key(item)) is var hash && hash >= first && hash <= last)
             {
                 // Another item may have moved to this place.
+                Snapshot?.BeforeChange(TableItem.Key(item));
                 RemoveAt(ref bucket, place, hash, bucketLevel);
                 continue;
             }

@@ -24,6 +24,8 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
 
     internal IClusterQueries Queries => app!.Services.GetRequiredService<IClusterQueries>();
 
+    internal IServiceProvider Services => app!.Services;
+
     internal ILoadSink Sink => app!.Services.GetRequiredService<ILoadSink>();
 
     /// <summary>Why this fleet cannot run here; null if it can.</summary>

@@ -16,6 +16,7 @@ public sealed class LayerTests
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
             "Sharding.Health", "Sharding.Members", "Sharding.Approval", "Sharding.Rollout", "Sharding.WhatIf", "Sharding.Queries",
             "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
+            "Backup",
             "Api.Webhooks", "Api",
             "Dashboard",
             "Cli",

@@ -90,7 +90,7 @@ public sealed class ApiServer : IAsyncLifetime
             var store = new WebhookStore(World.Database, webhooks);
             return new WebhookDesk(World.Database, store, new WebhookSender(new Receiver(), vault, webhooks, "test", TimeProvider.System), vault, World.Audit, webhooks, TimeProvider.System);
         });
-        builder.Services.AddSingleton<HeatmapSource>();
+        builder.Services.AddSingleton<HeatmapSource>().AddSingleton(World.Database.Folder);
         builder.Services.AddApi(Options);
         app = builder.Build();
         TrustedProxies.Use(app, Security.TrustedProxies);

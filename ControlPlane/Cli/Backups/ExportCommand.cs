@@ -1,0 +1,45 @@
+using System.CommandLine;
+using ShardConsole.Shared.Backup;
+
+namespace ShardConsole.ControlPlane.Cli.Backups;
+
+/// <summary>"export": prints the keys of a backup, or of a stopped node, as commands for "redis-cli --pipe".</summary>
+internal static class ExportCommand
+{
+    public static Command Create(TextWriter error)
+    {
+        var source = new Argument<string>("source") { Description = "A backup file, or the data folder of a stopped node" };
+        var command = new Command("export", "Prints keys as commands for \"redis-cli --pipe\".") { source };
+        command.SetAction((parsed, cancellation) => parsed.GetValue(source)! is var path && Directory.Exists(path)
+            ? Task.FromResult(NodeCommand.Run(["export", path], error))
+            : RunAsync(path, RespExport.OpenStandardOutput(), error, cancellation));
+        return command;
+    }
+
+    public static Task<int> RunAsync(string path, Stream output, TextWriter error, CancellationToken cancellation)
+    {
+        var console = new BackupConsole(error) { OnFailure = "Nothing was exported." };
+        return console.RunAsync(ExportAsync, cancellation);
+
+        async Task ExportAsync()
+        {
+            await using var file = BackupConsole.Open(path);
+            var backup = await console.VerifyAsync(file, cancellation);
+            backup.RequireKeys();
+            console.OnFailure = "The export is incomplete.";
+            var exported = await console.WithProgressAsync("Exporting", async progress =>
+            {
+                var keys = 0L;
+                await foreach (var batch in backup.ReadKeysAsync(cancellation))
+                {
+                    keys += RespExport.Write(output, batch);
+                    progress((double)keys / backup.Summary.Keys);
+                }
+
+                await output.FlushAsync(cancellation);
+                return keys;
+            });
+            console.Say($"Exported {exported} keys.");
+        }
+    }
+}

@@ -1,0 +1,29 @@
+using ShardConsole.NodeAgent.Hosting.Inspection;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.Unit.NodeAgent.Hosting.Inspection;
+
+public sealed class SegmentCopyTests
+{
+    /// <summary>Migration 9 goes from shard 1, the owner in epoch 1, to shard 2. Expected 0: neither copy is exported.</summary>
+    [Theory]
+    [InlineData("Owned", "Importing", false, 1)]
+    [InlineData("Frozen", "Importing", true, 1)]
+    [InlineData("Frozen", "Owned", false, 2)]
+    [InlineData("Owned", "Owned", false, 2)]
+    [InlineData("Retained", "Importing", true, 2)]
+    [InlineData("Retained", "Owned", false, 2)]
+    [InlineData("Retained", "Absent", false, 0)]
+    [InlineData("Absent", "Importing", true, 0)]
+    public void The_latest_owners_copy_is_exported(string source, string target, bool ready, int expected)
+    {
+        SegmentCopy[] copies =
+        [
+            new(new ShardId(1), new SegmentId(5), Enum.Parse<SegmentState>(source), 1, 9, false),
+            new(new ShardId(2), new SegmentId(5), Enum.Parse<SegmentState>(target), 2, 9, ready),
+        ];
+
+        Assert.Equal(expected, SegmentCopy.Newest(copies).SingleOrDefault()?.Shard.Value ?? 0);
+    }
+}
