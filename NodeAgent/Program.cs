@@ -6,6 +6,7 @@ using ShardConsole.NodeAgent.Hosting.Admin;
 using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Hosting.Node;
 using ShardConsole.NodeAgent.Hosting.Node.Health;
+using ShardConsole.NodeAgent.Hosting.Recovery;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Options;
@@ -32,6 +33,11 @@ if (InspectionCommands.TryRun(args, Console.Out, Console.Error) is { } inspected
     return inspected;
 }
 
+if (RecoverCommand.TryRun(args, Console.Out, Console.Error) is { } recovered)
+{
+    return recovered;
+}
+
 var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
 var start = NodeOptionsReader.Read(args, Environment.GetEnvironmentVariable, builder.Configuration.GetSection(NodeOptions.Section));
 if (start.Answer is { } answer)
@@ -46,6 +52,7 @@ try
     var failpoints = FailpointRule.Parse(Environment.GetEnvironmentVariable("SHARDCONSOLE_FAILPOINT") ?? "", problems);
     NodeStartup.ThrowOn(problems);
     Failpoint.Arm(failpoints);
+    RecoveryFence.ThrowIfSet(options.Data);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
 
     var certificates = new TlsCertificates(TimeProvider.System);

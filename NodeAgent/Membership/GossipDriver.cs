@@ -34,6 +34,7 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     private readonly TaskCompletionSource left = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private MembershipView view;
     private NodeGossip? toPublish;
+    private List<GossipAddress> memberAddresses = [];
     private long shownVersion = -1;
     private string? trouble;
     private string? told;
@@ -44,7 +45,7 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     /// <param name="options">Address, node, seeds, key.</param>
     /// <param name="life">With which incarnation this node begins; renewed while it runs.</param>
     /// <param name="random">Order of probes and targets.</param>
-    /// <param name="end">Ends the process at once: another node with this identity was there first.</param>
+    /// <param name="end">Ends the process at once: another node with this identity was there first, or its cluster is superseded.</param>
     public GossipDriver(GossipOptions options, LifeMark life, TimeProvider time, Random random, NetworkCounter network, Action end, ILogger<GossipDriver> log)
     {
         this.options = options;
@@ -83,10 +84,13 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     public void SetClusterId(string clusterId) => Order(_ => core.SetClusterId(clusterId));
 
     /// <inheritdoc/>
-    public void AddSeeds(IEnumerable<GossipAddress> seeds)
+    public void SetMemberAddresses(IEnumerable<GossipAddress> addresses)
     {
-        var more = seeds.ToList();
-        Order(_ => core.AddSeeds(more));
+        var current = addresses.ToList();
+        if (Interlocked.Exchange(ref memberAddresses, current) is var former && !former.SequenceEqual(current))
+        {
+            Order(_ => core.SetMemberAddresses(current));
+        }
     }
 
     /// <inheritdoc/>
@@ -230,6 +234,14 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
             end();
         }
 
+        if (core.SupersededBy is { } successor)
+        {
+            // Not through the log, whose queue may not be flushed before the process ends.
+            _ = RecoveryFence.TrySet(options.DataFolder, successor);
+            Console.Error.WriteLine(RecoveryFence.Refusal(options.DataFolder));
+            end();
+        }
+
         if (counts.Foreign > foreignTold && now - foreignToldAt >= ComplaintMicros)
         {
             (foreignTold, foreignToldAt) = (counts.Foreign, now);
@@ -261,6 +273,11 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
         foreach (var change in output.Changes)
         {
             StateChanged(log, change.Name, change.Node, change.From?.ToString() ?? "not known", change.To);
+            if (View.Members.TryGetValue(change.Node, out var member))
+            {
+                // A member that falls silent or returns may have a new IP address behind the same name.
+                net.ExpireHost(member.Meta.Address.Host);
+            }
         }
     }
 

@@ -71,6 +71,9 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
         }
     }
 
+    /// <inheritdoc cref="HostAddresses.Expire"/>
+    public void ExpireHost(string name) => hosts.Expire(name);
+
     /// <summary>Receives datagrams until cancelled. What arrives is handed over on the socket's thread.</summary>
     public async Task ReceiveAsync(Action<GossipAddress, Datagram> received, CancellationToken stopping)
     {

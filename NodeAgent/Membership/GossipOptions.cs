@@ -28,6 +28,9 @@ internal sealed record GossipOptions(IPEndPoint Bind, NodeMeta Self, IReadOnlyLi
     /// <summary>Longest time that a good-bye may take, milliseconds.</summary>
     public int LeaveMs { get; init; } = 1_500;
 
+    /// <summary>The node's data folder, which is fenced when its cluster turns out to be superseded.</summary>
+    public string DataFolder { get; init; } = "";
+
     /// <summary>As the node was started.</summary>
     /// <param name="id">Identity of its data folder.</param>
     /// <param name="clusterId">The cluster that the data folder belongs to; empty where it is new.</param>
@@ -36,5 +39,5 @@ internal sealed record GossipOptions(IPEndPoint Bind, NodeMeta Self, IReadOnlyLi
         new NodeMeta(node.ToMember(id), clusterId),
         [.. node.SeedAddresses()],
         key.Bytes,
-        new SwimOptions { ProbeMs = node.GossipProbeMs, ProbeTimeoutMs = node.GossipProbeMs / 2, PushPullMs = node.GossipPushPullMs });
+        new SwimOptions { ProbeMs = node.GossipProbeMs, ProbeTimeoutMs = node.GossipProbeMs / 2, PushPullMs = node.GossipPushPullMs }) { DataFolder = node.Data };
 }

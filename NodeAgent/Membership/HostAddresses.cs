@@ -26,13 +26,22 @@ internal sealed class HostAddresses(Func<string, Task<IPAddress[]>> lookUp, Addr
             hosts[name] = host = new Host();
         }
 
-        if (host.Asking.IsCompleted && (host.AskedAt == 0 || time.GetElapsedTime(host.AskedAt) >= (host.Address is null ? Retry : Fresh)))
+        if (host.Asking.IsCompleted && (host.AskedAt == 0 || time.GetElapsedTime(host.AskedAt) >= (host.Address is null || host.IsExpired ? Retry : Fresh)))
         {
-            host.AskedAt = time.GetTimestamp();
+            (host.AskedAt, host.IsExpired) = (time.GetTimestamp(), false);
             host.Asking = AskAsync(name, host);
         }
 
         return host.Address;
+    }
+
+    /// <summary>Has a name resolved again soon. Its cached address is used until then.</summary>
+    public void Expire(string name)
+    {
+        if (hosts.TryGetValue(name, out var host))
+        {
+            host.IsExpired = true;
+        }
     }
 
     private async Task AskAsync(string name, Host host)
@@ -59,6 +68,8 @@ internal sealed class HostAddresses(Func<string, Task<IPAddress[]>> lookUp, Addr
         }
 
         public long AskedAt { get; set; }
+
+        public bool IsExpired { get; set; }
 
         public Task Asking { get; set; } = Task.CompletedTask;
     }

@@ -21,8 +21,8 @@ internal interface IMembership
     /// <summary>Says which cluster this node belongs to, once it is founded or joined. From then on members of other clusters are refused.</summary>
     void SetClusterId(string clusterId);
 
-    /// <summary>Further addresses to try while fewer members are alive than known, for example those of the meta group's member list.</summary>
-    void AddSeeds(IEnumerable<GossipAddress> seeds);
+    /// <summary>Replaces the addresses of the member list. Like the seeds, they are tried while no reachable node is known there.</summary>
+    void SetMemberAddresses(IEnumerable<GossipAddress> addresses);
 
     /// <summary>Says good-bye and ends when it was passed on, at the latest after the option's time limit.</summary>
     Task LeaveAsync(CancellationToken cancellation);

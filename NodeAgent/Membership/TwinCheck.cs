@@ -19,7 +19,7 @@ internal static class TwinCheck
     /// <param name="options">As gossip is driven.</param>
     /// <param name="genesis">Of the data folder; null where it belongs to no cluster.</param>
     /// <returns>The highest incarnation of this node that somebody remembers; 0: nobody does, or nobody answers.</returns>
-    /// <exception cref="StartupException">A node with this identity answers.</exception>
+    /// <exception cref="StartupException">A node with this identity answers, or a node of a cluster that was recovered from this one.</exception>
     public static async Task<ulong> ThrowIfThereIsOneAsync(GossipOptions options, Genesis? genesis)
     {
         using var net = new GossipNet(options with { PushPullTimeoutMs = AnswerMs }, new GossipCounters(), new NetworkCounter(), TimeProvider.System);
@@ -29,6 +29,12 @@ internal static class TwinCheck
         var question = new PushPull(self.Member.Id, ClusterTags.Of(self.ClusterId), false, [new MemberRecord(self, 0, MemberState.Alive, 0, NodeGossip.Empty)]);
         var places = options.Seeds.Concat((genesis?.Members ?? []).Select(m => new GossipAddress(m.Addresses.Host, m.Addresses.GossipPort))).Where(a => a != self.Address).Distinct().ToList();
         var answers = await AskAsync(places);
+        if (answers.Select(a => a.SenderCluster()).FirstOrDefault(cluster => ClusterLineage.Supersedes(cluster, self.ClusterId)) is { } successor)
+        {
+            _ = RecoveryFence.TrySet(options.DataFolder, successor);
+            throw new StartupException(RecoveryFence.Refusal(options.DataFolder));
+        }
+
         if (answers.Concat(await AskAsync(Seen(self, answers).Except(places))).FirstOrDefault(a => a.From == self.Member.Id) is { } twin)
         {
             throw new StartupException(

@@ -8,7 +8,11 @@ namespace ShardConsole.Shared.Cluster;
 public sealed record NodeCapacity(int CpuMillicores, long MemoryBytes, long DiskBytesPerSecond, long NetworkBytesPerSecond);
 
 /// <summary>Where a node is reached. Hosts are the announced ones; a port is 1..65535.</summary>
-public sealed record NodeAddresses(string Host, int ClientPort, int PeerPort, int GossipPort, int AdminPort);
+public sealed record NodeAddresses(string Host, int ClientPort, int PeerPort, int GossipPort, int AdminPort)
+{
+    /// <summary>"host:port" as in a URL, with an IPv6 address in brackets.</summary>
+    public string Endpoint(int port) => Host.Contains(':') && Host[0] != '[' ? $"[{Host}]:{port}" : $"{Host}:{port}";
+}
 
 /// <summary>A node that belongs to the cluster, as the meta group's member list has it.</summary>
 /// <param name="Id">Identity of its data folder.</param>
@@ -26,4 +30,9 @@ public sealed record Genesis(
     int ReplicationFactor,
     System.Collections.Immutable.ImmutableArray<Member> Members,
     System.Collections.Immutable.ImmutableArray<NodeId> MetaVoters,
-    ShardMap Map);
+    ShardMap Map)
+{
+    /// <summary>Shards that each joining node brings. Null unless the cluster was recovered: as many as each founder got.</summary>
+    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public int? ShardsPerNode { get; init; }
+}

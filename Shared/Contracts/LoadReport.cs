@@ -45,6 +45,9 @@ public sealed record NodeStatus(
 {
     /// <summary>What needs an operator. Null from an older node.</summary>
     public IReadOnlyList<NodeProblem>? Problems { get; init; }
+
+    /// <summary>Where the node is reached now, so that the control plane finds nodes that have all moved. Null from older versions.</summary>
+    public NodeAddresses? Addresses { get; init; }
 }
 
 /// <summary>

@@ -69,6 +69,7 @@ spec:
       containers:
         - name: node
           image: shardconsole
+          # A pod that gets an empty volume replaces the dead member of its name.
           args:
             - node
             - --name=$(POD_NAME)

@@ -75,6 +75,9 @@ internal enum Invariant
     /// <summary>M's log holds no command that some member cannot read.</summary>
     EveryMemberReads,
 
+    /// <summary>After healing, the meta group and every node name exactly the nodes that exist, each at its current address.</summary>
+    AddressesFollowNodes,
+
     /// <summary>A store opens after any crash, and holds exactly what was acknowledged, and at most the one transaction under way besides.</summary>
     StoreHoldsWhatWasAcknowledged,
 

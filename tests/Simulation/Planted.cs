@@ -117,6 +117,9 @@ internal enum Planted : long
     /// <summary>A target serves its copy as soon as that is ready, whatever M decides.</summary>
     ServeWhenReady = 1L << 36,
 
+    /// <summary>The meta group keeps the address with which a member joined.</summary>
+    AddressNotRecorded = 1L << 37,
+
     /// <summary>A leader stamps entries with its system clock instead of cluster time.</summary>
     StampBySystemClock = 1L << 44,
 

@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Coordination.Replicas;
+using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.Shared.Cluster;
@@ -36,6 +37,16 @@ internal sealed class SimMeta(World world, SimNode node) : SimReplica(world, nod
 
     /// <summary>A message about replicas for M's leader.</summary>
     public void OnReplica(ulong from, ReplicaMessage message) => replicas?.OnMessage(new NodeId(from), message);
+
+    /// <summary>A wiped node asks for the name that it had.</summary>
+    public void OnJoin(JoinRequest request)
+    {
+        if (Machine.State.Members.FirstOrDefault(m => m.Name == request.Member.Name && m.Id != request.Member.Id) is { } holder
+            && replicas?.Claim(request, holder, IsAlive(holder.Id), World.Now, World.UnixMs).Command is { } command)
+        {
+            Propose(command);
+        }
+    }
 
     protected override void Apply(in Entry entry, out bool refused)
     {
@@ -144,6 +155,11 @@ internal sealed class SimMeta(World world, SimNode node) : SimReplica(world, nod
         }
     }
 
+    private bool IsAlive(NodeId other) => Node.Gossip?.View.IsAlive(other) ?? World.Node(other.Value).IsUp;
+
+    private Member? Announced(NodeId other) =>
+        Node.Gossip is { } gossip && !World.Options.Planted.HasFlag(Planted.AddressNotRecorded) ? MemberDirectory.Announced(gossip.View, other) : null;
+
     private void CarryReplicas()
     {
         if (!World.Options.Replaces || World.Now % 20 != 0)
@@ -152,7 +168,7 @@ internal sealed class SimMeta(World world, SimNode node) : SimReplica(world, nod
         }
 
         replicas ??= new ReplicaMetaCore(Machine, World.Options.Replicas);
-        var work = replicas.Look(n => World.Node(n.Value).IsUp, World.Now, World.UnixMs);
+        var work = replicas.Look(IsAlive, World.Now, World.UnixMs, Announced);
         foreach (var command in work.Proposals)
         {
             Propose(command);

@@ -33,6 +33,7 @@ internal sealed class SimNode
         clockRate = world.Options.Clocks ? 0.96 + (world.Random.Next(81) / 1000.0) : 1;
         Level = world.Options.Upgrades && id <= (ulong)world.Options.Nodes ? 1 + (int)((id + (ulong)world.Options.Seed) % MetaCommand.NewestLevel) : MetaCommand.NewestLevel;
         Store = world.Options.Stores ? new SimStore(world.Options.Seed + (int)id) : null;
+        Gossip = world.Options.Readdresses ? new SimGossip(world, this) : null;
         Meta = new SimMeta(world, this);
         Shards = [.. world.ShardIds.Select(s => new SimShard(world, this, s))];
         Start();
@@ -40,6 +41,7 @@ internal sealed class SimNode
 
     public ulong Id { get; }
     public SimMeta Meta { get; }
+    public SimGossip? Gossip { get; }
     public SimShard[] Shards { get; }
     public bool IsUp { get; private set; }
 
@@ -90,6 +92,7 @@ internal sealed class SimNode
         Budget = new CopyBudget(1_000_000, world.NowMicros);
         Time = world.Options.Skews ? new SimClock(world, this) : null;
         Store?.Start();
+        Gossip?.Start();
         Meta.Start();
         foreach (var shard in Shards)
         {
@@ -186,6 +189,7 @@ internal sealed class SimNode
         }
 
         Time?.Step();
+        Gossip?.Step();
         Meta.Step();
         foreach (var shard in Shards)
         {
@@ -248,6 +252,7 @@ internal sealed class SimNode
         switch (message)
         {
             case AskOrder or AskExists or ShardBorn or ReplicasReport or ReplicaDamaged or SaysLevel: Meta.OnReplica(from, message); break;
+            case JoinRequest m: Meta.OnJoin(m); break;
             case OpenReplica m when Replica(m.Group).Open(m, from): Send(from, new ReplicaOpened(m.Group, m.Change)); break;
             case BearShard m when Replica(m.Group).Bear(m): Send(from, new ShardBorn(m.Group, m.Birth)); break;
             case ShardGone m when Replica(m.Group).OpenedBy == m.OpenedBy: _ = Replica(m.Group).TryClose(); break;

@@ -13,7 +13,7 @@ internal sealed record SimOptions(int Seed)
     public const int SegmentCount = 64;
 
     /// <summary>Names of the profiles of faults.</summary>
-    public static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store", "skew"];
+    public static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store", "skew", "addresses"];
 
     /// <summary>Nodes, 1 to 9; each leads one shard and holds a replica of every group, or of some where replicas are replaced.</summary>
     public int Nodes { get; init; } = 3;
@@ -65,6 +65,9 @@ internal sealed record SimOptions(int Seed)
 
     /// <summary>Folders are wiped: the node is gone for ever, and another one joins in its place.</summary>
     public bool Wipes { get; init; }
+
+    /// <summary>Nodes gossip and restart at other addresses, one or all at once. A wiped one comes back under its name.</summary>
+    public bool Readdresses { get; init; }
 
     /// <summary>A voter restarts at the moment when its leader is cut off.</summary>
     public bool Squeezes { get; init; }
@@ -142,6 +145,11 @@ internal sealed record SimOptions(int Seed)
         {
             Transfers = true, Replaces = true, Wipes = true, Expires = true,
             Replicas = new ReplicaOptions { RepeatMs = 100, CaughtUpLag = 8, ReplaceDeadMs = 800 },
+        },
+        "addresses" => new SimOptions(seed)
+        {
+            Readdresses = true, Replaces = true, Wipes = true, Pauses = true, Clocks = true, Upgrades = seed % 2 == 0,
+            Replicas = new ReplicaOptions { RepeatMs = 100, CaughtUpLag = 8, ReplaceDeadMs = 0, ConfirmDeadMs = 500 },
         },
         "joins" => new SimOptions(seed)
         {

@@ -43,7 +43,7 @@ internal sealed partial class World
         }
     }
 
-    private void Kill(SimNode node, int downMs)
+    public void Kill(SimNode node, int downMs)
     {
         node.Crash();
         After(downMs, node.Start);
@@ -208,6 +208,12 @@ internal sealed partial class World
         node.Wipe();
         After(Random.Next(100, 1500), () =>
         {
+            if (Addresses is not null)
+            {
+                Addresses.Succeed(node);
+                return;
+            }
+
             var member = NewMember(Nodes.Count + 1);
             Nodes.Add(new SimNode(this, member.Id.Value));
             Join(member);

@@ -28,6 +28,7 @@ internal sealed partial class World : IDisposable
         Genesis = Founding.Create("sim", members, SimOptions.SegmentCount, 1, options.ReplicationFactor);
         ShardIds = [.. Enumerable.Range(1, Genesis.Map.Shards.Length + options.MaxJoins).Select(i => new ShardId((ushort)i))];
         Reference = new Reference(options, Genesis, ShardIds, Ledger);
+        Addresses = options.Readdresses ? new AddressFaults(this) : null;
         Nodes = [];
         Nodes.AddRange(members.Select(m => new SimNode(this, m.Id.Value)));
         Keys = [.. FindKeys("k", 10, null)];
@@ -45,6 +46,7 @@ internal sealed partial class World : IDisposable
 
     public Reference Reference { get; }
     public List<SimNode> Nodes { get; }
+    public AddressFaults? Addresses { get; }
     public ClientLedger Ledger { get; } = new();
     public SimClient[] Clients { get; }
     public ClockSkew? Skew { get; }
@@ -94,6 +96,7 @@ internal sealed partial class World : IDisposable
             Step();
             Disturb();
             Skew?.Step();
+            Addresses?.Disturb();
             begun += Random.Next(Options.MigrationEveryMs) == 0 ? BeginMigration() : 0;
             if (Options.Aims)
             {
@@ -131,6 +134,7 @@ internal sealed partial class World : IDisposable
 
         Heal();
         StepUntil(IsAtRest);
+        Addresses?.Converge(Step);
         IsEnding = true;
         foreach (var client in Clients)
         {
@@ -161,11 +165,16 @@ internal sealed partial class World : IDisposable
     public void After(long delayMs, Action action) => events.Enqueue(action, (Now + Math.Max(0, delayMs), number++));
 
     /// <summary>Carries something from one node to another, as the network of this moment does.</summary>
-    public void Carry(ulong from, ulong to, Action<SimNode> deliver)
+    public void Carry(ulong from, ulong to, Action<SimNode> deliver, bool isGossip = false)
     {
         if (from == to)
         {
             After(0, () => DeliverTo(to, deliver));
+            return;
+        }
+
+        if (!isGossip && Node(from).Gossip?.Reaches(Node(to)) == false)
+        {
             return;
         }
 
@@ -223,8 +232,8 @@ internal sealed partial class World : IDisposable
         }
     }
 
-    private static Member NewMember(int number) =>
-        new(new NodeId((ulong)number), $"n{number}", "", new NodeCapacity(500, 0, 0, 0), new NodeAddresses("127.0.0.1", 1, 2, 3, 4));
+    public static Member NewMember(int number) =>
+        new(new NodeId((ulong)number), $"n{number}", "", new NodeCapacity(500, 0, 0, 0), new NodeAddresses($"10.0.0.{number}", 1, 2, 3, 4));
 
     /// <summary>Sets a key that expires soon, or proposes to delete one that may have.</summary>
     private void Expire()

@@ -24,6 +24,9 @@ internal sealed partial class AgentFleet(
     private IReadOnlyList<ReplicaChangeStatus> changes = [];
     private volatile FleetState state = FleetState.Unknown;
 
+    // Where to ask besides the member list: empty unless the last poll reached no member at its listed address. Null before the first poll.
+    private volatile IReadOnlyList<string>? fallbacks;
+
     // Changes of halt and limits so far: what was asked of the nodes before the last one does not know it.
     private int settled;
 
@@ -49,7 +52,7 @@ internal sealed partial class AgentFleet(
         var replicas = await FirstAsync<List<ReplicaChangeStatus>>(answering, AdminRoutes.Replicas, r => r.TrueForAll(IsUsable), cancellation);
 
         // After the migrations: whoever sees that one is committed finds its segment at the new owner.
-        var found = await FirstAsync<ClusterState>(answering, AdminRoutes.Cluster, IsUsable, cancellation);
+        var found = await FirstAsync<ClusterState>(answering, AdminRoutes.Cluster, c => IsUsable(c) && !ClusterLineage.Supersedes(folder.ClusterId, c.ClusterId), cancellation);
         if (found is not null && folder.Bind(found.ClusterId, found.Map.SegmentCount) is { } problem)
         {
             return problem;
@@ -80,6 +83,11 @@ internal sealed partial class AgentFleet(
             }
 
             Rebuild_NeedsLock(now);
+
+            // Reports keep nodes alive that have all moved, so their health says nothing about their listed addresses.
+            var reported = state.Nodes.Select(n => heard.GetValueOrDefault(n.Id)?.Status.Addresses).OfType<NodeAddresses>().Select(AdminAddress);
+            var isListed = state.Nodes.Any(n => answering.Contains(AdminAddress(n.Member.Addresses)));
+            fallbacks = isListed && found is not null ? [] : [.. reported, .. seeds];
         }
 
         Changed?.Invoke();
@@ -278,13 +286,15 @@ internal sealed partial class AgentFleet(
         return null;
     }
 
-    /// <summary>Where to ask: the meta group's leader first, then the other members; the seeds too while none of them answers, for all may have moved to other addresses.</summary>
+    /// <summary>Where to ask: the meta group's leader first, then the other members; the seeds and reported addresses too while none of them answers, for all may have moved to other addresses.</summary>
     private List<string> Addresses()
     {
         var now = state;
         return [.. now.Nodes.OrderBy(n => n.Id == now.MetaLeader ? 0 : 1)
-            .Select(n => $"{n.Member.Addresses.Host}:{n.Member.Addresses.AdminPort}").Concat(now.Nodes.Any(n => n.Health == NodeHealth.Alive) ? [] : seeds).Distinct()];
+            .Select(n => AdminAddress(n.Member.Addresses)).Concat(fallbacks ?? seeds).Distinct()];
     }
+
+    private static string AdminAddress(NodeAddresses addresses) => addresses.Endpoint(addresses.AdminPort);
 
     private void Rebuild_NeedsLock(DateTimeOffset now)
     {

@@ -27,7 +27,7 @@ internal sealed class AgentSnapshots(IFleet fleet, AgentClient client) : IShardS
         limit.CancelAfter(ResponseLimit);
         try
         {
-            var address = $"{node.Addresses.Host}:{node.Addresses.AdminPort}";
+            var address = node.Addresses.Endpoint(node.Addresses.AdminPort);
             var response = await client.OpenAsync(address, AdminRoutes.SnapshotOf(shard), request, limit.Token);
             if (response.IsSuccessStatusCode)
             {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Data;
@@ -92,7 +93,8 @@ internal sealed class DataFolder : IDisposable
                 return null;
             }
 
-            if (stamp.ClusterId.Length > 0)
+            // A cluster that was recovered from this folder's goes on with its history.
+            if (stamp.ClusterId.Length > 0 && !ClusterLineage.Supersedes(clusterId, stamp.ClusterId))
             {
                 return $"{Path} holds the history of cluster {stamp.ClusterId} ({stamp.SegmentCount} segments), but the nodes are of cluster {clusterId} ({segmentCount} segments). Name another folder with --data, or the right nodes with --seed-admin.";
             }

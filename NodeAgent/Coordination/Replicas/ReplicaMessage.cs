@@ -88,11 +88,18 @@ internal sealed record JoinRequest(Member Member, int FormatVersion) : ReplicaMe
 {
     /// <summary>Highest <see cref="MetaCommand.Level"/> that the node reads; a version that does not say it reads 1.</summary>
     public int Level { get; init; } = 1;
+
+    /// <summary>The node may replace a dead member of its name. False once it has run beside that member for long: it is then a second node with that name.</summary>
+    public bool MayReplace { get; init; }
 }
 
 /// <summary>The answer. Accepted: the genesis of that cluster may be taken when it is offered.</summary>
 /// <param name="Detail">Why not, in a sentence that says what to do; empty where it is accepted.</param>
-internal sealed record JoinAnswer(bool Accepted, string ClusterId, string Detail) : ReplicaMessage(GroupId.Meta);
+internal sealed record JoinAnswer(bool Accepted, string ClusterId, string Detail) : ReplicaMessage(GroupId.Meta)
+{
+    /// <summary>The refusal's code. Null if accepted, and from older versions.</summary>
+    public string? Error { get; init; }
+}
 
 /// <summary>A member to M's leader, every second while the cluster is below it: I read commands of M up to this level. A version that does not know the message reads 1.</summary>
 internal sealed record SaysLevel(int Level) : ReplicaMessage(GroupId.Meta);

@@ -34,6 +34,8 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
     private readonly Dictionary<NodeId, long> deadSince = [];
     private readonly Dictionary<NodeId, int> levels = [];
     private readonly ShardBirths births = new(options);
+    private readonly MemberUpkeep members = new(options);
+    private readonly NameClaims claims = new(options);
     private List<(NodeId From, ReplicaMessage Question)> questions = [];
     private readonly Dictionary<ulong, ReplicasReport> reports = [];
     private readonly Dictionary<(GroupId Group, NodeId Node), ReplicaDamaged> damages = [];
@@ -85,6 +87,19 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
         return new OrderAnswer(question.Group, question.Term, question.Question, machine.State.ChangeOf(question.Group)?.ToOrder(leader));
     }
 
+    /// <summary>Judges a join request for a name that a member holds: see <see cref="NameClaims.Judge"/>.</summary>
+    public (ReplaceMember? Command, MetaAnswer? Refusal) Claim(JoinRequest request, Member holder, bool isAlive, long nowMs, long unixMs)
+    {
+        var verdict = claims.Judge(request, holder, isAlive, nowMs, unixMs);
+        if (verdict.Command is not null)
+        {
+            // A member that died before an upgrade never reports a level, and would block the command that replaces it.
+            levels[holder.Id] = request.Level;
+        }
+
+        return verdict;
+    }
+
     /// <summary>All changes that are known, newest first.</summary>
     public ImmutableArray<ReplicaChangeStatus> Statuses() => Statuses(machine.State, id => waiting.GetValueOrDefault(id, ""));
 
@@ -93,11 +108,16 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
         [.. state.ReplicaChanges.Values.Concat(state.EndedReplicaChanges).OrderByDescending(c => c.Id).Select(c => c.ToStatus(waiting(c.Id)))];
 
     /// <summary>Looks at the state; called at every tick of the loop.</summary>
-    public ReplicaMetaWork Look(Func<NodeId, bool> isAlive, long nowMs, long unixMs)
+    /// <param name="announced">What a node announces in gossip, or null while it is unreachable.</param>
+    public ReplicaMetaWork Look(Func<NodeId, bool> isReachable, long nowMs, long unixMs, Func<NodeId, Member?>? announced = null)
     {
         var state = machine.State;
+
+        // A replaced member that comes back gets no replicas.
+        Func<NodeId, bool> isAlive = n => isReachable(n) && !state.IsReplaced(n);
         List<MetaCommand> proposals = [.. Notes(state, unixMs), .. Moves(state, isAlive, nowMs, unixMs), .. Hopeless(state, nowMs, unixMs), .. Repairs(state, isAlive, nowMs, unixMs), .. Raise(state, nowMs, unixMs)];
         proposals.AddRange(births.Look(state, isAlive, n => IsLongDead(n, nowMs), nowMs, unixMs));
+        proposals.AddRange(members.Tick(state, announced ?? (_ => null), nowMs, unixMs));
         var orders = births.Orders(state, nowMs);
         var hints = state.ReplicaChanges.Values.Where(c => guard.MayTake(1, c.Id, nowMs * 1000)).Select(c => new ReplicasHint(c.Group)).ToList();
         var asked = questions;
@@ -114,7 +134,7 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
     /// <summary>New kinds of commands may be written when all members, also those that are away, have said to this leader that they read them.</summary>
     private IEnumerable<MetaCommand> Raise(MetaState state, long nowMs, long unixMs)
     {
-        var common = state.Members.Select(m => levels.GetValueOrDefault(m.Id, 1)).Append(MetaCommand.NewestLevel).Min();
+        var common = state.Members.Where(m => !state.IsReplaced(m.Id)).Select(m => levels.GetValueOrDefault(m.Id, 1)).Append(MetaCommand.NewestLevel).Min();
         return common > state.Level && !state.Members.IsEmpty && guard.MayTake(5, 0, nowMs * 1000) ? [new RaiseLevel(unixMs, common)] : [];
     }
 
@@ -147,7 +167,7 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
             var groups = state.Map.Shards.Select(s => GroupId.Of(s.Id)).Prepend(GroupId.Meta).Where(g => state.ReplicasOf(g).Contains(node) && state.ChangeOf(g) is null && !WaitsToGo(state, g, node, IsLongDead(node, nowMs)));
             foreach (var group in groups)
             {
-                if (free > 0 && ReplicaPlacement.Choose(state, group, node, isAlive) is { IsNone: false } to && guard.MayTake(3, group.Value, nowMs * 1000))
+                if (free > 0 && Heir(state, group, node, isAlive, nowMs) is { IsNone: false } to && guard.MayTake(3, group.Value, nowMs * 1000))
                 {
                     free--;
                     var now = state.ReplicasOf(group);
@@ -159,6 +179,12 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
 
         return moves;
     }
+
+    /// <summary>The node that takes a replica: the successor of a replaced member, which is waited for while it restarts; else the best placed member.</summary>
+    private NodeId Heir(MetaState state, GroupId group, NodeId leaving, Func<NodeId, bool> isAlive, long nowMs) =>
+        ReplicaPlacement.Choose(state, group, leaving, n => !IsLongDead(n, nowMs) && state.Replacements.Contains(new Replacement(leaving, n))) is { IsNone: false } successor
+            ? isAlive(successor) ? successor : default
+            : ReplicaPlacement.Choose(state, group, leaving, isAlive);
 
     /// <summary>A plan empties the shard and then it goes, so its replicas stay where they are; one that is not open has none to move.</summary>
     private static bool WaitsToGo(MetaState state, GroupId group, NodeId node, bool isLongDead) => group != GroupId.Meta
@@ -175,10 +201,11 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
 
     /// <summary>What M has begun by itself and leads to a node that has died since goes back, so that another can be chosen.</summary>
     private IEnumerable<MetaCommand> Hopeless(MetaState state, long nowMs, long unixMs) => state.ReplicaChanges.Values
-        .Where(c => !c.Emptied.IsNone && !c.IsCancelled && c.Wanted.Any(n => !c.Before.Contains(n) && IsLongDead(n, nowMs)) && guard.MayTake(2, c.Id, nowMs * 1000))
+        .Where(c => !c.IsCancelled && c.Wanted.Any(n => !c.Before.Contains(n) && (c.Emptied.IsNone ? state.IsReplaced(n) : IsLongDead(n, nowMs))) && guard.MayTake(2, c.Id, nowMs * 1000))
         .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "The node that was to take the replica is dead"));
 
-    private bool IsLongDead(NodeId node, long nowMs) => deadSince.TryGetValue(node, out var since) && nowMs - since >= options.ReplaceDeadMs;
+    private bool IsLongDead(NodeId node, long nowMs) =>
+        machine.State.IsReplaced(node) || (deadSince.TryGetValue(node, out var since) && nowMs - since >= options.ReplaceDeadMs);
 
     private List<(NodeId Node, string Reason)> Dead(MetaState state, Func<NodeId, bool> isAlive, long nowMs)
     {
@@ -187,8 +214,8 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
             deadSince.Remove(back);
         }
 
-        var dead = new List<(NodeId, string)>();
-        foreach (var member in state.Members.Where(m => options.ReplaceDeadMs > 0 && !isAlive(m.Id)))
+        List<(NodeId, string)> dead = [.. state.Replacements.Select(r => (r.Replaced, $"Node {r.Replaced} was replaced by {r.Successor}"))];
+        foreach (var member in state.Members.Where(m => options.ReplaceDeadMs > 0 && !isAlive(m.Id) && !state.IsReplaced(m.Id)))
         {
             deadSince.TryAdd(member.Id, nowMs);
             if (IsLongDead(member.Id, nowMs) && !state.Draining.Contains(member.Id))

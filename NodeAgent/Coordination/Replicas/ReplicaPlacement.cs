@@ -28,10 +28,10 @@ internal static class ReplicaPlacement
 
     /// <summary>
     /// The replicas of a group together with as many others as it takes to come to <paramref name="factor"/>, ascending; fewer where there are not so many members that may take one.
-    /// Zones that have none yet come first, then who holds the fewest, then the lowest id.
+    /// Zones that have none yet come first, then <paramref name="favoured"/>, then who holds the fewest, then the lowest id.
     /// </summary>
     /// <param name="chosen">Replicas that were chosen in the same look, by node; what is chosen here is added.</param>
-    public static ImmutableArray<NodeId> Widen(MetaState state, GroupId group, int factor, Func<NodeId, bool> isAlive, Dictionary<NodeId, int> chosen)
+    public static ImmutableArray<NodeId> Widen(MetaState state, GroupId group, int factor, Func<NodeId, bool> isAlive, Dictionary<NodeId, int> chosen, NodeId favoured = default)
     {
         var wanted = state.ReplicasOf(group);
         var counts = Counts(state);
@@ -40,7 +40,7 @@ internal static class ReplicaPlacement
             var zones = state.Members.Where(m => wanted.Contains(m.Id) && m.Zone.Length > 0).Select(m => m.Zone).ToHashSet();
             var next = state.Members
                 .Where(m => !wanted.Contains(m.Id) && !state.Draining.Contains(m.Id) && isAlive(m.Id))
-                .OrderBy(m => zones.Contains(m.Zone) ? 1 : 0).ThenBy(m => counts.GetValueOrDefault(m.Id) + chosen.GetValueOrDefault(m.Id)).ThenBy(m => m.Id).FirstOrDefault();
+                .OrderBy(m => zones.Contains(m.Zone) ? 1 : 0).ThenBy(m => m.Id != favoured).ThenBy(m => counts.GetValueOrDefault(m.Id) + chosen.GetValueOrDefault(m.Id)).ThenBy(m => m.Id).FirstOrDefault();
             if (next is null)
             {
                 break;

@@ -56,17 +56,38 @@ internal sealed class ShardBirths(ReplicaOptions options)
         {
             var group = GroupId.Of(birth.Shard);
             var now = state.ReplicasOf(group);
-            if (state.ChangeOf(group) is null && ReplicaPlacement.Widen(state, group, state.Genesis!.ReplicationFactor, isAlive, chosen) is var wanted && wanted.Length > now.Length)
+            if (state.ChangeOf(group) is null && ReplicaPlacement.Widen(state, group, state.Genesis!.ReplicationFactor, isAlive, chosen, birth.Node) is var wanted && wanted.Length > now.Length)
             {
-                widenings.Add(new SetReplicas(unixMs, group, now, wanted, state.Map.Find(birth.Shard)!.PreferredLeader, Cluster, $"The shard came with node {birth.Node} and gets its other replicas"));
+                // The node is no replica yet only after a recovery.
+                var leader = wanted.Contains(birth.Node) && !now.Contains(birth.Node) ? birth.Node : state.Map.Find(birth.Shard)!.PreferredLeader;
+                widenings.Add(new SetReplicas(unixMs, group, now, wanted, leader, Cluster, "The shard gets its other replicas"));
             }
         }
 
-        return widenings;
+        return [.. widenings, .. MetaWidening(state, isAlive, unixMs)];
+    }
+
+    /// <summary>Grows the meta group back after a recovery. An even size is skipped on the way: it survives no more failures than the odd one below.</summary>
+    private static IEnumerable<SetReplicas> MetaWidening(MetaState state, Func<NodeId, bool> isAlive, long unixMs)
+    {
+        var now = state.ReplicasOf(GroupId.Meta);
+        if (state.PendingMetaReplicas <= now.Length || state.ChangeOf(GroupId.Meta) is not null)
+        {
+            return [];
+        }
+
+        var wanted = ReplicaPlacement.Widen(state, GroupId.Meta, state.PendingMetaReplicas, isAlive, []);
+        if (wanted.Length % 2 == 0 && wanted.Length < state.PendingMetaReplicas)
+        {
+            wanted = ReplicaPlacement.Widen(state, GroupId.Meta, wanted.Length - 1, isAlive, []);
+        }
+
+        return wanted.Length > now.Length ? [new SetReplicas(unixMs, GroupId.Meta, now, wanted, default, Cluster, "The meta group grows back after a recovery")] : [];
     }
 
     /// <summary>A widening that leads to a node that has died since goes back, so that another can be chosen.</summary>
     private static IEnumerable<CancelReplicas> Hopeless(MetaState state, Func<NodeId, bool> isLongDead, long unixMs) => state.ReplicaChanges.Values
-        .Where(c => c.Group != GroupId.Meta && c.Emptied.IsNone && !c.IsCancelled && state.BirthOf(c.Group.Shard) is not null && c.Wanted.Any(n => !c.Before.Contains(n) && isLongDead(n)))
+        .Where(c => c.Group == GroupId.Meta ? state.PendingMetaReplicas > 0 : state.BirthOf(c.Group.Shard) is not null)
+        .Where(c => c.Emptied.IsNone && !c.IsCancelled && c.Wanted.Any(n => !c.Before.Contains(n) && isLongDead(n)))
         .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "A node that was to take a replica is dead"));
 }

@@ -18,6 +18,8 @@ internal static class InspectionCommands
           dump FOLDER     prints the segments and keys with their digests, to be compared between replicas
           export FOLDER   prints the keys as commands for redis-cli --pipe
           failpoints      lists where SHARDCONSOLE_FAILPOINT lets a node die, fail or wait, for tests
+        It rebuilds a cluster that has lost most of its nodes for good:
+          recover FOLDER…  reports what the survivors' folders hold and what may be lost; see recover --help
         And it lets others join:
           join-token FILE  prints a token that lasts an hour, made with the cluster key in FILE (cluster.key in a node's data folder)
         """;

@@ -44,7 +44,7 @@ internal sealed class AdminBackend(
 
         var leader = knowledge.MetaLeader.Node;
         return new NotMetaLeader(
-            leader, knowledge.Members.TryGetValue(leader, out var member) && leader != knowledge.Self ? $"{member.Addresses.Host}:{member.Addresses.AdminPort}" : "");
+            leader, knowledge.Members.TryGetValue(leader, out var member) && leader != knowledge.Self ? member.Addresses.Endpoint(member.Addresses.AdminPort) : "");
     }
 
     /// <inheritdoc/>

@@ -1,6 +1,7 @@
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Membership.Core;
+using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Replication.Groups;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
@@ -21,6 +22,7 @@ internal sealed class GossipPublisher(NodeHost host, ClusterKnowledge knowledge,
             {
                 var change = knowledge.NextChange;
                 membership.Publish(Now());
+                membership.SetMemberAddresses(knowledge.Members.Values.Select(m => new GossipAddress(m.Addresses.Host, m.Addresses.GossipPort)));
                 await change.WaitAsync(Longest, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
                 // Changes come in flocks: one payload tells of all of them.

@@ -178,8 +178,9 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <summary>Where a peer is reached: as gossip says, else as the member list does.</summary>
     public static DnsEndPoint? Resolve(IMembership membership, ClusterKnowledge knowledge, NodeId peer)
     {
-        var addresses = membership.View.Members.TryGetValue(peer, out var seen) ? seen.Meta.Member.Addresses
-            : knowledge.Members.TryGetValue(peer, out var member) ? member.Addresses : null;
+        // A dead node that is no member any more is not dialled: its successor may listen at its address.
+        var member = knowledge.Members.GetValueOrDefault(peer);
+        var addresses = membership.View.Members.TryGetValue(peer, out var seen) && (seen.IsReachable || member is not null) ? seen.Meta.Member.Addresses : member?.Addresses;
         return addresses is null ? null : new DnsEndPoint(addresses.Host, addresses.PeerPort);
     }
 
@@ -190,7 +191,6 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         genesis = known;
         knowledge.Learn(MetaReplica.ToClusterState(MetaState.Empty with { Genesis = known, Map = known.Map, Members = known.Members }, default));
         membership.SetClusterId(known.ClusterId);
-        membership.AddSeeds(known.Members.Where(m => m.Id != store.Identity.Node).Select(m => new GossipAddress(m.Addresses.Host, m.Addresses.GossipPort)));
         hosted = HostedStore.Read(store) ?? HostedGroups.Founded(opener.Founded(known));
         var opened = hosted.Held.Select(g => OpenOrQuarantine(known, g.Key, g.Value.VotesFrom)).OfType<GroupReplica>().Where(r => !isOld || fresh || !IsForgetful(known, r)).ToList();
         meta = opened.OfType<MetaReplica>().FirstOrDefault();

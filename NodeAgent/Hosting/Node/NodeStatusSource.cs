@@ -25,6 +25,7 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
         Replicas(), [.. migrations.Migrations])
     {
         Problems = health.Problems,
+        Addresses = knowledge.Announced(Node)?.Addresses,
     };
 
     /// <inheritdoc/>

@@ -16,9 +16,10 @@ internal sealed class SwimCore
     private readonly LocalHealth health;
     private readonly MemberTable table;
     private readonly Prober prober;
-    private readonly List<GossipAddress> seeds = [];
+    private readonly List<GossipAddress> seeds;
     private readonly List<(GossipAddress To, Datagram Datagram)> datagrams = [];
     private readonly List<(GossipAddress To, PushPull Message)> pushPulls = [];
+    private List<GossipAddress> memberAddresses = [];
     private ulong clusterTag;
     private long lastTickAt = long.MinValue;
     private long nextGossipAt = long.MinValue;
@@ -47,7 +48,7 @@ internal sealed class SwimCore
         prober = new Prober(options, table, health, random, Send);
         clusterTag = ClusterTags.Of(self.ClusterId);
         nextPushPullAt = now + (long)(random.NextDouble() * options.PushPullMs * 1000);
-        AddSeeds(seeds);
+        this.seeds = [.. seeds.Where(s => s != self.Address).Distinct()];
         table.Announce();
     }
 
@@ -83,6 +84,9 @@ internal sealed class SwimCore
 
     /// <summary>The twin was there first: this node must end, since both would vote and acknowledge as one.</summary>
     public bool Yields { get; private set; }
+
+    /// <summary>The cluster that was recovered from this node's, once one of its nodes has answered; this node must then end. Null before.</summary>
+    public string? SupersededBy { get; private set; }
 
     /// <summary>All members.</summary>
     public MembershipView View()
@@ -121,8 +125,9 @@ internal sealed class SwimCore
     /// <summary>Goes on with a higher incarnation, which the others remember.</summary>
     public void Renew(ulong incarnation) => table.Renew(incarnation);
 
-    public void AddSeeds(IEnumerable<GossipAddress> more) =>
-        seeds.AddRange(more.Where(s => s != table.Self.Address && !seeds.Contains(s)).Distinct().ToList());
+    /// <summary>Replaces the addresses of the member list, so that an address which a member has left is no longer tried.</summary>
+    public void SetMemberAddresses(IEnumerable<GossipAddress> addresses) =>
+        memberAddresses = [.. addresses.Where(a => a != table.Self.Address).Except(seeds)];
 
     public void Leave() => table.Leave();
 
@@ -194,14 +199,20 @@ internal sealed class SwimCore
         }
     }
 
-    /// <summary>Takes over what a node sent and answers what this one holds; null where it is refused (another cluster, or this node itself). A twin is only told that there is one.</summary>
+    /// <summary>Takes over what a node sent and answers what this one holds; null where it is refused (another cluster, or this node itself). A twin, and a node of a superseded cluster, get only this node's own record.</summary>
     public PushPull? Answer(PushPull request, long now) =>
         Merge(request, now) ? new PushPull(Self, clusterTag, true, table.Records())
-        : Meets(request, now) ? new PushPull(Self, clusterTag, true, [.. table.Records().Take(1)]) : null;
+        : Meets(request, now) || ClusterLineage.Supersedes(table.Self.ClusterId, request.SenderCluster()) ? new PushPull(Self, clusterTag, true, [.. table.Records().Take(1)]) : null;
 
     /// <summary>Takes over what a node sent. False where it is refused.</summary>
     public bool Merge(PushPull message, long now)
     {
+        // Only a reply counts: it comes from a seed or a member's address. A request could come from a recovery drill on a copy, which must not stop the live cluster.
+        if (message.IsReply && ClusterLineage.Supersedes(message.SenderCluster(), table.Self.ClusterId))
+        {
+            SupersededBy = message.SenderCluster();
+        }
+
         if (Meets(message, now) || message.From == Self || IsForeign(message.ClusterTag))
         {
             return false;
@@ -278,7 +289,7 @@ internal sealed class SwimCore
         }
     }
 
-    /// <summary>Tries whoever should be there and is not: the next missing seed, and one dead member.</summary>
+    /// <summary>Tries whoever should be there and is not: the next missing seed, the next missing address of the member list, and one dead member.</summary>
     private void Reconnect()
     {
         if (table.IsLeaving)
@@ -287,15 +298,24 @@ internal sealed class SwimCore
         }
 
         var reachable = table.Others.Values.Where(m => m.IsReachable).Select(m => m.Meta.Address).ToHashSet();
-        var missing = seeds.Where(s => !reachable.Contains(s)).ToList();
-        if (missing.Count > 0)
-        {
-            Push(missing[nextSeed++ % missing.Count]);
-        }
+        var missing = new List<GossipAddress>();
 
+        // Two rotations: after all nodes have moved, the seeds must not queue behind the outdated member addresses.
+        PushNext(seeds);
+        PushNext(memberAddresses);
+        nextSeed++;
         if (Choose(table.Others.Values.Where(m => m.State == MemberState.Dead && !missing.Contains(m.Meta.Address)), 1) is [var dead])
         {
             Push(dead.Meta.Address);
+        }
+
+        void PushNext(List<GossipAddress> expected)
+        {
+            if (expected.FindAll(a => !reachable.Contains(a)) is { Count: > 0 } absent)
+            {
+                missing.AddRange(absent);
+                Push(absent[nextSeed % absent.Count]);
+            }
         }
     }
 

@@ -44,7 +44,11 @@ internal sealed record DeadRumour(NodeId Subject, ulong Incarnation, NodeId By) 
 internal sealed record PayloadRumour(NodeId Subject, ulong Version, NodeGossip Gossip) : Rumour(Subject);
 
 /// <summary>All that a node knows, exchanged over TCP.</summary>
-internal sealed record PushPull(NodeId From, ulong ClusterTag, bool IsReply, IReadOnlyList<MemberRecord> Members);
+internal sealed record PushPull(NodeId From, ulong ClusterTag, bool IsReply, IReadOnlyList<MemberRecord> Members)
+{
+    /// <summary>The sender's cluster; empty if it has none.</summary>
+    public string SenderCluster() => Members.FirstOrDefault(m => m.Meta.Member.Id == From)?.Meta.ClusterId ?? "";
+}
 
 /// <summary>One member in a <see cref="PushPull"/>.</summary>
 internal sealed record MemberRecord(NodeMeta Meta, ulong Incarnation, MemberState State, ulong GossipVersion, NodeGossip Gossip);

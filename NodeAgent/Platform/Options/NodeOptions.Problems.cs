@@ -59,6 +59,23 @@ internal sealed partial class NodeOptions
             yield return $"{string.Join(" and ", same.Select(p => p.Flag))} are both {same.Key}; each port needs a number of its own.";
         }
 
+        (string Flag, int Given, int Port)[] announced =
+        [
+            ("--announce-client-port", AnnounceClientPort, AnnouncedAddresses.ClientPort), ("--announce-peer-port", AnnouncePeerPort, AnnouncedAddresses.PeerPort),
+            ("--announce-gossip-port", AnnounceGossipPort, AnnouncedAddresses.GossipPort), ("--announce-admin-port", AnnounceAdminPort, AnnouncedAddresses.AdminPort),
+        ];
+        foreach (var (flag, given, port) in announced)
+        {
+            if (given is < 0 or > 65535)
+            {
+                yield return $"{flag} {given} is outside 0..65535.";
+            }
+            else if (given > 0 && announced.Count(other => other.Port == port) > 1)
+            {
+                yield return $"{flag} {given} is announced for another port too; each port needs a number of its own.";
+            }
+        }
+
         foreach (var seed in Seeds.Where(s => !GossipAddress.TryParse(s, out _)))
         {
             yield return $"--seed {seed} is not host:port with a port from 1 to 65535.";

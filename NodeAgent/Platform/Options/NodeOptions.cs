@@ -32,6 +32,18 @@ internal sealed partial class NodeOptions
     /// <summary>HTTP port: health, metrics, admin.</summary>
     public int AdminPort { get; set; } = 7301;
 
+    /// <summary>The client port that is announced, behind a port mapping; 0 for the bound one.</summary>
+    public int AnnounceClientPort { get; set; }
+
+    /// <summary>The peer port that is announced; 0 for the bound one.</summary>
+    public int AnnouncePeerPort { get; set; }
+
+    /// <summary>The gossip port that is announced; 0 for the bound one.</summary>
+    public int AnnounceGossipPort { get; set; }
+
+    /// <summary>The admin port that is announced; 0 for the bound one.</summary>
+    public int AnnounceAdminPort { get; set; }
+
     /// <summary>Folder of the node's data.</summary>
     public string Data { get; set; } = "data/node";
 
@@ -134,6 +146,11 @@ internal sealed partial class NodeOptions
     /// <summary>The host that others are told.</summary>
     public string AnnouncedHost => Announce.Length > 0 ? Announce : Bind;
 
+    /// <summary>The host and ports that others are told.</summary>
+    public NodeAddresses AnnouncedAddresses => new(
+        AnnouncedHost, AnnounceClientPort > 0 ? AnnounceClientPort : ClientPort, AnnouncePeerPort > 0 ? AnnouncePeerPort : PeerPort,
+        AnnounceGossipPort > 0 ? AnnounceGossipPort : GossipPort, AnnounceAdminPort > 0 ? AnnounceAdminPort : AdminPort);
+
     /// <summary>Nodes to wait for before founding, 1 for a node that stands alone; 0: joins or goes on with what its data folder says.</summary>
     public int FoundWhenEnrolled => Found > 0 ? Found : Seeds.Count == 0 ? 1 : 0;
 
@@ -149,7 +166,7 @@ internal sealed partial class NodeOptions
 
     /// <summary>What the node says of itself, once its data folder's identity is known.</summary>
     public Member ToMember(NodeId id) =>
-        new(id, Name, Zone, Capacity, new NodeAddresses(AnnouncedHost, ClientPort, PeerPort, GossipPort, AdminPort));
+        new(id, Name, Zone, Capacity, AnnouncedAddresses);
 
     /// <summary>The seeds as addresses; only those that can be read.</summary>
     public IEnumerable<GossipAddress> SeedAddresses() =>

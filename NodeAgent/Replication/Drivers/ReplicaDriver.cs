@@ -202,7 +202,7 @@ internal sealed partial class ReplicaDriver(
         }
 
         var core = meta;
-        var work = core.Look(knowledge.IsAlive, now, time.GetUtcNow().ToUnixTimeMilliseconds());
+        var work = core.Look(knowledge.IsAlive, now, time.GetUtcNow().ToUnixTimeMilliseconds(), knowledge.Announced);
         foreach (var command in work.Proposals)
         {
             _ = replica.TryPropose(command);
@@ -286,10 +286,12 @@ internal sealed partial class ReplicaDriver(
                 ? new MetaAnswer(false, 0, "version", $"The node {request.Member.Name} reads commands up to level {request.Level}, this cluster writes {replica.Machine.State.Level}: start it with the cluster's version.")
             : replica.Machine.State.Members.Contains(request.Member)
                 ? new MetaAnswer(true, 0, null, null)
+            : replica.Machine.State.Members.FirstOrDefault(m => m.Name == request.Member.Name && m.Id != request.Member.Id) is { } holder
+                ? await ReplaceAsync(replica, request, holder)
                 : await replica.ProposeAsync(
                     new MemberJoined(time.GetUtcNow().ToUnixTimeMilliseconds(), request.Member) { Shards = replica.Machine.State.Level >= ShardsLevel ? replica.Machine.State.ShardsPerNode : 0 },
                     CancellationToken.None);
-        if (answer.Error is "unavailable" or "unknown")
+        if (answer is null or { Error: "unavailable" or "unknown" })
         {
             return;
         }
@@ -301,7 +303,27 @@ internal sealed partial class ReplicaDriver(
             Refused(log, request.Member.Name, request.Member.Id, answer.Detail ?? "");
         }
 
-        Send(request.Member.Id, new JoinAnswer(answer.Accepted, clusterId, answer.Detail ?? ""));
+        Send(request.Member.Id, new JoinAnswer(answer.Accepted, clusterId, answer.Detail ?? "") { Error = answer.Error });
+    }
+
+    /// <summary>Lets a node replace the member that holds its name, if that member is dead. Returns null while there is no answer yet.</summary>
+    private async Task<MetaAnswer?> ReplaceAsync(MetaReplica replica, JoinRequest request, Member holder)
+    {
+        // Gossip can call a node dead whose datagrams are blocked, so an open peer connection counts as a sign of life too. Sending on it makes TCP notice a host that is gone.
+        var isAlive = knowledge.IsAlive(holder.Id) || hub.Send(holder.Id, PeerLane.Control, PeerFrameKind.StateRequest, ReadOnlyMemory<byte>.Empty);
+        var (command, refusal) = meta?.Claim(request, holder, isAlive, host.Loop.Now, time.GetUtcNow().ToUnixTimeMilliseconds()) ?? default;
+        if (command is null)
+        {
+            return refusal;
+        }
+
+        var answer = await replica.ProposeAsync(command, CancellationToken.None);
+        if (answer.Accepted)
+        {
+            Replaced(log, request.Member.Id, holder.Name, holder.Id);
+        }
+
+        return answer;
     }
 
     private void Send(NodeId to, ReplicaMessage message)
@@ -316,6 +338,9 @@ internal sealed partial class ReplicaDriver(
             _ = hub.Send(to, PeerLane.Control, PeerFrameKind.Replicas, message.Encode());
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Node {Node} replaces the dead member {Name} ({Dead}) and takes over its replicas")]
+    private static partial void Replaced(ILogger logger, NodeId node, string name, NodeId dead);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Refused to take {Name} ({Node}) as a member: {Detail}")]
     private static partial void Refused(ILogger logger, string name, NodeId node, string detail);

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using ShardConsole.NodeAgent.Membership;
+using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -16,6 +17,7 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
     private volatile Known known = Known.Nothing;
     private volatile Hosted hosted = Hosted.Nothing;
     private volatile TaskCompletionSource change = NewChange();
+    private volatile Located? located;
     private PeerHub? hub;
 
     /// <inheritdoc/>
@@ -25,10 +27,10 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
     public ShardMap Map => known.Map;
 
     /// <inheritdoc/>
-    public IReadOnlyDictionary<NodeId, Member> Members => known.Members;
+    public IReadOnlyDictionary<NodeId, Member> Members => Locate().Members;
 
     /// <summary>All that is known; null before the cluster is founded. MetaLeader in it is empty: ask <see cref="MetaLeader"/>.</summary>
-    public ClusterState? State => known.State;
+    public ClusterState? State => Locate().State;
 
     /// <summary>Digest of the map.</summary>
     public ulong MapDigest => known.Digest;
@@ -63,6 +65,9 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
     /// <inheritdoc/>
     public bool IsAlive(NodeId node) => node == self || membership.View.IsAlive(node);
 
+    /// <summary>What a node announces about itself in gossip, or null while it is unreachable.</summary>
+    public Member? Announced(NodeId node) => MemberDirectory.Announced(membership.View, node);
+
     /// <inheritdoc/>
     public IShardReplica? Replica(ShardId shard) => hosted.Shards.GetValueOrDefault(shard);
 
@@ -88,7 +93,7 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
                 return false;
             }
 
-            known = new Known(state, state.Map, old?.Members == state.Members ? known.Members : state.Members.ToFrozenDictionary(m => m.Id), state.Map.Digest());
+            known = new Known(state, state.Map, state.Map.Digest());
         }
 
         SignalChange();
@@ -103,9 +108,25 @@ internal sealed class ClusterKnowledge(NodeId self, IMembership membership) : IN
 
     private static TaskCompletionSource NewChange() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private sealed record Known(ClusterState? State, ShardMap Map, FrozenDictionary<NodeId, Member> Members, ulong Digest)
+    /// <summary>The state with the members' current addresses. Cached until the state or gossip changes.</summary>
+    private Located Locate()
     {
-        public static readonly Known Nothing = new(null, ShardMap.Empty, FrozenDictionary<NodeId, Member>.Empty, 0);
+        var (recorded, view) = (known.State, membership.View);
+        if (located is { } cached && ReferenceEquals(cached.Recorded, recorded) && ReferenceEquals(cached.View, view))
+        {
+            return cached;
+        }
+
+        var members = MemberDirectory.Current(recorded?.Members ?? [], view);
+        var state = recorded is null || members == recorded.Members ? recorded : recorded with { Members = members };
+        return located = new Located(recorded, view, state, MemberDirectory.WithoutDisplaced(members, view).ToDictionary(m => m.Id));
+    }
+
+    private sealed record Located(ClusterState? Recorded, MembershipView View, ClusterState? State, IReadOnlyDictionary<NodeId, Member> Members);
+
+    private sealed record Known(ClusterState? State, ShardMap Map, ulong Digest)
+    {
+        public static readonly Known Nothing = new(null, ShardMap.Empty, 0);
     }
 
     private sealed record Hosted(IMetaView? Meta, FrozenDictionary<ShardId, IShardReplica> Shards)

@@ -11,7 +11,7 @@ internal interface INodeView
     /// <summary>Newest map; <see cref="ShardMap.Empty"/> before the cluster is founded.</summary>
     ShardMap Map { get; }
 
-    /// <summary>Members by id, as the meta group's member list has them.</summary>
+    /// <summary>Members by id, at their current addresses. A dead member whose address a live one has taken is left out.</summary>
     IReadOnlyDictionary<NodeId, Member> Members { get; }
 
     /// <summary>Whether gossip holds the node for reachable.</summary>

@@ -5,10 +5,10 @@ namespace ShardConsole.EndToEnd.Harness;
 /// <summary>Runs `NodeAgent verify` and `NodeAgent dump` on the folder of a node that does not run.</summary>
 internal static class Inspection
 {
-    public static async Task<(int ExitCode, string Output)> RunAsync(string verb, string folder)
+    public static async Task<(int ExitCode, string Output)> RunAsync(string verb, string folder, params string[] options)
     {
         var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in new[] { NodeProcess.Program, verb, folder })
+        foreach (var argument in new[] { NodeProcess.Program, verb, folder }.Concat(options))
         {
             start.ArgumentList.Add(argument);
         }

@@ -70,6 +70,9 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
         return all;
     }
 
+    /// <summary>Sets the command line of its next process, and the ports at which that is reached.</summary>
+    public void Reconfigure(int[] newPorts, IReadOnlyList<string> newArguments) => (ports, arguments) = (newPorts, newArguments);
+
     /// <summary>Starts the node; with <paramref name="failpoint"/> it dies or fails where that says.</summary>
     public void Start(string failpoint = "")
     {

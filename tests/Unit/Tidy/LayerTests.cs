@@ -30,10 +30,10 @@ public sealed class LayerTests
             "Store", "Store.Failpoints",
             "Membership",
             "Load",
-            "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy", "Coordination.Clocks",
+            "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy", "Coordination.Clocks", "Coordination.Recovery",
             "Replication.Groups", "Replication.Drivers",
             "Redis.ClientSockets", "Redis.Resp", "Redis.Routing", "Redis.Commands", "Redis.Clients",
-            "Hosting.Admin", "Hosting.Inspection", "Hosting.Node",
+            "Hosting.Admin", "Hosting.Inspection", "Hosting.Recovery", "Hosting.Node",
         ],
     };
 

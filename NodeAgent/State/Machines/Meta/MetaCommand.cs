@@ -32,6 +32,8 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 [JsonDerivedType(typeof(CancelReplicas), "cancelReplicas")]
 [JsonDerivedType(typeof(MemberJoined), "joined")]
 [JsonDerivedType(typeof(MemberLeft), "left")]
+[JsonDerivedType(typeof(UpdateMember), "updateMember")]
+[JsonDerivedType(typeof(ReplaceMember), "replaceMember")]
 [JsonDerivedType(typeof(DrainMember), "drain")]
 [JsonDerivedType(typeof(RaiseLevel), "level")]
 [JsonDerivedType(typeof(NoteClosed), "closed")]
@@ -42,7 +44,7 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 internal abstract record MetaCommand(long UnixMs)
 {
     /// <summary>Highest level that this version reads. Raised by one with each release that adds a kind, or a write command of clients (<see cref="CommandSpec.Level"/>).</summary>
-    public const int NewestLevel = 5;
+    public const int NewestLevel = 6;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 

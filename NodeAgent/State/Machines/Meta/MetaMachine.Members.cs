@@ -1,5 +1,3 @@
-using ShardConsole.Shared.Cluster;
-
 namespace ShardConsole.NodeAgent.State.Machines.Meta;
 
 /// <summary>The member list in the meta group's log: who joins, who is emptied, who leaves.</summary>
@@ -36,6 +34,38 @@ internal sealed partial class MetaMachine
         return new MetaResult(Accepted(0), [], true);
     }
 
+    private MetaResult Update(UpdateMember command)
+    {
+        if (MemberChanges.Updated(State, command.Member) is not { } updated)
+        {
+            return Refused(0, "stale", $"Node {command.Member.Id} is recorded like this already, or is no member.");
+        }
+
+        State = State with { Members = [.. State.Members.Select(m => m.Id == updated.Id ? updated : m)], Map = State.Map with { Epoch = State.Map.Epoch + 1 } };
+        return new MetaResult(Accepted(0), [], true);
+    }
+
+    private MetaResult Replace(ReplaceMember command, ulong index)
+    {
+        var (before, member) = (State, command.Member);
+        if (State.Members.Any(m => m.Id == member.Id))
+        {
+            return Join(new MemberJoined(command.UnixMs, member), index);
+        }
+
+        if (State.Members.FirstOrDefault(m => m.Id == command.Dead && m.Name == member.Name) is not { } dead)
+        {
+            return Refused(0, "stale", $"The name {member.Name} no longer belongs to node {command.Dead}.");
+        }
+
+        // With no replicas left to inherit, the successor brings shards of its own like any new node.
+        State = MemberChanges.Vacate(State, dead, member.Id);
+        var inherits = State.Replacements.Any(r => r.Successor == member.Id && State.Map.Shards.Any(s => s.Replicas.Contains(r.Replaced)));
+        var result = Join(new MemberJoined(command.UnixMs, member) { Shards = inherits ? 0 : State.ShardsPerNode }, index);
+        State = result.Answer.Accepted ? State : before;
+        return result;
+    }
+
     private MetaResult Leave(MemberLeft command)
     {
         if (State.Members.FirstOrDefault(m => m.Id == command.Node) is not { } member)
@@ -43,16 +73,15 @@ internal sealed partial class MetaMachine
             return Refused(0, "not-member", $"Node {command.Node} is no member of the cluster: it has left already, or never was one.");
         }
 
-        var held = State.Map.Shards.Count(s => s.Replicas.Contains(command.Node)) + (State.ReplicasOf(GroupId.Meta).Contains(command.Node) ? 1 : 0);
-        var wanted = State.ReplicaChanges.Values.Count(c => c.Target.Contains(command.Node) || c.Learners.Contains(command.Node));
-        if (held + wanted > 0)
+        if (State.GroupCountOf(command.Node) is > 0 and var groups)
         {
-            return Refused(0, "not-empty", $"{member.Name} still has a part in {held + wanted} groups: drain it first, and ask again when it holds no replica.");
+            return Refused(0, "not-empty", $"{member.Name} still has a part in {groups} groups: drain it first, and ask again when it holds no replica.");
         }
 
         State = State with
         {
             Members = State.Members.Remove(member), Draining = State.Draining.Remove(command.Node), Map = State.Map with { Epoch = State.Map.Epoch + 1 },
+            Replacements = State.Replacements.RemoveAll(r => r.Replaced == command.Node),
         };
         return new MetaResult(Accepted(0), [], true);
     }

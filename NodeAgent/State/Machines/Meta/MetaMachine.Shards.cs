@@ -11,7 +11,7 @@ internal sealed partial class MetaMachine
 {
     private void Bear(NodeId node, int count, ulong index)
     {
-        if (count == 0)
+        if (count == 0 || TryFillVacancy(node))
         {
             return;
         }
@@ -19,6 +19,20 @@ internal sealed partial class MetaMachine
         var first = State.FirstFreeShard;
         ImmutableArray<ShardId> shards = [.. Enumerable.Range(first, count).Select(n => new ShardId((ushort)n))];
         State = State with { Map = State.Map.Apply(new ShardsBorn(shards, node)), Births = State.Births.AddRange(shards.Select(s => new ShardBirth(s, node, index, IsOpen: false))) };
+    }
+
+    /// <summary>After a recovery a joining node brings no shards while those of a lost node wait for replicas: it is to lead these instead.</summary>
+    private bool TryFillVacancy(NodeId node)
+    {
+        bool IsVacant(ShardBirth birth) => birth.IsOpen && State.Members.All(m => m.Id != birth.Node)
+            && (State.ChangeOf(GroupId.Of(birth.Shard))?.Target.Length ?? 0) < State.Genesis!.ReplicationFactor;
+        if (ClusterLineage.Generation(State.Genesis!.ClusterId) == 0 || State.Births.FirstOrDefault(IsVacant) is not { } vacant)
+        {
+            return false;
+        }
+
+        State = State with { Births = [.. State.Births.Select(b => b.Node == vacant.Node ? b with { Node = node } : b)] };
+        return true;
     }
 
     private MetaResult Born(NoteBorn command)
@@ -36,6 +50,11 @@ internal sealed partial class MetaMachine
     /// <summary>A shard that has all its replicas is a shard like any other from then on.</summary>
     private void Widened(ReplicaChange ended)
     {
+        if (ended.Group == GroupId.Meta && ended.Voters.Length >= State.PendingMetaReplicas)
+        {
+            State = State with { PendingMetaReplicas = 0 };
+        }
+
         if (ended.Group != GroupId.Meta && State.BirthOf(ended.Group.Shard) is { } birth && ended.Voters.Length >= State.Genesis!.ReplicationFactor)
         {
             State = State with { Births = State.Births.Remove(birth) };

@@ -77,6 +77,8 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         SetLeader c => Lead(c),
         CancelReplicas c => OnReplicas(c.Change, r => Cancel(r, c, index)),
         MemberJoined c => Join(c, index),
+        UpdateMember c => Update(c),
+        ReplaceMember c => Replace(c, index),
         NoteBorn c => Born(c),
         RemoveShard c => Remove(c),
         MemberLeft c => Leave(c),

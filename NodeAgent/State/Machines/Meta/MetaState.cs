@@ -46,6 +46,9 @@ internal sealed record MetaState
     /// <summary>Nodes that hold a replica of the meta group, ascending. Empty in a state of version 1: then those of the genesis, see <see cref="ReplicasOf"/>.</summary>
     public ImmutableArray<NodeId> MetaReplicas { get; init; } = [];
 
+    /// <summary>After a recovery, the number of replicas to which the meta group grows back as nodes join; 0 once it has.</summary>
+    public int PendingMetaReplicas { get; init; }
+
     /// <summary>Changes of replicas that are under way, by id; one per group at most.</summary>
     public ImmutableSortedDictionary<ulong, ReplicaChange> ReplicaChanges { get; init; } = ImmutableSortedDictionary<ulong, ReplicaChange>.Empty;
 
@@ -54,6 +57,9 @@ internal sealed record MetaState
 
     /// <summary>Members that are being emptied and get no new replicas, ascending.</summary>
     public ImmutableArray<NodeId> Draining { get; init; } = [];
+
+    /// <summary>Members that were replaced by a node of the same name and have not left yet.</summary>
+    public ImmutableArray<Replacement> Replacements { get; init; } = [];
 
     /// <summary>Shards that came with a joining node and have not all their replicas yet, ascending. Nothing moves to them.</summary>
     public ImmutableArray<ShardBirth> Births { get; init; } = [];
@@ -74,8 +80,15 @@ internal sealed record MetaState
     public ImmutableArray<NodeId> ReplicasOf(GroupId group) => group != GroupId.Meta ? Map.Find(group.Shard)?.Replicas ?? []
         : MetaReplicas.IsEmpty ? Genesis?.MetaVoters ?? [] : MetaReplicas;
 
+    /// <summary>The replicas that a node holds or is about to get. It can leave at 0.</summary>
+    public int GroupCountOf(NodeId node) => Map.Shards.Count(s => s.Replicas.Contains(node)) + (ReplicasOf(GroupId.Meta).Contains(node) ? 1 : 0)
+        + ReplicaChanges.Values.Count(c => c.Target.Contains(node) || c.Learners.Contains(node));
+
+    /// <summary>Whether another node has taken this member's name and place.</summary>
+    public bool IsReplaced(NodeId node) => Replacements.Any(r => r.Replaced == node);
+
     /// <summary>Shards that come with each joining node: as many as each founder got.</summary>
-    public int ShardsPerNode => Genesis is { Members.Length: > 0 } founded ? founded.Map.Shards.Length / founded.Members.Length : 0;
+    public int ShardsPerNode => Genesis is { Members.Length: > 0 } founded ? founded.ShardsPerNode ?? founded.Map.Shards.Length / founded.Members.Length : 0;
 
     /// <summary>Number of the next shard that is born.</summary>
     public int FirstFreeShard => 1 + Math.Max(LastRemoved, Map.Shards.IsEmpty ? 0 : (int)Map.Shards[^1].Id.Value);

@@ -26,4 +26,7 @@ internal sealed class ReplicaOptions
 
     /// <summary>How long a node is dead before its replicas are put elsewhere, milliseconds; 0: never.</summary>
     public long ReplaceDeadMs { get; set; } = 600_000;
+
+    /// <summary>How long a member must show no sign of life before a joining node of the same name replaces it, milliseconds.</summary>
+    public long ConfirmDeadMs { get; set; } = 5000;
 }

@@ -34,6 +34,19 @@ public sealed class HostAddressesTests
     }
 
     [Fact]
+    public void The_name_of_a_member_that_fell_silent_is_resolved_again_after_a_second()
+    {
+        answer = "10.0.0.1";
+        Assert.NotNull(addresses.Of("a"));
+
+        answer = "10.0.0.2";
+        addresses.Expire("a");
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(IPAddress.Parse("10.0.0.2"), addresses.Of("a"));
+    }
+
+    [Fact]
     public void What_was_known_stays_while_nobody_knows_the_name()
     {
         Assert.Null(addresses.Of("a"));

@@ -71,7 +71,7 @@ public sealed class ViewWatchTests
 
         public void SetClusterId(string clusterId) => throw new NotSupportedException();
 
-        public void AddSeeds(IEnumerable<GossipAddress> seeds) => throw new NotSupportedException();
+        public void SetMemberAddresses(IEnumerable<GossipAddress> addresses) => throw new NotSupportedException();
 
         public Task LeaveAsync(CancellationToken cancellation) => throw new NotSupportedException();
     }

@@ -50,6 +50,36 @@ public sealed class AgentFleetTests : IDisposable
     }
 
     [Fact]
+    public async Task Nodes_that_have_all_moved_are_found_at_the_address_in_a_report()
+    {
+        var fleet = Fleet();
+        await fleet.PollAsync(default);
+        var moved = Reports.Members.Select(m => m with { Addresses = m.Addresses with { Host = "::1", AdminPort = m.Addresses.AdminPort + 100 } }).ToList();
+        agents.Silent.UnionWith([7301, 7302]);
+        agents.Cluster = Reports.ClusterState(epoch: 2) with { Members = [.. moved] };
+        fleet.Reported(Reports.Report(Reports.N2, 1, real.GetUtcNow()) with { Status = Reports.Status(Reports.N2) with { Addresses = moved[1].Addresses } });
+
+        await fleet.PollAsync(default);
+        await fleet.PollAsync(default);
+
+        Assert.Equal(moved, fleet.State.Nodes.Select(n => n.Member));
+    }
+
+    [Fact]
+    public async Task A_recovered_cluster_is_followed_and_its_old_nodes_are_ignored_from_then_on()
+    {
+        var (fleet, recovered) = (Fleet(), ClusterLineage.Successor(Reports.Cluster, 1));
+        await fleet.PollAsync(default);
+
+        agents.Cluster = Reports.ClusterState(epoch: 1_000_000_000) with { ClusterId = recovered };
+        Assert.Null(await fleet.PollAsync(default));
+        agents.Cluster = Reports.ClusterState();
+        Assert.Null(await fleet.PollAsync(default));
+
+        Assert.Equal((recovered, recovered), (fleet.State.ClusterId, database.Folder.ClusterId));
+    }
+
+    [Fact]
     public async Task A_node_behind_does_not_turn_the_map_back()
     {
         var fleet = Fleet();
@@ -81,6 +111,7 @@ public sealed class AgentFleetTests : IDisposable
     public async Task When_no_member_answers_any_more_where_it_was_the_seeds_are_asked_again()
     {
         var fleet = Fleet(["127.0.0.1:7399"]);
+        await fleet.PollAsync(default);
         await fleet.PollAsync(default);
         agents.Silent.UnionWith([7301, 7302]);
         real.Advance(TimeSpan.FromSeconds(6));

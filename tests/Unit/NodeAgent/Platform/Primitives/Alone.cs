@@ -28,7 +28,7 @@ internal sealed class Alone : IMembership
     {
     }
 
-    public void AddSeeds(IEnumerable<GossipAddress> seeds)
+    public void SetMemberAddresses(IEnumerable<GossipAddress> addresses)
     {
     }
 
