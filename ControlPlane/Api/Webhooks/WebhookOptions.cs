@@ -16,7 +16,7 @@ internal sealed class WebhookOptions
     public int MaxKept { get; set; } = 500;
 
     /// <summary>Attempts of one delivery, 1..50.</summary>
-    public int MaxAttempts { get; set; } = 8;
+    public int MaxAttempts { get; set; } = 50;
 
     /// <summary>Wait after the first attempt that was not taken, seconds, 0..3600; it doubles with each further one.</summary>
     public double FirstRetrySeconds { get; set; } = 5;

@@ -50,7 +50,13 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
             using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
             var status = (int)response.StatusCode;
             var after = response.Headers.RetryAfter is { } asked ? asked.Delta ?? (asked.Date - time.GetUtcNow()) : null;
-            return response.IsSuccessStatusCode ? new Attempt(status, "", null) : new Attempt(status, $"It answered {status} {Shortened(response.ReasonPhrase ?? "")}.", after);
+            if (response.IsSuccessStatusCode)
+            {
+                return new Attempt(status, "", null);
+            }
+
+            var reason = await ResponseReason.ReadAsync(response, request.RequestUri!, either.Token);
+            return new Attempt(status, $"It answered {status} {Shortened(response.ReasonPhrase ?? "")}{(reason.Length > 0 ? $": {Shortened(reason)}" : ".")}", after);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {

@@ -110,7 +110,7 @@ public sealed partial class WebhooksPanel
 
     private Task NewSecretAsync(WebhookView hook) => ConfirmAsync(
         hook, $"Draw a new secret for {hook.Name}", ["A new secret is drawn and shown once.", "The next message is signed with it."],
-        "The receiver refuses messages until it knows the new secret; they are tried again for a while.", "The former secret cannot be had back.", new ApiCall("POST", $"/api/v1/webhooks/{hook.Id}/secret"),
+        "The receiver refuses messages until it knows the new secret, and refused messages are not sent again.", "The former secret cannot be had back.", new ApiCall("POST", $"/api/v1/webhooks/{hook.Id}/secret"),
         async () =>
         {
             var (outcome, _, secret) = await Desk.NewSecretAsync(hook.Id, UserName, Gone);

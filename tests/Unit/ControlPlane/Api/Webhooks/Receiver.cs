@@ -15,6 +15,9 @@ internal sealed class Receiver : HttpMessageHandler
     /// <summary>What it says beside the status; null: what the status is called.</summary>
     public string? Reason { get; set; }
 
+    /// <summary>The body of its responses.</summary>
+    public string Body { get; set; } = "";
+
     /// <summary>Requests to this host wait until it is set.</summary>
     public Dictionary<string, TaskCompletionSource> Slow { get; } = [];
 
@@ -42,7 +45,7 @@ internal sealed class Receiver : HttpMessageHandler
         {
             taken.Add((One(request, "X-ShardConsole-Event"), One(request, "X-ShardConsole-Delivery"), One(request, WebhookSignature.Header), body));
             var answer = Answers.TryDequeue(out var next) ? next : 200;
-            return answer == 0 ? throw new HttpRequestException(HttpRequestError.ConnectionError, "refused") : new HttpResponseMessage((HttpStatusCode)answer) { ReasonPhrase = Reason };
+            return answer == 0 ? throw new HttpRequestException(HttpRequestError.ConnectionError, "refused") : new HttpResponseMessage((HttpStatusCode)answer) { ReasonPhrase = Reason, Content = new StringContent(Body) };
         }
     }
 

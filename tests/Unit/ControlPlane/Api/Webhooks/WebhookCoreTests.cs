@@ -52,6 +52,14 @@ public sealed class WebhookCoreTests
         seconds, Backoff.Next(attempts, status, retryAfter is { } r ? TimeSpan.FromSeconds(r) : null, chance, Options)?.TotalSeconds);
 
     [Theory]
+    [InlineData(0)]
+    [InlineData(408)]
+    [InlineData(429)]
+    [InlineData(503)]
+    public void By_default_a_transient_error_is_retried_for_at_least_eight_hours(int status) => Assert.InRange(
+        Enumerable.Range(1, 100).Sum(attempts => Backoff.Next(attempts, status, null, 0, new WebhookOptions())?.TotalHours ?? 0), 8, 12);
+
+    [Theory]
     [InlineData("plan-proposed", "why", WebhookKinds.PlanProposed)]
     [InlineData("plan-stale", "why", WebhookKinds.PlanStale)]
     [InlineData("plan-approved", "why", WebhookKinds.PlanApproved)]

@@ -101,7 +101,7 @@ public sealed class WebhookDriverTests : IDisposable
         await StepAsync();
         await TellAsync("aaaa");
         await TellAsync("bbbb");
-        foreach (var answer in new[] { 500, 500, 404 })
+        foreach (var answer in new[] { 500, 500, 502 })
         {
             receiver.Answers.Enqueue(answer);
             await StepAsync();
@@ -110,7 +110,26 @@ public sealed class WebhookDriverTests : IDisposable
 
         await StepAsync();
 
-        Assert.Equal(["delivered 1 200", "failed 3 404"], (await desk.DeliveriesAsync(1, 0, 10, default)).Select(d => $"{d.State} {d.Attempts} {d.Status}"));
+        Assert.Equal(["delivered 1 200", "failed 3 502"], (await desk.DeliveriesAsync(1, 0, 10, default)).Select(d => $"{d.State} {d.Attempts} {d.Status}"));
+    }
+
+    [Theory]
+    [InlineData(400, "invalid_payload", "It answered 400 Bad Request: invalid_payload")]
+    [InlineData(403, "action\r\nprohibited\u001b", "It answered 403 Forbidden: action prohibited")]
+    [InlineData(404, "Cannot POST " + Path, "It answered 404 Not Found: Cannot POST /***/T00/***")]
+    [InlineData(308, "", "It answered 308 Permanent Redirect.")]
+    public async Task A_permanent_error_ends_a_delivery_at_once_with_the_receivers_reason(int status, string body, string error)
+    {
+        await AddAsync("ops");
+        await StepAsync();
+        await TellAsync("aaaa");
+        await TellAsync("bbbb");
+        receiver.Answers.Enqueue(status);
+        receiver.Body = body;
+        await StepAsync();
+        await StepAsync();
+
+        Assert.Equal([("delivered", 1, ""), ("failed", 1, error)], (await desk.DeliveriesAsync(1, 0, 10, default)).Select(d => (d.State, d.Attempts, d.Error)));
     }
 
     [Fact]
