@@ -38,7 +38,11 @@ if (RecoverCommand.TryRun(args, Console.Out, Console.Error) is { } recovered)
     return recovered;
 }
 
-var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+if (NodeSettings.TryLoad(Console.Error) is not var (builder, warnings))
+{
+    return StartupException.ExitCode;
+}
+
 var start = NodeOptionsReader.Read(args, Environment.GetEnvironmentVariable, builder.Configuration.GetSection(NodeOptions.Section));
 if (start.Answer is { } answer)
 {
@@ -51,6 +55,7 @@ try
     var problems = start.Problems.ToList();
     var failpoints = FailpointRule.Parse(Environment.GetEnvironmentVariable("SHARDCONSOLE_FAILPOINT") ?? "", problems);
     NodeStartup.ThrowOn(problems);
+    builder.Logging.UseConsoleLog(options.LogFormat, builder.Configuration);
     Failpoint.Arm(failpoints);
     RecoveryFence.ThrowIfSet(options.Data);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
@@ -71,7 +76,6 @@ try
     builder.Services.AddMigration(options);
     builder.Services.AddAntiEntropy(options);
     builder.Services.AddHealth(certificates);
-    builder.Logging.ClearProviders().AddSimpleConsole(console => console.SingleLine = true);
 
     // Waiting for data before a buffer is taken costs a call into the kernel for each batch, a tenth of a pipelined GET; a quiet connection holds a block instead.
     builder.Services.Configure<SocketTransportOptions>(sockets =>
@@ -115,6 +119,7 @@ try
     });
 
     await using var node = builder.Build();
+    ConsoleLog.Warn(node.Logger, warnings);
     NodeStartup.MaybeSay(node.Logger, asked);
     node.UseAdminRefusals();
     node.MapAdmin();

@@ -45,9 +45,9 @@ internal static class BacktestCommand
             throw new StartupException($"--metric {metricName} is not forecast; it is one of {string.Join(", ", Metrics)}.");
         }
 
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var known))
+        if (!TimeZones.TryFind(zone, out var known))
         {
-            throw new StartupException($"--zone {zone} is no time zone; use an IANA name such as Europe/Berlin.");
+            throw new StartupException($"--zone {zone} {TimeZones.NotFound}");
         }
 
         if (!File.Exists(Path.Combine(data, "control-plane.db")))

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.IO.Enumeration;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.Shared.Startup;
 
@@ -86,9 +87,9 @@ internal sealed class CalendarFile
         }
 
         var name = fields.Length == 6 && fields[5].Length > 0 ? fields[5] : "UTC";
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone))
+        if (!TimeZones.TryFind(name, out var zone))
         {
-            throw wrong($"the zone '{name}' is not known here; use a name like Europe/Berlin, or UTC");
+            throw wrong($"the zone '{name}' is not known here; use a name like Europe/Berlin, or UTC, or install the tzdata package");
         }
 
         return (fields[1], new CalendarEvent(fields[0], rule, TimeSpan.FromMinutes(minutes), zone, factor));

@@ -45,9 +45,9 @@ internal static class ForecastCommand
             throw new StartupException($"--horizon {horizon} is outside 1..{MostHorizon}.");
         }
 
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out var zone))
+        if (!TimeZones.TryFind(zoneName, out var zone))
         {
-            throw new StartupException($"--zone {zoneName} is no time zone; use an IANA name such as Europe/Berlin.");
+            throw new StartupException($"--zone {zoneName} {TimeZones.NotFound}");
         }
 
         var options = new StreamOptions { Forced = forced, Zone = zone };

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.Shared.Startup;
@@ -26,7 +27,7 @@ internal static partial class NodeCommand
         return command;
     }
 
-    /// <summary>Returns, with an exit code, only if the node cannot be started.</summary>
+    /// <summary>On Unix it returns, with an exit code, only if the node cannot be started.</summary>
     public static int Run(string[] arguments, TextWriter error)
     {
         try
@@ -40,6 +41,15 @@ internal static partial class NodeCommand
         }
 
         var command = AgentProgram.Command(AgentProgram.Path);
+        if (OperatingSystem.IsWindows())
+        {
+            // Windows has no exec. Ctrl+C reaches both processes, and this one waits for the node's exit code.
+            Console.CancelKeyPress += (_, interrupt) => interrupt.Cancel = true;
+            using var node = Process.Start(command[0], [.. command[1..], .. arguments]);
+            node.WaitForExit();
+            return node.ExitCode;
+        }
+
         RemoveDiagnosticsSocket();
         _ = Exec(command[0], [.. command, .. arguments, null]);
         error.WriteLine($"{command[0]} cannot be started ({Marshal.GetLastPInvokeErrorMessage()}). Reinstall ShardConsole.");

@@ -18,6 +18,9 @@ internal sealed record EventView(
     /// <summary>It is announced or changed, and no forecast has been made with it yet.</summary>
     public bool IsNew { get; init; }
 
+    /// <summary>Why the forecast leaves it out; otherwise null.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>What its newest occurrences did, the newest first; five at most.</summary>
     public IReadOnlyList<EventOccurrence> Past { get; init; } = [];
 }

@@ -3,48 +3,51 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>Every address of the console, in one place.</summary>
+/// <summary>Every address of the console, relative to the document's base, so that links also work under a path base.</summary>
 internal static class Urls
 {
-    public const string Overview = "/";
-    public const string Heatmap = "/heatmap";
-    public const string Fleet = "/fleet";
-    public const string Plans = "/plans";
-    public const string WhatIf = "/what-if";
-    public const string Migrations = "/migrations";
-    public const string Import = "/import";
-    public const string Quality = "/forecast";
-    public const string Events = "/events";
-    public const string Integrity = "/integrity";
-    public const string Doctor = "/doctor";
-    public const string Audit = "/audit";
-    public const string Settings = "/settings";
-    public const string Constraints = "/settings?tab=constraints";
-    public const string Webhooks = "/settings?tab=notifications";
-    public const string Access = "/access";
-    public const string Patterns = "/patterns";
-    public const string Calls = "/api-calls";
-    public const string SignIn = "/sign-in";
-    public const string Forbidden = "/forbidden";
-    public const string Error = "/error";
-    public const string NotFound = "/not-found";
-    public const string Jobs = "/jobs";
-    public const string Swagger = "/swagger";
+    public const string Overview = "./";
+    public const string Heatmap = "heatmap";
+    public const string Fleet = "fleet";
+    public const string Plans = "plans";
+    public const string WhatIf = "what-if";
+    public const string Migrations = "migrations";
+    public const string Import = "import";
+    public const string Quality = "forecast";
+    public const string Events = "events";
+    public const string Integrity = "integrity";
+    public const string Doctor = "doctor";
+    public const string Audit = "audit";
+    public const string Settings = "settings";
+    public const string Constraints = "settings?tab=constraints";
+    public const string Webhooks = "settings?tab=notifications";
+    public const string Access = "access";
+    public const string Patterns = "patterns";
+    public const string Calls = "api-calls";
+    public const string SignIn = "sign-in";
+    public const string Forbidden = "forbidden";
+    public const string Error = "error";
+    public const string NotFound = "not-found";
+    public const string Jobs = "jobs";
+    public const string Swagger = "swagger";
 
     /// <summary>Where the session is created (POST) by the sign-in page.</summary>
-    public const string Session = "/session";
+    public const string Session = "session";
 
     /// <summary>Where signing out posts to.</summary>
-    public const string SignOut = "/session/end";
+    public const string SignOut = "session/end";
 
     /// <summary>Where the first administrator is created (POST) by the welcome page.</summary>
-    public const string Setup = "/setup";
+    public const string Setup = "setup";
 
     /// <summary>Where a new password posts to, by a link that an administrator made.</summary>
-    public const string PasswordReset = "/password-reset";
+    public const string PasswordReset = "password-reset";
 
     /// <summary>Query parameter of the segment drawer, on any page.</summary>
     public const string SegmentParameter = "segment";
+
+    /// <summary>An address as a route, and as the API and webhooks give it: "/plans". A route stays as it is.</summary>
+    public static string Rooted(string url) => url.StartsWith('/') ? url : "/" + (url.StartsWith(Overview, StringComparison.Ordinal) ? url[Overview.Length..] : url);
 
     /// <summary>A plan's page; by its short name where the list names it so.</summary>
     public static string Plan(string id) => $"{Plans}/{Uri.EscapeDataString(id)}";

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Cli.Backups;
+using ShardConsole.ControlPlane.Cli.Operator;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.Shared.Startup;
 
@@ -19,7 +20,16 @@ internal static class CommandLine
             return NodeCommand.Run(nodeArguments, error);
         }
 
-        var result = Create(error).Parse(args);
+        // Not the library's own handling of signals: it ends the process after two seconds, and a second signal crashes it.
+        using var stop = new CancellationTokenSource();
+        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => Stop(signal, stop));
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => Stop(signal, stop));
+        return await InvokeAsync(Create(error).Parse(args), error, stop.Token);
+    }
+
+    /// <summary>Runs a parsed command, and turns its foreseen errors into one line and an exit code.</summary>
+    internal static async Task<int> InvokeAsync(ParseResult result, TextWriter error, CancellationToken cancellation)
+    {
         if (result.Errors.Count > 0)
         {
             // A misplaced redis:// address may hold a password.
@@ -27,13 +37,9 @@ internal static class CommandLine
             return StartupException.ExitCode;
         }
 
-        // Not the library's own handling of signals: it ends the process after two seconds, and a second signal crashes it.
-        using var stop = new CancellationTokenSource();
-        using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, signal => Stop(signal, stop));
-        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, signal => Stop(signal, stop));
         try
         {
-            return await result.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, stop.Token);
+            return await result.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null }, cancellation);
         }
         catch (StartupException e)
         {
@@ -54,6 +60,8 @@ internal static class CommandLine
         var options = new RunOptions(root);
         root.SetAction((parsed, cancellation) => ControlPlaneHost.RunAsync(options.Given(parsed), cancellation));
         root.Subcommands.Add(NodeCommand.Create());
+        OperatorCommands.Create(CommandHost.OfProcess).ToList().ForEach(root.Subcommands.Add);
+        root.Subcommands.Add(AdminCommand.Create(Console.Out, error));
         root.Subcommands.Add(DoctorCommand.Create());
         root.Subcommands.Add(BackupCommand.Create(error));
         root.Subcommands.Add(RestoreCommand.Create(error));

@@ -38,7 +38,9 @@ internal static class ControlPlaneHost
     /// <exception cref="StartupException">It cannot start.</exception>
     public static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, CancellationToken cancellation)
     {
-        var builder = WebApplication.CreateBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, WebRootPath = "wwwroot" });
+        var warnings = UnknownSettings.Warnings(SettingsFile.Check(AppContext.BaseDirectory), Environment.GetEnvironmentVariables());
+        var builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, WebRootPath = "wwwroot", Args = SettingsFile.NoWatcher });
         HostSettings.AddConfiguration(builder.Configuration, flags);
         var settings = HostSettings.Read(builder.Configuration);
         if (RunOptions.Idle(flags, settings.Fleet.IsSimulated) is { } idle)
@@ -46,6 +48,7 @@ internal static class ControlPlaneHost
             throw new StartupException(idle);
         }
 
+        AddLogging(builder.Logging.UseConsoleLog(settings.ControlPlane.LogFormat, builder.Configuration));
         var certificates = new TlsCertificates(TimeProvider.System);
         builder.Services.AddSingleton(certificates);
         var tls = settings.ControlPlane.HasTls ? certificates.LoadServer(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey) : null;
@@ -60,7 +63,6 @@ internal static class ControlPlaneHost
         var clock = new ModelClock(
             TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
 
-        AddLogging(builder.Logging);
         builder.WebHost.UseUrls(settings.ControlPlane.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
         builder.WebHost.UseStaticWebAssets();
         builder.WebHost.ConfigureKestrel(kestrel =>
@@ -78,13 +80,16 @@ internal static class ControlPlaneHost
         AddAll(builder.Services, settings, folder, clock);
 
         await using var app = builder.Build();
+        ConsoleLog.Warn(app.Logger, warnings);
+        await ActivatorUtilities.CreateInstance<FirstAdministrator>(app.Services).MaybeCreateAsync(cancellation);
+        PathBase.Use(app, settings.ControlPlane.PathBase);
         UseAll(app, settings.Intake, settings.Security);
         var started = await HostStart.TryAsync(
             app,
             async () =>
             {
                 await StartAsync(app, settings.ControlPlane, cancellation);
-                await SayWhereAsync(app, settings.Security, cancellation);
+                await SayWhereAsync(app, settings.ControlPlane, settings.Security, cancellation);
             },
             cancellation);
         if (started && !await HostStop.WaitAsync(app, cancellation))
@@ -118,7 +123,7 @@ internal static class ControlPlaneHost
         services.AddSecurity(settings.Security, folder);
         services.AddApproval(settings.Approval, settings.Planning);
         services.AddRollout(settings.Rollout);
-        services.AddSettings();
+        services.AddSettings().AddHostedService<TimeZoneCheck>();
         services.AddWhatIf(settings.WhatIf);
         services.AddBacktests();
         services.AddWebhooks(settings.Webhooks, settings.ControlPlane.Name);
@@ -132,17 +137,17 @@ internal static class ControlPlaneHost
     {
         TrustedProxies.Use(app, security.TrustedProxies);
         SecurityHeaders.Use(app);
-        app.UseExceptionHandler(Urls.Error);
+        app.UseExceptionHandler(Urls.Rooted(Urls.Error));
         app.UseWhen(
             context => HttpMethods.IsGet(context.Request.Method) && context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)
                 && !context.Request.Path.StartsWithSegments("/api"),
-            pages => pages.UseStatusCodePagesWithReExecute(Urls.NotFound));
+            pages => pages.UseStatusCodePagesWithReExecute(Urls.Rooted(Urls.NotFound)));
         app.UseApiErrors();
         app.UseDashboardFiles();
         app.UseWhen(IsPage, pages =>
         {
             // Only an unknown address gets the page that says so; other refusals have pages or words of their own.
-            pages.UseStatusCodePagesWithReExecute(Urls.NotFound);
+            pages.UseStatusCodePagesWithReExecute(Urls.Rooted(Urls.NotFound));
             pages.Use(async (http, next) =>
             {
                 await next(http);
@@ -174,14 +179,6 @@ internal static class ControlPlaneHost
 
     private static void AddLogging(ILoggingBuilder logging)
     {
-        logging.ClearProviders();
-        logging.AddSimpleConsole(console =>
-        {
-            console.SingleLine = true;
-            console.UseUtcTimestamp = true;
-            console.TimestampFormat = "HH:mm:ss ";
-        });
-
         // Why a host does not start it logs with the whole stack, and throws it too: that is told, in one line where it is foreseen.
         logging.AddFilter("Microsoft.Extensions.Hosting.Internal.Host", LogLevel.Critical);
 
@@ -194,17 +191,20 @@ internal static class ControlPlaneHost
     }
 
     /// <summary>Prints the console's address, and while there is no administrator the link that creates one.</summary>
-    private static async Task SayWhereAsync(WebApplication app, SecurityOptions security, CancellationToken cancellation)
+    private static async Task SayWhereAsync(WebApplication app, ControlPlaneOptions options, SecurityOptions security, CancellationToken cancellation)
     {
-        var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
+        // These lines are no log entries, and would break a stream of JSON.
+        var output = options.LogFormat == ConsoleLog.Json ? Console.Error : Console.Out;
+        var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses
+            .Select(address => address + options.PathBase.TrimEnd('/')).ToList();
         foreach (var address in addresses)
         {
-            Console.WriteLine($"Console at {address}");
+            output.WriteLine($"Console at {address}");
         }
 
         if (await SecurityRegistration.SetupLinkAsync(app.Services, addresses.FirstOrDefault() ?? "", cancellation) is { } link)
         {
-            Console.WriteLine($"First sign-in (works once, for {security.SetupLinkMinutes} min): {link}");
+            output.WriteLine($"First sign-in (works once, for {security.SetupLinkMinutes} min): {link}");
         }
     }
 

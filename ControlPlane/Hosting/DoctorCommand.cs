@@ -22,9 +22,7 @@ internal static class DoctorCommand
 
     private static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, TextWriter output, CancellationToken cancellation)
     {
-        using var configuration = new ConfigurationManager();
-        configuration.AddJsonFile(Path.Combine(AppContext.BaseDirectory, "appsettings.json"), optional: true);
-        HostSettings.AddConfiguration(configuration, flags);
+        using var configuration = HostSettings.Load(flags);
         var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
         var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
         var access = new RedisAccess(options, timeout, TimeProvider.System);

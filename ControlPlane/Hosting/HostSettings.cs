@@ -57,6 +57,17 @@ internal sealed record HostSettings(
         });
     }
 
+    /// <summary>The configuration for a command that builds no host.</summary>
+    /// <exception cref="StartupException">appsettings.json is malformed.</exception>
+    public static ConfigurationManager Load(IReadOnlyDictionary<string, string?> flags)
+    {
+        SettingsFile.Check(AppContext.BaseDirectory);
+        var configuration = new ConfigurationManager();
+        configuration.AddJsonFile(Path.Combine(AppContext.BaseDirectory, SettingsFile.Name), optional: true);
+        AddConfiguration(configuration, flags);
+        return configuration;
+    }
+
     /// <summary>Reads all options.</summary>
     /// <exception cref="StartupException">Some are wrong; all problems are named.</exception>
     public static HostSettings Read(IConfiguration configuration)

@@ -19,6 +19,11 @@ internal sealed class RunOptions
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
         Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");
         Add<bool>(command, "--protect-metrics", "Api:ProtectMetrics", "Require an API key for /metrics");
+        Add<string>(command, "--path-base", "ControlPlane:PathBase", "Path under which a reverse proxy serves the console, such as /console. Default: none");
+        Add<string>(command, "--admin-name", "Security:AdminName", "Name of the first administrator. Default: admin");
+        Add<string>(command, "--admin-password-file", "Security:AdminPasswordFile", "File with the first administrator's password. Used only while there is no user");
+        Add<string>(command, "--admin-key-file", "Security:AdminKeyFile", "File with the first API key. Used only while there is no user");
+        Add<string>(command, "--log-format", "ControlPlane:LogFormat", "text or json. Default: text");
         Add<string>(command, "--name", "ControlPlane:Name", "Display name of the cluster. Default: local");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");
         Add<bool>(command, "--demo", "ControlPlane:Demo", "Generate load and 14 model days of history");

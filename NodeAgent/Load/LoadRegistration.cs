@@ -59,7 +59,7 @@ internal static class LoadRegistration
 
         var http = new HttpClient(handler)
         {
-            BaseAddress = new Uri(node.ControlPlane),
+            BaseAddress = new Uri(node.ControlPlane.TrimEnd('/') + "/"),
         };
         http.DefaultRequestHeaders.Add(AdminRoutes.KeyHeader, key.Text);
         return http;

@@ -142,7 +142,7 @@ internal sealed partial class ReportClient(
         content.Headers.ContentEncoding.Add("gzip");
         try
         {
-            using var answer = await http.PostAsync(AdminRoutes.LoadIntake, content, limit.Token);
+            using var answer = await http.PostAsync(AdminRoutes.LoadIntake.TrimStart('/'), content, limit.Token);
             if (answer.StatusCode == HttpStatusCode.OK && JsonSerializer.Deserialize<LoadOutlook>(await answer.Content.ReadAsByteArrayAsync(limit.Token), Json) is { } outlook)
             {
                 expected.Note(outlook);

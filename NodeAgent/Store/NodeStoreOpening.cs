@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using ShardConsole.NodeAgent.Store.Wal;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
 using SQLitePCL;
 
 namespace ShardConsole.NodeAgent.Store;
@@ -27,7 +28,7 @@ internal sealed partial class NodeStore
         CommitMark? mark = null;
         try
         {
-            Directory.CreateDirectory(options.Folder);
+            PrivateFolder.Create(options.Folder);
             lockFile = new FileStream(Path.Combine(options.Folder, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             mark = CommitMark.Open(options);
             var opening = OpenLocked(options, newId, lockFile, mark, ref database);

@@ -30,6 +30,13 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
         try
         {
             var certificate = X509Certificate2.CreateFromPem(certificateText, keyText);
+            if (OperatingSystem.IsWindows())
+            {
+                // Schannel cannot use a key that exists only in memory.
+                using var ephemeral = certificate;
+                certificate = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), null);
+            }
+
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(certificateText);
             return now >= certificate.NotBefore && now <= certificate.NotAfter

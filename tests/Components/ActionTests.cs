@@ -68,7 +68,7 @@ public sealed class ActionTests : ConsoleContext
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Expired, Drift = "plan 8f04 took its place" } };
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId));
         Assert.Contains("Plan 8f04 took its place", page.Find(".strip").TextContent, StringComparison.Ordinal);
-        Assert.Equal("/plans/8f04", page.Find(".strip a").GetAttribute("href"));
+        Assert.Equal("plans/8f04", page.Find(".strip a").GetAttribute("href"));
         Assert.Single(Labels.BySuccessor("with the plan 2766 mcore"));
     }
 
@@ -319,7 +319,7 @@ public sealed class ActionTests : ConsoleContext
         Assert.Equal(SiteMap.Pages.Select(p => p.Url).Where(url => url != Urls.Doctor), Links("administrator"));
         Assert.DoesNotContain(Urls.Access, Links("operator"));
         var routes = typeof(OverviewPage).Assembly.GetTypes().SelectMany(t => t.GetCustomAttributes(typeof(RouteAttribute), false).Cast<RouteAttribute>()).Select(r => r.Template);
-        Assert.All(SiteMap.Pages.Where(p => !p.Outside), p => Assert.Contains(p.Url, routes));
+        Assert.All(SiteMap.Pages.Where(p => !p.Outside), p => Assert.Contains(Urls.Rooted(p.Url), routes));
     }
 
     [Fact]
@@ -359,7 +359,7 @@ public sealed class ActionTests : ConsoleContext
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/sign-in?return=//evil.example&error=locked");
         var page = Render<SignInPage>();
-        Assert.Equal("/session", page.Find("form").GetAttribute("action"));
+        Assert.Equal("session", page.Find("form").GetAttribute("action"));
         Assert.Equal(["return", "name", "password"], page.FindAll("form input").Select(i => i.GetAttribute("name")));
         Assert.Equal("/", page.Find("input[name=return]").GetAttribute("value"));
         Assert.Contains("Too many tries", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);

@@ -60,8 +60,8 @@ public sealed class FacesTests : ConsoleContext
     public void The_plan_that_the_answer_names_is_the_most_urgent_one()
     {
         Cluster.Needs[0] = Cluster.Needs[0] with { Until = Cluster.Now.AddHours(2) };
-        Cluster.Needs.Insert(0, Cluster.Needs[0] with { Title = "Approve plan a203", Link = "/plans/a203", Until = null });
-        Assert.Equal("/plans/7c1e", RenderAs<OverviewPage>("viewer").Find(".answer a").GetAttribute("href"));
+        Cluster.Needs.Insert(0, Cluster.Needs[0] with { Title = "Approve plan a203", Link = "plans/a203", Until = null });
+        Assert.Equal("plans/7c1e", RenderAs<OverviewPage>("viewer").Find(".answer a").GetAttribute("href"));
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class FacesTests : ConsoleContext
         Services.GetRequiredService<NavigationManager>().NavigateTo($"/?at={at.UtcDateTime:yyyy-MM-ddTHH:mm:ss}Z");
         var page = RenderAs<OverviewPage>("viewer");
         Assert.Contains($"You see {Zone.Full(at)}, 5 h 00 min ago.", TextOf(page), StringComparison.Ordinal);
-        Assert.Equal("/", page.Find(".head-actions .filled").GetAttribute("href"));
+        Assert.Equal("./", page.Find(".head-actions .filled").GetAttribute("href"));
         Assert.Contains("Nothing was changed", page.Find(".needs").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll("article.urgent"));
     }

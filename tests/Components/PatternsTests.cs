@@ -19,7 +19,7 @@ public sealed class PatternsTests : ConsoleContext
         Assert.Contains("A strong daily season", text, StringComparison.Ordinal);
         Assert.Equal((7, 168), (page.FindAll(".season tbody tr").Count, page.FindAll(".season tbody td").Count));
         Assert.Equal((3, 5), (page.FindAll(".pg-edge").Count, page.FindAll(".pg-dot").Count));
-        Assert.Contains("/patterns?segment=611", page.FindAll("table.grid a").Select(a => a.GetAttribute("href")));
+        Assert.Contains("patterns?segment=611", page.FindAll("table.grid a").Select(a => a.GetAttribute("href")));
         Assert.Contains("links", page.Find("svg.pattern-graph").GetAttribute("aria-label"), StringComparison.Ordinal);
     }
 

@@ -24,7 +24,7 @@ public sealed class PlanListTests : ConsoleContext
         var rows = page.FindAll("table.grid > tbody > tr");
         Assert.Equal(Desks.Detail.Moves.Select(m => m.Move.Segment.ToString()), rows.Select(r => r.Children[0].TextContent));
         Assert.All(rows, r => Assert.Equal("Waiting", r.Children[2].TextContent));
-        Assert.Equal($"/plans/{Short}", rows[0].QuerySelector("a")!.GetAttribute("href"));
+        Assert.Equal($"plans/{Short}", rows[0].QuerySelector("a")!.GetAttribute("href"));
         Assert.DoesNotContain("No migration is running", TextOf(page), StringComparison.Ordinal);
 
         page.FindAll(".board button").Single(b => b.TextContent.StartsWith("Waiting", StringComparison.Ordinal)).Click();

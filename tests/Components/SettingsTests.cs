@@ -277,7 +277,7 @@ public sealed class SettingsTests : ConsoleContext
 
         var pin = Assert.Single(Settings.Values.Constraints);
         Assert.Equal(("segment 427", 427), (pin.Name, Assert.Single(pin.Segments)));
-        Assert.Contains("segment 427", drawer.Find("dl a[href='/settings?tab=constraints']").TextContent, StringComparison.Ordinal);
+        Assert.Contains("segment 427", drawer.Find("dl a[href='settings?tab=constraints']").TextContent, StringComparison.Ordinal);
         await drawer.FindAll("button").Single(b => b.TextContent == "Unpin").ClickAsync(new());
         Assert.Empty(Settings.Values.Constraints);
     }

@@ -33,8 +33,8 @@ public sealed class TrustTests : ConsoleContext
         var page = RenderAs<AuditPage>("viewer");
         Assert.Contains("2 changes today, the newest by ops-2", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(["ops-2", "ops-1"], page.FindAll("table.grid tbody tr td:nth-child(2)").Select(c => c.TextContent));
-        Assert.Equal("/plans/7c1e", page.Find("table.grid tbody a[href^='/plans']").GetAttribute("href"));
-        Assert.StartsWith("/?at=20", page.Find("table.grid tbody a").GetAttribute("href"), StringComparison.Ordinal);
+        Assert.Equal("plans/7c1e", page.Find("table.grid tbody a[href^='plans']").GetAttribute("href"));
+        Assert.StartsWith("./?at=20", page.Find("table.grid tbody a").GetAttribute("href"), StringComparison.Ordinal);
         Services.GetRequiredService<NavigationManager>().NavigateTo("/audit?find=sale");
         page = RenderAs<AuditPage>("viewer");
         Assert.Equal(["ops-1"], page.FindAll("table.grid tbody tr td:nth-child(2)").Select(c => c.TextContent));
@@ -229,7 +229,7 @@ public sealed class TrustTests : ConsoleContext
         Assert.DoesNotContain("Forced", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
 
         await Settings.SaveAsync(Settings.Values with { ForecastModel = "theta" }, null, "ops-1", "", CancellationToken.None);
-        Assert.Equal("Forced: usual day with a trend", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='/settings']").TextContent);
+        Assert.Equal("Forced: usual day with a trend", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
 
         var page = RenderAs<QualityPage>("administrator");
         await page.FindAll(".toolbar button").Single(b => b.TextContent.Contains("back to auto", StringComparison.Ordinal)).ClickAsync(new());
@@ -288,7 +288,7 @@ public sealed class TrustTests : ConsoleContext
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=4");
         var drawer = RenderAs<SegmentDrawer>("viewer");
         Assert.Contains("reactively: the forecast is 294 minutes old, limit 15", TextOf(drawer), StringComparison.Ordinal);
-        Assert.Single(drawer.FindAll("a[href='/forecast?scope=4']"));
+        Assert.Single(drawer.FindAll("a[href='forecast?scope=4']"));
     }
 
     [Fact]

@@ -311,10 +311,10 @@ public sealed class ConsoleTests
     private static async Task WalkAsync(IPage page, string site, string replay)
     {
         var pictures = Directory.CreateDirectory(Path.Combine(new DirectoryInfo(AppContext.BaseDirectory).Parent!.Parent!.Parent!.FullName, "screenshots"));
-        var links = await page.Locator(".side-nav a").EvaluateAllAsync<string[]>("links => links.map(a => a.getAttribute('href')).filter(h => h !== '/jobs')");
+        var links = await page.Locator(".side-nav a").EvaluateAllAsync<string[]>("links => links.map(a => a.pathname).filter(h => h !== '/jobs')");
         Assert.True(links.Length >= 10, $"The menu has {links.Length} pages.");
         await page.GotoAsync(site + "/plans");
-        var plan = await page.Locator("a[href^='/plans/']").First.GetAttributeAsync("href");
+        var plan = "/" + await page.Locator("a[href^='plans/']").First.GetAttributeAsync("href");
         string[] all =
         [
             .. links, plan!, "/what-if", replay, "/fleet?view=members", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",

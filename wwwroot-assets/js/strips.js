@@ -28,7 +28,7 @@ class Strips {
     this.canvas.setAttribute("aria-label", model.words);
     this.links.replaceChildren(...(model.plain ? [] : model.rows).map((row) => {
       const link = document.createElement("a");
-      link.href = row.link.slice(1);
+      link.href = row.link;
       link.setAttribute("aria-label", `${row.name} on ${row.node}, peak ${row.peak} ${when(row)}`);
       link.title = `${row.name} on ${row.node}: peak ${row.peak} of its threshold ${when(row)}`;
       return link;

@@ -24,6 +24,10 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     private static readonly TimeSpan UseResolution = TimeSpan.FromMinutes(1);
     private readonly ConcurrentDictionary<string, (ApiKey Key, DateTimeOffset Until)> cache = new();
 
+    /// <summary>Whether a text has the form of a key: the prefix and 64 hexadecimal digits.</summary>
+    public static bool IsWellFormed(string secret) =>
+        secret.StartsWith(Prefix, StringComparison.Ordinal) && secret.Length == Prefix.Length + 64 && secret[Prefix.Length..].All(char.IsAsciiHexDigit);
+
     /// <summary>All keys, newest first.</summary>
     public async Task<IReadOnlyList<ApiKey>> ListAsync(CancellationToken cancellation)
     {
@@ -37,10 +41,11 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
 
     /// <inheritdoc cref="CreateAsync(string, string, string, TimeSpan, CancellationToken)"/>
     /// <param name="latest">When it expires at the latest, whatever its life: with the key that makes it, which else could renew itself for ever. Null: no such limit.</param>
+    /// <param name="secret">A secret that the operator has generated; null draws one.</param>
     public async Task<(ApiKey? Key, string Secret)> CreateAsync(
-        string name, string role, IReadOnlyList<string> scopes, Actor by, TimeSpan life, DateTimeOffset? latest, CancellationToken cancellation)
+        string name, string role, IReadOnlyList<string> scopes, Actor by, TimeSpan life, DateTimeOffset? latest, CancellationToken cancellation, string? secret = null)
     {
-        var secret = Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
+        secret ??= Prefix + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
         var now = time.GetUtcNow();
         var row = new ApiKeyRow { Name = name, Hash = Hash(secret), Role = role, Scopes = string.Join(' ', scopes), Person = by.Person, CreatedBy = by.Name, CreatedAt = now, ExpiresAt = latest < now + life ? latest : now + life };
         await using var db = await dbs.CreateDbContextAsync(cancellation);
@@ -72,7 +77,7 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     /// <summary>The key of a secret, if it exists, has not expired, and the person for whom it acts is not disabled. Its role is that person's where that one is the lesser.</summary>
     public async Task<ApiKey?> FindAsync(string secret, CancellationToken cancellation)
     {
-        if (!secret.StartsWith(Prefix, StringComparison.Ordinal) || secret.Length != Prefix.Length + 64)
+        if (!IsWellFormed(secret))
         {
             return null;
         }

@@ -39,6 +39,21 @@ internal sealed class SecurityOptions
     /// <summary>Comma-separated IP addresses and networks whose forwarded headers are trusted.</summary>
     public string TrustedProxies { get; set; } = "";
 
+    /// <summary>Name of the first administrator, who is created at the start if there is no user and a password or key is set.</summary>
+    public string AdminName { get; set; } = "admin";
+
+    /// <summary>Password of the first administrator.</summary>
+    public string AdminPassword { get; set; } = "";
+
+    /// <summary>File with the password of the first administrator.</summary>
+    public string AdminPasswordFile { get; set; } = "";
+
+    /// <summary>API key of the first administrator: "sck_" and 64 random hexadecimal digits.</summary>
+    public string AdminKey { get; set; } = "";
+
+    /// <summary>File with the API key of the first administrator.</summary>
+    public string AdminKeyFile { get; set; } = "";
+
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {

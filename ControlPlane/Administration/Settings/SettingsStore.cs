@@ -48,7 +48,7 @@ internal sealed class SettingsStore : IDisposable
                 return refusal!;
             }
 
-            if (SettingsCatalog.Problems(values).FirstOrDefault() is { Value: not null } problem)
+            if (SettingsCatalog.Problems(values, now.Values).FirstOrDefault() is { Value: not null } problem)
             {
                 return new Outcome("invalid", $"{problem.Key}: {problem.Value[0]}");
             }

@@ -50,8 +50,10 @@ internal static class ClusterEndpoints
             check.Add("at", $"{moment:O} is after now ({now:O}, model time).");
         }
 
-        return check.Refusal ?? Results.Ok(string.IsNullOrEmpty(at) ? await queries.OverviewAsync(cancellation) : await queries.OverviewAtAsync(moment, cancellation));
+        return check.Refusal ?? Results.Ok(WithRootedLinks(string.IsNullOrEmpty(at) ? await queries.OverviewAsync(cancellation) : await queries.OverviewAtAsync(moment, cancellation)));
     }
+
+    private static Overview WithRootedLinks(Overview overview) => overview with { Needs = [.. overview.Needs.Select(n => n with { Link = Urls.Rooted(n.Link) })] };
 
     private static IResult GetMap(HttpContext http, IClusterQueries queries)
     {
@@ -106,6 +108,6 @@ internal static class ClusterEndpoints
     {
         var check = new RequestCheck();
         var text = check.Text("q", q, 1, MaxSearch);
-        return check.Refusal ?? Results.Ok(await queries.SearchAsync(text, cancellation));
+        return check.Refusal ?? Results.Ok((await queries.SearchAsync(text, cancellation)).Select(h => h with { Link = Urls.Rooted(h.Link) }).ToList());
     }
 }

@@ -95,7 +95,7 @@ internal static class MemberEndpoints
             return refusal;
         }
 
-        var (ticket, outcome) = await desk.IssueAsync(TimeSpan.FromSeconds(seconds), $"{http.Request.Scheme}://{http.Request.Host}", Caller.Of(http), cancellation);
+        var (ticket, outcome) = await desk.IssueAsync(TimeSpan.FromSeconds(seconds), $"{http.Request.Scheme}://{http.Request.Host}{http.Request.PathBase}", Caller.Of(http), cancellation);
         return ticket is null ? Refusals.Of(outcome) : Results.Created((string?)null, ticket);
     }
 

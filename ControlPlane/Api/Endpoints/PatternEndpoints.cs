@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -42,9 +43,9 @@ internal static class PatternEndpoints
 
     private static async Task<IResult> SeasonsAsync(string? zone, ISeasonQueries seasons, IClusterQueries queries, CancellationToken cancellation)
     {
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(zone ?? "UTC", out var found))
+        if (!TimeZones.TryFind(zone ?? "UTC", out var found))
         {
-            return Refusals.Invalid("zone", $"\"{zone}\" is no time zone; use an IANA name such as Europe/Berlin.");
+            return Refusals.Invalid("zone", $"\"{zone}\" {TimeZones.NotFound}");
         }
 
         var profile = await seasons.SeasonsAsync(queries.Summary().Now, found, cancellation);

@@ -50,7 +50,7 @@ internal static class SettingsEndpoints
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 0, MaxReason);
-        if (check.Refusal is null && SettingsCatalog.Problems(body.Over(desk.Current().Values)) is { Count: > 0 } problems)
+        if (check.Refusal is null && SettingsCatalog.Problems(body.Over(desk.Current().Values), desk.Current().Values) is { Count: > 0 } problems)
         {
             return Refusals.Invalid(problems.ToDictionary());
         }

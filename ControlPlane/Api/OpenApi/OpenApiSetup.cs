@@ -28,7 +28,7 @@ internal static class OpenApiSetup
         {
             page.RoutePrefix = "swagger";
             page.DocumentTitle = "ShardConsole API";
-            page.SwaggerEndpoint("/swagger/v1/swagger.json", "ShardConsole v1");
+            page.SwaggerEndpoint("v1/swagger.json", "ShardConsole v1");
         });
     }
 

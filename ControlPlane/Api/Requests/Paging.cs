@@ -90,7 +90,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
 
         var query = http.Request.Query.Where(q => q.Key is not ("cursor" or "offset" or "before"))
             .SelectMany(q => q.Value.Select(v => $"{Uri.EscapeDataString(q.Key)}={Uri.EscapeDataString(v ?? "")}")).Append($"cursor={cursor}");
-        http.Response.Headers.Link = $"<{http.Request.Path}?{string.Join('&', query)}>; rel=\"next\"";
+        http.Response.Headers.Link = $"<{http.Request.PathBase}{http.Request.Path}?{string.Join('&', query)}>; rel=\"next\"";
     }
 
     private static bool IsWhole(HttpContext http) => CsvFilter.IsAskedFor(http.Request) && !http.Request.Query.ContainsKey("limit");

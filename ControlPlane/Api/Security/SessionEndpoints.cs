@@ -51,18 +51,18 @@ internal static class SessionEndpoints
     {
         if (!await antiforgery.IsRequestValidAsync(http))
         {
-            return Results.Redirect("/welcome?error=form");
+            return Results.Redirect("~/welcome?error=form");
         }
 
         var form = await http.Request.ReadFormAsync(http.RequestAborted);
         var (user, error, _) = await enrolment.SetupAsync(form["code"], form["name"], form["password"], http.RequestAborted);
         if (user is null)
         {
-            return Results.Redirect($"/welcome?error={error}");
+            return Results.Redirect($"~/welcome?error={error}");
         }
 
         await BeginSessionAsync(http, user);
-        return Results.Redirect("/");
+        return Results.Redirect("~/");
     }
 
     private static async Task<IResult> SignInFormAsync(HttpContext http, IAntiforgery antiforgery, Enrolment enrolment)
@@ -75,18 +75,18 @@ internal static class SessionEndpoints
             : (null, "form", "");
         if (user is null)
         {
-            return Results.Redirect($"/sign-in?error={error}&return={Uri.EscapeDataString(target)}");
+            return Results.Redirect($"~/sign-in?error={error}&return={Uri.EscapeDataString(target)}");
         }
 
         await BeginSessionAsync(http, user);
-        return Results.LocalRedirect(IsLocal(target) ? target : "/");
+        return Results.LocalRedirect(IsLocal(target) && target != "/" ? target : "~/");
     }
 
     private static async Task<IResult> ResetFormAsync(HttpContext http, IAntiforgery antiforgery, Enrolment enrolment)
     {
         var form = await http.Request.ReadFormAsync(http.RequestAborted);
         var (user, error, _) = await antiforgery.IsRequestValidAsync(http) ? await enrolment.ResetAsync(form["code"], form["password"], http.RequestAborted) : (null, "form", "");
-        return Results.Redirect(user is null ? $"/reset?error={error}" : "/sign-in?error=reset");
+        return Results.Redirect(user is null ? $"~/reset?error={error}" : "~/sign-in?error=reset");
     }
 
     private static async Task<IResult> ResetAsync(HttpContext http, Enrolment enrolment, ResetRequest request)
@@ -104,7 +104,7 @@ internal static class SessionEndpoints
             await SignOutAsync(http);
         }
 
-        return Results.Redirect("/sign-in");
+        return Results.Redirect("~/sign-in");
     }
 
     private static async Task<IResult> SetupAsync(HttpContext http, Enrolment enrolment, SetupRequest request)

@@ -26,15 +26,15 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
 
     public Task<JsonElement> GetAsync(string path, CancellationToken cancellation) => SendAsync(HttpMethod.Get, path, null, cancellation);
 
-    /// <summary>Reads all pages of a list into one array.</summary>
-    public async Task<JsonElement> ListAsync(string path, CancellationToken cancellation)
+    /// <summary>Reads the pages of a list into one array, until it has all rows or at least <paramref name="enough"/>.</summary>
+    public async Task<JsonElement> ListAsync(string path, CancellationToken cancellation, int enough = int.MaxValue)
     {
         var (rows, query) = (new List<JsonElement>(), "");
         for (var pages = 0; pages < MaxPages; pages++)
         {
             var page = ResponseJson.Read<ListPage>(await GetAsync(path + query, cancellation));
             rows.AddRange(page.Items ?? throw ResponseJson.Unexpected("a list has no items"));
-            if (page.Cursor is null)
+            if (page.Cursor is null || rows.Count >= enough)
             {
                 return JsonSerializer.SerializeToElement(rows);
             }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.RegularExpressions;
+using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Cli.Remote;
@@ -51,7 +52,7 @@ internal sealed partial class ConnectionOptions
             throw new StartupException("No API key. Set SHARDCONSOLE_KEY or use --key-file; see docs/operations/command-line.md.");
         }
 
-        if (!KeyShape().IsMatch(key))
+        if (!ApiKeyStore.IsWellFormed(key))
         {
             throw new StartupException("The API key is malformed: a key is \"sck_\" followed by 64 hexadecimal digits.");
         }
@@ -94,9 +95,6 @@ internal sealed partial class ConnectionOptions
             ? policy : throw new StartupException($"--ca {caFile} holds no certificate in PEM. Convert it with openssl x509.");
         return handler;
     }
-
-    [GeneratedRegex(@"\Asck_[0-9a-f]{64}\z")]
-    private static partial Regex KeyShape();
 
     [GeneratedRegex("(?<=//|^)[^/]*@")]
     private static partial Regex UserInfo();

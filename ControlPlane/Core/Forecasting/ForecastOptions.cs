@@ -18,7 +18,7 @@ internal sealed class ForecastOptions
     public IReadOnlyList<LoadMetric> LearntMetrics => [.. MetricWords.Select(MetricOf).OfType<LoadMetric>().Distinct()];
 
     /// <summary><see cref="TimeZone"/>; UTC where there is no such zone.</summary>
-    public TimeZoneInfo Zone => TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone, out var zone) ? zone : TimeZoneInfo.Utc;
+    public TimeZoneInfo Zone => TimeZones.TryFind(TimeZone, out var zone) ? zone : TimeZoneInfo.Utc;
 
     /// <summary>All problems of these settings, in words; empty when they are usable.</summary>
     public IReadOnlyList<string> Problems()
@@ -29,9 +29,9 @@ internal sealed class ForecastOptions
             problems.Add($"Forecasting:HistoryDays is {HistoryDays}; it must be 1..28.");
         }
 
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(TimeZone, out _))
+        if (!TimeZones.TryFind(TimeZone, out _))
         {
-            problems.Add($"Forecasting:TimeZone \"{TimeZone}\" is no time zone; use an IANA name such as Europe/Berlin.");
+            problems.Add($"Forecasting:TimeZone \"{TimeZone}\" {TimeZones.NotFound}");
         }
 
         foreach (var word in MetricWords.Where(w => MetricOf(w) is null))

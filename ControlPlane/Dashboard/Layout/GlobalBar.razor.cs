@@ -25,7 +25,13 @@ public sealed partial class GlobalBar
             var (rules, now) = (Settings.Current().Values.Windows, Queries.Summary().Now);
             if (WindowCalendar.Open(rules, WindowKind.Freeze, now) is { } freeze)
             {
-                return ("Frozen until", Zone.When(freeze.End, now), true, $"{freeze.Rule.Name}: nothing begins before {DisplayZone.Utc(freeze.End)}.");
+                return freeze.Unknown is not null ? ("Frozen", "time zone missing", true, $"{freeze.Rule.Name}: nothing begins {freeze.Lasts}.")
+                    : ("Frozen until", Zone.When(freeze.End, now), true, $"{freeze.Rule.Name}: nothing begins before {DisplayZone.Utc(freeze.End)}.");
+            }
+
+            if (WindowCalendar.WhyClosed(rules) is { } closed)
+            {
+                return ("Window", "time zone missing", true, $"{Show.Sentence(closed)}.");
             }
 
             if (WindowCalendar.Open(rules, WindowKind.Maintenance, now) is { } open)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 
@@ -16,7 +17,7 @@ internal sealed partial class DisplayZone
     /// <summary>Takes the browser's IANA name; an unknown one leaves the zone as it is.</summary>
     public bool TrySet(string? ianaName)
     {
-        if (ianaName is null || !TimeZoneInfo.TryFindSystemTimeZoneById(ianaName, out var zone))
+        if (ianaName is null || !TimeZones.TryFind(ianaName, out var zone))
         {
             return false;
         }

@@ -49,7 +49,7 @@ internal static class AgentProgram
     // The host of the running runtime (<root>/shared/Microsoft.NETCore.App/<version>), because a service may have none on its PATH.
     private static string DotnetHost()
     {
-        var host = GetFullPath(Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet"));
+        var host = GetFullPath(Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
         return File.Exists(host) ? host : "dotnet";
     }
 }

@@ -44,7 +44,7 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
         var path = PathOf(dataFolder);
         if (!File.Exists(path))
         {
-            Directory.CreateDirectory(Path.Combine(dataFolder, "nodes"));
+            PrivateFolder.Create(Path.Combine(dataFolder, "nodes"));
             CreateKey(dataFolder);
             var created = new LocalClusterFile(CurrentFormat, ChoosePorts(options), "");
 

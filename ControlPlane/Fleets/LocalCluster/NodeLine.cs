@@ -1,6 +1,9 @@
+using System.Globalization;
+using ShardConsole.Shared.Startup;
+
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
-/// <summary>A line of a node's console: "info: Category[7] text", or anything else, such as what the runtime writes before it dies.</summary>
+/// <summary>A line of a node's console: "TIMESTAMP info: Category[7] text", or anything else, such as what the runtime writes before it dies.</summary>
 /// <param name="Level">Level that the node gave it; information where it gave none.</param>
 /// <param name="Text">The text alone: the log names the node.</param>
 internal readonly record struct NodeLine(LogLevel Level, string Text)
@@ -10,6 +13,12 @@ internal readonly record struct NodeLine(LogLevel Level, string Text)
     /// <summary>Reads a line.</summary>
     public static NodeLine Of(string line)
     {
+        // The control plane's log adds its own timestamp.
+        if (line.Split(' ', 2) is [var first, var entry] && DateTime.TryParseExact(first, ConsoleLog.TimestampFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _))
+        {
+            line = entry;
+        }
+
         var level = line.Length > WordLength && line[WordLength] == ':' ? LevelOf(line[..WordLength]) : null;
         if (level is null)
         {

@@ -9,6 +9,7 @@ namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 internal sealed class NodeProcess : IDisposable
 {
     private const int SigTerm = 15;
+    private static readonly TimeSpan FileTimeResolution = TimeSpan.FromSeconds(2);
 
     private readonly Process process;
 
@@ -37,6 +38,9 @@ internal sealed class NodeProcess : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             UseShellExecute = false,
+
+            // NodeLine reads text. The control plane logs each line again, in its own format.
+            Environment = { ["SHARDCONSOLE_LOG_FORMAT"] = ConsoleLog.Text },
         };
         var process = Begin(start);
         process.OutputDataReceived += (_, e) => Forward(e.Data, log);
@@ -50,7 +54,10 @@ internal sealed class NodeProcess : IDisposable
     public static NodeProcess Of(Process process) => new(process, adopted: false);
 
     /// <summary>The node that runs on <paramref name="folder"/> by its pid file, or null. The command line is compared, since a process id can come back.</summary>
-    public static NodeProcess? Find(string pidFile, string folder)
+    public static NodeProcess? Find(string pidFile, string folder) => Find(pidFile, folder, OperatingSystem.IsLinux());
+
+    /// <summary>Without /proc the start time is compared: a process that has reused the id is younger than the pid file.</summary>
+    internal static NodeProcess? Find(string pidFile, string folder, bool hasProcFs)
     {
         if (!File.Exists(pidFile) || !int.TryParse(File.ReadAllText(pidFile).Split('\n')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var id))
         {
@@ -59,10 +66,13 @@ internal sealed class NodeProcess : IDisposable
 
         try
         {
-            var commandLine = File.ReadAllText($"/proc/{id}/cmdline").Split('\0');
-            return commandLine.Contains(folder) ? new NodeProcess(Process.GetProcessById(id), adopted: true) : null;
+            using var found = Process.GetProcessById(id);
+            var isNode = hasProcFs
+                ? File.ReadAllText($"/proc/{id}/cmdline").Split('\0').Contains(folder)
+                : found.StartTime.ToUniversalTime() <= File.GetLastWriteTimeUtc(pidFile) + FileTimeResolution;
+            return isNode ? new NodeProcess(Process.GetProcessById(id), adopted: true) : null;
         }
-        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or ArgumentException or UnauthorizedAccessException or InvalidOperationException or System.ComponentModel.Win32Exception)
         {
             return null;
         }
@@ -79,7 +89,16 @@ internal sealed class NodeProcess : IDisposable
             return;
         }
 
-        _ = kill(process.Id, SigTerm);
+        if (OperatingSystem.IsWindows())
+        {
+            // Windows has no SIGTERM. The node recovers as after a crash.
+            process.Kill();
+        }
+        else
+        {
+            _ = kill(process.Id, SigTerm);
+        }
+
         using var limit = new CancellationTokenSource(patience);
         try
         {

@@ -37,7 +37,8 @@ internal static class JobsRegistration
     /// <summary>Maps the jobs' dashboard for administrators.</summary>
     public static IEndpointRouteBuilder MapJobs(this IEndpointRouteBuilder endpoints)
     {
-        endpoints.MapHangfireDashboard("/jobs", new DashboardOptions { Authorization = [], DarkModeEnabled = true, DashboardTitle = "ShardConsole jobs" })
+        var console = endpoints.ServiceProvider.GetRequiredService<ControlPlaneOptions>().PathBase.TrimEnd('/') + "/";
+        endpoints.MapHangfireDashboard("/jobs", new DashboardOptions { AppPath = console, Authorization = [], DarkModeEnabled = true, DashboardTitle = "ShardConsole jobs" })
             .RequireAuthorization(DashboardPolicy);
         return endpoints;
     }

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Load.Import;
 
@@ -31,7 +32,7 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
         var row = await store.AddAsync(fileName, ImportStore.Running, settings, 0, by, clock.GetUtcNow(), cancellation);
         var storedAs = string.Create(CultureInfo.InvariantCulture, $"{row.Id}.log");
         var path = Path.Combine(folder.ImportsPath, storedAs);
-        Directory.CreateDirectory(folder.ImportsPath);
+        PrivateFolder.Create(folder.ImportsPath);
         try
         {
             if (await KeepAsync(content, path, cancellation) is not { } bytes)

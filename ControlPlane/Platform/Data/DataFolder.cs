@@ -7,6 +7,9 @@ namespace ShardConsole.ControlPlane.Platform.Data;
 /// <summary>The folder of everything that is kept, with its stamp "control-plane.json" (persisted, append-only fields).</summary>
 internal sealed class DataFolder : IDisposable
 {
+    /// <summary>The database's file name.</summary>
+    public const string DatabaseName = "control-plane.db";
+
     private const int CurrentFormat = 1;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
@@ -26,7 +29,7 @@ internal sealed class DataFolder : IDisposable
     public string Path { get; }
 
     /// <summary>The database.</summary>
-    public string DatabasePath => System.IO.Path.Combine(Path, "control-plane.db");
+    public string DatabasePath => System.IO.Path.Combine(Path, DatabaseName);
 
     /// <summary>Where imported files are kept until they were read.</summary>
     public string ImportsPath => System.IO.Path.Combine(Path, "imports");
@@ -64,7 +67,7 @@ internal sealed class DataFolder : IDisposable
         path = System.IO.Path.GetFullPath(path);
         try
         {
-            Directory.CreateDirectory(path);
+            PrivateFolder.Create(path);
             var held = exclusive ? Hold(path) : null;
             var stampPath = System.IO.Path.Combine(path, "control-plane.json");
             if (File.Exists(stampPath))

@@ -1,3 +1,6 @@
+using System.Text.RegularExpressions;
+using ShardConsole.Shared.Startup;
+
 namespace ShardConsole.ControlPlane.Platform.Runtime;
 
 /// <summary>The control plane's address, data folder and clock.</summary>
@@ -17,6 +20,12 @@ internal sealed class ControlPlaneOptions
 
     /// <summary>Semicolon-separated URLs to listen on, instead of <see cref="Bind"/> and <see cref="Port"/>.</summary>
     public string Urls { get; set; } = "";
+
+    /// <summary>Path under which a reverse proxy serves the console, such as "/console". Empty: the root.</summary>
+    public string PathBase { get; set; } = "";
+
+    /// <summary>Format of the log: "text" or "json".</summary>
+    public string LogFormat { get; set; } = ConsoleLog.Text;
 
     /// <summary>PEM file with the console's certificate chain. Turns on HTTPS.</summary>
     public string TlsCertificate { get; set; } = "";
@@ -48,6 +57,16 @@ internal sealed class ControlPlaneOptions
         if (Data.Length == 0)
         {
             yield return "--data names no folder.";
+        }
+
+        if (ConsoleLog.Problem(LogFormat) is { } logFormat)
+        {
+            yield return logFormat;
+        }
+
+        if (!Regex.IsMatch(PathBase, @"\A(/[A-Za-z0-9_~-][A-Za-z0-9_~.-]*)*/?\z"))
+        {
+            yield return $"--path-base {PathBase} is not a path such as /console. Use letters, digits, '-', '_', '.' and '/'.";
         }
 
         if (Port is < 0 or > 65535)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
@@ -36,9 +37,9 @@ internal static class EventCheck
             return string.Create(CultureInfo.InvariantCulture, $"minutes: {input.Minutes} is outside (0, {longest}]{(rule.Repeat == EventRepeat.Daily ? " for what comes daily" : "")}.");
         }
 
-        if (!TimeZoneInfo.TryFindSystemTimeZoneById(input.Zone, out _))
+        if (!TimeZones.TryFind(input.Zone, out _))
         {
-            return $"zone: \"{input.Zone}\" is no time zone; use an IANA name such as Europe/Berlin.";
+            return $"zone: \"{input.Zone}\" {TimeZones.NotFound}";
         }
 
         if (input.Factor is { } factor && !(factor >= 1 / CalendarEvent.MaxFactor && factor <= CalendarEvent.MaxFactor))
@@ -53,7 +54,7 @@ internal static class EventCheck
     /// <summary>A row as an event; null where a row of another time cannot be read any more (a zone that this machine lacks, another number of segments).</summary>
     public static ScopedEvent? Read(EventRow row, int segmentCount, SlotLayout? layout = null)
     {
-        if (!EventRule.TryParse(row.Rule, out var rule) || !TimeZoneInfo.TryFindSystemTimeZoneById(row.Zone, out var zone) || EventScope.Parse(row.Scope, segmentCount, layout).Scope is not { } scope)
+        if (!EventRule.TryParse(row.Rule, out var rule) || !TimeZones.TryFind(row.Zone, out var zone) || EventScope.Parse(row.Scope, segmentCount, layout).Scope is not { } scope)
         {
             return null;
         }

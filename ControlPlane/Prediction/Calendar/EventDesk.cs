@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
@@ -234,6 +235,6 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         var read = EventCheck.Read(row, SegmentCount, fleet?.State.OwnLayout);
         IReadOnlyList<DateTimeOffset> next = read is null ? [] : [.. read.Event.Rule.Beginnings(now, now + LookAhead, read.Event.Zone).Take(NextShown)];
         return new EventView(
-            row.Id, row.Name, row.Rule, row.LengthSeconds / 60.0, row.Zone, row.Scope, row.Factor, row.FactorInForce, next, read?.Scope.Segments?.Count, row.By, row.ChangedAt) { IsNew = row.Since is null, Past = Past(row) };
+            row.Id, row.Name, row.Rule, row.LengthSeconds / 60.0, row.Zone, row.Scope, row.Factor, row.FactorInForce, next, read?.Scope.Segments?.Count, row.By, row.ChangedAt) { IsNew = row.Since is null, Past = Past(row), Problem = TimeZones.Missing(row.Zone) };
     }
 }

@@ -95,6 +95,11 @@ internal sealed class PlanDesk(
         var now = clock.GetUtcNow();
         if (when == PlanTiming.Window)
         {
+            if (WindowCalendar.WhyClosed(settings.Now.Values.Windows) is { } closed)
+            {
+                return new Outcome("no-window", $"{Show.Sentence(closed)}.");
+            }
+
             if (WindowCalendar.Next(settings.Now.Values.Windows, now) is not { } next)
             {
                 return new Outcome("no-window", $"No maintenance window comes within {WindowCalendar.HorizonDays} days. Add one to the settings, or name a moment.");

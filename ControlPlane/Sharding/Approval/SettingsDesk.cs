@@ -22,7 +22,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
     public async Task<SettingsPreview> PreviewAsync(SettingsValues values, CancellationToken cancellation)
     {
         var now = settings.Now;
-        var problems = SettingsCatalog.Problems(values);
+        var problems = SettingsCatalog.Problems(values, now.Values);
         if (problems.Count > 0)
         {
             return new SettingsPreview(problems, [], []);
@@ -43,7 +43,8 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
         }
 
         var at = clock.GetUtcNow();
-        effects.Add(WindowCalendar.Open(values.Windows, WindowKind.Freeze, at) is { } freeze ? $"Frozen now by {freeze.Rule.Name}, until {freeze.End:u}."
+        effects.Add(WindowCalendar.Open(values.Windows, WindowKind.Freeze, at) is { } freeze ? $"Frozen now by {freeze.Rule.Name}, {freeze.Lasts}."
+            : WindowCalendar.WhyClosed(values.Windows) is { } closed ? $"{Show.Sentence(closed)}."
             : WindowCalendar.Next(values.Windows, at) is { } next ? $"The next window is {next.Span.Rule.Name}, from {next.Start:u} to {next.Span.End:u}."
             : values.Windows.Any(w => w.Enabled && w.Kind == WindowKind.Maintenance) ? "No maintenance window opens that is not frozen."
             : "No maintenance window is set: approved plans may start at any time.");

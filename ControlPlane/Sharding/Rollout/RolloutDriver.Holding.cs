@@ -27,7 +27,13 @@ internal sealed partial class RolloutDriver
 
         if (WindowCalendar.Open(values.Windows, WindowKind.Freeze, clock.GetUtcNow()) is { } freeze)
         {
-            return $"frozen by {freeze.Rule.Name} until {freeze.End:u}";
+            return $"frozen by {freeze.Rule.Name} {freeze.Lasts}";
+        }
+
+        // Without the zone it is unknown whether the plan was scheduled for that window.
+        if (plan.StartAt is not null && WindowCalendar.WhyClosed(values.Windows) is { } closed)
+        {
+            return closed;
         }
 
         if (plan.StartAt is { } at && WindowCalendar.BegunAt(values.Windows, at) is { } own && own.End <= clock.GetUtcNow()

@@ -59,7 +59,7 @@ internal sealed class ClusterKey(string text)
 
         try
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);
+            PrivateFolder.Create(Path.GetDirectoryName(Path.GetFullPath(path))!);
             File.Delete(path + ".new");
             using (var stream = new FileStream(path + ".new", file))
             {

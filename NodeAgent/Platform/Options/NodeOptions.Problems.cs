@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Options;
 
@@ -14,6 +15,11 @@ internal sealed partial class NodeOptions
 
     private IEnumerable<string> NameProblems()
     {
+        if (ConsoleLog.Problem(LogFormat) is { } logFormat)
+        {
+            yield return logFormat;
+        }
+
         if (Name.Length is < 1 or > NameLimits.MaxNameBytes || Name.Any(c => !char.IsAsciiLetterOrDigit(c) && c is not ('-' or '_' or '.')))
         {
             yield return $"--name \"{Name}\" is not 1..{NameLimits.MaxNameBytes} letters, digits, '-', '_' or '.'.";

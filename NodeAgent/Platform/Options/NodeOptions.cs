@@ -1,5 +1,6 @@
 using System.Net;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Options;
 
@@ -49,6 +50,9 @@ internal sealed partial class NodeOptions
 
     /// <summary>File that holds the process id while the node runs; empty for none.</summary>
     public string PidFile { get; set; } = "";
+
+    /// <summary>Format of the log: "text" or "json".</summary>
+    public string LogFormat { get; set; } = ConsoleLog.Text;
 
     /// <summary>File with the key that all nodes and the control plane share; empty: cluster.key in the data folder, made at the first start.</summary>
     public string ClusterKeyFile { get; set; } = "";

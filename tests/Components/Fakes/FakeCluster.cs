@@ -52,7 +52,7 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
 
     public List<NeedsYou> Needs { get; } =
     [
-        new("plan", "Approve plan 7c1e", "12 moves, 2.1 GB, 4 min at 04:05. n3 peaks at 70 % instead of 91 %.", "/plans/7c1e", "Review plan", null),
+        new("plan", "Approve plan 7c1e", "12 moves, 2.1 GB, 4 min at 04:05. n3 peaks at 70 % instead of 91 %.", "plans/7c1e", "Review plan", null),
         new("hot-key", "Hot key in segment 611", "One key takes 38 % of it. Moving will not help; cache or split it.", "/heatmap?segment=611", "See key", null),
     ];
 

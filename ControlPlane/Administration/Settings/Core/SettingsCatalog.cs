@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Planning;
 
@@ -61,7 +62,8 @@ internal static class SettingsCatalog
     }
 
     /// <summary>What is wrong, by field; empty when all can be used.</summary>
-    public static IReadOnlyDictionary<string, string[]> Problems(SettingsValues values)
+    /// <param name="inForce">Its time zones are accepted even if this host lacks them, so that other settings can be changed.</param>
+    public static IReadOnlyDictionary<string, string[]> Problems(SettingsValues values, SettingsValues? inForce = null)
     {
         var problems = new SortedDictionary<string, string[]>(StringComparer.Ordinal);
         var numbers = JsonSerializer.SerializeToElement(values, Json);
@@ -81,10 +83,10 @@ internal static class SettingsCatalog
             problems["forecastModel"] = [$"\"{values.ForecastModel}\" is none of {Experts.Auto}, {string.Join(", ", Experts.Switches)}."];
         }
 
-        if (values.Windows.Count > MaxWindows || values.Windows.Select(WindowProblem).FirstOrDefault(p => p is not null) is not null || Repeated(values.Windows.Select(w => w.Name)) is not null)
+        if (values.Windows.Count > MaxWindows || values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) is not null || Repeated(values.Windows.Select(w => w.Name)) is not null)
         {
             problems["windows"] = [values.Windows.Count > MaxWindows ? $"There are {values.Windows.Count}, at most {MaxWindows} are kept."
-                : values.Windows.Select(WindowProblem).FirstOrDefault(p => p is not null) ?? $"\"{Repeated(values.Windows.Select(w => w.Name))}\" is there twice."];
+                : values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) ?? $"\"{Repeated(values.Windows.Select(w => w.Name))}\" is there twice."];
         }
 
         var policyProblem = values.Policies.Count > MaxPolicies ? $"There are {values.Policies.Count}, at most {MaxPolicies} are kept."
@@ -133,9 +135,9 @@ internal static class SettingsCatalog
         : policy.Window.Length > 0 && windows.All(w => w.Name != policy.Window || w.Kind != WindowKind.Maintenance) ? $"window: there is no maintenance window \"{policy.Window}\"."
         : null;
 
-    private static string? WindowProblem(WindowRule window) =>
+    private static string? WindowProblem(WindowRule window, SettingsValues? inForce) =>
         string.IsNullOrWhiteSpace(window.Name) || window.Name.Length > 64 ? "A window's name has 1 to 64 characters."
-        : WindowCalendar.Zone(window.TimeZone) is null ? $"{window.Name}: \"{window.TimeZone}\" is no time zone; use an IANA name such as Europe/Berlin."
+        : WindowCalendar.Zone(window.TimeZone) is null && inForce?.Windows.Any(w => w.TimeZone == window.TimeZone) != true ? $"{window.Name}: \"{window.TimeZone}\" {TimeZones.NotFound}"
         : window.Days.Count > 7 || window.Days.Any(d => !Enum.IsDefined(d)) ? $"{window.Name}: name each day of the week once."
         : !Enum.IsDefined(window.Kind) ? $"{window.Name}: kind is none of maintenance, freeze."
         : window.FirstDay > window.LastDay ? $"{window.Name}: firstDay {window.FirstDay:O} is after lastDay {window.LastDay:O}."

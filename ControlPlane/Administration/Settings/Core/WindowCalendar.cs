@@ -1,14 +1,23 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.ControlPlane.Administration.Settings.Core;
 
 /// <summary>One occurrence of a window. <paramref name="End"/> is exclusive.</summary>
-internal sealed record WindowSpan(WindowRule Rule, DateTimeOffset Start, DateTimeOffset End);
+internal sealed record WindowSpan(WindowRule Rule, DateTimeOffset Start, DateTimeOffset End)
+{
+    /// <summary>Why the times of this freeze are unknown, so that it counts as open; null if they are known.</summary>
+    public string? Unknown { get; init; }
+
+    /// <summary>"until 2026-03-02 18:00:00Z", or "while this host lacks …".</summary>
+    public string Lasts => Unknown is null ? $"until {End:u}" : $"while {Unknown}";
+}
 
 /// <summary>
 /// When windows are open. Starts and ends are read on the zone's wall clock: one that the change to summer time skips is moved to the first moment after the gap, one
 /// that comes twice is taken at its first coming, so that a window is never lost and never opens twice a day. A freeze ends at the last: it forbids for all of its time.
+/// A window whose zone this host lacks fails closed: a freeze is always open, and a maintenance window never.
 /// </summary>
 internal static class WindowCalendar
 {
@@ -23,6 +32,13 @@ internal static class WindowCalendar
     public static WindowSpan? Open(WindowRule rule, DateTimeOffset now)
     {
         var today = Today(rule, now);
+        if (TimeZones.Missing(rule.TimeZone) is { } cause)
+        {
+            // Zones differ from UTC by less than a day, and an occurrence may end on the day after it began.
+            var isInRange = !(today.AddDays(1) < rule.FirstDay || today.AddDays(-2) > rule.LastDay);
+            return rule.Kind == WindowKind.Freeze && isInRange ? new WindowSpan(rule, now, now.AddDays(HorizonDays)) { Unknown = cause } : null;
+        }
+
         for (var back = 1; back >= 0; back--)
         {
             if (On(rule, today.AddDays(-back)) is { } span && span.Start <= now && now < span.End)
@@ -52,6 +68,10 @@ internal static class WindowCalendar
         for (var turn = 0; turn < HorizonDays && Open(rules, WindowKind.Freeze, from) is { } frozen; turn++)
         {
             from = frozen.End;
+            if (frozen.Unknown is not null)
+            {
+                break;
+            }
         }
 
         return from;
@@ -68,11 +88,16 @@ internal static class WindowCalendar
     public static IEnumerable<WindowSpan> Occurrences(WindowRule rule, DateTimeOffset from)
     {
         var today = Today(rule, from);
-        return Enumerable.Range(-1, HorizonDays).Select(d => On(rule, today.AddDays(d))).OfType<WindowSpan>().Where(s => s.End > from);
+        return Zone(rule.TimeZone) is null ? [] : Enumerable.Range(-1, HorizonDays).Select(d => On(rule, today.AddDays(d))).OfType<WindowSpan>().Where(s => s.End > from);
     }
 
+    /// <summary>Names the first enabled maintenance window whose zone this host lacks; null if there is none.</summary>
+    public static string? WhyClosed(IReadOnlyList<WindowRule> rules) => rules
+        .Where(r => r.Enabled && r.Kind == WindowKind.Maintenance)
+        .Select(r => TimeZones.Missing(r.TimeZone) is { } cause ? $"the window {r.Name} stays closed while {cause}" : null).FirstOrDefault(why => why is not null);
+
     /// <summary>The zone of a name; null where there is none.</summary>
-    public static TimeZoneInfo? Zone(string name) => TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone : null;
+    public static TimeZoneInfo? Zone(string name) => TimeZones.TryFind(name, out var zone) ? zone : null;
 
     private static DateOnly Today(WindowRule rule, DateTimeOffset now) =>
         DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, Zone(rule.TimeZone) ?? TimeZoneInfo.Utc).DateTime);

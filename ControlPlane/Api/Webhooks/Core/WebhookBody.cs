@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
@@ -21,7 +22,7 @@ internal static class WebhookBody
     /// <param name="site">Address of the console; empty where it is not known, then pages are paths.</param>
     public static string Of(string form, WebhookEvent e, long delivery, string cluster, string site)
     {
-        var link = site.TrimEnd('/') + e.Page;
+        var link = site.TrimEnd('/') + Urls.Rooted(e.Page);
         return form == SlackForm
             ? JsonSerializer.Serialize(new { text = Text(e, cluster, site.Length > 0 ? link : "") }, Json)
             : JsonSerializer.Serialize(new { id = delivery, @event = e.Kind, at = e.At, cluster, title = e.Title, detail = e.Detail, by = e.By, subject = e.Subject, plan = e.Plan.Length > 0 ? e.Plan : null, link }, Json);

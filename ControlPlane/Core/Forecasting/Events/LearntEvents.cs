@@ -124,7 +124,7 @@ internal sealed class LearntEvents
     private static FleetEvent ReadEvent(BinaryReader reader)
     {
         var (id, name, words, length, zoneName) = (reader.ReadInt64(), reader.ReadString(), reader.ReadString(), new TimeSpan(reader.ReadInt64()), reader.ReadString());
-        if (!EventRule.TryParse(words, out var rule) || !TimeZoneInfo.TryFindSystemTimeZoneById(zoneName, out var zone))
+        if (!EventRule.TryParse(words, out var rule) || !TimeZones.TryFind(zoneName, out var zone))
         {
             throw new InvalidDataException($"The event \"{name}\" was learnt by the rule \"{words}\" in the zone {zoneName}, which cannot be read here.");
         }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
@@ -68,7 +69,7 @@ public sealed partial class EventDialog
 
     private EventRule? Rule => EventRule.TryParse(RuleText, out var rule) ? rule : null;
 
-    private List<string> Upcoming => Rule is { } rule && TimeZoneInfo.TryFindSystemTimeZoneById(zone, out var found)
+    private List<string> Upcoming => Rule is { } rule && TimeZones.TryFind(zone, out var found)
         ? [.. rule.Beginnings(Now, Now.AddDays(366), found).Take(Shown).Select(at => TimeZoneInfo.ConvertTime(at, found).ToString("ddd d MMM HH:mm", CultureInfo.InvariantCulture))] : [];
 
     private EventInput Wanted => new(

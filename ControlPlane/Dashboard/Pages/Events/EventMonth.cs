@@ -1,6 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Events;
@@ -48,12 +49,12 @@ internal static class EventMonth
         events.Where(e => e.Next.Count > 0).Select(e => ((EventView, DateTimeOffset)?)(e, e.Next[0])).MinBy(e => e!.Value.Item2);
 
     private static IEnumerable<EventMark> Marks(EventView view, DateTimeOffset from, DateTimeOffset to) =>
-        EventRule.TryParse(view.Rule, out var rule) && TimeZoneInfo.TryFindSystemTimeZoneById(view.Zone, out var zone)
+        EventRule.TryParse(view.Rule, out var rule) && TimeZones.TryFind(view.Zone, out var zone)
             ? rule.Beginnings(from, to, zone).Select(at => new EventMark(rule.Repeat == EventRepeat.Once ? "once" : "recurring", $"{view.Name} {Times(view.Factor ?? view.FactorInForce)}", at, view.Id))
             : [];
 
     private static IEnumerable<EventMark> Marks(EventProposalView view, DateTimeOffset from, DateTimeOffset to) =>
-        EventRule.TryParse(view.Rule, out var rule) && TimeZoneInfo.TryFindSystemTimeZoneById(view.Zone, out var zone)
+        EventRule.TryParse(view.Rule, out var rule) && TimeZones.TryFind(view.Zone, out var zone)
             ? rule.Beginnings(from, to, zone).Select(at => new EventMark("learned", $"Learned {Times(view.Factor)}", at, Proposal: view.Id)) : [];
 
     private static EventMark Mark(WindowSpan span, TimeZoneInfo zone)

@@ -302,7 +302,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private void OnLocation(object? sender, Microsoft.AspNetCore.Components.Routing.LocationChangedEventArgs e)
     {
-        if (!new Uri(e.Location).AbsolutePath.EndsWith(Urls.Heatmap, StringComparison.Ordinal))
+        if (!new Uri(e.Location).AbsolutePath.EndsWith(Urls.Rooted(Urls.Heatmap), StringComparison.Ordinal))
         {
             return;
         }

@@ -38,7 +38,8 @@ public sealed partial class PlanPage
     private string? StartProblem => isStartHalf ? "It needs a day and a time."
         : StartTime <= Queries.Summary().Now ? "That moment has passed."
         : StartLimit.Problem(StartTime, Queries.Summary().Now, "That") is { } tooFar ? tooFar
-        : WindowCalendar.Open(Settings.Current().Values.Windows, WindowKind.Freeze, StartTime) is { } freeze ? $"{freeze.Rule.Name}: nothing begins before {Zone.When(freeze.End, Queries.Summary().Now)}."
+        : WindowCalendar.Open(Settings.Current().Values.Windows, WindowKind.Freeze, StartTime) is { } freeze
+            ? freeze.Unknown is not null ? $"{freeze.Rule.Name}: nothing begins {freeze.Lasts}." : $"{freeze.Rule.Name}: nothing begins before {Zone.When(freeze.End, Queries.Summary().Now)}."
         : null;
 
     /// <summary>What speaks against a start that is possible; null: nothing.</summary>

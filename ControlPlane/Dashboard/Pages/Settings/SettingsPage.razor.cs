@@ -192,7 +192,7 @@ public sealed partial class SettingsPage
     private async Task LookAheadAsync(CancellationToken cancellation)
     {
         var (turn, edited) = (++looks, form is { Changes: > 0 } ? form.Values : null);
-        var problems = edited is null ? null : SettingsCatalog.Problems(edited);
+        var problems = edited is null ? null : SettingsCatalog.Problems(edited, form!.View.Values);
         preview = problems is null ? null : new SettingsPreview(problems, problems.Count > 0 ? [] : SettingsCatalog.Changes(form!.View.Values, edited!), []);
         var asks = isLooking = problems is { Count: 0 };
         await Drafts.KeepAsync(Js, DraftName, edited is null ? null : form!.Draft(), cancellation);

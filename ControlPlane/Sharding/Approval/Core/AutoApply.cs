@@ -55,7 +55,7 @@ internal static class AutoApply
 
         if (WindowCalendar.Open(settings.Windows, WindowKind.Freeze, now) is { } freeze)
         {
-            return new AutoApplyVerdict(false, $"no, frozen by {freeze.Rule.Name} until {freeze.End:u}");
+            return new AutoApplyVerdict(false, $"no, frozen by {freeze.Rule.Name} {freeze.Lasts}");
         }
 
         foreach (var (number, start) in facts.Starts.Where(s => s.At > now))

@@ -55,6 +55,9 @@ public sealed class ApiServer : IAsyncLifetime
     // Who asks again and again until something has ended is not to be refused for it.
     internal ApiOptions Options { get; init; } = new() { PageRows = 10, MaxPageRows = 50, MaxColumns = 100, RequestBurst = 100_000 };
 
+    /// <summary>The path base.</summary>
+    internal string Prefix { get; init; } = "";
+
     internal SecurityOptions Security { get; init; } = new();
 
     public async ValueTask InitializeAsync()
@@ -93,6 +96,7 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<HeatmapSource>().AddSingleton(World.Database.Folder);
         builder.Services.AddApi(Options);
         app = builder.Build();
+        PathBase.Use(app, Prefix);
         TrustedProxies.Use(app, Security.TrustedProxies);
         SecurityHeaders.Use(app);
         app.UseApiErrors();

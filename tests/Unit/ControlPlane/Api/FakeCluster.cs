@@ -55,7 +55,7 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
     public Task<SegmentDetail?> SegmentAsync(SegmentId segment, CancellationToken cancellation) => Task.FromResult<SegmentDetail?>(null);
 
     public Task<IReadOnlyList<SearchHit>> SearchAsync(string text, CancellationToken cancellation) =>
-        Task.FromResult<IReadOnlyList<SearchHit>>([new SearchHit("key", text, "", "/")]);
+        Task.FromResult<IReadOnlyList<SearchHit>>([new SearchHit("key", text, "", Urls.Overview)]);
 
     public IReadOnlyList<MigrationRow> Migrations() => [.. fleet.State.Migrations.Select(m => new MigrationRow(
         m, m.PlanHash, Reports.N1, Reports.N2, double.NaN, double.NaN, "", TestClock.Start, m.Phase.IsEnded() ? TestClock.Start : null))];

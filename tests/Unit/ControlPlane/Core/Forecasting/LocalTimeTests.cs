@@ -114,7 +114,7 @@ public sealed class LocalTimeTests
     public void A_zone_that_there_is_not_is_a_problem_of_the_options()
     {
         Assert.Empty(new ForecastOptions { TimeZone = "Europe/Berlin" }.Problems());
-        Assert.Equal("Forecasting:TimeZone \"Berlin/Europe\" is no time zone; use an IANA name such as Europe/Berlin.", Assert.Single(new ForecastOptions { TimeZone = "Berlin/Europe" }.Problems()));
+        Assert.Equal($"Forecasting:TimeZone \"Berlin/Europe\" {TimeZones.NotFound}", Assert.Single(new ForecastOptions { TimeZone = "Berlin/Europe" }.Problems()));
     }
 
     private static int LocalHour(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, Berlin).Hour;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
@@ -27,12 +28,21 @@ internal sealed class PlanWorld : IDisposable
     private readonly IFleet driven;
 
     /// <param name="other">The fleet instead of <see cref="Fleet"/>.</param>
-    public PlanWorld(IFleet? other = null)
+    /// <param name="stored">Settings that another host has stored, and that this one has not validated.</param>
+    public PlanWorld(IFleet? other = null, Func<SettingsValues, SettingsValues>? stored = null)
     {
         var fleet = other ?? Fleet;
         Clock = TestClock.Model(Real);
         Audit = new AuditTrail(Database, Real);
-        Settings = new SettingsStore(Database, new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions()), Audit, Real);
+        var start = new SettingsStart(new ScoringOptions(), new PlanningOptions(), new ApprovalOptions(), new RolloutOptions(), new ForecastOptions());
+        if (stored is not null)
+        {
+            using var db = Database.CreateDbContext();
+            db.SettingsVersions.Add(new() { Version = 1, Differences = SettingsJson.Differences(start.Values, stored(start.Values)) });
+            db.SaveChanges();
+        }
+
+        Settings = new SettingsStore(Database, start, Audit, Real);
         history = new HistoryStore(new FrameTable(Database), new HistoryOptions(), Clock);
         Intake = new LoadIntake(fleet, history, Database, new IntakeOptions(), Clock, Real);
         Forecasts = new ForecastStore(Database, new HistoryOptions());

@@ -30,8 +30,8 @@ public sealed class ServerClusterRowsTests
     }
 
     [Theory]
-    [InlineData("slot:65", "/heatmap?segment=1")]
-    [InlineData("foo", "/heatmap?segment=22")] // slot 12182
+    [InlineData("slot:65", "heatmap?segment=1")]
+    [InlineData("foo", "heatmap?segment=22")] // slot 12182
     public void Search_finds_the_segment_through_the_layout(string text, string link) =>
         Assert.Equal(link, ClusterSearch.Find(text, state, servers.Capabilities, FleetControls.OwnNodes).First().Link);
 

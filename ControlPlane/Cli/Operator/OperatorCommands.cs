@@ -1,0 +1,21 @@
+using System.CommandLine;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>The commands that inspect and steer a running control plane. They use only its REST API.</summary>
+internal static class OperatorCommands
+{
+    /// <param name="host">Called only when one of the commands runs.</param>
+    public static IEnumerable<Command> Create(Func<CommandHost> host) =>
+    [
+        StatusCommand.Create(host),
+        TopologyCommands.Nodes(host),
+        TopologyCommands.Shards(host),
+        TopCommand.Create(host),
+        PlanCommands.Create(host),
+        MigrationCommands.Create(host),
+        DrainCommand.Create(host),
+        HaltCommands.Halt(host),
+        HaltCommands.Resume(host),
+    ];
+}

@@ -1,0 +1,130 @@
+using System.CommandLine;
+using System.Globalization;
+using ShardConsole.ControlPlane.Api.Requests;
+using ShardConsole.ControlPlane.Cli.Remote;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>"plans" with list, show, approve, schedule and reject.</summary>
+internal sealed class PlanCommands
+{
+    private const int DefaultRows = 20;
+    private static readonly string[] TimeFormats = ["yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK"];
+
+    private readonly Argument<string> id = new("plan") { Description = "The plan's id, or its first four or more digits" };
+    private readonly Option<string> optionalReason = Verb.Reason(required: false);
+    private readonly Option<string> requiredReason = Verb.Reason(required: true);
+    private readonly Option<int> limit = Verb.Limit(DefaultRows);
+    private readonly WaitOptions wait = new("the plan has ended");
+
+    private readonly Option<string> state = new("--state")
+    {
+        Description = "waiting, going, past, or one state such as failed. Default: all",
+    };
+
+    private readonly Option<string> at = new("--at")
+    {
+        Description = "A time such as 2026-03-01T02:00Z; \"window\" for the next maintenance window; or \"lowest-load\"",
+        Required = true,
+    };
+
+    public static Command Create(Func<CommandHost> host) =>
+        new PlanCommands().Build(new Verb("plans", "Lists and decides on plans.", host));
+
+    private Command Build(Verb verb)
+    {
+        verb.Add("list", "Lists plans, the newest first.", ListAsync).With(state, limit);
+        wait.AddTo(verb.Add("show", "Shows a plan with its actions and its history.", ShowAsync).With(id));
+        wait.AddTo(verb.Add("approve", "Approves a plan, which starts now.", ApproveAsync).With(id, optionalReason));
+        wait.AddTo(verb.Add("schedule", "Approves a plan for a later start.", ScheduleAsync).With(id, at, optionalReason));
+        verb.Add("reject", "Rejects a plan.", RejectAsync).With(id, requiredReason);
+        return verb.Runs(run => ListAsync(run, null, DefaultRows));
+    }
+
+    private Task<int> ListAsync(Invocation run) => ListAsync(run, run.Parsed.GetValue(state), run.Parsed.GetValue(limit));
+
+    private static async Task<int> ListAsync(Invocation run, string? state, int limit)
+    {
+        var plans = await run.ListAsync($"plans?state={Uri.EscapeDataString(state ?? "all")}", limit);
+        run.Print.Result(plans, () => PlanViews.List(run.Print, plans.Read<PlanSummary[]>()));
+        return ExitCodes.Ok;
+    }
+
+    private async Task<int> ShowAsync(Invocation run)
+    {
+        var plan = await run.GetAsync(PathOf(run));
+        if (wait.IsRequested(run.Parsed))
+        {
+            return await run.WaitAsync(wait, () => PollAsync(run));
+        }
+
+        run.Print.Result(plan, () => PlanViews.Detail(run.Print, plan.Read<PlanDetail>()));
+        return ExitCodes.Ok;
+    }
+
+    private Task<int> ApproveAsync(Invocation run) =>
+        StartAsync(run, "approve", new ApproveBody(null, run.Parsed.GetValue(optionalReason)));
+
+    private Task<int> ScheduleAsync(Invocation run)
+    {
+        var (text, reason) = (run.Parsed.GetRequiredValue(at), run.Parsed.GetValue(optionalReason));
+        return StartAsync(run, "schedule", text switch
+        {
+            "window" => new ScheduleBody(null, reason, "window"),
+            "lowest-load" => new ScheduleBody(null, reason, "trough"),
+            _ when DateTimeOffset.TryParseExact(
+                text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
+                new ScheduleBody(time, reason),
+            _ => throw new StartupException($"--at {text} is not a time such as 2026-03-01T02:00Z, \"window\" or \"lowest-load\"."),
+        });
+    }
+
+    private async Task<int> RejectAsync(Invocation run) =>
+        run.Report(await run.PostAsync($"{PathOf(run)}/reject", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+
+    private async Task<int> StartAsync(Invocation run, string action, object body)
+    {
+        var path = PathOf(run);
+        if (await AdviceOnlyAsync(run) is { } why)
+        {
+            throw new RemoteException(ExitCodes.Unsupported, $"ShardConsole does not execute plans in this cluster. {why}");
+        }
+
+        return await run.ReportOrWaitAsync(await run.PostAsync($"{path}/{action}", body), wait, () => PollAsync(run));
+    }
+
+    private static async Task<string?> AdviceOnlyAsync(Invocation run)
+    {
+        try
+        {
+            return (await run.GetAsync("cluster")).Read<ClusterSummary>().AdviceOnly;
+        }
+        catch (RemoteException e) when (e.Code == "scope")
+        {
+            // A key that is limited to plans may still approve them.
+            return null;
+        }
+    }
+
+    private async Task<WaitState> PollAsync(Invocation run)
+    {
+        var json = await run.GetAsync(PathOf(run));
+        var plan = json.Read<PlanDetail>();
+        var item = PlanViews.Progress(plan.Summary);
+        int? exitCode = plan.Summary.State switch
+        {
+            PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running => null,
+            PlanState.Done or PlanState.NothingToDo => ExitCodes.Ok,
+            _ => ExitCodes.Failed,
+        };
+        return new WaitState([item], json, exitCode, $"{item.Name}: {Show.Word(plan.Summary.State)} ({plan.Log.LastOrDefault()?.Reason})");
+    }
+
+    private string PathOf(Invocation run) =>
+        run.Parsed.GetRequiredValue(id) is var text && text.Length is >= 4 and <= 64 && text.All(char.IsAsciiHexDigit)
+            ? $"plans/{text.ToLowerInvariant()}"
+            : throw new StartupException(
+                $"\"{text}\" is not a plan's id, which has 4 to 64 hexadecimal digits. See \"shardconsole plans\".");
+}

@@ -1,0 +1,65 @@
+using System.CommandLine;
+using System.Text.Json;
+using ShardConsole.ControlPlane.Cli.Remote;
+using ShardConsole.ControlPlane.Contracts;
+using Spectre.Console;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>"status": the cluster's health, also as the exit code.</summary>
+internal static class StatusCommand
+{
+    public static Command Create(Func<CommandHost> host)
+    {
+        var verb = new Verb(
+            "status", $"Shows the cluster's health. Exit code 0: ok; {ExitCodes.Degraded}: degraded; {ExitCodes.Down}: down.", host);
+        var wait = new WaitOptions("the control plane responds and the status is ok");
+        wait.AddTo(verb.Command);
+        return verb.Runs(run => wait.IsRequested(run.Parsed) ? run.WaitAsync(wait, () => PollAsync(run)) : ShowAsync(run));
+    }
+
+    private static async Task<int> ShowAsync(Invocation run)
+    {
+        var json = await run.GetAsync("cluster");
+        var cluster = Read(json);
+        var (exitCode, color) = cluster.Status switch
+        {
+            ClusterStatus.Ok => (ExitCodes.Ok, Color.Green),
+            ClusterStatus.Degraded => (ExitCodes.Degraded, Color.Yellow),
+            _ => (ExitCodes.Down, Color.Red),
+        };
+        run.Print.Result(json, () => run.Print.Fields(
+        [
+            ("Cluster", cluster.Name + (cluster.Simulated ? " (simulated)" : "")),
+            ("Status", new Cell(Show.Word(cluster.Status), color)),
+            ("Cause", cluster.StatusReason),
+            ("Nodes down", cluster.NodesDown),
+            ("Shards unavailable", cluster.ShardsUnavailable),
+            ("Shards under-replicated", cluster.ShardsUnderReplicated),
+            ("Client p99", double.IsFinite(cluster.ClientP99Ms) ? $"{Show.Number(cluster.ClientP99Ms)} ms" : null),
+            ("Rebalancing", cluster.Halted ? new Cell($"paused by {cluster.HaltedBy}", Color.Yellow)
+                : cluster.AdviceOnly is { } why ? $"advice only. {why}" : "enabled"),
+            ("Migrations", $"{cluster.MovesRunning} running, {cluster.MovesWaiting} queued"),
+            ("Plans to approve", cluster.PlansWaiting),
+            ("Planning", cluster.PlanningReactive is { } cause ? $"from current load: {cause}" : "from the forecast"),
+            ("Time", cluster.Now),
+            .. cluster.Alerts.Select(alert => ("Alert", new Cell($"{alert.Title}. {alert.Detail}", Color.Yellow))),
+        ]));
+        return exitCode;
+    }
+
+    private static async Task<WaitState> PollAsync(Invocation run)
+    {
+        var json = await run.GetAsync("cluster");
+        var cluster = Read(json);
+        var isOk = cluster.Status == ClusterStatus.Ok;
+        var item = new WaitItem("Status", $"{Show.Word(cluster.Status)}. {cluster.StatusReason}".TrimEnd(' ', '.'), isOk ? 1 : 0);
+        return new WaitState([item], json, isOk ? ExitCodes.Ok : null, $"Cluster {cluster.Name} is ok.");
+    }
+
+    // An older control plane reports no status, which must not pass for "ok".
+    private static ClusterSummary Read(JsonElement json) =>
+        json.Read<ClusterSummary>() is var cluster && json.TryGetProperty("status", out _)
+            ? cluster
+            : throw ResponseJson.Unexpected("it has no status");
+}

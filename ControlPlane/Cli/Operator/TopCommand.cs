@@ -1,0 +1,61 @@
+using System.CommandLine;
+using System.Text.Json;
+using ShardConsole.ControlPlane.Cli.Remote;
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>"top": the hottest segments and keys.</summary>
+internal static class TopCommand
+{
+    private const string NotTracked = "This cluster does not track hot keys.";
+
+    public static Command Create(Func<CommandHost> host)
+    {
+        var verb = new Verb("top", "Lists the hottest segments and keys.", host);
+        var limit = Verb.Limit(10);
+        var peak = new Option<bool>("--peak") { Description = "Order the segments by forecast peak instead of current load" };
+        verb.Command.With(limit, peak);
+        return verb.Runs(run => RunAsync(run, run.Parsed.GetValue(limit), run.Parsed.GetValue(peak)));
+    }
+
+    private static async Task<int> RunAsync(Invocation run, int limit, bool byPeak)
+    {
+        var cluster = (await run.GetAsync("cluster")).Read<ClusterSummary>();
+        var segments = (await run.Api.ListAsync("segments", run.Cancellation)).EnumerateArray()
+            .Select(json => (Json: json, Row: json.Read<SegmentRow>()))
+            .OrderByDescending(segment => byPeak ? segment.Row.ScorePeak : 0).ThenByDescending(segment => segment.Row.ScoreNow)
+            .Take(limit).ToList();
+        var keys = (await run.Api.ListAsync("patterns/hot-keys", run.Cancellation, enough: limit)).EnumerateArray().Take(limit).ToList();
+        var unknown = cluster.HotKeysUnknown ?? (cluster.Capabilities.ServesClients ? null : NotTracked);
+        run.Print.Result(new { Segments = segments.Select(segment => segment.Json), HotKeys = keys, HotKeysUnknown = unknown }, () =>
+        {
+            run.Print.Table(
+                ["SEGMENT", "SLOTS", "SHARD", "LOAD", "PEAK", "READS/S", "WRITES/S", "KEYS", "SIZE"],
+                segments.Select(segment => Row(segment.Row)));
+            if (keys.Count > 0)
+            {
+                run.Print.Table(["KEY", "SEGMENT", "SHARE OF SEGMENT"], keys.Select(Row));
+            }
+            else
+            {
+                run.Print.Note(unknown ?? "No hot keys have been sampled.");
+            }
+        });
+        return ExitCodes.Ok;
+    }
+
+    private static Cell[] Row(SegmentRow segment) =>
+    [
+        segment.Id.ToString(), segment.Slots, segment.Shard.ToString(), Cell.Load(segment.ScoreNow), Cell.Load(segment.ScorePeak),
+        Rate(segment.ReadsPerSecond), Rate(segment.WritesPerSecond), segment.Keys, Show.Bytes(segment.DataBytes),
+    ];
+
+    private static Cell[] Row(JsonElement json)
+    {
+        var key = json.Read<HotKeyView>();
+        return [key.Key ?? $"(hash {key.Hash})", key.Segment, Show.Percent(key.Share)];
+    }
+
+    private static Cell Rate(double perSecond) => double.IsFinite(perSecond) ? (long)Math.Round(perSecond) : default(Cell);
+}

@@ -1,0 +1,56 @@
+namespace ShardConsole.Shared.Startup;
+
+/// <summary>Finds configuration keys and variables that nothing reads, and suggests what was meant. Case is ignored.</summary>
+/// <param name="known">All valid names. One that ends in a colon stands for every key below it.</param>
+public sealed class KnownKeys(IReadOnlyList<string> known)
+{
+    /// <summary>What ASP.NET Core and editors read from appsettings.json.</summary>
+    public static readonly IReadOnlyList<string> Framework =
+        ["Logging:LogLevel:", "Logging:Console:", "Kestrel:", "AllowedHosts", "Urls", "DetailedErrors", "$schema"];
+
+    public bool Contains(string key) => known.Any(name => name.EndsWith(':')
+        ? key.StartsWith(name, StringComparison.OrdinalIgnoreCase)
+        : key.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether an unknown key looks like a typing error of a known one, or like a known one without its section.</summary>
+    public bool IsNearMiss(string key) =>
+        !Contains(key) && Nearest(key) is var nearest && (Distance(key, nearest) <= 2 || IsSame(key, Leaf(nearest)));
+
+    /// <summary>The warning for an unknown key. It never holds the value, which may be a secret.</summary>
+    /// <param name="spell">Turns a key into the form in which the user writes it; null: as it is.</param>
+    public string Warning(SettingKey unknown, Func<string, string>? spell = null)
+    {
+        spell ??= key => key;
+        return $"{unknown.Origin}: {spell(unknown.Key)} is unknown and is ignored. Did you mean {spell(Nearest(unknown.Key))}?";
+    }
+
+    // A correct name in the wrong section counts as two typing errors.
+    private string Nearest(string key) => known
+        .Select(name => name.EndsWith(':') ? name + Leaf(key) : name)
+        .Zip(known, (candidate, name) => (Key: candidate, Cost: IsSame(Leaf(name), Leaf(key))
+            ? Math.Min(2, Distance(key, candidate))
+            : Distance(key, candidate) + (name.EndsWith(':') ? 0.5 : 0)))
+        .MinBy(candidate => candidate.Cost).Key;
+
+    private static string Leaf(string key) => key[(key.LastIndexOf(':') + 1)..];
+
+    private static bool IsSame(string a, string b) => a.Equals(b, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Levenshtein distance.</summary>
+    private static int Distance(string a, string b)
+    {
+        var row = Enumerable.Range(0, b.Length + 1).ToArray();
+        foreach (var letter in a)
+        {
+            var diagonal = row[0]++;
+            for (var j = 1; j <= b.Length; j++)
+            {
+                var replaced = diagonal + (char.ToUpperInvariant(letter) == char.ToUpperInvariant(b[j - 1]) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.Min(replaced, Math.Min(row[j], row[j - 1]) + 1);
+            }
+        }
+
+        return row[^1];
+    }
+}
