@@ -110,6 +110,7 @@ public sealed class ConsoleTests
         }
 
         Assert.True(complaints.IsEmpty, string.Join('\n', complaints));
+        await GettingStarted.RunAsync(console, "ops-1", "a long password 1");
     }
 
     [Fact]

@@ -13,14 +13,14 @@ internal static class InspectionCommands
 {
     /// <summary>One line each, for --help.</summary>
     public const string Help = """
-        Beside being a node, the program looks into the data folder of one that does not run:
-          verify FOLDER   checks every checksum, log and checkpoint: exit code 0 sound, 1 damaged, 2 not checked
+        Inspecting the data folder of a stopped node:
+          verify FOLDER   checks every checksum, log and checkpoint: exit code 0 intact, 1 damaged, 2 not checked
           dump FOLDER     prints the segments and keys with their digests, to be compared between replicas
           export FOLDER   prints the keys as commands for redis-cli --pipe
-          failpoints      lists where SHARDCONSOLE_FAILPOINT lets a node die, fail or wait, for tests
-        It rebuilds a cluster that has lost most of its nodes for good:
+          failpoints      lists the points at which SHARDCONSOLE_FAILPOINT injects faults, for tests
+        Recovering a cluster that has permanently lost most of its nodes:
           recover FOLDER…  reports what the survivors' folders hold and what may be lost; see recover --help
-        And it lets others join:
+        Adding nodes:
           join-token FILE  prints a token that lasts an hour, made with the cluster key in FILE (cluster.key in a node's data folder)
         """;
 
