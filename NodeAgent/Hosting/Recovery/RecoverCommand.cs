@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using ShardConsole.NodeAgent.Coordination.Recovery;
+using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.Shared.Cluster;

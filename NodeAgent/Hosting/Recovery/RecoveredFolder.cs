@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Coordination.Recovery;
+using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Meta;

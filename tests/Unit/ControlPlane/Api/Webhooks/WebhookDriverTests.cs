@@ -278,7 +278,9 @@ public sealed class WebhookDriverTests : IDisposable
     {
         await AddAsync("ops");
         using var real = new WebhookSender(WebhookSender.NewHandler(), vault, options, "orders-eu", time);
-        var row = new WebhookRow { Url = vault.Protect("http://169.254.169.254/latest"), Secret = vault.Protect("whs_test"), Form = WebhookBody.JsonForm };
+
+        // Without a zone this address cannot be dialled, so a broken guard reaches no host.
+        var row = new WebhookRow { Url = vault.Protect("http://[fe80::1]/latest"), Secret = vault.Protect("whs_test"), Form = WebhookBody.JsonForm };
         var delivery = await store.AddAsync(1, new WebhookEvent(WebhookKinds.Test, time.GetUtcNow(), "A test", "", "ann", "ops", "", "/"), default);
 
         Assert.Contains("Link-local addresses", (await real.SendAsync(row, delivery, default)).Error, StringComparison.Ordinal);

@@ -1,5 +1,4 @@
 using ShardConsole.NodeAgent.Coordination.Recovery;
-using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Meta;
@@ -8,7 +7,7 @@ using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
-namespace ShardConsole.NodeAgent.Hosting.Recovery;
+namespace ShardConsole.NodeAgent.Hosting.Inspection;
 
 /// <summary>Reads a stopped node's data folder from a temporary copy, with one shard in memory at a time.</summary>
 internal sealed class SurvivorFolder(string path, ICommandExecutor executor) : IDisposable
@@ -26,7 +25,7 @@ internal sealed class SurvivorFolder(string path, ICommandExecutor executor) : I
     private NodeStore Store => copy.Opening.Store ?? throw new StartupException($"{path} cannot be used: {copy.Opening.Message}");
 
     private Genesis Genesis => GenesisStore.Read(Store)
-        ?? throw new StartupException($"{path} belongs to no cluster. Name only the data folders of surviving members.");
+        ?? throw new StartupException($"{path} belongs to no cluster. Name the data folder of a member.");
 
     /// <summary>Replays every replica once to see what it holds.</summary>
     /// <exception cref="StartupException">The store cannot be opened or belongs to no cluster.</exception>

@@ -1,12 +1,13 @@
+using ShardConsole.NodeAgent.Coordination.Recovery;
 using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.NodeAgent.Hosting.Inspection;
 
-public sealed class SegmentCopyTests
+public sealed class ExportCommandTests
 {
-    /// <summary>Migration 9 goes from shard 1, the owner in epoch 1, to shard 2. Expected 0: neither copy is exported.</summary>
+    /// <summary>Migration 9 goes from shard 1 to shard 2. Expected 0: neither copy is exported.</summary>
     [Theory]
     [InlineData("Owned", "Importing", false, 1)]
     [InlineData("Frozen", "Importing", true, 1)]
@@ -20,10 +21,10 @@ public sealed class SegmentCopyTests
     {
         SegmentCopy[] copies =
         [
-            new(new ShardId(1), new SegmentId(5), Enum.Parse<SegmentState>(source), 1, 9, false),
-            new(new ShardId(2), new SegmentId(5), Enum.Parse<SegmentState>(target), 2, 9, ready),
+            new(new ShardId(1), new SegmentId(5), Enum.Parse<SegmentState>(source), source == "Owned" ? 0UL : 9, false, 0),
+            new(new ShardId(2), new SegmentId(5), Enum.Parse<SegmentState>(target), 9, ready, 0),
         ];
 
-        Assert.Equal(expected, SegmentCopy.Newest(copies).SingleOrDefault()?.Shard.Value ?? 0);
+        Assert.Equal(expected, ExportCommand.OwnersCopy(copies)?.Shard.Value ?? 0);
     }
 }
