@@ -1,6 +1,7 @@
 using Microsoft.Data.Sqlite;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Backup;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Backup;
 

@@ -35,8 +35,8 @@ internal static class StateRestore
     {
         // Inside the folder, which may be a mount point.
         var staging = Path.Combine(path, "restore.partial");
-        PrivateFile.CreateFolder(path);
-        PrivateFile.CreateFolder(staging);
+        PrivateFolder.Create(path);
+        PrivateFolder.Create(staging);
         try
         {
             await ExtractAsync(backup, staging, cancellation);
@@ -71,7 +71,7 @@ internal static class StateRestore
 
                 Finish(file);
                 var target = Path.Combine(staging, frame.As<StateFile>().Name);
-                PrivateFile.CreateFolder(Path.GetDirectoryName(target)!);
+                PrivateFolder.Create(Path.GetDirectoryName(target)!);
                 file = PrivateFile.Create(target);
             }
 

@@ -18,7 +18,9 @@ internal static class RecoveryFence
         {
             using var file = new FileStream(Path.Combine(folder, FileName), FileMode.Create, FileAccess.Write);
             file.Write(System.Text.Encoding.UTF8.GetBytes(successor + "\n"));
-            file.Flush(flushToDisk: true);
+            file.Flush();
+            PrivateFile.Sync(file);
+            PrivateFile.SyncFolder(folder);
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

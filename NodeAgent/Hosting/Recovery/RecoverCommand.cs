@@ -121,6 +121,7 @@ internal static class RecoverCommand
         for (var host = 0; host < folders.Count; host++)
         {
             Directory.Move(Unfinished(written[host]), written[host]);
+            PrivateFile.SyncFolder(target);
             output.WriteLine($"  {written[host]} replaces {folders[host].Path}");
         }
 

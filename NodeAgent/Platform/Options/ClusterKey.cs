@@ -64,10 +64,12 @@ internal sealed class ClusterKey(string text)
             using (var stream = new FileStream(path + ".new", file))
             {
                 stream.Write(Encoding.UTF8.GetBytes(text));
-                stream.Flush(flushToDisk: true);
+                stream.Flush();
+                PrivateFile.Sync(stream);
             }
 
             File.Move(path + ".new", path, overwrite: true);
+            PrivateFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

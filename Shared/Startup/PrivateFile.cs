@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace ShardConsole.ControlPlane.Backup;
+namespace ShardConsole.Shared.Startup;
 
-/// <summary>Creates files and folders that only their owner can read, and makes them durable.</summary>
-internal static partial class PrivateFile
+/// <summary>Creates files that only their owner can read, and makes files and folders durable.</summary>
+public static partial class PrivateFile
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int InvalidArgument = 22;
@@ -19,10 +19,6 @@ internal static partial class PrivateFile
 
         return new FileStream(path, options);
     }
-
-    public static void CreateFolder(string path) => _ = OperatingSystem.IsWindows()
-        ? Directory.CreateDirectory(path)
-        : Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
 
     /// <exception cref="IOException">The data may not be on disk.</exception>
     public static void Sync(FileStream file)
