@@ -52,9 +52,9 @@ internal sealed record PlantedBug(Planted Bug, string Profile, int Nodes, params
         new(Planted.ReopenedReplicaVotesAtOnce, "churn", 3, Invariant.LeaderCompleteness, Invariant.OneLeaderPerTerm, Invariant.LogMatching, Invariant.CoreCheck),
         new(Planted.LateOrderReopens, "churn", 3, Invariant.DeletedStaysDeleted),
         new(Planted.ServeWhenReady, "migration", 3, Invariant.NoStaleRead),
+        new(Planted.AddressNotRecorded, "addresses", 3, Invariant.AddressesFollowNodes),
         new(Planted.StampBySystemClock, "skew", 3, Invariant.NoEarlyExpiry),
         new(Planted.ShardTimeStaysAhead, "skew", 3, Invariant.NoEarlyExpiry, Invariant.NoLateExpiry),
-        new(Planted.AddressNotRecorded, "addresses", 3, Invariant.AddressesFollowNodes),
     ];
 
     /// <summary>The run of a seed with the bug in it.</summary>

@@ -22,7 +22,8 @@ public sealed class BackupFormatTests
         }
 
         // The last checksum covers every frame. If it changes, so has the format, and old backups need a reader.
-        Assert.Equal("c0880210988344eccb3d2784c0c308e0b1c0d05763a360eeb1380d6e36e5da95", Convert.ToHexStringLower(file.AsSpan(file.Length - 32)));
+        const string Checksum = "c0880210988344eccb3d2784c0c308e0b1c0d05763a360eeb1380d6e36e5da95";
+        Assert.Equal(Checksum, Convert.ToHexStringLower(file.AsSpan(file.Length - 32)));
         Assert.Equal((2, 1), (backup.Summary.Keys, backup.Summary.ExpiringKeys));
         Assert.Equal(
             "*3\r\n$3\r\nSET\r\n$0\r\n\r\n$3\r\n\r\n\0\r\n*5\r\n$3\r\nSET\r\n$1\r\na\r\n$0\r\n\r\n$4\r\nPXAT\r\n$13\r\n1900000000123\r\n",
