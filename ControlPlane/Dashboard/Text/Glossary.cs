@@ -1,0 +1,44 @@
+namespace ShardConsole.ControlPlane.Dashboard.Text;
+
+/// <summary>A term and its definition.</summary>
+public sealed record GlossaryEntry(string Name, string Definition);
+
+/// <summary>The terms that have a tooltip. <c>docs/concepts.md</c> defines them at length.</summary>
+public static class Glossary
+{
+    /// <summary>The unit of placement.</summary>
+    public static readonly GlossaryEntry Segment = new("segment", "A group of hash slots: the unit that is measured, forecast and moved.");
+
+    /// <summary>The unit of ownership.</summary>
+    public static readonly GlossaryEntry Shard = new("shard", "The owner of a set of segments: a leader or primary with its replicas.");
+
+    /// <summary>The measure of load.</summary>
+    public static readonly GlossaryEntry LoadScore =
+        new("load score", "The CPU load of a segment, shard or node in millicores. 1,000 millicores are one core.");
+
+    /// <summary>A shard's limit.</summary>
+    public static readonly GlossaryEntry ShardingThreshold = new("sharding threshold", "The highest load score that a shard should reach.");
+
+    /// <summary>A node's limit.</summary>
+    public static readonly GlossaryEntry ComfortZone =
+        new("comfort zone", "The share of its CPU, memory, disk I/O and network capacity that a node should stay below.");
+
+    /// <summary>The copy phase of a migration.</summary>
+    public static readonly GlossaryEntry Shadowing =
+        new("shadowing", "The target copies the segment and receives every new write, while the source still serves it.");
+
+    /// <summary>A violated limit.</summary>
+    public static readonly GlossaryEntry HotSpot = new("hot spot", "A shard or node that exceeds its limit, or is predicted to.");
+
+    /// <summary>The change of ownership.</summary>
+    public static readonly GlossaryEntry CutOver =
+        new("cut-over", "The short pause in which ownership passes to the target. Commands for the segment wait.");
+
+    /// <summary>The phase after the cut-over.</summary>
+    public static readonly GlossaryEntry RollbackWindow =
+        new("rollback window", "The time after the cut-over in which a move can be undone without copying.");
+
+    /// <summary>Segments that belong in one shard.</summary>
+    public static readonly GlossaryEntry CoAccessGroup =
+        new("co-access group", "Segments that clients use together. The planner tries to keep them in one shard.");
+}
