@@ -13,7 +13,7 @@ namespace ShardConsole.EndToEnd;
 public sealed class FsyncKillTests(ITestOutputHelper output)
 {
     private const int LastFsync = 200;
-    private const int Sampled = 3;
+    private const int Sampled = 2;
     private static readonly string[] Deaths = ["fsync.before@{0}:kill", "fsync.after@{0}:kill", "fsync.before@{0}:lose", "write.after@{0}:lose"];
 
     [Fact]

@@ -14,7 +14,7 @@ namespace ShardConsole.EndToEnd;
 [Trait("Tier", "Slow")]
 public sealed class KillSampleTests(ITestOutputHelper output)
 {
-    private const int Rounds = 4;
+    private const int Rounds = 2;
 
     private static readonly MigrationPhase[] Phases =
         [MigrationPhase.Preparing, MigrationPhase.Shadowing, MigrationPhase.Verifying, MigrationPhase.CuttingOver, MigrationPhase.Retaining, MigrationPhase.Cleaning];

@@ -16,10 +16,49 @@ public sealed class MigrationTests
     private static readonly MigrationLimits Slow = Fast with { NodeBytesPerSecond = 300_000, ClusterBytesPerSecond = 300_000 };
 
     [Fact]
-    public async Task A_segment_moves_under_load_and_every_acknowledged_write_is_at_its_new_owner()
+    public async Task A_segment_is_moved_rolled_back_finished_cancelled_or_refused_and_no_acknowledged_write_is_lost()
     {
         await using var cluster = await TestCluster.StartAsync(3);
-        var move = await SegmentMove.PickAsync(cluster);
+        await RunAsync(
+            cluster, (MovesUnderLoadAsync, false), (RollsBackWithLaterWritesAsync, true), (CannotRollBackOnceFinishedAsync, false),
+            (CancelLeavesTheSourceServingAsync, false), (RefusesInvalidMovesAsync, false), (PausedSourceServesNoStaleReadAsync, true));
+    }
+
+    [Fact]
+    public async Task Kill_9_of_the_source_target_or_meta_leader_or_of_all_nodes_in_the_middle_loses_nothing()
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        await RunAsync(
+            cluster,
+            ((_, move) => KillInTheMiddleAsync(cluster, move, () => OnlyAsync(cluster.LeaderOfAsync(move.From))), true),
+            ((_, move) => KillInTheMiddleAsync(cluster, move, () => OnlyAsync(cluster.LeaderOfAsync(move.To))), true),
+            ((_, move) => KillInTheMiddleAsync(cluster, move, () => OnlyAsync(cluster.MetaLeaderAsync())), true),
+            ((_, move) => KillInTheMiddleAsync(cluster, move, () => Task.FromResult(cluster.Nodes)), true));
+    }
+
+    [Fact]
+    public async Task A_target_that_dies_aborts_its_migration_and_is_refused_for_the_next_while_the_source_goes_on()
+    {
+        // Replication factor 1: a shard lives on one node, and the meta group on all three.
+        await using var cluster = await TestCluster.StartAsync(3, replicationFactor: 1);
+        await RunAsync(cluster, (AbortsWhenTheTargetDiesAsync, true), (RefusesADeadTargetAsync, true));
+    }
+
+    /// <summary>Runs scenarios in turn, each on a segment of its own. Starting a cluster costs more than most scenarios.</summary>
+    private static async Task RunAsync(TestCluster cluster, params (Func<TestCluster, SegmentMove, Task> Run, bool OtherLeader)[] scenarios)
+    {
+        SegmentMove? move = null;
+        foreach (var (run, otherLeader) in scenarios)
+        {
+            await cluster.WaitUntilServingAsync();
+            await cluster.WaitUntilSettledAsync();
+            move = await SegmentMove.PickAsync(cluster, otherLeader, move);
+            await run(cluster, move);
+        }
+    }
+
+    private static async Task MovesUnderLoadAsync(TestCluster cluster, SegmentMove move)
+    {
         await cluster.Admin.LimitAsync(Fast);
         var writer = LoadWriter.Start(cluster, [.. move.Keys(40, "m"), .. move.KeysElsewhere(20)], fullSpeed: true);
         await writer.WaitForMoreAsync(200);
@@ -39,12 +78,9 @@ public sealed class MigrationTests
         Assert.Equal(id, await move.StartAsync());
     }
 
-    [Fact]
-    public async Task A_retained_migration_is_rolled_back_with_the_writes_made_since()
+    private static async Task RollsBackWithLaterWritesAsync(TestCluster cluster, SegmentMove move)
     {
-        await using var cluster = await TestCluster.StartAsync(3);
         await cluster.Admin.LimitAsync(TestCluster.Patient);
-        var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 20);
         var writer = LoadWriter.Start(cluster, [.. move.Keys(20, "b"), .. move.KeysElsewhere(10)]);
         var id = await move.StartAsync();
@@ -65,12 +101,9 @@ public sealed class MigrationTests
         await cluster.WaitUntilOnlyOwnersHoldAsync();
     }
 
-    [Fact]
-    public async Task Retention_is_ended_by_hand_and_then_nothing_can_be_rolled_back()
+    private static async Task CannotRollBackOnceFinishedAsync(TestCluster cluster, SegmentMove move)
     {
-        await using var cluster = await TestCluster.StartAsync(3);
         await cluster.Admin.LimitAsync(TestCluster.Patient);
-        var move = await SegmentMove.PickAsync(cluster);
         var id = await move.StartAsync();
         await cluster.WaitForMigrationAsync(id, "is retained and its pause is known", m => m is { Phase: MigrationPhase.Retaining, RetainUntilUnixMs: > 0, CutOverMicros: > 0 });
         Assert.True((await cluster.Admin.ChangeAsync(id, "finish")).Accepted);
@@ -79,27 +112,41 @@ public sealed class MigrationTests
         await cluster.WaitUntilOnlyOwnersHoldAsync();
     }
 
-    [Fact]
-    public async Task Kill_9_of_the_sources_leader_in_the_middle_loses_nothing() =>
-        await KillInTheMiddleAsync((cluster, move) => OnlyAsync(cluster.LeaderOfAsync(move.From)));
-
-    [Fact]
-    public async Task Kill_9_of_the_targets_leader_in_the_middle_loses_nothing() =>
-        await KillInTheMiddleAsync((cluster, move) => OnlyAsync(cluster.LeaderOfAsync(move.To)));
-
-    [Fact]
-    public async Task Kill_9_of_the_meta_groups_leader_in_the_middle_loses_nothing() =>
-        await KillInTheMiddleAsync((cluster, _) => OnlyAsync(cluster.MetaLeaderAsync()));
-
-    [Fact]
-    public async Task Kill_9_of_all_nodes_in_the_middle_loses_nothing() => await KillInTheMiddleAsync((cluster, _) => Task.FromResult(cluster.Nodes));
-
-    [Fact]
-    public async Task A_source_that_sleeps_through_the_move_does_not_serve_what_it_had()
+    private static async Task CancelLeavesTheSourceServingAsync(TestCluster cluster, SegmentMove move)
     {
-        await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.WaitUntilSettledAsync();
-        var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
+        await move.FillAsync(3 << 20);
+        await cluster.Admin.LimitAsync(TestCluster.Crawling);
+        var writer = LoadWriter.Start(cluster, move.Keys(20, "c"));
+        await writer.WaitForMoreAsync(50);
+        var id = await move.StartAsync();
+        await cluster.WaitForMigrationAsync(id, "copies", m => m.Phase == MigrationPhase.Shadowing && m.CopiedBytes > 0);
+        Assert.True((await cluster.Admin.ChangeAsync(id, "cancel")).Accepted);
+        var ended = await cluster.WaitForMigrationAsync(id, "ends", m => m.Phase.IsEnded());
+        Assert.True(ended.Phase == MigrationPhase.Aborted, Story(ended, cluster));
+        await writer.WaitForMoreAsync(50);
+        Assert.Equal(move.From, (await cluster.MapAsync()).OwnerOf(move.Segment));
+        await writer.StopAndVerifyAsync();
+        await move.VerifyFillAsync();
+        await cluster.WaitUntilOnlyOwnersHoldAsync();
+        Assert.Equal("too-late", (await cluster.Admin.ChangeAsync(id, "cancel")).Error);
+    }
+
+    private static async Task RefusesInvalidMovesAsync(TestCluster cluster, SegmentMove move)
+    {
+        await move.FillAsync(3 << 20);
+        await cluster.Admin.LimitAsync(TestCluster.Crawling);
+        Assert.Equal("same-shard", (await cluster.Admin.StartAsync("refused", 1, move.Segment, move.From, move.From)).Error);
+        Assert.Equal("not-owner", (await cluster.Admin.StartAsync("refused", 2, move.Segment, move.To, move.From)).Error);
+        Assert.Equal("unknown-shard", (await cluster.Admin.StartAsync("refused", 3, move.Segment, move.From, new ShardId(999))).Error);
+        var id = await move.StartAsync();
+        Assert.Equal("segment-under-way", (await cluster.Admin.StartAsync("refused", 4, move.Segment, move.From, move.To)).Error);
+        Assert.Equal("unknown-migration", (await cluster.Admin.ChangeAsync(987_654, "cancel")).Error);
+        Assert.True((await cluster.Admin.ChangeAsync(id, "cancel")).Accepted);
+        await cluster.WaitForMigrationAsync(id, "ends", m => m.Phase.IsEnded());
+    }
+
+    private static async Task PausedSourceServesNoStaleReadAsync(TestCluster cluster, SegmentMove move)
+    {
         await move.FillAsync(3 << 20);
         await cluster.Admin.LimitAsync(Slow);
         var key = move.Keys(1, "s").Single();
@@ -125,71 +172,8 @@ public sealed class MigrationTests
         await cluster.WaitUntilOnlyOwnersHoldAsync();
     }
 
-    [Fact]
-    public async Task A_cancelled_migration_leaves_the_source_serving()
+    private static async Task AbortsWhenTheTargetDiesAsync(TestCluster cluster, SegmentMove move)
     {
-        await using var cluster = await TestCluster.StartAsync(3);
-        var move = await SegmentMove.PickAsync(cluster);
-        await move.FillAsync(3 << 20);
-        await cluster.Admin.LimitAsync(TestCluster.Crawling);
-        var writer = LoadWriter.Start(cluster, move.Keys(20, "c"));
-        await writer.WaitForMoreAsync(50);
-        var id = await move.StartAsync();
-        await cluster.WaitForMigrationAsync(id, "copies", m => m.Phase == MigrationPhase.Shadowing && m.CopiedBytes > 0);
-        Assert.True((await cluster.Admin.ChangeAsync(id, "cancel")).Accepted);
-        var ended = await cluster.WaitForMigrationAsync(id, "ends", m => m.Phase.IsEnded());
-        Assert.True(ended.Phase == MigrationPhase.Aborted, Story(ended, cluster));
-        await writer.WaitForMoreAsync(50);
-        Assert.Equal(move.From, (await cluster.MapAsync()).OwnerOf(move.Segment));
-        await writer.StopAndVerifyAsync();
-        await move.VerifyFillAsync();
-        await cluster.WaitUntilOnlyOwnersHoldAsync();
-        Assert.Equal("too-late", (await cluster.Admin.ChangeAsync(id, "cancel")).Error);
-    }
-
-    [Fact]
-    public async Task What_cannot_be_moved_is_refused_with_its_code()
-    {
-        await using var cluster = await TestCluster.StartAsync(3);
-        var move = await SegmentMove.PickAsync(cluster);
-        await move.FillAsync(3 << 20);
-        await cluster.Admin.LimitAsync(TestCluster.Crawling);
-        Assert.Equal("same-shard", (await cluster.Admin.StartAsync("refused", 1, move.Segment, move.From, move.From)).Error);
-        Assert.Equal("not-owner", (await cluster.Admin.StartAsync("refused", 2, move.Segment, move.To, move.From)).Error);
-        Assert.Equal("unknown-shard", (await cluster.Admin.StartAsync("refused", 3, move.Segment, move.From, new ShardId(999))).Error);
-        var id = await move.StartAsync();
-        Assert.Equal("segment-under-way", (await cluster.Admin.StartAsync("refused", 4, move.Segment, move.From, move.To)).Error);
-        Assert.Equal("unknown-migration", (await cluster.Admin.ChangeAsync(987_654, "cancel")).Error);
-        Assert.True((await cluster.Admin.ChangeAsync(id, "cancel")).Accepted);
-        await cluster.WaitForMigrationAsync(id, "ends", m => m.Phase.IsEnded());
-    }
-
-    [Fact]
-    public async Task A_target_whose_nodes_are_dead_is_refused_and_the_source_goes_on()
-    {
-        // Replication factor 1: a shard lives on one node, and the meta group on all three.
-        await using var cluster = await TestCluster.StartAsync(3, replicationFactor: 1);
-        var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
-        var dead = await cluster.LeaderOfAsync(move.To);
-        var writer = LoadWriter.Start(cluster, move.Keys(10, "d"));
-        await writer.WaitForMoreAsync(50);
-        await dead.KillAsync();
-        await Eventually.TrueAsync("both others know that the target is dead", async () =>
-        {
-            var views = await Task.WhenAll(cluster.Nodes.Where(n => n != dead).Select(n => cluster.Admin.StateAsync(n)));
-            return views.All(v => v.Gossip.Any(g => g.Name == dead.Name && g.State == "dead"));
-        });
-        var refused = await cluster.Admin.StartAsync("dead", 1, move.Segment, move.From, move.To);
-        Assert.Equal("dead-node", refused.Error);
-        await writer.WaitForMoreAsync(50);
-        await writer.StopAndVerifyAsync();
-    }
-
-    [Fact]
-    public async Task A_target_that_dies_on_the_way_aborts_the_migration_and_the_source_goes_on()
-    {
-        await using var cluster = await TestCluster.StartAsync(3, replicationFactor: 1);
-        var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(3 << 20);
         await cluster.Admin.LimitAsync(TestCluster.Crawling);
         var writer = LoadWriter.Start(cluster, move.Keys(10, "d"));
@@ -209,18 +193,32 @@ public sealed class MigrationTests
         await cluster.WaitUntilOnlyOwnersHoldAsync();
     }
 
-    private static async Task KillInTheMiddleAsync(Func<TestCluster, SegmentMove, Task<IReadOnlyList<NodeProcess>>> choose)
+    private static async Task RefusesADeadTargetAsync(TestCluster cluster, SegmentMove move)
     {
-        await using var cluster = await TestCluster.StartAsync(3);
-        await cluster.WaitUntilSettledAsync();
-        var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
+        var dead = await cluster.LeaderOfAsync(move.To);
+        var writer = LoadWriter.Start(cluster, move.Keys(10, "d"));
+        await writer.WaitForMoreAsync(50);
+        await dead.KillAsync();
+        await Eventually.TrueAsync("both others know that the target is dead", async () =>
+        {
+            var views = await Task.WhenAll(cluster.Nodes.Where(n => n != dead).Select(n => cluster.Admin.StateAsync(n)));
+            return views.All(v => v.Gossip.Any(g => g.Name == dead.Name && g.State == "dead"));
+        });
+        var refused = await cluster.Admin.StartAsync("dead", 1, move.Segment, move.From, move.To);
+        Assert.Equal("dead-node", refused.Error);
+        await writer.WaitForMoreAsync(50);
+        await writer.StopAndVerifyAsync();
+    }
+
+    private static async Task KillInTheMiddleAsync(TestCluster cluster, SegmentMove move, Func<Task<IReadOnlyList<NodeProcess>>> choose)
+    {
         await move.FillAsync(3 << 20);
         await cluster.Admin.LimitAsync(Slow);
         var writer = LoadWriter.Start(cluster, [.. move.Keys(20, "k"), .. move.KeysElsewhere(10)]);
         await writer.WaitForMoreAsync(50);
         var id = await move.StartAsync();
         await cluster.WaitForMigrationAsync(id, "copies", m => m.Phase > MigrationPhase.Shadowing || (m.Phase == MigrationPhase.Shadowing && m.CopiedBytes > 0));
-        var victims = await choose(cluster, move);
+        var victims = await choose();
         await Task.WhenAll(victims.Select(v => v.KillAsync()));
         if (victims.Count < cluster.Nodes.Count)
         {

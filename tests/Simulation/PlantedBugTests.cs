@@ -7,7 +7,8 @@ public sealed class PlantedBugTests
     {
         [Planted.RestartedVoterInsideALease] = 90, [Planted.CommitOfOlderTerm] = 44, [Planted.TornTransactionKept] = 16,
         [Planted.ReopenedReplicaVotes] = 141, [Planted.RepairUnderWrites] = 28, [Planted.ServeWhenReady] = 526,
-        [Planted.ShardTimeStaysAhead] = 3,
+        [Planted.ShardTimeStaysAhead] = 3, [Planted.ForgetTheVote] = 10, [Planted.VoteAgainstPromise] = 5,
+        [Planted.LeaseKeptOnTransfer] = 5, [Planted.ReadWhileFrozen] = 4,
     };
 
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Select(b => b.Bug.ToString())];

@@ -3,15 +3,22 @@ using Xunit.v3;
 
 namespace ShardConsole.EndToEnd.Harness;
 
-/// <summary>Starts the longest tests first, so that none of them is still running alone at the end.</summary>
+/// <summary>
+/// Starts the longest tests first, so that none of them is still running alone at the end. The tests on Valkey and Redis mostly wait,
+/// so they run beside the browser test, which keeps both cores busy.
+/// </summary>
 public sealed class LongTestsFirst : ITestCollectionOrderer
 {
-    private static readonly string[] Longest =
-        [nameof(ConsoleTests), nameof(TransferPlanTests), nameof(GameDayTests), nameof(MemberTests), nameof(KilledControlPlaneTests)];
+    private static readonly string[] First =
+    [
+        nameof(ConsoleTests), nameof(MemberTests), "MoveFaultTests", nameof(GameDayTests), "MoveGuardTests", nameof(MigrationTests),
+        "MoveControlTests", nameof(TransferPlanTests), "WatchTests", nameof(KilledControlPlaneTests), nameof(ScheduleAndTablesTests),
+        "AccessTests", nameof(MemberPagesTests),
+    ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
         where T : ITestCollection =>
-        [.. testCollections.OrderBy(collection => Longest.TakeWhile(name => !IsOfClass(collection, name)).Count())];
+        [.. testCollections.OrderBy(collection => First.TakeWhile(name => !IsOfClass(collection, name)).Count())];
 
     private static bool IsOfClass(ITestCollection collection, string name) =>
         collection.TestCollectionDisplayName.Contains($".{name}", StringComparison.Ordinal);

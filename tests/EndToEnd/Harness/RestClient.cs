@@ -49,14 +49,6 @@ internal sealed class RestClient : IDisposable
 
     public Task<JsonElement> PatchAsync(string path, object body) => AskAsync(HttpMethod.Patch, path, body);
 
-    public async Task<JsonElement> UploadAsync(string path, string file)
-    {
-        using var content = new StreamContent(File.OpenRead(file));
-        content.Headers.ContentType = new MediaTypeHeaderValue("application/octet-stream");
-        using var answer = await http.PostAsync(path, content);
-        return await ReadAsync(answer, path);
-    }
-
     public void Dispose() => http.Dispose();
 
     private async Task<JsonElement> AskAsync(HttpMethod method, string path, object? body = null)

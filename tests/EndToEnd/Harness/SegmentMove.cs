@@ -8,6 +8,7 @@ internal sealed class SegmentMove(TestCluster cluster, ShardMap map, SegmentId s
 {
     private const int ValueBytes = 8 * 1024;
     private readonly List<string> filled = [];
+    private readonly int number = segment.Value + 1;
 
     public SegmentId Segment => segment;
 
@@ -17,12 +18,14 @@ internal sealed class SegmentMove(TestCluster cluster, ShardMap map, SegmentId s
 
     /// <param name="cluster">Where.</param>
     /// <param name="otherLeader">Whether source and target prefer different nodes.</param>
-    public static async Task<SegmentMove> PickAsync(TestCluster cluster, bool otherLeader = false)
+    /// <param name="after">The previous move on this cluster, whose segment is not picked again.</param>
+    public static async Task<SegmentMove> PickAsync(TestCluster cluster, bool otherLeader = false, SegmentMove? after = null)
     {
         var map = await cluster.MapAsync();
         var source = map.Shards[0];
         var target = map.Shards.First(s => s.Id != source.Id && (s.PreferredLeader == source.PreferredLeader) != otherLeader);
-        var segment = Enumerable.Range(0, map.SegmentCount).Select(i => new SegmentId((ushort)i)).First(s => map.OwnerOf(s) == source.Id);
+        var segment = Enumerable.Range(0, map.SegmentCount).Select(i => new SegmentId((ushort)i))
+            .First(s => map.OwnerOf(s) == source.Id && s.Value > (after?.Segment.Value ?? -1));
         return new SegmentMove(cluster, map, segment, source.Id, target.Id);
     }
 
@@ -32,7 +35,7 @@ internal sealed class SegmentMove(TestCluster cluster, ShardMap map, SegmentId s
     /// <summary>Keys in other segments, of the source, the target and others.</summary>
     public IEnumerable<string> KeysElsewhere(int count) => Enumerable.Range(0, map.SegmentCount).Select(i => new SegmentId((ushort)i))
         .Where(s => s != segment).Where((_, i) => i % (map.SegmentCount / count) == 0).Take(count)
-        .SelectMany(s => Harness.Keys.In(s, map.SegmentCount, 1, "e"));
+        .SelectMany(s => Harness.Keys.In(s, map.SegmentCount, 1, $"e{number}-"));
 
     /// <summary>Fills the segment, so that its copy lasts.</summary>
     public async Task FillAsync(int bytes)
@@ -61,7 +64,7 @@ internal sealed class SegmentMove(TestCluster cluster, ShardMap map, SegmentId s
     /// <summary>Starts the migration, or finds it started.</summary>
     public async Task<ulong> StartAsync()
     {
-        var answer = await cluster.Admin.StartAsync("end-to-end", 1, segment, from, to);
+        var answer = await cluster.Admin.StartAsync("end-to-end", number, segment, from, to);
         Assert.True(answer.Accepted, string.Create(CultureInfo.InvariantCulture, $"{answer}\n{cluster.Output}"));
         return answer.MigrationId;
     }

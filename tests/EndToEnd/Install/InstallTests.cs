@@ -28,9 +28,7 @@ public sealed partial class InstallTests(Installation installation)
         using var console = await ConsoleSession.OpenAsync(program);
         await program.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
         var keys = await KeysOfOneShardAsync(console);
-        string[] arguments = ["import", WriteLog(keys), "--shift", "EndNow", "--over-measured", "--amplify", "100000"];
-        using var import = installation.Start(kind, folder, arguments);
-        Assert.True(await import.WaitForExitAsync() == 0, import.Output);
+        await (kind == InstallKind.Tool ? ImportAsync(kind, WriteLog(keys)) : UploadAsync(program, console, WriteLog(keys)));
         var writer = LoadWriter.Start(ClientPorts(), keys, writers: 1);
         await writer.WaitForMoreAsync(100);
         await program.UntilAsync("the limits", async () =>
@@ -172,6 +170,24 @@ public sealed partial class InstallTests(Installation installation)
         }
 
         return false;
+    }
+
+    private async Task ImportAsync(InstallKind kind, string log)
+    {
+        using var import = installation.Start(kind, folder, "import", log, "--shift", "EndNow", "--over-measured", "--amplify", "100000");
+        Assert.True(await import.WaitForExitAsync() == 0, import.Output);
+    }
+
+    private async Task UploadAsync(RunningProgram program, ConsoleSession console, string log)
+    {
+        using var content = new ByteArrayContent(await File.ReadAllBytesAsync(Path.Combine(folder, log)));
+        content.Headers.ContentType = new("application/octet-stream");
+        const string Route = "api/v1/query-logs?fileName=log.csv&shift=EndNow&overMeasured=true&amplify=100000";
+        using var response = await console.Http.PostAsync(Route, content);
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync());
+        async Task<string?> StateAsync() => (await console.ListAsync("query-logs"))[0].GetProperty("state").GetString();
+        await program.UntilAsync("the import", async () => await StateAsync() is "done" or "failed");
+        Assert.Equal("done", await StateAsync());
     }
 
     private List<int> ClientPorts()

@@ -14,7 +14,7 @@ public sealed class WhatIfDeskTests : IDisposable
     private readonly PlanWorld world = new();
     private readonly WhatIfDesk desk;
 
-    public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3, ForecastMinutes = 240 });
+    public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3, ForecastMinutes = 240, MaxSeries = 32 });
 
     [Fact]
     public async Task A_replay_compares_its_policies_on_the_same_history()
@@ -34,8 +34,8 @@ public sealed class WhatIfDeskTests : IDisposable
     [Fact]
     public async Task Twice_the_traffic_is_twice_the_demand()
     {
-        var once = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 1 });
-        var twice = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 2 });
+        var once = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.1 });
+        var twice = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.2 });
 
         Assert.True(once.Columns[0].Highest > 0);
         Assert.Equal(2 * once.Columns[0].Highest, twice.Columns[0].Highest, 5);
@@ -44,7 +44,7 @@ public sealed class WhatIfDeskTests : IDisposable
     [Fact]
     public async Task Without_a_node_the_others_bear_its_load()
     {
-        var run = await DoneAsync(new WhatIfChange { Days = 1, Without = ["n2"] });
+        var run = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.1, Without = ["n2"] });
 
         Assert.All(run.Columns, c => Assert.Equal(["n1"], c.Nodes));
     }
@@ -170,7 +170,8 @@ public sealed class WhatIfDeskTests : IDisposable
 
     private async Task<WhatIfRun> DoneAsync(WhatIfChange change)
     {
-        var id = desk.Start(change, "ann").Id!;
+        var id = desk.Start(change, "ann").Id;
+        Assert.NotNull(id);
         var ended = Ended(id);
         await desk.StartAsync(default);
         var run = await ended;

@@ -5,6 +5,7 @@ using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Unit.NodeAgent.State.Machines;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Coordination.Migration;
 
@@ -17,9 +18,10 @@ public sealed class LargeSegmentTests
     private static readonly long MostOnTheWay = Options.WindowBytes + (2 << 20);
 
     [Fact]
-    public void A_million_small_keys_arrive_in_bounded_steps()
+    [Trait("Soak", "Matrix")]
+    public void Very_many_small_keys_arrive_in_bounded_steps()
     {
-        const int keys = 1_000_000;
+        var keys = Matrix.Size(400_000, 1_000_000);
         var pair = new StreamPair(Options);
         Span<byte> key = stackalloc byte[sizeof(int)];
         for (var i = 0; i < keys; i++)
