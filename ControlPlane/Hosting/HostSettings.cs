@@ -85,6 +85,11 @@ internal sealed record HostSettings(
         {
             Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
         };
+        if (settings is { ControlPlane.Demo: true, HasAgents: true })
+        {
+            (settings.LocalCluster.Segments, settings.Intake.CountsRequestsOnly) = (DemoOptions.Segments, true);
+        }
+
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));
     }
@@ -107,6 +112,14 @@ internal sealed record HostSettings(
         {
             derived["ControlPlane:Data"] = Path.Combine(control.Data, "demo");
             derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.DefaultThresholdMillicores);
+            derived["Intake:LiveSeconds"] = "5";
+            derived["Scoring:HorizonHours"] = Text(DemoOptions.HorizonHours);
+        }
+
+        if (control.Demo && !fleet.IsRedis)
+        {
+            derived["LocalCluster:NodeCpuMillicores"] = Text(DemoOptions.NodeMillicores);
+            derived["Planning:MinGainMinutes"] = Text(DemoOptions.MinGainMinutes);
         }
 
         if (fleet.IsSimulated)
@@ -133,7 +146,6 @@ internal sealed record HostSettings(
         {
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
             (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "45");
-            (derived["Demo:HeatElsewhere"], derived["Demo:MaxBandOpsPerSecond"]) = ("0.02", "10000");
         }
     }
 

@@ -2,35 +2,30 @@ using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
-using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
-/// <summary>
-/// Runs a demonstration: waits for the cluster, sends some load to learn what a request costs here, generates the history that such load would
-/// have left, asks for a forecast, and goes on sending load.
-/// </summary>
+/// <summary>Runs the demo: fills the cluster, generates a history that matches the load, requests a forecast, and keeps sending load.</summary>
 internal sealed partial class DemoDriver(
     DemoOptions options, IFleet fleet, LoadIntake intake, HistoryStore history, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock,
-    ForecastJob forecasts, ScoringOptions scoring, TimeProvider realTime, ILogger<DemoDriver> log) : BackgroundService
+    ForecastJob forecasts, DemoDirector director, TimeProvider realTime, ILogger<DemoDriver> log) : BackgroundService
 {
     private const string Label = "Generated history (demo)";
 
+    // The first plan copies under a megabyte. At this rate that takes long enough to watch.
+    private const long CopyBytesPerSecond = 32_000;
+    private const int RollbackSeconds = 60;
+
     // What was measured so far is the filling of the cluster and the load from which its costs were taken.
     private static readonly ImportSettings Settings = new(OverMeasured: true);
-
-    /// <summary>Most that the requests are scaled by, and one over the least.</summary>
-    private const double MostScale = 2;
-
-    private static readonly TimeSpan ReportsArrive = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -41,76 +36,59 @@ internal sealed partial class DemoDriver(
         var redis = await ConnectAsync(stopping);
         await using var owned = redis;
         var segments = history.SegmentCount;
-        DemoProfile Even(double requests) => new(segments, clock.Start, requests, 0, options.Seed);
-
-        // Busy first: a young node compiles its code.
-        var profile = Even(options.BaseOpsPerSecond + (options.MaxBandOpsPerSecond / 2));
         var load = new DemoLoad(redis.GetDatabase(), new DemoKeys(segments), segments, options, clock, realTime) { Baskets = DemoBaskets.Of(fleet.State.Map) };
         await load.FillAsync(stopping);
-        var running = load.RunAsync(() => Volatile.Read(ref profile), stopping);
-        await MeasureAsync(stopping);
-        var busy = await MeasureAsync(stopping);
-        Volatile.Write(ref profile, Even(options.BaseOpsPerSecond));
-        var each = DemoCost.Through(await MeasureAsync(stopping), busy);
 
-        // The story begins here, however long the cluster took to come up: its first peak is five hours ahead.
-        var origin = clock.GetUtcNow();
-        var (heat, hot) = Heat(fleet.State.Map);
-        var cost = intake.Live?.Cost ?? (OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow);
-        var usual = (cost.Read * (1 - options.WriteShare)) + (cost.Write * options.WriteShare);
-        var baseOps = Math.Min(options.BaseOpsPerSecond, each.RequestsFor(options.BaseMillicores));
-        var withBand = each.RequestsFor((baseOps * each.EachAt(baseOps) / 1000) + options.BandMillicores);
-        var bandOps = Math.Min(options.MaxBandOpsPerSecond, withBand - baseOps);
-        DemoProfile Story(double scale) => new(segments, origin, baseOps * scale, Math.Min(options.MaxBandOpsPerSecond, bandOps * scale), options.Seed, heat);
-        Volatile.Write(ref profile, Story(1));
-        await BackfillAsync(Story(1), cost, requests => each.EachAt(requests) / usual, stopping);
-        Ready(log, options.Days, each.EachAt(baseOps), bandOps, each.EachAt(withBand));
-        var adapting = AdaptAsync(each, scale => Volatile.Write(ref profile, Story(scale)), stopping);
+        // The story begins here, however long the cluster took to come up.
+        var origin = director.Begin();
+        var (workload, costs) = (new DemoWorkload(fleet.State.Map, origin, options), new RequestCosts());
+        double[] Rates(DateTimeOffset at)
+        {
+            var map = fleet.State.Map;
+            var micros = map.Shards.ToDictionary(shard => shard.Id, shard => costs.Of(shard.PreferredLeader));
+            return workload.Rates(at, segment => micros.GetValueOrDefault(map.Owners[segment], 100));
+        }
+
+        intake.Taken += costs.Add;
+        try
+        {
+            await SteadyWork.TogetherAsync(
+                stopping, token => load.RunAsync(Rates, token), token => director.FollowAsync(origin, token), token => PrepareAsync(workload, costs, token));
+        }
+        finally
+        {
+            intake.Taken -= costs.Add;
+        }
+    }
+
+    private async Task PrepareAsync(DemoWorkload workload, RequestCosts costs, CancellationToken stopping)
+    {
+        await Task.Delay(TimeSpan.FromSeconds(options.MeasureSeconds), realTime, stopping);
+        await SetLimitsAsync(stopping);
+        var micros = costs.Mean;
+        await BackfillAsync(workload.InRequests(micros), (micros, micros, intake.Live?.Cost.Follow ?? OperationCost.DefaultFollow), stopping);
+        Generated(log, options.Days);
 
         // One that was asked for may have begun before the history was there.
         await forecasts.RunNowAsync(stopping);
         forecasts.AwaitsHistory = false;
         await forecasts.RunNowAsync(stopping);
-        Look(log, hot, scoring.ThresholdMillicores, FromPeak(origin));
-        LookAt(log);
-        await await Task.WhenAny(adapting, running);
+        Ready(log);
     }
 
-    /// <summary>Follows what a request costs now (a machine has more to do at one time than at another), so that the CPU stays that of the history.</summary>
-    private async Task AdaptAsync(DemoCost cost, Action<double> scaled, CancellationToken stopping)
+    // A copy rate that an operator chose stays.
+    private async Task SetLimitsAsync(CancellationToken stopping)
     {
-        while (true)
+        var limits = fleet.State.Limits;
+        if (fleet.Capabilities.RetainsCopies && limits.NodeBytesPerSecond == MigrationLimits.Default.NodeBytesPerSecond)
         {
-            var (requests, micros) = await MeasureAsync(stopping);
-            if (micros > 0)
+            var answer = await fleet.SetLimitsAsync(limits with { NodeBytesPerSecond = CopyBytesPerSecond, RetainSeconds = RollbackSeconds }, stopping);
+            if (!answer.Accepted)
             {
-                scaled(Math.Clamp(Math.Pow(cost.EachAt(requests) / micros, 1 / cost.Exponent), 1 / MostScale, MostScale));
+                LimitsRefused(log, answer.Detail);
             }
         }
     }
-
-    /// <summary>Requests a second and what each cost, from now on for some seconds.</summary>
-    private async Task<(double Requests, double Micros)> MeasureAsync(CancellationToken stopping)
-    {
-        // Reports of the time before are still on their way.
-        await Task.Delay(ReportsArrive, realTime, stopping);
-        var (began, before) = (realTime.GetTimestamp(), intake.Live?.Total ?? default);
-        await Task.Delay(TimeSpan.FromSeconds(options.MeasureSeconds), realTime, stopping);
-        var after = intake.Live?.Total ?? default;
-        var requests = after.Requests - before.Requests;
-        return requests > 0 ? (requests / realTime.GetElapsedTime(began).TotalSeconds, (after.CpuMicros - before.CpuMicros) / requests) : default;
-    }
-
-    /// <summary>The band is mostly that of one shard in the first half of the day and of another in the second: the two with the most segments that different nodes lead.</summary>
-    private (double[][] Heat, string Hot) Heat(ShardMap map)
-    {
-        var bySize = map.Shards.OrderByDescending(s => map.Owners.Count(o => o == s.Id)).ThenBy(s => s.Id).ToList();
-        var (first, second) = (bySize[0], bySize.Find(s => s.PreferredLeader != bySize[0].PreferredLeader) ?? bySize[^1]);
-        double[] Of(ShardId shard) => [.. map.Owners.Select(o => o == shard ? 1 : options.HeatElsewhere)];
-        return ([Of(first.Id), Of(second.Id)], first.Id.ToString());
-    }
-
-    private double FromPeak(DateTimeOffset origin) => clock.ToReal(origin.AddHours(5) - clock.GetUtcNow()).TotalSeconds;
 
     private async Task<ConnectionMultiplexer> ConnectAsync(CancellationToken stopping)
     {
@@ -142,7 +120,7 @@ internal sealed partial class DemoDriver(
         throw new OperationCanceledException(stopping);
     }
 
-    private async Task BackfillAsync(DemoProfile profile, (double Read, double Write, double Follow) cost, Func<double, double> dearness, CancellationToken stopping)
+    private async Task BackfillAsync(DemoProfile profile, (double Read, double Write, double Follow) cost, CancellationToken stopping)
     {
         var now = clock.GetUtcNow();
         var to = new DateTimeOffset(now.UtcTicks - (now.UtcTicks % TimeSpan.TicksPerHour), TimeSpan.Zero).AddHours(1);
@@ -150,7 +128,7 @@ internal sealed partial class DemoDriver(
         var source = await SourceAsync(from, now, stopping);
 
         // The hour that runs is generated too, up to now.
-        foreach (var rows in DemoHistory.Of(profile, from, to, history.SegmentCount, options, cost, dearness, clock.Factor, source).Chunk(4))
+        foreach (var rows in DemoHistory.Of(profile, from, to, history.SegmentCount, options, cost, clock.Factor, source).Chunk(4))
         {
             await history.WriteSourceAsync([.. rows.SelectMany(r => r).Where(r => r.Start < now.ToUnixTimeSeconds())], stopping);
         }
@@ -173,15 +151,15 @@ internal sealed partial class DemoDriver(
         return Settings.SourceOf(row.Id);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: {Days} model days of history generated; a request costs {Micros:0} µs; the hot band peaks at {Ops:0} requests a second, at {PeakMicros:0} µs each")]
-    private static partial void Ready(ILogger logger, int days, double micros, double ops, double peakMicros);
+    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: generated {Days} days of history")]
+    private static partial void Generated(ILogger logger, int days);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: {Shard} is forecast to pass the sharding threshold of {Threshold:0} mcore; the peak is about {Seconds:0} s away")]
-    private static partial void Look(ILogger logger, string shard, double threshold, double seconds);
+    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: the first forecast is ready. Open the console and follow the tour at the top of the page")]
+    private static partial void Ready(ILogger logger);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: look at Heatmap (what is right of now is forecast), approve the plan under Plans, and follow its moves under Migrations")]
-    private static partial void LookAt(ILogger logger);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Demo: the cluster refused the demo's copy rate and rollback window: {Reason}")]
+    private static partial void LimitsRefused(ILogger logger, string? reason);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: the nodes do not serve yet ({Reason})")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Demo: waiting for the nodes ({Reason})")]
     private static partial void NotYet(ILogger logger, string reason);
 }

@@ -15,10 +15,9 @@ internal static class DemoHistory
 
     /// <summary>Frames of 5 min and 1 h over [from, to), an hour at a time; both are whole hours.</summary>
     /// <param name="cost">Microseconds of a read, of a write, and of a write for a follower.</param>
-    /// <param name="dearness">By how much that is more or less where there are so many requests a second in all.</param>
     /// <param name="pace">Model seconds in a second: the faster, the fewer requests make a frame, and the more their number varies.</param>
     public static IEnumerable<List<FrameRow>> Of(
-        DemoProfile profile, DateTimeOffset from, DateTimeOffset to, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, Func<double, double> dearness, double pace, long source)
+        DemoProfile profile, DateTimeOffset from, DateTimeOffset to, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace, long source)
     {
         for (var hour = from; hour < to; hour = hour.AddHours(1))
         {
@@ -26,7 +25,7 @@ internal static class DemoHistory
             var hourly = Array.ConvertAll(Metrics, _ => new MetricFrame(segments));
             for (var at = hour; at < hour.AddHours(1); at = at.AddMinutes(5))
             {
-                var frames = Frames(profile, at, segments, options, cost, dearness, pace);
+                var frames = Frames(profile, at, segments, options, cost, pace);
                 for (var m = 0; m < Metrics.Length; m++)
                 {
                     hourly[m].Add(frames[m]);
@@ -40,12 +39,11 @@ internal static class DemoHistory
     }
 
     private static MetricFrame[] Frames(
-        DemoProfile profile, DateTimeOffset at, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, Func<double, double> dearness, double pace)
+        DemoProfile profile, DateTimeOffset at, int segments, DemoOptions options, (double Read, double Write, double Follow) cost, double pace)
     {
         var seconds = HistoryTier.FiveMinutes.Seconds();
         var rates = profile.Rates(at.AddSeconds(seconds / 2.0));
         var frames = Array.ConvertAll(Metrics, _ => new MetricFrame(segments));
-        var dear = dearness(rates.Sum()) / 1000;
         for (var i = 0; i < segments; i++)
         {
             var expected = Math.Max(0, rates[i] * profile.NoiseOf(i, at.ToUnixTimeSeconds())) * seconds / pace;
@@ -54,8 +52,8 @@ internal static class DemoHistory
             var ops = reads + writes;
             double[] values =
             [
-                ((reads * cost.Read) + (writes * cost.Write)) * dear, reads, writes, (ops * RequestBytes) + (writes * options.ValueBytes),
-                reads * options.ValueBytes, writes * cost.Follow * dear,
+                ((reads * cost.Read) + (writes * cost.Write)) / 1000, reads, writes, (ops * RequestBytes) + (writes * options.ValueBytes),
+                reads * options.ValueBytes, writes * cost.Follow / 1000,
             ];
             for (var m = 0; m < values.Length; m++)
             {

@@ -26,6 +26,9 @@ internal sealed class DemoKeys
         }
     }
 
+    /// <summary>The key of a segment's bitmap.</summary>
+    public string BitmapOf(int segment) => $"demo:{{{tags[segment]}}}:visitors";
+
     /// <summary>Key number <paramref name="number"/> of a segment.</summary>
     public string Of(int segment, int number) => string.Create(CultureInfo.InvariantCulture, $"demo:{{{tags[segment]}}}:{number}");
 }

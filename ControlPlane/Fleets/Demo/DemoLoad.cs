@@ -8,6 +8,10 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
 {
     private const int TickMs = 50;
 
+    // Counting a bitmap costs the server much more than the generator, so a fast machine reaches the target load too.
+    private const int BitmapBytes = 64 << 10;
+    private const double BitCountShare = 0.6;
+
     private readonly Random random = new(options.Seed);
     private readonly string value = new('v', options.ValueBytes);
     private int inFlight;
@@ -35,10 +39,18 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
                 Send(segment, number, isWrite: true);
             }
         }
+
+        var bitmap = new byte[BitmapBytes];
+        random.NextBytes(bitmap);
+        foreach (var batch in Enumerable.Range(0, segments).Chunk(32))
+        {
+            await Task.WhenAll(batch.Select(segment => database.StringSetAsync(keys.BitmapOf(segment), bitmap))).WaitAsync(cancellation);
+        }
     }
 
     /// <summary>Sends load until it is cancelled.</summary>
-    public async Task RunAsync(Func<DemoProfile> profile, CancellationToken cancellation)
+    /// <param name="rates">The requests per second of each segment at a model time.</param>
+    public async Task RunAsync(Func<DateTimeOffset, double[]> rates, CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(TickMs), realTime);
         var last = realTime.GetTimestamp();
@@ -49,7 +61,7 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
             // A late tick sends what is due, but never more than half a second of load at once.
             var seconds = Math.Min(0.5, realTime.GetElapsedTime(last, now).TotalSeconds);
             last = now;
-            SendTick(profile().Rates(clock.GetUtcNow()), seconds);
+            SendTick(rates(clock.GetUtcNow()), seconds);
         }
     }
 
@@ -67,7 +79,15 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
         for (var n = 0; n < requests && Volatile.Read(ref inFlight) < options.MaxInFlight; n++)
         {
             var at = Array.BinarySearch(cumulative, random.NextDouble() * sum);
-            Send(Math.Min(rates.Length - 1, at < 0 ? ~at : at), random.Next(options.KeysPerSegment), random.NextDouble() < options.WriteShare);
+            var (segment, isWrite) = (Math.Min(rates.Length - 1, at < 0 ? ~at : at), random.NextDouble() < options.WriteShare);
+            if (!isWrite && random.NextDouble() < BitCountShare)
+            {
+                Track(database.StringBitCountAsync(keys.BitmapOf(segment)));
+            }
+            else
+            {
+                Send(segment, random.Next(options.KeysPerSegment), isWrite);
+            }
         }
 
         if (Baskets.Count > 0 && random.NextDouble() < expected * options.BasketShare / DemoBaskets.Length)
@@ -83,9 +103,13 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
 
     private void Send(int segment, int number, bool isWrite)
     {
-        Interlocked.Increment(ref inFlight);
         var key = keys.Of(segment, number);
-        Task sent = isWrite ? database.StringSetAsync(key, value) : database.StringGetAsync(key);
+        Track(isWrite ? database.StringSetAsync(key, value) : database.StringGetAsync(key));
+    }
+
+    private void Track(Task sent)
+    {
+        Interlocked.Increment(ref inFlight);
         _ = sent.ContinueWith(Sent, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 

@@ -12,46 +12,56 @@ internal sealed class DemoOptions
     /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
     public const double ValkeyThresholdMillicores = 36;
 
+    /// <summary>CPU capacity of a demo node. It is small, so that a laptop can overload one.</summary>
+    public const int NodeMillicores = 150;
+
+    /// <summary>Fewer segments than usual make the first forecast quick.</summary>
+    public const int Segments = 256;
+
+    /// <summary>The planning horizon holds one of the two daily peaks, so that each gets its own plan.</summary>
+    public const int HorizonHours = 10;
+
+    /// <summary>A plan has to save more than the hour or two that noise can add to a shard just under its threshold.</summary>
+    public const int MinGainMinutes = 130;
+
     /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;
 
     /// <summary>Model days of generated history, 1..28.</summary>
     public int Days { get; set; } = 14;
 
-    /// <summary>Request rate of the background load, which covers all segments, 1..10000.</summary>
-    public double BaseOpsPerSecond { get; set; } = 600;
+    /// <summary>Cap on the request rate of the background load, which covers all segments, 1..10000.</summary>
+    public double BaseOpsPerSecond { get; set; } = 10_000;
 
-    /// <summary>
-    /// Cap on the mean CPU of the background load, over all leaders, 1..10000. It lowers the request rate on a slow machine.
-    /// </summary>
-    public double BaseMillicores { get; set; } = 90;
+    /// <summary>Mean CPU of the background load, over all leaders, 1..10000.</summary>
+    public double BaseMillicores { get; set; } = 36;
 
     /// <summary>Peak CPU of the hot segments, over all leaders, 1..10000.</summary>
-    public double BandMillicores { get; set; } = 70;
+    public double BandMillicores { get; set; } = 130;
 
     /// <summary>Cap on the request rate of the hot segments, 1..50000.</summary>
-    public double MaxBandOpsPerSecond { get; set; } = 4000;
+    public double MaxBandOpsPerSecond { get; set; } = 30_000;
 
     /// <summary>Share of writes, 0..1.</summary>
-    public double WriteShare { get; set; } = 0.03;
+    public double WriteShare { get; set; } = 0.002;
 
-    /// <summary>Keys per segment, 1..10000.</summary>
+    /// <summary>String keys per segment, 1..10000. Each segment also has a bitmap of 64 KiB.</summary>
     public int KeysPerSegment { get; set; } = 20;
 
     /// <summary>Size of a value, 1..65536.</summary>
     public int ValueBytes { get; set; } = 100;
 
     /// <summary>Requests in flight, 1..10000. Further ones are skipped.</summary>
-    public int MaxInFlight { get; set; } = 512;
+    public int MaxInFlight { get; set; } = 2048;
 
-    /// <summary>Share of the hot load that goes to segments outside the hot shard, 0..1.</summary>
-    public double HeatElsewhere { get; set; } = 0.12;
+    /// <summary>Share of the hot load that goes to all other segments, 0..1.</summary>
+    public double HeatElsewhere { get; set; } = 0.02;
 
     /// <summary>Share of requests that form co-access patterns, 0..1.</summary>
     public double BasketShare { get; set; } = 0.02;
 
-    /// <summary>Real seconds over which the cost of a request is measured, at the start and periodically, 1..60.</summary>
-    public int MeasureSeconds { get; set; } = 6;
+    /// <summary>Real seconds over which the cost of a request is measured before the history is generated, 1..60.</summary>
+    public int MeasureSeconds { get; set; } = 4;
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()

@@ -24,8 +24,6 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
     private const double DailyGrowth = 0.04;
     private const double WeekendFactor = 0.8;
 
-    /// <summary>Half-width of the band, as a part of the keyspace.</summary>
-    private const double BandWidth = 0.05;
     private const double Noise = 0.08;
 
     /// <summary>Requests from which on their number is drawn from a normal distribution.</summary>
@@ -33,14 +31,23 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
 
     private readonly double[] popularity = Popularity(segments, seed);
 
+    /// <summary>The time from the origin to the first peak.</summary>
+    public static TimeSpan FirstPeak => TimeSpan.FromDays(MorningPeak);
+
+    /// <summary>Half-width of the band, as a part of the keyspace.</summary>
+    public double BandWidth { get; init; } = 0.05;
+
+    /// <summary>The band's height on weekends, relative to weekdays.</summary>
+    public double BandOnWeekends { get; init; } = WeekendFactor;
+
     /// <summary>Requests a second of each segment at a moment.</summary>
     public double[] Rates(DateTimeOffset at)
     {
         var days = (at - origin).TotalDays;
         var phase = days - Math.Floor(days);
-        var week = at.DayOfWeek is DayOfWeek.Saturday or DayOfWeek.Sunday ? WeekendFactor : 1;
-        var season = week * (1 + (0.35 * Math.Sin(2 * Math.PI * (phase + 0.05))));
-        var band = bandOps * week * Envelope(phase) * Math.Pow(1 + DailyGrowth, Math.Floor(days));
+        var weekend = at.DayOfWeek is DayOfWeek.Saturday or DayOfWeek.Sunday;
+        var season = (weekend ? WeekendFactor : 1) * (1 + (0.35 * Math.Sin(2 * Math.PI * (phase + 0.05))));
+        var band = bandOps * (weekend ? BandOnWeekends : 1) * Envelope(phase) * Math.Pow(1 + DailyGrowth, Math.Floor(days));
         var centre = segments * (0.15 + (0.7 * phase));
         var rates = new double[segments];
         var drawn = heat?[phase < 0.5 ? 0 : 1];

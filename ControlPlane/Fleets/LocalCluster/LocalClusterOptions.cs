@@ -42,6 +42,9 @@ internal sealed class LocalClusterOptions
     /// <summary>The console's certificate, which the nodes trust. The control plane sets this itself.</summary>
     public string ControlPlaneCertificate { get; set; } = "";
 
+    /// <summary>Segments at bootstrap; null leaves it to the nodes. Set by the demo.</summary>
+    internal int? Segments { get; set; }
+
     /// <summary>Time that a node gets to stop before it is killed, 1..120.</summary>
     public int StopSeconds { get; set; } = 15;
 

@@ -56,6 +56,11 @@ internal sealed record LocalNode(int Number, int ClientPort, int PeerPort, int G
             arguments.AddRange(["--replication-factor", Text(factor)]);
         }
 
+        if (options.Segments is { } segments)
+        {
+            arguments.AddRange(["--segments", Text(segments)]);
+        }
+
         if (Zone.Length > 0)
         {
             arguments.AddRange(["--zone", Zone]);

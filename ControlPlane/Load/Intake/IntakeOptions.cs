@@ -21,6 +21,9 @@ internal sealed class IntakeOptions
     /// <summary>Node starts whose report numbers are tracked to drop duplicates, 16..100000.</summary>
     public int MaxBoots { get; set; } = 1024;
 
+    /// <summary>Leaves a node's own overhead out of its CPU use. Set by the demo, whose nodes are so small that starting would overload them.</summary>
+    internal bool CountsRequestsOnly { get; set; }
+
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {

@@ -121,7 +121,7 @@ internal sealed class LoadIntake(
             owned = held = OwnedSegments.Of(state.Map);
         }
 
-        var slice = ReportSlice.Of(report, held, from, from + clock.ToModel(TimeSpan.FromMilliseconds(report.BucketMs)), load.Levels);
+        var slice = ReportSlice.Of(report, held, from, clock.ToModel(DateTimeOffset.FromUnixTimeMilliseconds(report.BucketUnixMs + report.BucketMs)), load.Levels);
         try
         {
             await history.RecordAsync(slice, cancellation);
@@ -136,7 +136,13 @@ internal sealed class LoadIntake(
             throw;
         }
 
-        load.Add(report, slice);
+        load.Add(options.CountsRequestsOnly ? WithoutOverhead(report) : report, slice);
+    }
+
+    private static LoadReport WithoutOverhead(LoadReport report)
+    {
+        var millicores = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
+        return report with { Status = report.Status with { Use = report.Status.Use with { CpuMillicores = millicores } } };
     }
 
     private LoadReport AtOurTime(LoadReport report, long now)

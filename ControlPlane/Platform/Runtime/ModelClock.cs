@@ -6,26 +6,64 @@ namespace ShardConsole.ControlPlane.Platform.Runtime;
 /// </summary>
 internal sealed class ModelClock(TimeProvider realTime, ModelClockAnchor anchor) : TimeProvider
 {
-    /// <summary>Model seconds per real second.</summary>
-    public double Factor => anchor.Factor;
+    private const int MaxAnchors = 64;
+
+    private readonly Lock gate = new();
+
+    // Oldest first. Earlier speeds are kept so that past moments map as they did.
+    private ModelClockAnchor[] anchors = [anchor];
+
+    /// <summary>Model seconds per real second, as configured.</summary>
+    public double Factor { get; } = anchor.Factor;
+
+    /// <summary>Model seconds per real second at this moment. The demo slows the clock while its first plan waits.</summary>
+    public double CurrentFactor => Volatile.Read(ref anchors)[^1].Factor;
 
     /// <summary>The model moment from which this clock was last set going.</summary>
-    public DateTimeOffset Start => anchor.Model;
+    public DateTimeOffset Start { get; } = anchor.Model;
 
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
+    /// <summary>Changes the speed without a jump, and returns the anchor to store. Running timers keep their speed.</summary>
+    public ModelClockAnchor SetFactor(double factor)
+    {
+        lock (gate)
+        {
+            var next = anchors[^1].At(realTime.GetUtcNow(), factor);
+            Volatile.Write(ref anchors, [.. anchors.TakeLast(MaxAnchors - 1), next]);
+            return next;
+        }
+    }
+
     /// <summary>The model moment of a real one. Before the anchor it runs on backwards at the same pace.</summary>
-    public DateTimeOffset ToModel(DateTimeOffset real) => anchor.ToModel(real);
+    public DateTimeOffset ToModel(DateTimeOffset real)
+    {
+        var known = Volatile.Read(ref anchors);
+        var last = known.Length - 1;
+        while (last > 0 && known[last].Real > real)
+        {
+            last--;
+        }
+
+        return known[last].ToModel(real);
+    }
 
     /// <summary>The model length of a real one.</summary>
-    public TimeSpan ToModel(TimeSpan real) => real * anchor.Factor;
+    public TimeSpan ToModel(TimeSpan real) => real * CurrentFactor;
 
     /// <summary>The real length of a model one.</summary>
-    public TimeSpan ToReal(TimeSpan model) => model / anchor.Factor;
+    public TimeSpan ToReal(TimeSpan model) => model / CurrentFactor;
 
     /// <inheritdoc/>
-    public override DateTimeOffset GetUtcNow() => anchor.ToModel(realTime.GetUtcNow());
+    public override DateTimeOffset GetUtcNow()
+    {
+        // Under the lock, so that no reader applies the old speed to a moment after the change.
+        lock (gate)
+        {
+            return ToModel(realTime.GetUtcNow());
+        }
+    }
 
     /// <inheritdoc/>
     public override long GetTimestamp() => GetUtcNow().UtcTicks;

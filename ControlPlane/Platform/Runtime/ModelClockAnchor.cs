@@ -31,9 +31,16 @@ internal sealed record ModelClockAnchor(int Format, DateTimeOffset Real, DateTim
     {
         var path = Path.Combine(dataFolder, "model-clock.json");
         var anchor = File.Exists(path) ? Read(path).At(now, factor) : Fresh(now, factor);
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(anchor, Json));
-        File.Move(path + ".new", path, overwrite: true);
+        anchor.Save(dataFolder);
         return anchor;
+    }
+
+    /// <summary>Replaces the anchor of a data folder.</summary>
+    public void Save(string dataFolder)
+    {
+        var path = Path.Combine(dataFolder, "model-clock.json");
+        File.WriteAllText(path + ".new", JsonSerializer.Serialize(this, Json));
+        File.Move(path + ".new", path, overwrite: true);
     }
 
     /// <summary>The anchor of a data folder, unchanged; null when it has none yet.</summary>

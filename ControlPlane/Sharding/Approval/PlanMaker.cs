@@ -122,7 +122,7 @@ internal sealed class PlanMaker(
             MovesPerNode = settings.Now.Values.MovesPerNode,
             ClusterBytesPerSecond = fleet.State.Limits.ClusterBytesPerSecond > 0 ? fleet.State.Limits.ClusterBytesPerSecond : null,
             NodeBytesPerSecond = fleet.State.Limits.NodeBytesPerSecond > 0 ? fleet.State.Limits.NodeBytesPerSecond : null,
-            ClockFactor = clock.Factor,
+            ClockFactor = clock.CurrentFactor,
         };
     }
 

@@ -48,7 +48,7 @@ internal sealed class ClusterQueries(
         return new ClusterSummary(
             state.ClusterId, options.Name, health.Status != ClusterStatus.Down, state.ActingMetaLeader?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
             forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "nothing was measured yet",
-            busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.Factor, options.Demo)
+            busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.CurrentFactor, options.Demo)
         {
             Status = health.Status,
             StatusReason = health.Reason,

@@ -56,13 +56,13 @@ public sealed class DemoProfileTests
     public void The_generated_history_has_whole_hours_of_both_tiers_and_is_marked()
     {
         var profile = new DemoProfile(64, TestClock.Start, 400, 2500, 1);
-        var rows = DemoHistory.Of(profile, TestClock.Start.AddHours(-2), TestClock.Start, 64, new DemoOptions(), (20, 60, 30), _ => 2, 144, 9).SelectMany(r => r).ToList();
+        var rows = DemoHistory.Of(profile, TestClock.Start.AddHours(-2), TestClock.Start, 64, new DemoOptions(), (20, 60, 30), 144, 9).SelectMany(r => r).ToList();
 
         Assert.Equal((24 * 6, 2 * 6), (rows.Count(r => r.Tier == (byte)HistoryTier.FiveMinutes), rows.Count(r => r.Tier == (byte)HistoryTier.Hour)));
         Assert.All(rows, r => Assert.Equal(9, r.Source));
         double Sum(LoadMetric metric) => rows.Where(r => r.Metric == (byte)metric && r.Tier == (byte)HistoryTier.FiveMinutes)
             .Sum(r => Enumerable.Range(0, 64).Sum(i => (double)MetricFrame.Decode(r.Data, 64)!.Mean(i, metric, 300)));
-        Assert.Equal(((Sum(LoadMetric.Reads) * 20) + (Sum(LoadMetric.Writes) * 60)) * 2 / 1000, Sum(LoadMetric.Cpu), 1.0);
+        Assert.Equal(((Sum(LoadMetric.Reads) * 20) + (Sum(LoadMetric.Writes) * 60)) / 1000, Sum(LoadMetric.Cpu), 1.0);
     }
 
     [Theory]

@@ -20,6 +20,24 @@ public sealed class ModelClockTests
     }
 
     [Fact]
+    public void A_change_of_speed_makes_no_jump_and_past_moments_map_as_before()
+    {
+        var real = TestClock.Real();
+        var clock = TestClock.Model(real, 144);
+        real.Advance(TimeSpan.FromMinutes(10));
+
+        clock.SetFactor(4);
+        real.Advance(TimeSpan.FromMinutes(15));
+        var stored = clock.SetFactor(144);
+        real.Advance(TimeSpan.FromMinutes(10));
+
+        Assert.Equal(TestClock.Start.AddHours(49), clock.GetUtcNow());
+        Assert.Equal(clock.GetUtcNow(), stored.ToModel(real.GetUtcNow()));
+        Assert.Equal(TestClock.Start.AddHours(12), clock.ToModel(TestClock.Start.AddMinutes(5)));
+        Assert.Equal(TestClock.Start.AddDays(1).AddMinutes(4), clock.ToModel(TestClock.Start.AddMinutes(11)));
+    }
+
+    [Fact]
     public void A_timer_of_model_time_fires_after_its_share_of_real_time()
     {
         var real = TestClock.Real();

@@ -1,0 +1,51 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Fleets.Demo;
+
+/// <summary>Derives the demo's stage from its plans, and the speed of the clock from the stage. Pure.</summary>
+internal static class DemoStory
+{
+    /// <summary>The clock's speed while the user reads the first plan. It leaves most of an hour for the decision.</summary>
+    public const double SlowFactor = 4;
+
+    private static readonly TimeSpan FirstPlanWithin = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan PeakLasts = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Length = TimeSpan.FromHours(16);
+
+    /// <param name="origin">The model time at which the story began. Older plans belong to an earlier run.</param>
+    public static DemoProgress Of(IEnumerable<PlanSummary> plans, DateTimeOffset origin, DateTimeOffset now)
+    {
+        var peak = origin + DemoProfile.FirstPeak;
+        var own = plans.Where(p => p.IsForLoad && p.MadeAt >= origin).OrderBy(p => p.MadeAt).ToList();
+        var waiting = own.FindLast(p => p.State == PlanState.Proposed);
+        if (now >= origin + Length)
+        {
+            return new(DemoStage.Ended);
+        }
+
+        if (own.Find(p => p.MadeAt < peak && WasApproved(p)) is not { } first)
+        {
+            return waiting is not null && now < peak ? new(DemoStage.PlanWaiting, waiting.Id, peak)
+                : now < origin + FirstPlanWithin && !own.Exists(p => p.State == PlanState.Rejected) ? new(DemoStage.Preparing)
+                : new(DemoStage.Ended);
+        }
+
+        var stage = first.State == PlanState.Scheduled ? DemoStage.Scheduled
+            : first.State is PlanState.Approved or PlanState.Running ? DemoStage.Migrating
+            : now < peak + PeakLasts ? DemoStage.AwaitingPeak
+            : own.Exists(p => p.MadeAt >= peak && (WasApproved(p) || p.State == PlanState.Rejected)) ? DemoStage.Ended
+            : waiting is null ? DemoStage.PeakPassed
+            : DemoStage.NextPlanWaiting;
+        return new(stage, first.Id, peak) { NextPlan = stage == DemoStage.NextPlanWaiting ? waiting?.Id : null };
+    }
+
+    /// <summary>The speed of the clock.</summary>
+    /// <param name="copying">Whether a migration is under way. A running plan may also wait hours for a move's start time.</param>
+    /// <param name="full">The configured speed.</param>
+    public static double Factor(DemoStage stage, bool copying, double full) =>
+        stage is DemoStage.Preparing or DemoStage.PlanWaiting || (stage == DemoStage.Migrating && copying)
+            ? Math.Min(full, SlowFactor) : full;
+
+    private static bool WasApproved(PlanSummary plan) =>
+        plan.State is PlanState.Approved or PlanState.Scheduled or PlanState.Running || plan.MayBeUndone;
+}
