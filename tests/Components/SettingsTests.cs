@@ -12,10 +12,41 @@ namespace ShardConsole.Components;
 public sealed class SettingsTests : ConsoleContext
 {
     [Fact]
+    public void No_two_settings_share_a_label() => Assert.Distinct(Settings.Current().Fields.Select(field => field.Label));
+
+    [Fact]
+    public void The_default_and_the_preview_appear_only_with_a_change()
+    {
+        var page = RenderAs<SettingsPage>("administrator");
+        Assert.Empty(page.FindAll(".setting .note, #preview"));
+        Assert.Matches("70 %.*5 to 100", page.Find("#set-comfortZone").Closest("[title]")!.GetAttribute("title"));
+
+        page.Find("#set-comfortZone").Change("65");
+
+        Assert.Equal(["default-comfortZone", "preview"], page.FindAll(".setting .note, #preview").Select(e => e.Id));
+    }
+
+    [Theory]
+    [InlineData(64L << 30, "68.7")]
+    [InlineData(1_500_000_000, "1.5")]
+    [InlineData(1000, "0.000001")]
+    public async Task Sizes_are_shown_and_typed_in_gigabytes(long bytes, string shown)
+    {
+        await Settings.SaveAsync(Settings.Values with { PlanMaxBytes = bytes }, null, "ann", "", default);
+        var form = new SettingsForm(Settings.Current());
+        var field = form.View.Fields.Single(f => f.Name == "planMaxBytes");
+        Assert.Equal((shown, "GB", bytes), (form.TextOf(field), SettingsForm.UnitOf(field), form.Values.PlanMaxBytes));
+
+        form.Set(field, "0.25");
+
+        Assert.Equal(250_000_000, form.Values.PlanMaxBytes);
+    }
+
+    [Fact]
     public void A_viewer_reads_settings_and_changes_none()
     {
         var page = RenderAs<SettingsPage>("viewer");
-        Assert.Contains("every plan waits for a person", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("every plan needs manual approval", TextOf(page), StringComparison.Ordinal);
         Assert.Equal("70", page.Find("#set-comfortZone").GetAttribute("value"));
         Assert.All(page.FindAll(".setting-field input"), i => Assert.True(i.HasAttribute("disabled")));
         Assert.Empty(page.FindAll(".head-actions .btn.filled"));
@@ -52,14 +83,14 @@ public sealed class SettingsTests : ConsoleContext
 
         var opening = page.Find(".head-actions .btn.filled").ClickAsync(new());
         dialogs.WaitForElement("textarea").Input("quiet week");
-        Assert.Contains("is still being worked out", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("still being calculated", TextOf(dialogs), StringComparison.Ordinal);
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;
         preview.SetResult();
         await changing;
 
         Assert.Equal(0.65, Settings.Values.ComfortZone, 9);
-        Assert.Contains("Nothing is changed.", TextOf(page), StringComparison.Ordinal);
+        Assert.Empty(page.FindAll("#preview"));
     }
 
     [Fact]
@@ -67,7 +98,7 @@ public sealed class SettingsTests : ConsoleContext
     {
         var page = RenderAs<SettingsPage>("viewer");
         Assert.Contains("version 3ops-2Comfort zone: 75 % → 70 % · sale", page.Find(".versions li").TextContent.Replace('\u00A0', ' '), StringComparison.Ordinal);
-        Assert.Contains("Only an administrator changes settings.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Only administrators", TextOf(page), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,7 +107,7 @@ public sealed class SettingsTests : ConsoleContext
         await Settings.SaveAsync(Settings.Values with { LoosenedFourEyes = new LoosenedFourEyes("ann", FourEyes.Always, 0, 0) }, null, "ann", "", default);
         Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=approval");
         var page = RenderAs<SettingsPage>("administrator");
-        Assert.Contains("ann and all policies stay bound by it as it was (always)", page.Find("#four-eyes-bound").TextContent, StringComparison.Ordinal);
+        Assert.Contains("(always) applies to ann", page.Find("#four-eyes-bound").TextContent, StringComparison.Ordinal);
 
         await page.Find("#four-eyes-bound .btn").ClickAsync(new());
 
@@ -121,7 +152,7 @@ public sealed class SettingsTests : ConsoleContext
     {
         await Settings.SaveAsync(Settings.Values with { AutoApply = true, Steering = true, Policies = [] }, null, "ann", "", default);
 
-        Assert.Contains("Plans run by themselves only under steering.", TextOf(RenderAs<SettingsPage>("administrator")), StringComparison.Ordinal);
+        Assert.Contains("on for leader balancing", TextOf(RenderAs<SettingsPage>("administrator")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -142,18 +173,18 @@ public sealed class SettingsTests : ConsoleContext
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=policies");
         var page = RenderAs<SettingsPage>("administrator");
-        page.Find("[aria-label='Most moves']").Input("1");
+        page.Find("[aria-label='Maximum moves']").Input("1");
         await Settings.SaveAsync(Settings.Values with { Policies = [Settings.Values.Policies[0] with { MaxMoves = 3, MinGainMinutes = 20 }] }, null, "ann", "", default);
         Cluster.RaiseChanged();
-        page.WaitForAssertion(() => Assert.Equal("20", page.Find("[aria-label='Least minutes saved']").GetAttribute("value")));
-        Assert.Equal("1", page.Find("[aria-label='Most moves']").GetAttribute("value"));
+        page.WaitForAssertion(() => Assert.Equal("20", page.Find("[aria-label='Minimum benefit in minutes']").GetAttribute("value")));
+        Assert.Equal("1", page.Find("[aria-label='Maximum moves']").GetAttribute("value"));
         Assert.Equal("3 was saved meanwhile", Assert.Single(page.FindAll(".sentence em")).TextContent);
 
-        page.Find("[aria-label='Most moves']").Change("12");
+        page.Find("[aria-label='Maximum moves']").Change("12");
         await Settings.SaveAsync(Settings.Values with { Policies = [Settings.Values.Policies[0] with { MaxMoves = 4 }] }, null, "ann", "", default);
         Cluster.RaiseChanged();
-        page.WaitForAssertion(() => Assert.Contains("Somebody else has changed night moves meanwhile.", TextOf(page), StringComparison.Ordinal));
-        Assert.Equal("12", page.Find("[aria-label='Most moves']").GetAttribute("value"));
+        page.WaitForAssertion(() => Assert.Contains("night moves", page.Find("#preview .warn").TextContent, StringComparison.Ordinal));
+        Assert.Equal("12", page.Find("[aria-label='Maximum moves']").GetAttribute("value"));
     }
 
     [Fact]
@@ -185,20 +216,20 @@ public sealed class SettingsTests : ConsoleContext
     {
         var page = RenderAs<SettingsPage>("administrator");
         page.Find("#set-comfortZone").Change("140");
-        Assert.Contains("Use a number from 5 to 100 % of capacity.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("5 to 100", page.Find("#wrong-comfortZone").TextContent, StringComparison.Ordinal);
         Assert.Equal("true", page.Find("#set-comfortZone").GetAttribute("aria-invalid"));
         Assert.True(page.Find(".head-actions .btn.filled").HasAttribute("disabled"));
     }
 
     [Theory]
-    [InlineData("thresholdMillicores", "", "Use a number from 1 to 1 000 000 mcore.")]
-    [InlineData("planMaxMoves", "many", "Use a whole number from 1 to 1 024 moves.")]
-    [InlineData("planMaxBytes", "0", "Use a number of MB, 1 B to 1 PB.")]
+    [InlineData("thresholdMillicores", "", "1 to 1 000 000 millicores.")]
+    [InlineData("planMaxMoves", "many", "whole number from 1 to 1 024 moves.")]
+    [InlineData("planMaxBytes", "0", "GB, from 1 B to 1 PB.")]
     public void What_is_no_number_or_out_of_range_is_told_what_is_expected(string field, string typed, string expected)
     {
         var page = RenderAs<SettingsPage>("administrator");
         page.Find($"#set-{field}").Change(typed);
-        Assert.Equal(expected, page.Find($"#wrong-{field}").TextContent.Replace('\u00A0', ' ').Replace('\u202F', ' '));
+        Assert.EndsWith(expected, page.Find($"#wrong-{field}").TextContent.Replace('\u00A0', ' ').Replace('\u202F', ' '), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -207,7 +238,7 @@ public sealed class SettingsTests : ConsoleContext
         var page = RenderAs<SettingsPage>("administrator");
         page.Find("#set-thresholdMillicores").Change("1\u202F200");
         Assert.Empty(page.FindAll("#wrong-thresholdMillicores"));
-        Assert.Contains("→ 1 200 mcore", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("→ 1 200 millicores", TextOf(page), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -229,22 +260,22 @@ public sealed class SettingsTests : ConsoleContext
         var page = RenderAs<SettingsPage>("administrator");
         string[] Ticked() => [.. page.FindAll(".checks label").Where(l => l.QuerySelector("input")!.HasAttribute("checked")).Select(l => l.TextContent.Trim())];
         void Tick(string kind, bool on) => page.FindAll(".checks label").Single(l => l.TextContent.Trim() == kind).QuerySelector("input")!.Change(on);
-        Assert.Equal(["transfers of leadership", "moves", "swaps", "clumps", "replicas"], Ticked());
+        Assert.Equal(["leader transfers", "moves", "swaps", "co-access groups", "replica changes"], Ticked());
 
         Tick("swaps", false);
-        Tick("replicas", false);
-        Assert.Equal(["transfers of leadership", "moves", "clumps"], Ticked());
-        Assert.Contains("changed, not saved", TextOf(page), StringComparison.Ordinal);
+        Tick("replica changes", false);
+        Assert.Equal(["leader transfers", "moves", "co-access groups"], Ticked());
+        Assert.Contains("unsaved changes", TextOf(page), StringComparison.Ordinal);
         var opening = page.Find(".head-actions .btn.filled").ClickAsync(new());
         await dialogs.WaitForElement(".btn.filled").ClickAsync(new());
         await opening;
         Assert.Equal(["transfer", "move", "clump"], Settings.Values.Policies[0].Actions);
 
         // One stays: a policy for no kind of action would say that it is for all.
-        Tick("transfers of leadership", false);
+        Tick("leader transfers", false);
         Tick("moves", false);
-        Tick("clumps", false);
-        Assert.Equal(["clumps"], Ticked());
+        Tick("co-access groups", false);
+        Assert.Equal(["co-access groups"], Ticked());
     }
 
     [Fact]
@@ -257,13 +288,13 @@ public sealed class SettingsTests : ConsoleContext
         var adding = page.FindAll("button").Single(b => b.TextContent == "Add constraint").ClickAsync(new());
         dialogs.WaitForElement("input[maxlength='64']").Input("billing");
         dialogs.Find("input[placeholder='414, 611']").Input("414, x");
-        Assert.Contains("“x” is no segment", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("“x”", TextOf(dialogs), StringComparison.Ordinal);
         Assert.True(dialogs.Find(".btn.filled").HasAttribute("disabled"));
         dialogs.Find("input[placeholder='414, 611']").Input("414, 611");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await adding;
 
-        Assert.Contains("segments 414, 611 stay where they are", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Never move segments 414, 611", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("constraint \"billing\": added", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("Save 1 change", TextOf(page), StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public sealed class WebhooksTests : ConsoleContext
     public void Who_is_no_administrator_reads_what_they_are_for()
     {
         var page = RenderAs<SettingsPage>("operator");
-        Assert.Contains("Administrators see and change them", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Only administrators", TextOf(page), StringComparison.Ordinal);
         Assert.DoesNotContain(page.FindAll("button"), b => b.TextContent == "Add webhook");
     }
 
@@ -30,7 +30,7 @@ public sealed class WebhooksTests : ConsoleContext
     {
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<SettingsPage>("administrator");
-        Assert.Contains("No webhook yet", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("No webhooks", TextOf(page), StringComparison.Ordinal);
         var opening = page.FindAll("button").Single(b => b.TextContent == "Add webhook").ClickAsync(new());
         dialogs.WaitForElement(".dialog input");
         Assert.True(dialogs.Find(".btn.filled").HasAttribute("disabled"));
@@ -47,7 +47,7 @@ public sealed class WebhooksTests : ConsoleContext
 
         Receiver.Answers.Enqueue(500);
         await page.Find("button[aria-label='Test ops']").ClickAsync(new());
-        Assert.Contains("Failed, 500", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Failed (500)", TextOf(page), StringComparison.Ordinal);
         await page.Find("button[aria-label='Test ops']").ClickAsync(new());
         Assert.Contains("Delivered", TextOf(page), StringComparison.Ordinal);
 
@@ -67,7 +67,7 @@ public sealed class WebhooksTests : ConsoleContext
         dialogs.WaitForElement(".dialog input");
         dialogs.FindAll(".dialog .field input")[1].Input("nowhere");
         await dialogs.Find(".btn.filled").ClickAsync(new());
-        Assert.Contains("It is no address", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("Invalid URL", TextOf(dialogs), StringComparison.Ordinal);
         await dialogs.FindAll(".mud-dialog .btn").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
 

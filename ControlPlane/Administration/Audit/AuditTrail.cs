@@ -16,12 +16,15 @@ internal sealed record AuditEntry(string By, string Action, string Subject, stri
 
 /// <summary>Which rows. Null or empty: all. Times are real time.</summary>
 /// <param name="Text">Words as they stand in one row, in any case: of who, what, on what or why.</param>
-internal sealed record AuditFilter(string? Who = null, string? What = null, string? Plan = null, DateTimeOffset? From = null, DateTimeOffset? To = null, string? Text = null);
+/// <param name="Automatic">Whether to include the entries of <see cref="AutomaticActors"/>.</param>
+internal sealed record AuditFilter(
+    string? Who = null, string? What = null, string? Plan = null, DateTimeOffset? From = null, DateTimeOffset? To = null,
+    string? Text = null, bool Automatic = true);
 
-/// <summary>What a check of the whole chain found.</summary>
-/// <param name="Head">Hash of the newest row; keep it elsewhere to notice a table that was rewritten as a whole.</param>
-/// <param name="Unchained">Rows at the beginning that come from versions without a chain.</param>
-/// <param name="Problem">The first broken place; null when the chain is intact.</param>
+/// <summary>The result of verifying the audit log's hash chain.</summary>
+/// <param name="Head">Hash of the latest entry. Store it elsewhere to detect a rewrite of the whole log.</param>
+/// <param name="Unchained">Leading entries that were written by versions without a hash chain.</param>
+/// <param name="Problem">The first break in the chain; null if it is intact.</param>
 internal sealed record AuditVerdict(bool Intact, long Rows, long Unchained, string Head, string? Problem);
 
 /// <summary>Keeps who changed what, and why. Append-only and chained by hashes. One process writes a data folder, so the chain's head is held here. Safe for concurrent use.</summary>
@@ -150,7 +153,7 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
             if (rows.Count < VerifyBatch)
             {
                 return last >= newest ? new AuditVerdict(true, last, unchained, head, null)
-                    : new AuditVerdict(false, last, unchained, head, $"row {last + 1} is missing, and all after it: {newest} were written");
+                    : new AuditVerdict(false, last, unchained, head, $"entry {last + 1} and all later ones are missing ({newest} were written)");
             }
         }
     }
@@ -180,6 +183,8 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
         rows = string.IsNullOrEmpty(filter.Who) ? rows : rows.Where(a => a.By == filter.Who);
         rows = string.IsNullOrEmpty(filter.What) ? rows : rows.Where(a => a.Action == filter.What);
         rows = string.IsNullOrEmpty(filter.Plan) ? rows : rows.Where(a => a.Plan.StartsWith(filter.Plan));
+        rows = filter.Automatic ? rows
+            : rows.Where(a => !AutomaticActors.Names.Contains(a.By) && !a.By.StartsWith(AutomaticActors.PolicyPrefix));
         if (filter.Text?.Trim() is { Length: > 0 } text)
         {
             // People read "Plan approved" where programs write "plan-approved".

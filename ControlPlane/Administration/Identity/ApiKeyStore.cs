@@ -7,9 +7,9 @@ using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
-/// <summary>An API key without the key.</summary>
-/// <param name="Scopes">Areas that it may use within its role; empty: all that the role may.</param>
-/// <param name="Person">The person for whom it acts.</param>
+/// <summary>An API key, without its secret.</summary>
+/// <param name="Scopes">The scopes that limit the key; empty: everything that its role allows.</param>
+/// <param name="Person">The key's owner.</param>
 internal sealed record ApiKey(
     long Id, string Name, string Role, string CreatedBy, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsedAt, IReadOnlyList<string> Scopes, string Person);
 
@@ -121,10 +121,10 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
     }
 
     /// <summary>Why no key was made.</summary>
-    public static string Taken(string person, string name) => $"{person} has a valid key \"{name}\" already, and the audit could not tell the two. Choose another name, or revoke that one first.";
+    public static string Taken(string person, string name) => $"{person} already has a valid key named \"{name}\". Choose another name, or revoke that key first.";
 
     /// <summary>What the audit tells of a new key.</summary>
-    public static string WordsOf(ApiKey key) => $"{key.Role}, works until {key.ExpiresAt:u}, {(key.Scopes.Count == 0 ? "all areas" : string.Join(' ', key.Scopes))}";
+    public static string WordsOf(ApiKey key) => $"{key.Role}, expires {key.ExpiresAt:u}, {(key.Scopes.Count == 0 ? "all scopes" : string.Join(' ', key.Scopes))}";
 
     private static string Hash(string secret) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
 

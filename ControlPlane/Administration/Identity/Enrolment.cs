@@ -25,22 +25,22 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
         {
             if (await users.AnyAsync(cancellation))
             {
-                return (null, "done", "There is an administrator already. Sign in, or ask that person for a user of your own.");
+                return (null, "done", "An administrator already exists. Sign in, or ask an administrator for an account.");
             }
 
             if (!setup.IsValid(code, time.GetUtcNow()))
             {
-                return (null, "code", "The one-time code is wrong, used or older than its time. Restart the control plane: it prints a new link.");
+                return (null, "code", "The setup code is wrong, used or expired. Restart the control plane to print a new link.");
             }
 
             if (users.Problems(name, password).Count > 0)
             {
-                return (null, "invalid", "Name or password cannot be used.");
+                return (null, "invalid", "Invalid name or password.");
             }
 
             if (!setup.TryUse())
             {
-                return (null, "code", "The one-time code was used.");
+                return (null, "code", "The setup code has already been used.");
             }
 
             if (await users.AddAsync(name!, password!, Roles.Administrator, cancellation) is not { } user)
@@ -50,7 +50,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
             }
 
             await users.NoteSignInAsync(user.Id, cancellation);
-            await audit.AddAsync(user.Name, "administrator-created", user.Name, "by the one-time link", cancellation);
+            await audit.AddAsync(user.Name, "administrator-created", user.Name, "with the setup link", cancellation);
             return (user, "", "");
         }
         finally
@@ -65,7 +65,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
         name = name?.Trim() ?? "";
         if (name.Length is 0 or > 64 || password is null || password.Length > 256)
         {
-            return (null, "wrong", "Name or password is wrong.");
+            return (null, "wrong", "Incorrect name or password.");
         }
 
         var now = time.GetUtcNow();
@@ -85,7 +85,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
         if (user is null)
         {
             await NoteFailureAsync(name, now, cancellation);
-            return (null, "wrong", "Name or password is wrong.");
+            return (null, "wrong", "Incorrect name or password.");
         }
 
         throttle.Succeeded(name);
@@ -99,7 +99,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
         return (user, "", "");
     }
 
-    private static (User? User, string Error, string Detail) Locked(DateTimeOffset until) => (null, "locked", $"Too many tries. Again at {until:HH:mm} UTC.");
+    private static (User? User, string Error, string Detail) Locked(DateTimeOffset until) => (null, "locked", $"Too many failed attempts. Try again at {until:HH:mm} UTC.");
 
     /// <summary>
     /// A name that nobody has may be a password in the wrong field, and the audit forgets nothing: it is not written down. Nor does a stranger fill the audit with them.
@@ -112,7 +112,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
         }
         else if (throttle.Failed("", Strangers, now) is null)
         {
-            await audit.AddAsync(Strangers, "sign-in-failed", Strangers, "a name that nobody has", cancellation);
+            await audit.AddAsync(Strangers, "sign-in-failed", Strangers, "unknown user", cancellation);
         }
     }
 
@@ -126,11 +126,11 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
 
         if (await users.ResetAsync(code ?? "", password!, cancellation) is not { } user)
         {
-            return (null, "code", "The link is wrong, used or over. Ask an administrator for a new one.");
+            return (null, "code", "The link is invalid, used or expired. Ask an administrator for a new one.");
         }
 
         throttle.Succeeded(user.Name);
-        await audit.AddAsync(user.Name, "password-reset", user.Name, "by the link", cancellation);
+        await audit.AddAsync(user.Name, "password-reset", user.Name, "with a reset link", cancellation);
         return (user, "", "");
     }
 }

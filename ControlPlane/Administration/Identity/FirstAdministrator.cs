@@ -44,7 +44,7 @@ internal sealed partial class FirstAdministrator(
         }
 
         await users.AddAsync(name, password, Roles.Administrator, cancellation);
-        await audit.AddAsync("system", "administrator-created", name, "from the start options", cancellation);
+        await audit.AddAsync("system", "administrator-created", name, "from the startup options", cancellation);
         LogCreated(log, name);
     }
 
@@ -74,7 +74,7 @@ internal sealed partial class FirstAdministrator(
         await audit.AddAsync("system", "key-created", KeyName, ApiKeyStore.WordsOf(key!), cancellation);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Created the administrator {Name} from the start options")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Created the administrator {Name} from the startup options")]
     private static partial void LogCreated(ILogger logger, string name);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Users exist, so the first administrator's password and key are ignored")]

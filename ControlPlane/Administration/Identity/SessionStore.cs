@@ -6,10 +6,10 @@ using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
-/// <summary>A person signed in at one browser or program.</summary>
-/// <param name="Device">"Firefox on Linux", as the browser says.</param>
-/// <param name="Address">Where it signed in from.</param>
-/// <param name="SeenAt">When it was last heard of, to a minute.</param>
+/// <summary>A signed-in session.</summary>
+/// <param name="Device">Browser and operating system, such as "Firefox on Linux".</param>
+/// <param name="Address">The client's IP address at sign-in.</param>
+/// <param name="SeenAt">Last activity, accurate to a minute.</param>
 internal sealed record OpenSession(long Id, string Name, string Role, string Device, string Address, DateTimeOffset SignedInAt, DateTimeOffset SeenAt);
 
 /// <summary>Who is signed in where. A session holds while its row is there, its person may sign in, and neither password nor role has changed since. Real time.</summary>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Identity;
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
 
@@ -18,7 +19,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
     private static readonly PasswordHasher<UserRow> Hasher = new();
 
     /// <summary>What the audit calls the program's own parts: a person of such a name would stand there as one of them.</summary>
-    private static readonly string[] OwnNames = ["planner", "rollout", "system", "precondition check", "somebody"];
+    private static readonly string[] OwnNames = [.. AutomaticActors.Names, "system", "somebody"];
 
     /// <summary>Whether anybody may sign in.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancellation)
@@ -40,16 +41,16 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         var problems = new Dictionary<string, string[]>();
         if (string.IsNullOrWhiteSpace(name) || name.Length > 64 || name.Any(c => char.IsControl(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format))
         {
-            problems["name"] = ["A name has 1 to 64 characters, all of them visible."];
+            problems["name"] = ["The name must be 1 to 64 visible characters."];
         }
-        else if (name.Trim() is var own && (OwnNames.Contains(own, StringComparer.OrdinalIgnoreCase) || own.StartsWith("key ", StringComparison.OrdinalIgnoreCase) || own.Contains("(key ", StringComparison.OrdinalIgnoreCase) || own.StartsWith("policy ", StringComparison.OrdinalIgnoreCase)))
+        else if (name.Trim() is var own && (OwnNames.Contains(own, StringComparer.OrdinalIgnoreCase) || own.StartsWith("key ", StringComparison.OrdinalIgnoreCase) || own.Contains("(key ", StringComparison.OrdinalIgnoreCase) || own.StartsWith(AutomaticActors.PolicyPrefix, StringComparison.OrdinalIgnoreCase)))
         {
-            problems["name"] = [$"The audit calls a part of the program, a key or a policy \"{own}\"; take another name."];
+            problems["name"] = [$"The name \"{own}\" is reserved for system components, API keys and policies. Choose another name."];
         }
 
         if (password is null || password.Length < options.MinPasswordLength || password.Length > 256)
         {
-            problems["password"] = [$"A password has {options.MinPasswordLength} to 256 characters."];
+            problems["password"] = [$"The password must be {options.MinPasswordLength} to 256 characters."];
         }
 
         return problems;
@@ -169,7 +170,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
 
         if (ends && row is { Role: Roles.Administrator, Disabled: false } && await db.Users.CountAsync(u => u.Role == Roles.Administrator && !u.Disabled, cancellation) == 1)
         {
-            return (null, $"{row.Name} is the last administrator who may sign in. Make somebody else one first.");
+            return (null, $"{row.Name} is the last active administrator. Make another user an administrator first.");
         }
 
         await change(db, row);

@@ -59,7 +59,7 @@ internal sealed class SettingsStore : IDisposable
             var changes = SettingsCatalog.Changes(now.Values, values);
             if (changes.Count == 0)
             {
-                return new Outcome(null, "Nothing differs from the settings in force.", Text(now.Version));
+                return new Outcome(null, "The settings are unchanged.", Text(now.Version));
             }
 
             var row = new SettingsRow
@@ -77,7 +77,7 @@ internal sealed class SettingsStore : IDisposable
         }
 
         Changed?.Invoke();
-        return new Outcome(null, $"Settings version {now.Version} is in force.", Text(now.Version));
+        return new Outcome(null, $"Saved settings version {now.Version}.", Text(now.Version));
     }
 
     /// <summary>Versions with the values that they put in force, the newest first; the last one is what held before the first change.</summary>

@@ -18,7 +18,7 @@ internal static class AuditEndpoints
 
     private static readonly AuditRow Example = new()
     {
-        Id = 1207, At = new DateTimeOffset(2026, 11, 19, 2, 10, 0, TimeSpan.Zero), By = "ops-1", Action = "plan-approved", Subject = "plan 7c1e", Detail = "looked at it", Plan = "7c1e94d0", Hash = "52b8de37ff011f48",
+        Id = 1207, At = new DateTimeOffset(2026, 11, 19, 2, 10, 0, TimeSpan.Zero), By = "ops-1", Action = "plan-approved", Subject = "plan 7c1e", Detail = "reviewed", Plan = "7c1e94d0", Hash = "52b8de37ff011f48",
     };
 
     /// <summary>Maps GET audit, audit/export and audit/verify.</summary>
@@ -26,30 +26,30 @@ internal static class AuditEndpoints
     {
         var audit = api.MapGroup("/audit").WithTags("audit");
         audit.MapGet("", ListAsync).WithName("ListAudit")
-            .WithSummary("What was changed, the newest first").WithDescription($"who, what: exactly; plan: a hash or its beginning; from, to: real time; text: words of a row. {Paging.Words} before: as older callers ask for the next page, with the answer's next.")
+            .WithSummary("List audit log entries, newest first").WithDescription($"who, what: exact match. plan: a plan id or its prefix. from, to: real time. text: substring search. automatic: false omits the entries of the planner, of policies and of running plans. {Paging.Words} before: an alternative to cursor; pass the response's next.")
             .Produces<Page<AuditRow>>().ProducesValidationProblem();
-        audit.MapGet("/export", Export).WithName("ExportAudit").WithSummary("All rows of a filter, the oldest first, as JSON lines or CSV")
-            .WithDescription("format: ndjson or csv. The filter is that of the list.").Produces(200, contentType: "application/x-ndjson", additionalContentTypes: "text/csv").ProducesValidationProblem()
+        audit.MapGet("/export", Export).WithName("ExportAudit").WithSummary("Export the audit log as NDJSON or CSV, oldest first")
+            .WithDescription("format: ndjson or csv. Takes the same filters as GET /audit.").Produces(200, contentType: "application/x-ndjson", additionalContentTypes: "text/csv").ProducesValidationProblem()
             .WithMetadata(new AnswerExample("application/x-ndjson", JsonSerializer.Serialize(Example, Json) + "\n"), new AnswerExample("text/csv", $"{CsvHead}{AuditTrail.Csv(Example)}\n"));
         audit.MapGet("/verify", (AuditTrail trail, CancellationToken cancellation) => trail.VerifyAsync(cancellation)).WithName("VerifyAudit")
-            .WithSummary("Checks the chain of hashes over the whole trail");
+            .WithSummary("Verify the audit log's hash chain");
     }
 
     private static async Task<IResult> ListAsync(
-        long? before, int? limit, string? cursor, string? who, string? what, string? plan, string? from, string? to, string? text, HttpContext http, AuditTrail audit, ApiOptions options, CancellationToken cancellation)
+        long? before, int? limit, string? cursor, string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, HttpContext http, AuditTrail audit, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, Name, limit, cursor, null, options.PageRows, options.MaxPageRows);
         if (before is not null && cursor is not null)
         {
-            check.Add("before", "It does not go with a cursor; leave one of them out.");
+            check.Add("before", "Cannot be combined with cursor.");
         }
         else if (before is < 1)
         {
             check.Add("before", $"{before} is below 1.");
         }
 
-        var filter = Filter(who, what, plan, from, to, text, check);
+        var filter = Filter(who, what, plan, from, to, text, automatic, check);
         if (check.Refusal is { } refusal)
         {
             return refusal;
@@ -63,16 +63,16 @@ internal static class AuditEndpoints
         return Results.Ok(new Page<AuditRow>([.. rows.Take(paging.Limit)], last, null, next));
     }
 
-    private static IResult Export(string? format, string? who, string? what, string? plan, string? from, string? to, string? text, AuditTrail audit, CancellationToken cancellation)
+    private static IResult Export(string? format, string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, AuditTrail audit, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var csv = string.Equals(format, "csv", StringComparison.OrdinalIgnoreCase);
         if (!csv && format is not (null or "" or "ndjson"))
         {
-            check.Add("format", $"\"{format}\" is none of ndjson, csv.");
+            check.Add("format", $"\"{format}\" is not one of ndjson, csv.");
         }
 
-        var filter = Filter(who, what, plan, from, to, text, check);
+        var filter = Filter(who, what, plan, from, to, text, automatic, check);
         return check.Refusal ?? Results.Stream(
             async body =>
             {
@@ -86,7 +86,7 @@ internal static class AuditEndpoints
             csv ? "text/csv; charset=utf-8" : "application/x-ndjson", csv ? "audit.csv" : "audit.ndjson");
     }
 
-    private static AuditFilter Filter(string? who, string? what, string? plan, string? from, string? to, string? text, RequestCheck check) => new(
+    private static AuditFilter Filter(string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, RequestCheck check) => new(
         who, what, plan, string.IsNullOrEmpty(from) ? null : check.Time("from", from, default), string.IsNullOrEmpty(to) ? null : check.Time("to", to, default),
-        check.Text("text", text, 0, MaxText));
+        check.Text("text", text, 0, MaxText), automatic ?? true);
 }

@@ -35,7 +35,7 @@ public sealed partial class ShowCallDialog
     /// <summary>Opens it.</summary>
     public static Task<IDialogReference> OpenAsync(IDialogService dialogs, ApiCall call, params IReadOnlyList<NamedCall> others) =>
         dialogs.ShowAsync<ShowCallDialog>(
-            "This as a call", new DialogParameters<ShowCallDialog> { { x => x.Call, call }, { x => x.Others, others } },
+            "API request", new DialogParameters<ShowCallDialog> { { x => x.Call, call }, { x => x.Others, others } },
             new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
 
     private void Choose(int number) => (chosen, copied) = (number, false);

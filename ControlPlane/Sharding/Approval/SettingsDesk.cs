@@ -35,23 +35,23 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
             var (over, left) = (after.Figures.MinutesOverBefore + after.Figures.NodeMinutesOverBefore, after.Figures.MinutesOverAfter + after.Figures.NodeMinutesOverAfter);
             effects.Add(string.Create(
                 CultureInfo.InvariantCulture,
-                $"A plan made now would have {after.Figures.Moves} moves ({before.Figures.Moves} with the settings in force){(over > 0 ? $" and leave {left:0} of {over:0} minutes over the limits" : "; nothing is predicted to pass a limit")}."));
+                $"A new plan would have {after.Figures.Moves} moves (currently {before.Figures.Moves}){(over > 0 ? $" and leave {left:0} of {over:0} minutes over the limits" : "; no limit is predicted to be exceeded")}."));
         }
         else
         {
-            effects.Add("Nothing was measured yet, so the effect on plans cannot be told.");
+            effects.Add("No load has been measured yet, so the effect on plans is unknown.");
         }
 
         var at = clock.GetUtcNow();
-        effects.Add(WindowCalendar.Open(values.Windows, WindowKind.Freeze, at) is { } freeze ? $"Frozen now by {freeze.Rule.Name}, {freeze.Lasts}."
+        effects.Add(WindowCalendar.Open(values.Windows, WindowKind.Freeze, at) is { } freeze ? $"Freeze window {freeze.Rule.Name} is active {freeze.Lasts}."
             : WindowCalendar.WhyClosed(values.Windows) is { } closed ? $"{Show.Sentence(closed)}."
             : WindowCalendar.Next(values.Windows, at) is { } next ? $"The next window is {next.Span.Rule.Name}, from {next.Start:u} to {next.Span.End:u}."
-            : values.Windows.Any(w => w.Enabled && w.Kind == WindowKind.Maintenance) ? "No maintenance window opens that is not frozen."
+            : values.Windows.Any(w => w.Enabled && w.Kind == WindowKind.Maintenance) ? "Every upcoming maintenance window is blocked by a freeze window."
             : "No maintenance window is set: approved plans may start at any time.");
         foreach (var policy in values.Policies.Where(p => p.Enabled && !now.Values.Policies.Contains(p)))
         {
             var dry = await DryRunAsync(policy, values.Windows, 30, cancellation);
-            effects.Add($"Policy \"{policy.Name}\" would have approved {dry.WouldApprove} of {dry.Plans} plans of the last 30 days.");
+            effects.Add($"Policy \"{policy.Name}\" would have approved {dry.WouldApprove} of {dry.Plans} plans in the last 30 days.");
         }
 
         return new SettingsPreview(problems, SettingsCatalog.Changes(now.Values, values), effects);
@@ -82,7 +82,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
         return await settings.ChangeAsync(
             now => Changed(now, etag) is { } refusal ? (null, refusal)
                 : SettingsJson.Undo(before.Values, changed.Values, now.Values) is { } values ? (values, null)
-                : (null, new Outcome("conflict", $"A later version changed the same settings as version {version}. Undo that one first, or change them by hand.")),
+                : (null, new Outcome("conflict", $"A later version changed the same settings as version {version}. Undo that one first, or edit the settings directly.")),
             by, reason, version, cancellation);
     }
 
@@ -91,7 +91,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
 
     /// <summary>"changed" where the settings in force are not those of the tag; null where they are, or where any will do.</summary>
     public static Outcome? Changed(SettingsSnapshot now, string? etag) => etag is null or "*" || etag == EtagOf(now.Version) ? null
-        : new Outcome("changed", $"The settings have changed since they were looked at: version {now.Version} by {now.By} is in force. Look at them again.");
+        : new Outcome("changed", $"The settings have changed since you loaded them: {now.By} saved version {now.Version}. Reload them and try again.");
 
     private async Task<PolicyDryRun> DryRunAsync(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, int days, CancellationToken cancellation)
     {

@@ -33,11 +33,11 @@ internal static class AuditChain
     /// <summary>Checks one row that follows <paramref name="last"/> with <paramref name="before"/>; null when it is intact, else what is wrong.</summary>
     /// <param name="chained">Whether a row with a hash came before: from then on every row has one.</param>
     public static string? Problem(AuditRow row, long last, string before, bool chained) =>
-        row.Id != last + 1 ? $"row {last + 1} is missing"
+        row.Id != last + 1 ? $"entry {last + 1} is missing"
         : row.Hash.Length == 0 && !chained ? null
         : row.Hash != HashOf(row, before) ? Changed(row.Id)
         : null;
 
     /// <summary>What is said of the first row whose hash is wrong.</summary>
-    public static string Changed(long row) => $"row {row} was changed, or a row before it was";
+    public static string Changed(long row) => $"entry {row} or an earlier one was modified";
 }

@@ -12,16 +12,16 @@ internal static class ConstraintRules
 
     /// <summary>What is wrong with a constraint, "field: problem"; null when it can be used.</summary>
     public static string? Problem(ConstraintRule rule) =>
-        string.IsNullOrWhiteSpace(rule.Name) || rule.Name.Length > 64 ? "name: 1 to 64 characters."
-        : !Enum.IsDefined(rule.Kind) ? $"kind: none of {string.Join(", ", Enum.GetNames<ConstraintKind>().Select(n => n.ToLowerInvariant()))}."
-        : rule.Why.Length > 500 ? "why: at most 500 characters."
+        string.IsNullOrWhiteSpace(rule.Name) || rule.Name.Length > 64 ? "name: must be 1 to 64 characters."
+        : !Enum.IsDefined(rule.Kind) ? $"kind: must be one of {string.Join(", ", Enum.GetNames<ConstraintKind>().Select(n => n.ToLowerInvariant()))}."
+        : rule.Why.Length > 500 ? "why: must be at most 500 characters."
         : rule.Kind == ConstraintKind.Exclude ? NodesProblem(rule)
-        : rule.Nodes.Count > 0 ? "nodes: only an exclude names nodes."
-        : rule.Segments.Count > MaxNamed ? $"segments: at most {MaxNamed}."
-        : rule.Segments.Any(s => s is < 0 or >= Slot.Count) ? $"segments: they are 0..{Slot.Count - 1}."
-        : rule.Segments.Distinct().Count() != rule.Segments.Count ? "segments: name each once."
-        : rule.Kind == ConstraintKind.Pin && rule.Segments.Count < 1 ? "segments: a pin names at least one."
-        : rule.Kind is ConstraintKind.Apart or ConstraintKind.Together && rule.Segments.Count < 2 ? $"segments: two at least can be {(rule.Kind == ConstraintKind.Apart ? "apart" : "together")}."
+        : rule.Nodes.Count > 0 ? "nodes: allowed only in an exclude constraint."
+        : rule.Segments.Count > MaxNamed ? $"segments: at most {MaxNamed} are allowed."
+        : rule.Segments.Any(s => s is < 0 or >= Slot.Count) ? $"segments: must be in 0..{Slot.Count - 1}."
+        : rule.Segments.Distinct().Count() != rule.Segments.Count ? "segments: must not contain duplicates."
+        : rule.Kind == ConstraintKind.Pin && rule.Segments.Count < 1 ? "segments: a pin constraint needs at least one segment."
+        : rule.Kind is ConstraintKind.Apart or ConstraintKind.Together && rule.Segments.Count < 2 ? $"segments: at least two are needed to keep them {(rule.Kind == ConstraintKind.Apart ? "apart" : "together")}."
         : null;
 
     /// <summary>Those that are switched on, as the planner takes them; segments and nodes that the cluster does not have are left out.</summary>
@@ -33,7 +33,7 @@ internal static class ConstraintRules
     ];
 
     private static string? NodesProblem(ConstraintRule rule) =>
-        rule.Segments.Count > 0 ? "segments: an exclude names nodes only."
-        : rule.Nodes.Count is < 1 or > MaxNamed || rule.Nodes.Any(string.IsNullOrWhiteSpace) ? $"nodes: an exclude names 1 to {MaxNamed} nodes."
+        rule.Segments.Count > 0 ? "segments: not allowed in an exclude constraint."
+        : rule.Nodes.Count is < 1 or > MaxNamed || rule.Nodes.Any(string.IsNullOrWhiteSpace) ? $"nodes: an exclude constraint needs 1 to {MaxNamed} nodes."
         : null;
 }

@@ -26,32 +26,32 @@ internal static class SettingsCatalog
     private static readonly SettingField[] Fields =
     [
         new("forecastModel", "Forecast", "Model", "", "word", 0, 0, [Experts.Auto, .. Experts.Switches], "",
-            "One model forecasts every segment alone from the next forecast on; where it cannot tell, the last value does. \"auto\" combines all of them by how well each did lately.", false),
-        Number("thresholdMillicores", "Planning", "Sharding threshold", "mcore", "number", 1, 1e6, "A shard that is predicted to need more is relieved by the next plan."),
-        Number("comfortZone", "Planning", "Comfort zone", "of capacity", "ratio", 0.05, 1, "A node that is predicted to use more of its capacity is relieved by the next plan."),
-        Number("quantile", "Planning", "Quantile of the forecast", "of what may come", "ratio", 0.5, 0.99,
-            "Plans are made for a load that is exceeded that seldom: 90 % for one that comes one time in ten. Higher moves more and earlier, 50 % plans for what is expected."),
+            "\"auto\" combines all models, weighted by their recent accuracy. Any other choice uses that model alone from the next forecast on, with the last value as its fallback.", false),
+        Number("thresholdMillicores", "Planning", "Sharding threshold", "millicores", "number", 1, 1e6, "The planner offloads a shard whose predicted load score exceeds this value."),
+        Number("comfortZone", "Planning", "Comfort zone", "of capacity", "ratio", 0.05, 1, "The planner offloads a node whose predicted utilisation exceeds this share of its capacity."),
+        Number("quantile", "Planning", "Forecast percentile", "", "ratio", 0.5, 0.99,
+            "The load to plan for: 90 % (p90) is exceeded one time in ten, 50 % is the median. A higher value moves more data, earlier."),
         Number("horizonHours", "Planning", "Planning horizon", "h", "number", 1, 48,
-            "Load further ahead is not planned for. Beyond 24 h, where forecasts end, the same hours of the day before are taken to come again with a wider spread; announced events there are not seen."),
-        Number("planMaxMoves", "Planning", "Moves in a plan", "moves", "whole", 1, 1024, "A plan stops there, even where load is left over a limit."),
-        Number("planMaxBytes", "Planning", "Bytes in a plan", "bytes", "bytes", 1, Large, "A plan stops there, even where load is left over a limit."),
-        Number("minGainMinutes", "Planning", "Least gain", "min", "number", 0, 1e6, "A plan that saves fewer minutes over the limits is not proposed."),
-        Number("hysteresis", "Planning", "Hysteresis", "of the limit", "ratio", 0, 0.5, "For measured load: who is relieved is relieved to this much below the limit, and no target is filled above that. Forecasts keep their distance by the quantile."),
-        Number("coolDownMinutes", "Planning", "Rest after a move", "min", "number", 0, 1e5, "A moved segment does not move again before."),
-        Number("returnCoolDownMinutes", "Planning", "Rest before a return", "min", "number", 0, 1e5, "A moved segment does not go back before."),
-        Number("forecastTolerance", "Planning", "Tolerance of the forecast", "of the threshold", "ratio", 0.01, 10,
-            "A plan is stale when the forecast of a shard that it relieves has fallen by more, or that of one that takes on has risen by more."),
-        Switch("planAfterForecast", "Approval", "Plan after each forecast", "Off: plans are made only when somebody asks."),
-        Switch("autoApply", "Approval", "Policies may approve", "Off: no policy approves anything, whatever the policies say."),
-        Switch("steering", "Approval", "Steer leadership",
-            "On: a node that may leave its comfort zone within five minutes hands leadership to followers that have room, without anybody's approval. Nothing is copied. It counts as a policy: a freeze, the halt and four eyes stop it."),
-        new("fourEyes", "Approval", "Four eyes", "", "word", 0, 0, [.. Enum.GetValues<FourEyes>().Select(Word)], "",
-            "Where it asks for it, a plan needs two people: one who asks for it and another who approves. Policies do not approve such plans. It is about plans: what an operator does by hand, such as a drain, needs one person. Whoever loosens this stays bound by it as it was, until another person sets it.", false),
-        Number("fourEyesAboveMoves", "Approval", "Large above", "moves", "whole", 0, 1024, "With \"large\": plans with more moves need two people."),
-        Number("fourEyesAboveBytes", "Approval", "Large above", "bytes", "bytes", 0, Large, "With \"large\": plans that copy more need two people."),
-        Number("movesPerNode", "Rollout", "Moves per node", "moves", "whole", 1, 64, "A move waits while this many others read from or write to one of its nodes."),
-        Number("backOffP99Ms", "Rollout", "Back off above", "ms", "number", 0, 60_000, "No further move starts while the clients' 99th percentile is above; 0 is off."),
-        Number("expireMinutes", "Rollout", "Expiry of a schedule", "min", "number", 1, 10_080, "A scheduled plan that could not begin so long after its time expires."),
+            "How far ahead the planner looks. Beyond the 24 h forecast, the previous day is repeated with wider intervals and without calendar events."),
+        Number("planMaxMoves", "Planning", "Maximum moves per plan", "moves", "whole", 1, 1024, "Caps a plan's moves, even if some overload remains."),
+        Number("planMaxBytes", "Planning", "Maximum data per plan", "bytes", "bytes", 1, Large, "Caps the data that a plan copies, even if some overload remains."),
+        Number("minGainMinutes", "Planning", "Minimum benefit", "min", "number", 0, 1e6, "A plan is proposed only if it cuts the time over the limits by at least this much."),
+        Number("hysteresis", "Planning", "Hysteresis", "of the limit", "ratio", 0, 0.5, "Rebalance to this margin below the limit, and keep it free on targets. Applies to measured load; forecasts get their margin from the percentile."),
+        Number("coolDownMinutes", "Planning", "Cooldown", "min", "number", 0, 1e5, "Minimum time between two moves of a segment."),
+        Number("returnCoolDownMinutes", "Planning", "Return cooldown", "min", "number", 0, 1e5, "Minimum time before a segment moves back to its previous shard."),
+        Number("forecastTolerance", "Planning", "Forecast drift tolerance", "of the threshold", "ratio", 0.01, 10,
+            "A plan becomes stale when a source shard's forecast falls, or a target shard's rises, by more than this."),
+        Switch("planAfterForecast", "Approval", "Plan after each forecast", "When off, the planner runs only on request."),
+        Switch("autoApply", "Approval", "Auto-approval", "When off, all policies are disabled and every plan needs manual approval."),
+        Switch("steering", "Approval", "Leader balancing",
+            "Transfers leadership, without approval, off a node that is predicted to leave its comfort zone within five minutes. No data is copied. Freeze windows, paused rebalancing and two-person approval block it, like any policy."),
+        new("fourEyes", "Approval", "Two-person approval", "", "word", 0, 0, [.. Enum.GetValues<FourEyes>().Select(Word)], "",
+            "A plan must be approved by someone other than its requester, and never by a policy. Manual operations such as a drain are exempt. Relaxing this rule needs a second administrator before it applies to you.", false),
+        Number("fourEyesAboveMoves", "Approval", "Large plan: moves", "moves", "whole", 0, 1024, "In \"Large\" mode, a plan with more moves needs two-person approval."),
+        Number("fourEyesAboveBytes", "Approval", "Large plan: data", "bytes", "bytes", 0, Large, "In \"Large\" mode, a plan that copies more data needs two-person approval."),
+        Number("movesPerNode", "Rollout", "Concurrent migrations per node", "moves", "whole", 1, 64, "Further migrations from or to the node are queued."),
+        Number("backOffP99Ms", "Rollout", "Client latency limit", "ms", "number", 0, 60_000, "No new migration starts while the clients' p99 latency exceeds this. 0 disables the limit."),
+        Number("expireMinutes", "Rollout", "Schedule expiry", "min", "number", 1, 10_080, "A scheduled plan expires if it has not started this long after its start time."),
     ];
 
     /// <summary>All fields with the values of <paramref name="start"/> as defaults.</summary>
@@ -74,32 +74,32 @@ internal static class SettingsCatalog
             var value = number.ValueKind == JsonValueKind.Number ? number.GetDouble() : double.NaN;
             if (!(value >= field.Min && value <= field.Max))
             {
-                problems[field.Name] = [string.Create(CultureInfo.InvariantCulture, $"{value} is outside {field.Min}..{field.Max} {field.Unit}.")];
+                problems[field.Name] = [string.Create(CultureInfo.InvariantCulture, $"{value} is outside {field.Min}..{field.Max} {field.Unit}").TrimEnd() + "."];
             }
         }
 
         if (values.ForecastModel != Experts.Auto && !Experts.Switches.Contains(values.ForecastModel))
         {
-            problems["forecastModel"] = [$"\"{values.ForecastModel}\" is none of {Experts.Auto}, {string.Join(", ", Experts.Switches)}."];
+            problems["forecastModel"] = [$"\"{values.ForecastModel}\" is not one of {Experts.Auto}, {string.Join(", ", Experts.Switches)}."];
         }
 
         if (values.Windows.Count > MaxWindows || values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) is not null || Repeated(values.Windows.Select(w => w.Name)) is not null)
         {
-            problems["windows"] = [values.Windows.Count > MaxWindows ? $"There are {values.Windows.Count}, at most {MaxWindows} are kept."
-                : values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) ?? $"\"{Repeated(values.Windows.Select(w => w.Name))}\" is there twice."];
+            problems["windows"] = [values.Windows.Count > MaxWindows ? $"There are {values.Windows.Count} windows; the limit is {MaxWindows}."
+                : values.Windows.Select(w => WindowProblem(w, inForce)).FirstOrDefault(p => p is not null) ?? $"The name \"{Repeated(values.Windows.Select(w => w.Name))}\" is used twice."];
         }
 
-        var policyProblem = values.Policies.Count > MaxPolicies ? $"There are {values.Policies.Count}, at most {MaxPolicies} are kept."
+        var policyProblem = values.Policies.Count > MaxPolicies ? $"There are {values.Policies.Count} policies; the limit is {MaxPolicies}."
             : values.Policies.Select(p => PolicyProblem(p, values.Windows)).FirstOrDefault(p => p is not null)
-            ?? (Repeated(values.Policies.Select(p => p.Name)) is { } twice ? $"\"{twice}\" is there twice." : null);
+            ?? (Repeated(values.Policies.Select(p => p.Name)) is { } twice ? $"The name \"{twice}\" is used twice." : null);
         if (policyProblem is not null)
         {
             problems["policies"] = [policyProblem];
         }
 
-        var constraintProblem = values.Constraints.Count > MaxConstraints ? $"There are {values.Constraints.Count}, at most {MaxConstraints} are kept."
+        var constraintProblem = values.Constraints.Count > MaxConstraints ? $"There are {values.Constraints.Count} constraints; the limit is {MaxConstraints}."
             : values.Constraints.Select(ConstraintRules.Problem).FirstOrDefault(p => p is not null)
-            ?? (Repeated(values.Constraints.Select(c => c.Name)) is { } same ? $"\"{same}\" is there twice." : null);
+            ?? (Repeated(values.Constraints.Select(c => c.Name)) is { } same ? $"The name \"{same}\" is used twice." : null);
         if (constraintProblem is not null)
         {
             problems["constraints"] = [constraintProblem];
@@ -115,8 +115,8 @@ internal static class SettingsCatalog
         return
         [
             .. Fields.Where(f => old[f.Name] != now[f.Name]).Select(f => $"{f.Name}: {old[f.Name]} → {now[f.Name]}"),
-            .. after.LoosenedFourEyes is { } bound && bound != before.LoosenedFourEyes ? [$"fourEyes: {bound.By} and all policies stay bound by it as it was ({Word(bound.When)}), until another person sets it"]
-                : after.LoosenedFourEyes is null && before.LoosenedFourEyes is { } freed ? [$"fourEyes: {freed.By} and all policies are no longer bound by it as it was"] : Array.Empty<string>(),
+            .. after.LoosenedFourEyes is { } bound && bound != before.LoosenedFourEyes ? [$"fourEyes: the previous rule ({Word(bound.When)}) applies to {bound.By} and to all policies until another administrator confirms the change"]
+                : after.LoosenedFourEyes is null && before.LoosenedFourEyes is { } freed ? [$"fourEyes: the previous rule no longer applies to {freed.By} or to policies"] : Array.Empty<string>(),
             .. Changed("window", before.Windows.ToDictionary(w => w.Name, Text), after.Windows.ToDictionary(w => w.Name, Text)),
             .. Changed("constraint", before.Constraints.ToDictionary(c => c.Name, Text), after.Constraints.ToDictionary(c => c.Name, Text)),
             .. Changed("policy", before.Policies.ToDictionary(p => p.Name, Text), after.Policies.ToDictionary(p => p.Name, Text)),
@@ -125,21 +125,21 @@ internal static class SettingsCatalog
 
     /// <summary>What is wrong with a policy, "field: problem"; null when it can be used.</summary>
     public static string? PolicyProblem(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows) =>
-        string.IsNullOrWhiteSpace(policy.Name) || policy.Name.Length > 64 ? "name: 1 to 64 characters."
+        string.IsNullOrWhiteSpace(policy.Name) || policy.Name.Length > 64 ? "name: must be 1 to 64 characters."
         : policy.MaxMoves is < 0 or > 1024 ? $"maxMoves: {policy.MaxMoves} is outside 0..1024."
         : policy.MaxBytes < 0 ? $"maxBytes: {policy.MaxBytes} is negative."
         : policy.MinConfidence is not (>= 0 and <= 1) ? $"minConfidence: {policy.MinConfidence} is outside 0..1."
         : policy.MinGainMinutes is not >= 0 ? $"minGainMinutes: {policy.MinGainMinutes} is negative."
-        : policy.Kinds?.FirstOrDefault(k => !KnownKinds.Contains(k)) is { } kind ? $"kinds: \"{kind}\" is none of {string.Join(", ", KnownKinds)}."
-        : policy.Actions?.FirstOrDefault(a => !PlanActions.All.Contains(a)) is { } action ? $"actions: \"{action}\" is none of {string.Join(", ", PlanActions.All)}."
+        : policy.Kinds?.FirstOrDefault(k => !KnownKinds.Contains(k)) is { } kind ? $"kinds: \"{kind}\" is not one of {string.Join(", ", KnownKinds)}."
+        : policy.Actions?.FirstOrDefault(a => !PlanActions.All.Contains(a)) is { } action ? $"actions: \"{action}\" is not one of {string.Join(", ", PlanActions.All)}."
         : policy.Window.Length > 0 && windows.All(w => w.Name != policy.Window || w.Kind != WindowKind.Maintenance) ? $"window: there is no maintenance window \"{policy.Window}\"."
         : null;
 
     private static string? WindowProblem(WindowRule window, SettingsValues? inForce) =>
-        string.IsNullOrWhiteSpace(window.Name) || window.Name.Length > 64 ? "A window's name has 1 to 64 characters."
+        string.IsNullOrWhiteSpace(window.Name) || window.Name.Length > 64 ? "A window's name must be 1 to 64 characters."
         : WindowCalendar.Zone(window.TimeZone) is null && inForce?.Windows.Any(w => w.TimeZone == window.TimeZone) != true ? $"{window.Name}: \"{window.TimeZone}\" {TimeZones.NotFound}"
-        : window.Days.Count > 7 || window.Days.Any(d => !Enum.IsDefined(d)) ? $"{window.Name}: name each day of the week once."
-        : !Enum.IsDefined(window.Kind) ? $"{window.Name}: kind is none of maintenance, freeze."
+        : window.Days.Count > 7 || window.Days.Any(d => !Enum.IsDefined(d)) ? $"{window.Name}: days must be distinct days of the week."
+        : !Enum.IsDefined(window.Kind) ? $"{window.Name}: kind must be maintenance or freeze."
         : window.FirstDay > window.LastDay ? $"{window.Name}: firstDay {window.FirstDay:O} is after lastDay {window.LastDay:O}."
         : null;
 

@@ -14,7 +14,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Access;
 /// <summary>Who may do what? For administrators.</summary>
 public sealed partial class AccessPage
 {
-    private const string LastWords = "The last administrator who may sign in stays one.";
+    private const string LastWords = "The last active administrator cannot be disabled or removed.";
     private static readonly string[] Tabs = ["users", "keys", "sessions"];
     private static readonly TimeSpan Idle = TimeSpan.FromDays(30);
     private static readonly TimeSpan SoonOver = TimeSpan.FromDays(7);
@@ -22,8 +22,8 @@ public sealed partial class AccessPage
     // The least role, counted from viewer.
     private static readonly (string What, int Least)[] May =
     [
-        ("See every page", 0), ("Export and show calls", 0), ("Approve, schedule and reject plans", 1), ("Cancel and roll back moves", 1), ("Halt all", 1),
-        ("Import query logs", 1), ("Change settings and policies", 2), ("Manage users and keys", 2), ("See the jobs", 2),
+        ("View the cluster", 0), ("Export data", 0), ("Approve, schedule and reject plans", 1), ("Cancel and roll back migrations", 1), ("Pause rebalancing", 1),
+        ("Import query logs", 1), ("Change settings and policies", 2), ("Manage users and keys", 2), ("View background jobs", 2),
     ];
 
     private IReadOnlyList<User> users = [];
@@ -86,9 +86,9 @@ public sealed partial class AccessPage
         {
             var expiring = keys.Where(k => StateOf(k) == KeyState.Expiring).Select(k => k.Name).ToArray();
             var idle = keys.Count(k => StateOf(k) == KeyState.Idle);
-            return expiring.Length > 0 ? $"{string.Join(", ", expiring)} expires within a week."
-                : idle > 0 ? $"{Show.Sentence(Show.Word(idle))} {(idle == 1 ? "key was" : "keys were")} not used for 30 days."
-                : "No key is idle or about to expire.";
+            return expiring.Length > 0 ? $"Expiring within a week: {string.Join(", ", expiring)}."
+                : idle > 0 ? $"{Show.Sentence(Show.Word(idle))} {(idle == 1 ? "key has" : "keys have")} not been used for 30 days."
+                : "";
         }
     }
 
@@ -106,7 +106,7 @@ public sealed partial class AccessPage
         : Real - (key.LastUsedAt ?? key.CreatedAt) > Idle ? KeyState.Idle
         : KeyState.Active;
 
-    private static string WordOf(KeyState state) => state switch { KeyState.Expiring => "Expires soon", KeyState.Idle => "Not used for 30 days", _ => state.ToString() };
+    private static string WordOf(KeyState state) => state switch { KeyState.Expiring => "Expires soon", KeyState.Idle => "Unused for 30 days", _ => state.ToString() };
 
     private static string ToneOf(KeyState state) => state switch { KeyState.Active => "ok", KeyState.Expired => "err", _ => "warn" };
 
@@ -128,7 +128,7 @@ public sealed partial class AccessPage
 
         if (await Users.AddAsync(name, password, role, Gone) is not { } user)
         {
-            return $"There is a user \"{name.Trim()}\" already; choose another name.";
+            return $"The user \"{name.Trim()}\" already exists. Choose another name.";
         }
 
         await Trail.AddAsync(UserName, "user-added", user.Name, role, Gone);
@@ -149,7 +149,7 @@ public sealed partial class AccessPage
     private async Task ResetAsync(User user)
     {
         var parameters = new DialogParameters<ResetDialog> { { x => x.Name, user.Name }, { x => x.Minutes, Limits.ResetLinkMinutes }, { x => x.Call, new ApiCall("POST", $"/api/v1/users/{user.Id}/password-reset") }, { x => x.Do, () => LinkAsync(user) } };
-        var dialog = await Dialogs.ShowAsync<ResetDialog>($"New password for {user.Name}", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<ResetDialog>($"Reset password of {user.Name}", parameters, DialogLook.Form);
         await dialog.Result;
     }
 
@@ -160,20 +160,20 @@ public sealed partial class AccessPage
             return null;
         }
 
-        await Trail.AddAsync(UserName, "password-reset-made", user.Name, $"works until {made.ExpiresAt:u}", Gone);
+        await Trail.AddAsync(UserName, "password-reset-made", user.Name, $"expires {made.ExpiresAt:u}", Gone);
         return $"{Navigation.BaseUri.TrimEnd('/')}/reset#code={made.Code}";
     }
 
     private Task SwitchAsync(User user) => ConfirmAsync(
         $"{(user.Disabled ? "Enable" : "Disable")} {user.Name}",
-        user.Disabled ? [$"{user.Name} may sign in again.", "API keys that act for this person work again."]
-            : [$"{user.Name} is signed out everywhere and cannot sign in.", $"{Show.Of(KeysOf(user), "API key")} that act for this person answer 401 while it lasts."],
-        new ApiCall("PATCH", $"/api/v1/users/{user.Id}", JsonSerializer.Serialize(new { disabled = !user.Disabled })), user.Disabled ? "Disable it again here." : "Enable it again here.",
+        user.Disabled ? [$"{user.Name} can sign in again.", "The user's API keys work again."]
+            : [$"{user.Name} is signed out everywhere and cannot sign in.", $"The user's API keys ({KeysOf(user)}) stop working."],
+        new ApiCall("PATCH", $"/api/v1/users/{user.Id}", JsonSerializer.Serialize(new { disabled = !user.Disabled })), user.Disabled ? "Disable the user again on this page." : "Enable the user again on this page.",
         () => ChangeAsync(user, null, !user.Disabled), destroys: !user.Disabled);
 
     private Task RemoveAsync(User user) => ConfirmAsync(
-        $"Remove {user.Name}", [$"{user.Name} is signed out everywhere and forgotten; the audit keeps the name.", $"{Show.Of(KeysOf(user), "API key")} that act for this person are revoked."],
-        new ApiCall("DELETE", $"/api/v1/users/{user.Id}"), "It cannot be undone: add the person again. To stop somebody for a while, disable them instead.",
+        $"Remove {user.Name}", [$"{user.Name} is signed out everywhere and deleted. Audit log entries remain.", $"The user's API keys ({KeysOf(user)}) are revoked."],
+        new ApiCall("DELETE", $"/api/v1/users/{user.Id}"), "This cannot be undone. To block access temporarily, disable the user instead.",
         async () =>
         {
             var (removed, refusal) = await Users.RemoveAsync(user.Id, Gone);
@@ -182,13 +182,13 @@ public sealed partial class AccessPage
 
     private Task EndAsync(OpenSession session) => ConfirmAsync(
         $"Sign out {session.Name}",
-        [$"{session.Name} is signed out on {session.Device} from {session.Address}; what is open there goes within ten seconds.", "Other sessions and API keys stay."],
-        new ApiCall("DELETE", $"/api/v1/sessions/{session.Id}"), "It need not be undone: whoever knows the password can sign in again. To keep somebody out, disable the user.",
+        [$"{session.Name} is signed out on {session.Device} from {session.Address}. Open pages close within ten seconds.", "Other sessions and API keys are not affected."],
+        new ApiCall("DELETE", $"/api/v1/sessions/{session.Id}"), "The user can sign in again. To block access, disable the user.",
         async () =>
         {
             if (await Sessions.EndAsync(session.Id, Gone) is not { } ended)
             {
-                return "This session has ended already.";
+                return "This session has already ended.";
             }
 
             await Trail.AddAsync(UserName, "session-ended", ended.Name, SessionEndpoints.WordsOf(ended), Gone);
@@ -201,14 +201,14 @@ public sealed partial class AccessPage
     private async Task<string?> ChangeAsync(User user, string? role, bool? disabled)
     {
         var (changed, refusal) = await Users.ChangeAsync(user.Id, role, null, Gone, disabled);
-        return await DoneAsync(changed, refusal, "user-changed", role is not null ? $"role {role}" : disabled == true ? "disabled" : "enabled", $"Changed {user.Name}");
+        return await DoneAsync(changed, refusal, "user-changed", role is not null ? $"role {role}" : disabled == true ? "disabled" : "enabled", $"Updated {user.Name}");
     }
 
     private async Task<string?> DoneAsync(User? user, string? refusal, string action, string detail, string done)
     {
         if (user is null)
         {
-            return refusal ?? "This person is gone already.";
+            return refusal ?? "This user no longer exists.";
         }
 
         Keys.Forget();
@@ -221,7 +221,7 @@ public sealed partial class AccessPage
     {
         var parameters = new DialogParameters<ReasonDialog>
         {
-            { x => x.Verb, verb }, { x => x.Happens, happens }, { x => x.Clients, "Nothing: clients of the cluster do not sign in here." }, { x => x.Undo, undo }, { x => x.Call, call }, { x => x.AsksReason, false },
+            { x => x.Verb, verb }, { x => x.Happens, happens }, { x => x.Clients, "No impact. Redis clients do not use console accounts." }, { x => x.Undo, undo }, { x => x.Call, call }, { x => x.AsksReason, false },
             { x => x.IsDestructive, destroys }, { x => x.Do, _ => act() },
         };
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(verb, parameters, DialogLook.Form);
@@ -253,9 +253,9 @@ public sealed partial class AccessPage
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, $"Revoke {key.Name}" },
-            { x => x.Happens, [$"The key {key.Name} is deleted.", "Calls that use it get 401 within ten seconds."] },
-            { x => x.Clients, key.LastUsedAt is { } used ? $"It was last used {Zone.Age(used, Real)}. Whatever used it stops until it has another key." : "It was never used." },
-            { x => x.Undo, "It cannot be undone: make a new key." },
+            { x => x.Happens, [$"The key {key.Name} is deleted.", "Requests that use it get 401 within ten seconds."] },
+            { x => x.Clients, key.LastUsedAt is { } used ? $"The key was last used {Zone.Age(used, Real)}. Anything that uses it needs a new key." : "The key was never used." },
+            { x => x.Undo, "This cannot be undone. Create a new key instead." },
             { x => x.Call, new ApiCall("DELETE", $"/api/v1/tokens/{key.Id}") },
             { x => x.Do, reason => RevokeForAsync(key, reason) },
         };
@@ -268,7 +268,7 @@ public sealed partial class AccessPage
     {
         if (!await Keys.RevokeAsync(key.Id, Gone))
         {
-            return $"The key {key.Name} is gone already.";
+            return $"The key {key.Name} no longer exists.";
         }
 
         await Trail.AddAsync(UserName, "key-revoked", key.Name, reason, Gone);

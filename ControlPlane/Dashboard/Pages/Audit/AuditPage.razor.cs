@@ -13,11 +13,15 @@ public sealed partial class AuditPage
 {
     private const int PageRows = 200;
     private const int MaxRows = 10_000;
+    private const string UsersView = "users";
+    private const string AllView = "all";
+    private static readonly string[] Views = [UsersView, AllView];
 
     private List<AuditRow> rows = [];
     private IReadOnlyList<string> people = [];
     private IReadOnlyList<string> actions = [];
     private AuditRow? newest;
+    private long? lastId;
     private int today;
     private int wanted = PageRows;
     private bool more;
@@ -48,16 +52,24 @@ public sealed partial class AuditPage
     [SupplyParameterFromQuery(Name = "to")]
     public string? To { get; set; }
 
+    /// <summary>"users" or "all".</summary>
+    [SupplyParameterFromQuery(Name = "show")]
+    public string? View { get; set; }
+
+    // A search covers the whole log unless the view is chosen: most entries of a plan or a segment are automatic.
+    private bool ShowsAutomatic =>
+        View == AllView || (View != UsersView && !(string.IsNullOrWhiteSpace(Find) && string.IsNullOrEmpty(Who + What + Plan)));
+
     // The audit is written in real time: it has to agree with the logs of other programs.
     private DateTimeOffset Real => Time.GetUtcNow();
 
     private DateTimeOffset ModelOf(DateTimeOffset real) => Queries.Summary() is var s ? s.Now + (s.ClockFactor * (real - Real)) : default;
 
-    private AuditFilter Filter => new(Who, What, Plan, DayOf(From, 0), DayOf(To, 1), Find);
+    private AuditFilter Filter => new(Who, What, Plan, DayOf(From, 0), DayOf(To, 1), Find, ShowsAutomatic);
 
     private string ExportPath => "/api/v1/audit/export" + Query("format=csv");
 
-    private List<NamedCall> Calls => [new("Check the chain", new ApiCall("GET", "/api/v1/audit/verify")), new("Export", new ApiCall("GET", ExportPath))];
+    private List<NamedCall> Calls => [new("Verify audit log", new ApiCall("GET", "/api/v1/audit/verify")), new("Export", new ApiCall("GET", ExportPath))];
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -72,7 +84,7 @@ public sealed partial class AuditPage
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
         var last = (await Trail.ListAsync(0, 1, cancellation)).FirstOrDefault();
-        if (last?.Id != newest?.Id || shown != (Query(""), wanted))
+        if (last?.Id != lastId || shown != (Query(""), wanted))
         {
             shown = (Query(""), wanted);
             var read = await Trail.ListAsync(Filter, 0, wanted + 1, cancellation);
@@ -80,10 +92,11 @@ public sealed partial class AuditPage
             rows = [.. read.Take(wanted)];
         }
 
-        if (last?.Id != newest?.Id)
+        if (last?.Id != lastId)
         {
-            newest = last;
-            today = await Trail.CountAsync(new AuditFilter(From: DayOf(TimeZoneInfo.ConvertTime(Real, Zone.Zone).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture), 0)), cancellation);
+            lastId = last?.Id;
+            newest = (await Trail.ListAsync(new AuditFilter(Automatic: false), 0, 1, cancellation)).FirstOrDefault();
+            today = await Trail.CountAsync(new AuditFilter(From: DayOf(TimeZoneInfo.ConvertTime(Real, Zone.Zone).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture), 0), Automatic: false), cancellation);
             (people, actions) = await Trail.WordsAsync(cancellation);
         }
     }
@@ -104,7 +117,7 @@ public sealed partial class AuditPage
     {
         (string Name, string? Value)[] all =
         [
-            ("who", Who), ("what", What), ("plan", Plan), ("text", Find),
+            ("who", Who), ("what", What), ("plan", Plan), ("text", Find), ("automatic", ShowsAutomatic ? null : "false"),
             ("from", Filter.From?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)), ("to", Filter.To?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)),
         ];
         string[] parts = [.. first.Length > 0 ? [first] : (string[])[], .. all.Where(p => !string.IsNullOrEmpty(p.Value)).Select(p => $"{p.Name}={Uri.EscapeDataString(p.Value!)}")];

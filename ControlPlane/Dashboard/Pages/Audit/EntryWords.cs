@@ -11,12 +11,12 @@ internal static class EntryWords
     public static string? SignInError(string? code) => code switch
     {
         null or "" => null,
-        "locked" => "Too many tries. Wait a few minutes, then try again.",
-        "expired" => "The session is over. Sign in again.",
-        "disabled" => "This name is disabled. Ask an administrator.",
-        "reset" => "The password is changed. Sign in with it.",
-        "form" => "The form was too old. Send it again.",
-        _ => "Name or password is wrong.",
+        "locked" => "Too many failed attempts. Wait a few minutes, then try again.",
+        "expired" => "Your session has expired. Sign in again.",
+        "disabled" => "This account is disabled. Ask an administrator.",
+        "reset" => "Your password was changed. Sign in with the new one.",
+        "form" => "The form has expired. Submit it again.",
+        _ => "Incorrect name or password.",
     };
 
     /// <summary>Why creating the administrator failed; null when it has not been tried.</summary>
@@ -25,21 +25,21 @@ internal static class EntryWords
     public static string? WelcomeError(string? code, int shortestPassword) => code switch
     {
         null or "" => null,
-        "code" => "This link is used or over. Start the control plane again: it prints a new one.",
-        "done" => "There is an administrator already. Sign in instead.",
-        "name" => "The name may hold letters, digits, dot, hyphen and underscore, 1 to 64 of them.",
-        "password" => $"The password needs {shortestPassword} characters or more, at most 256.",
-        "invalid" => $"The name may hold letters, digits, dot, hyphen and underscore; the password needs {shortestPassword} to 256 characters.",
-        "form" => "The form was too old. Send it again.",
-        _ => "The administrator could not be created. The control plane's log says why.",
+        "code" => "This link is invalid, used or expired. Restart the control plane to print a new one.",
+        "done" => "An administrator already exists. Sign in instead.",
+        "name" => "The name must be 1 to 64 visible characters, and not a reserved name such as \"system\".",
+        "password" => $"The password must be {shortestPassword} to 256 characters.",
+        "invalid" => $"The name must be 1 to 64 visible characters and not reserved, and the password {shortestPassword} to 256 characters.",
+        "form" => "The form has expired. Submit it again.",
+        _ => "The administrator could not be created. See the control plane's log.",
     };
 
     /// <summary>Why a new password was not taken; null when it has not been tried.</summary>
     public static string? ResetError(string? code, int shortestPassword) => code switch
     {
         null or "" => null,
-        "password" => $"The password needs {shortestPassword} characters or more, at most 256.",
-        "form" => "The form was too old. Send it again.",
-        _ => "This link is wrong, used or over. Ask an administrator for a new one.",
+        "password" => $"The password must be {shortestPassword} to 256 characters.",
+        "form" => "The form has expired. Submit it again.",
+        _ => "This link is invalid, used or expired. Ask an administrator for a new one.",
     };
 }

@@ -8,11 +8,11 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Settings;
 
 /// <summary>
 /// Settings while they are edited: what is typed, what is wrong with it, and the values that would be saved. Ratios are typed in percent and
-/// bytes in megabytes. Pure; used on one circuit.
+/// bytes in gigabytes. Pure; used on one circuit.
 /// </summary>
 internal sealed class SettingsForm
 {
-    private const double Mega = 1_000_000;
+    private const double Giga = 1_000_000_000;
     private readonly Dictionary<string, string> typed = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> wrong = new(StringComparer.Ordinal);
     private readonly HashSet<string> savedByBoth = new(StringComparer.Ordinal);
@@ -52,7 +52,7 @@ internal sealed class SettingsForm
     public int Changes => View.Fields.Count(IsChanged) + ChangedRules.Count;
 
     /// <summary>The unit in which a field is typed.</summary>
-    public static string UnitOf(SettingField field) => field.Kind switch { "bytes" => "MB", "ratio" => "% " + field.Unit, _ => field.Unit };
+    public static string UnitOf(SettingField field) => field.Kind switch { "bytes" => "GB", "ratio" => $"% {field.Unit}".TrimEnd(), _ => field.Unit };
 
     /// <summary>What stands in a field: what was typed, or the value in force.</summary>
     public string TextOf(SettingField field) => typed.TryGetValue(field.Name, out var text) ? text : Shown(field, Raw(field.Name));
@@ -60,16 +60,16 @@ internal sealed class SettingsForm
     /// <summary>The value in force, as it is typed.</summary>
     public string SavedText(SettingField field) => Shown(field, RawIn(field.Name));
 
-    /// <summary>Default and limits of a field, for reading: "default 250 mcore · 1 to 1 000 000".</summary>
+    /// <summary>Default and limits of a field, for reading: "Default: 250 millicores. Range: 1 to 1 000 000.".</summary>
     public static string RangeOf(SettingField field)
     {
         if (field.Kind is "switch" or "word")
         {
-            return $"default {(field.Kind == "word" ? field.Default : field.Default == "true" ? "on" : "off")}";
+            return $"Default: {Spoken(field, field.Default)}.";
         }
 
         var usual = double.TryParse(field.Default, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? Said(field, number) : field.Default;
-        return $"default {usual}{(field.Kind == "bytes" ? "" : $" {UnitOf(field)}")} · {Limits(field)}";
+        return $"Default: {usual}{(field.Kind == "bytes" ? "" : $" {UnitOf(field)}")}. Range: {Limits(field)}.";
     }
 
     /// <summary>A raw value as people read it, with the unit that it is typed in: "70 %", "4 GB", "off".</summary>
@@ -153,8 +153,8 @@ internal sealed class SettingsForm
         var whole = field.Kind is "whole" or "bytes";
         if (!(value >= field.Min && value <= field.Max) || (field.Kind == "whole" && number != Math.Floor(number)))
         {
-            wrong[field.Name] = field.Kind == "bytes" ? $"Use a number of {UnitOf(field)}, {Limits(field)}."
-                : $"Use {(field.Kind == "whole" ? "a whole number" : "a number")} from {Limits(field)} {UnitOf(field)}.";
+            wrong[field.Name] = field.Kind == "bytes" ? $"Enter a size in {UnitOf(field)}, from {Limits(field)}."
+                : $"Enter {(field.Kind == "whole" ? "a whole number" : "a number")} from {Limits(field)} {UnitOf(field)}.";
             return;
         }
 
@@ -178,9 +178,9 @@ internal sealed class SettingsForm
     private static string RawOf(JsonNode? node) => node is null ? "" : node.GetValueKind() == JsonValueKind.String ? node.GetValue<string>() : node.ToJsonString();
 
     private static string Shown(SettingField field, string raw) =>
-        Factor(field) != 1 && double.TryParse(raw, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? Math.Round(value / Factor(field), value >= 1000 * Mega ? 0 : value >= Mega ? 3 : 6).ToString("R", CultureInfo.InvariantCulture) : raw;
+        Factor(field) != 1 && double.TryParse(raw, NumberStyles.Float, CultureInfo.InvariantCulture, out var value) ? Math.Round(value / Factor(field), value >= 10 * Giga ? 1 : value >= Giga ? 3 : 9).ToString("0.#########", CultureInfo.InvariantCulture) : raw;
 
-    private static double Factor(SettingField field) => field.Kind switch { "bytes" => Mega, "ratio" => 0.01, _ => 1 };
+    private static double Factor(SettingField field) => field.Kind switch { "bytes" => Giga, "ratio" => 0.01, _ => 1 };
 
     private sealed record Kept(
         string Etag, Dictionary<string, string> Typed, IReadOnlyList<WindowRule> Windows, IReadOnlyList<AutoApplyPolicy> Policies, IReadOnlyList<ConstraintRule> Constraints);

@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.ControlPlane.Dashboard.Live;
+using ShardConsole.ControlPlane.Dashboard.Text;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Settings;
 
@@ -16,7 +17,7 @@ public sealed partial class SettingsPage
 {
     private const int DryRunDays = 30;
     private const string DraftName = "settings";
-    private const string StillLooking = "What it does to plans is still being worked out; the page tells it as soon as it is known.";
+    private const string StillLooking = "The effect on plans is still being calculated.";
     private const string NotificationsTab = "notifications";
     private static readonly string[] Tabs = ["planning", "approval", "rollout", "policies", "windows", "constraints", NotificationsTab];
 
@@ -55,7 +56,7 @@ public sealed partial class SettingsPage
         ?
         [
             new("Test a webhook", new ApiCall("POST", "/api/v1/webhooks/1/test")),
-            new("Switch a webhook off", new ApiCall("PATCH", "/api/v1/webhooks/1", """{"enabled":false}""")),
+            new("Disable a webhook", new ApiCall("PATCH", "/api/v1/webhooks/1", """{"enabled":false}""")),
         ]
         : [.. versions.Take(1).Select(v => new NamedCall($"Undo version {v.Version}", new ApiCall("POST", $"/api/v1/settings/versions/{v.Version}/undo", "{}", Desk.Current().Etag)))];
 
@@ -111,7 +112,7 @@ public sealed partial class SettingsPage
     private async Task EditWindowAsync(WindowRule? window)
     {
         var parameters = new DialogParameters<WindowDialog> { { x => x.Rule, window }, { x => x.ZoneName, Zone.Zone.Id } };
-        var dialog = await Dialogs.ShowAsync<WindowDialog>(window is null ? "Add window" : $"Change {window.Name}", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<WindowDialog>(window is null ? "Add window" : $"Edit {window.Name}", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false, Data: WindowRule edited })
         {
             form!.Windows = window is null ? [.. form.Windows, edited] : [.. form.Windows.Select(w => w == window ? edited : w)];
@@ -128,7 +129,7 @@ public sealed partial class SettingsPage
     private async Task EditConstraintAsync(ConstraintRule? rule)
     {
         var parameters = new DialogParameters<ConstraintDialog> { { x => x.Rule, rule }, { x => x.NodeNames, [.. Queries.Nodes().Select(n => n.Name)] }, { x => x.SegmentCount, Queries.Map().SegmentCount } };
-        var dialog = await Dialogs.ShowAsync<ConstraintDialog>(rule is null ? "Add constraint" : $"Change {rule.Name}", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<ConstraintDialog>(rule is null ? "Add constraint" : $"Edit {rule.Name}", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false, Data: ConstraintRule edited })
         {
             form!.Constraints = rule is null ? [.. form.Constraints, edited] : [.. form.Constraints.Select(c => c == rule ? edited : c)];
@@ -152,10 +153,10 @@ public sealed partial class SettingsPage
 
     private static string WordsOf(ConstraintRule rule) => rule.Kind switch
     {
-        ConstraintKind.Exclude => $"{string.Join(", ", rule.Nodes)} {(rule.Nodes.Count == 1 ? "takes" : "take")} nothing on",
-        ConstraintKind.Pin => $"{Named(rule)} {(rule.Segments.Count == 1 ? "stays where it is" : "stay where they are")}",
-        ConstraintKind.Together => $"{Named(rule)} move together or not at all",
-        _ => $"{Named(rule)} are kept in different shards",
+        ConstraintKind.Exclude => $"Move nothing to {string.Join(", ", rule.Nodes)}",
+        ConstraintKind.Pin => $"Never move {Named(rule)}",
+        ConstraintKind.Together => $"Move {Named(rule)} only as a group",
+        _ => $"Keep {Named(rule)} in different shards",
     };
 
     private static string Named(ConstraintRule rule) =>
@@ -171,7 +172,7 @@ public sealed partial class SettingsPage
 
         if (!fresh.TakeBack(draft))
         {
-            Snackbar.Tell("Somebody saved settings meanwhile: your changes of windows, policies and constraints are to be made again", Severity.Warning);
+            Snackbar.Tell("Another user saved the settings. Redo your changes to windows, policies and constraints", Severity.Warning);
         }
 
         await LookAheadAsync(cancellation);
@@ -179,7 +180,7 @@ public sealed partial class SettingsPage
 
     // What approves plans without a person, as it is saved.
     private List<string> Acting => form!.View.Values is { AutoApply: true } saved
-        ? [.. saved.Policies.Where(p => p.Enabled).Select(p => p.Name), .. saved.Steering ? ["steering"] : Array.Empty<string>()] : [];
+        ? [.. saved.Policies.Where(p => p.Enabled).Select(p => p.Name), .. saved.Steering ? ["leader balancing"] : Array.Empty<string>()] : [];
 
     private async Task PreviewAsync()
     {
@@ -218,8 +219,8 @@ public sealed partial class SettingsPage
             { x => x.Verb, verb },
             { x => x.IsDestructive, false },
             { x => x.Happens, [.. preview!.Changes.Select(ShortChange), .. isLooking ? [StillLooking] : preview.Effects.Select(e => Zone.InText(e, Queries.Summary().Now))] },
-            { x => x.Clients, "Nothing: settings decide what is planned and approved, not how the cluster serves." },
-            { x => x.Undo, "Each version can be undone on this page as long as no later one changed the same." },
+            { x => x.Clients, "No impact. Settings affect only planning and approval." },
+            { x => x.Undo, "Undo the version on this page, unless a later one changes the same settings." },
             { x => x.Call, new ApiCall("PUT", "/api/v1/settings", JsonSerializer.Serialize(edited.Values, SettingsJson.Options), edited.View.Etag) },
             { x => x.Do, reason => PutAsync(edited, reason) },
         };
@@ -238,15 +239,15 @@ public sealed partial class SettingsPage
             Snackbar.Tell($"Saved version {outcome.Id}");
         }
 
-        return outcome.Done ? null : outcome.Code == "changed" ? $"Somebody else saved meanwhile. Close this: your changes are still there, and what was saved stands beside them. {outcome.Detail}" : outcome.Detail;
+        return outcome.Done ? null : outcome.Code == "changed" ? "Another user saved the settings first. Close this dialog to review their changes; your edits are kept." : outcome.Detail;
     }
 
     // Two people have decided the rule of four eyes then, and it binds nobody as it was.
     private async Task AgreeAsync()
     {
         var now = Desk.Current();
-        var outcome = await Desk.SaveAsync(now.Values with { LoosenedFourEyes = null }, now.Etag, UserName, "agreed", Gone);
-        Snackbar.Tell(outcome.Done ? "Four eyes holds as it is now, for everybody" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
+        var outcome = await Desk.SaveAsync(now.Values with { LoosenedFourEyes = null }, now.Etag, UserName, "confirmed", Gone);
+        Snackbar.Tell(outcome.Done ? "The new two-person approval rule now applies to everyone" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         await ReloadAsync();
     }
 
@@ -256,6 +257,13 @@ public sealed partial class SettingsPage
         Snackbar.Tell(outcome.Done ? $"Undid version {version.Version}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         await Discard();
     }
+
+    private static GlossaryEntry? TermOf(SettingField field) => field.Name switch
+    {
+        "thresholdMillicores" => Glossary.ShardingThreshold,
+        "comfortZone" => Glossary.ComfortZone,
+        _ => null,
+    };
 
     private bool Applies(SettingField field) => field.Name switch
     {

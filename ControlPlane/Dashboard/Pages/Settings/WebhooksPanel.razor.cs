@@ -29,10 +29,10 @@ public sealed partial class WebhooksPanel
     // Deliveries live in real time.
     private DateTimeOffset Real => Time.GetUtcNow();
 
-    private string Answer => hooks.Count == 0 ? "nobody outside is told of anything"
+    private string Answer => hooks.Count == 0 ? ""
         : hooks.Count(h => h.Enabled && h.Last is { State: "failed" }) is > 0 and var failing ? $"the last delivery to {Show.Of(failing, "webhook")} failed"
-        : hooks.Sum(h => h.Waiting) is > 0 and var waiting ? $"{Show.Of(waiting, "delivery", "deliveries")} on the way"
-        : "everything arrived";
+        : hooks.Sum(h => h.Waiting) is > 0 and var waiting ? $"{Show.Of(waiting, "delivery", "deliveries")} pending"
+        : "no failed or pending deliveries";
 
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
@@ -50,9 +50,9 @@ public sealed partial class WebhooksPanel
 
     private static string StateWords(DeliveryView d) => d.State switch
     {
-        "waiting" => d.Attempts == 0 ? "On its way" : "Tried again soon",
+        "waiting" => d.Attempts == 0 ? "Queued" : "Retrying",
         "delivered" => "Delivered",
-        _ => d.Status > 0 ? $"Failed, {d.Status}" : "Failed",
+        _ => d.Status > 0 ? $"Failed ({d.Status})" : "Failed",
     };
 
     private static string ToneOf(DeliveryView d) => d.State switch { "delivered" => "ok", "waiting" => d.Attempts == 0 ? "plain" : "warn", _ => "err" };
@@ -66,7 +66,7 @@ public sealed partial class WebhooksPanel
     private async Task SwitchAsync(WebhookView hook, bool on)
     {
         var outcome = await Desk.ChangeAsync(hook.Id, new WebhookInput(Enabled: on), UserName, Gone);
-        Snackbar.Tell(outcome.Done ? $"{hook.Name} is {(on ? "on" : "off")}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(outcome.Done ? $"{(on ? "Enabled" : "Disabled")} {hook.Name}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         await ReloadAsync();
     }
 
@@ -90,7 +90,7 @@ public sealed partial class WebhooksPanel
     private async Task EditAsync(WebhookView? hook)
     {
         var parameters = new DialogParameters<WebhookDialog> { { x => x.Webhook, hook }, { x => x.Do, input => SaveAsync(hook, (WebhookInput)input) } };
-        var dialog = await Dialogs.ShowAsync<WebhookDialog>(hook is null ? "Add webhook" : $"Change {hook.Name}", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<WebhookDialog>(hook is null ? "Add webhook" : $"Edit {hook.Name}", parameters, DialogLook.Form);
         await dialog.Result;
         await ReloadAsync();
     }
@@ -109,22 +109,22 @@ public sealed partial class WebhooksPanel
     }
 
     private Task NewSecretAsync(WebhookView hook) => ConfirmAsync(
-        hook, $"Draw a new secret for {hook.Name}", ["A new secret is drawn and shown once.", "The next message is signed with it."],
-        "The receiver refuses messages until it knows the new secret, and refused messages are not sent again.", "The former secret cannot be had back.", new ApiCall("POST", $"/api/v1/webhooks/{hook.Id}/secret"),
+        hook, $"Rotate secret of {hook.Name}", ["A new secret is generated and shown once.", "All further deliveries are signed with it."],
+        "The receiver rejects deliveries until it has the new secret. Rejected deliveries are not retried.", "The old secret cannot be restored.", new ApiCall("POST", $"/api/v1/webhooks/{hook.Id}/secret"),
         async () =>
         {
             var (outcome, _, secret) = await Desk.NewSecretAsync(hook.Id, UserName, Gone);
             if (outcome.Done)
             {
-                await Dialogs.ShowAsync<WebhookDialog>($"The secret of {hook.Name}", new DialogParameters<WebhookDialog> { { x => x.Secret, secret } }, DialogLook.Form);
+                await Dialogs.ShowAsync<WebhookDialog>($"Secret of {hook.Name}", new DialogParameters<WebhookDialog> { { x => x.Secret, secret } }, DialogLook.Form);
             }
 
             return outcome;
         });
 
     private Task RemoveAsync(WebhookView hook) => ConfirmAsync(
-        hook, $"Remove {hook.Name}", [$"{hook.Name} is told nothing more.", hook.Waiting > 0 ? $"{Show.Of(hook.Waiting, "delivery", "deliveries")} that wait are dropped." : "Nothing waits for it.", "Its log of deliveries goes with it."],
-        "Nothing: webhooks only tell.", "It cannot be undone: add it again, with a new secret.", new ApiCall("DELETE", $"/api/v1/webhooks/{hook.Id}"), () => Desk.RemoveAsync(hook.Id, UserName, Gone));
+        hook, $"Remove {hook.Name}", [$"{hook.Name} receives no more events.", hook.Waiting > 0 ? $"{Show.Of(hook.Waiting, "queued delivery", "queued deliveries")} will be dropped." : "No deliveries are queued.", "Its delivery history is deleted."],
+        "No impact.", "This cannot be undone. You can add the webhook again, with a new secret.", new ApiCall("DELETE", $"/api/v1/webhooks/{hook.Id}"), () => Desk.RemoveAsync(hook.Id, UserName, Gone));
 
     private async Task ConfirmAsync(WebhookView hook, string verb, IReadOnlyList<string> happens, string clients, string undo, ApiCall call, Func<Task<Outcome>> act)
     {

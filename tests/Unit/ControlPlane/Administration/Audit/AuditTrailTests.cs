@@ -1,6 +1,8 @@
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Administration.Audit;
@@ -29,12 +31,12 @@ public sealed class AuditTrailTests : IDisposable
     }
 
     [Theory]
-    [InlineData("UPDATE audit SET Detail = 'x' WHERE Id = 2", "row 2 was changed, or a row before it was")]
-    [InlineData("DELETE FROM audit WHERE Id = 2", "row 2 is missing")]
-    [InlineData("UPDATE audit SET Hash = '' WHERE Id = 2", "row 2 was changed, or a row before it was")]
-    [InlineData("UPDATE audit SET Hash = '', By = 'bob'", "row 3 was changed, or a row before it was")]
-    [InlineData("DELETE FROM audit WHERE Id = 3", "row 3 is missing, and all after it: 3 were written")]
-    public async Task The_database_refuses_a_change_and_the_chain_shows_one_that_was_forced(string sql, string problem)
+    [InlineData("UPDATE audit SET Detail = 'x' WHERE Id = 2", 2, "modified")]
+    [InlineData("DELETE FROM audit WHERE Id = 2", 2, "missing")]
+    [InlineData("UPDATE audit SET Hash = '' WHERE Id = 2", 2, "modified")]
+    [InlineData("UPDATE audit SET Hash = '', By = 'bob'", 3, "modified")]
+    [InlineData("DELETE FROM audit WHERE Id = 3", 3, "missing")]
+    public async Task The_database_refuses_a_change_and_the_chain_shows_one_that_was_forced(string sql, int entry, string problem)
     {
         for (var i = 0; i < 3; i++)
         {
@@ -48,14 +50,15 @@ public sealed class AuditTrailTests : IDisposable
         await db.Database.ExecuteSqlRawAsync(sql);
 
         var verdict = await audit.VerifyAsync(default);
-        Assert.Equal((false, problem), (verdict.Intact, verdict.Problem));
+        Assert.False(verdict.Intact);
+        Assert.Matches($"^entry {entry} .*{problem}", verdict.Problem);
     }
 
     [Theory]
-    [InlineData("DELETE FROM audit WHERE Id > 1", "row 2 is missing")]
-    [InlineData("UPDATE audit SET Detail = 'x' WHERE Id = 3", "row 3 was changed, or a row before it was")]
-    [InlineData("DELETE FROM audit", "row 1 is missing")]
-    public async Task Rows_that_are_written_later_do_not_hide_what_was_done_to_the_newest(string sql, string problem)
+    [InlineData("DELETE FROM audit WHERE Id > 1", 2, "missing")]
+    [InlineData("UPDATE audit SET Detail = 'x' WHERE Id = 3", 3, "modified")]
+    [InlineData("DELETE FROM audit", 1, "missing")]
+    public async Task Rows_that_are_written_later_do_not_hide_what_was_done_to_the_newest(string sql, int entry, string problem)
     {
         for (var i = 0; i < 3; i++)
         {
@@ -68,7 +71,8 @@ public sealed class AuditTrailTests : IDisposable
         await audit.AddAsync("ann", "test", "3", "why", default);
 
         var verdict = await audit.VerifyAsync(default);
-        Assert.Equal((false, problem), (verdict.Intact, verdict.Problem));
+        Assert.False(verdict.Intact);
+        Assert.Matches($"^entry {entry} .*{problem}", verdict.Problem);
     }
 
     [Fact]
@@ -93,6 +97,20 @@ public sealed class AuditTrailTests : IDisposable
 
         Assert.Equal(["7c1e"], (await audit.ListAsync(new AuditFilter("ann", "plan-approved"), 0, 10, default)).Select(r => r.Plan));
         Assert.Equal(["bob"], (await audit.ListAsync(new AuditFilter(Plan: "99"), 0, 10, default)).Select(r => r.By));
+    }
+
+    [Fact]
+    public async Task Automatic_entries_can_be_left_out()
+    {
+        string[] automatic = [PlanJob.By, RolloutDriver.By, SteeringDesk.By, AdviceTracker.By, "precondition check", "policy night"];
+        string[] people = ["ann", "ann (key deploy)", "policyholder", "somebody", "system"];
+        foreach (var by in automatic.Concat(people))
+        {
+            await audit.AddAsync(by, "test", "", "", default);
+        }
+
+        Assert.Equal(people, (await audit.ListAsync(new AuditFilter(Automatic: false), 0, 20, default)).Select(r => r.By).Reverse());
+        Assert.Equal(automatic.Length + people.Length, await audit.CountAsync(new AuditFilter(), default));
     }
 
     [Fact]

@@ -44,6 +44,7 @@ public sealed class PeopleTests : IDisposable
 
     [Theory]
     [InlineData("planner")]
+    [InlineData("Another Tool")]
     [InlineData(" Rollout")]
     [InlineData("key ci")]
     [InlineData("ann (key ci)")]
@@ -95,7 +96,7 @@ public sealed class PeopleTests : IDisposable
         var second = (await users.AddAsync("second", "a long password 1", Roles.Administrator, default))!;
         Assert.NotNull((await users.ChangeAsync(second.Id, null, null, default, disabled: true)).User);
 
-        Assert.Contains("last administrator", (await users.ChangeAsync(root.Id, null, null, default, disabled: true)).Refusal, StringComparison.Ordinal);
+        Assert.Contains("last active administrator", (await users.ChangeAsync(root.Id, null, null, default, disabled: true)).Refusal, StringComparison.Ordinal);
         Assert.NotNull((await users.RemoveAsync(root.Id, default)).Refusal);
         Assert.NotNull((await users.ChangeAsync(root.Id, Roles.Viewer, null, default)).Refusal);
         Assert.NotNull((await users.RemoveAsync(second.Id, default)).User);
