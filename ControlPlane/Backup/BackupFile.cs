@@ -26,7 +26,7 @@ internal sealed class BackupFile
     {
         if (!Summary.Header.HasKeys)
         {
-            throw new BackupException("The backup has no keys, because it was made of a Valkey or Redis Cluster or of a simulation.");
+            throw new BackupException("The backup has no keys, because it was taken from a Valkey or Redis Cluster or a simulation.");
         }
     }
 

@@ -7,10 +7,10 @@ namespace ShardConsole.ControlPlane.Contracts;
 internal static class SegmentScope
 {
     /// <summary>What a scope may be, for descriptions.</summary>
-    public const string Words = "scope: a shard (s-07), a node by its name (the shards that it leads) or the number of a segment; all segments where left out.";
+    public const string Words = "scope: a shard (s-07), a node name (for the shards that it leads) or a segment number; default: all segments.";
 
     /// <summary>What is said of a scope that names nothing.</summary>
-    public static string Unknown(string? scope) => $"There is no scope \"{scope}\"; it is a shard (s-07), the name of a node or the number of a segment.";
+    public static string Unknown(string? scope) => $"Unknown scope \"{scope}\". Use a shard (s-07), a node name or a segment number.";
 
     /// <summary>Its segments, ascending; all for an empty scope. Null for what names nothing.</summary>
     public static IReadOnlyList<int>? Of(string? scope, IClusterQueries queries)

@@ -94,7 +94,7 @@ internal static class ControlPlaneHost
             cancellation);
         if (started && !await HostStop.WaitAsync(app, cancellation))
         {
-            await Console.Error.WriteLineAsync("Not everything had ended in time; the next start continues as after a crash.");
+            await Console.Error.WriteLineAsync("Shutdown timed out. The next start will recover as after a crash.");
         }
 
         return Environment.ExitCode;
@@ -216,7 +216,7 @@ internal static class ControlPlaneHost
         }
         catch (Exception e) when (e is IOException or SocketException)
         {
-            throw new StartupException($"{options.ListenUrls} cannot be listened at: {e.Message} Stop what uses it, or choose another with --port or --bind.");
+            throw new StartupException($"Cannot listen on {options.ListenUrls}: {e.Message} Stop the process that uses the address, or change --port or --bind.");
         }
     }
 }

@@ -49,7 +49,7 @@ internal static class DoctorCommand
 
     private static IEnumerable<string> Lines(NodeDiagnosis node) => node.Findings
         .SelectMany(f => new[] { $"  {Label(f.Level)}: {f.Problem}", f.Fix is null ? null : $"    {f.Fix}" }).OfType<string>()
-        .Prepend($"{node.Node} ({node.Role}, {(node.Version.Length > 0 ? node.Version : "no answer")})"
+        .Prepend($"{node.Node} ({node.Role}, {(node.Version.Length > 0 ? node.Version : "no response")})"
             + (node.Findings.Count == 0 ? ": ok" : ""));
 
     private static string Label(FindingLevel level) => level switch

@@ -16,7 +16,7 @@ internal static class FolderCheck
         if (folder.ClusterId.Length > 0 && folder.ClusterId.StartsWith(ClusterRecord.IdPrefix, StringComparison.Ordinal) != isRedis)
         {
             throw new StartupException(isRedis
-                ? $"{folder.Path} holds the history of cluster {folder.ClusterId}, which is no Valkey or Redis Cluster. Name another folder with --data."
+                ? $"{folder.Path} holds the history of cluster {folder.ClusterId}, which is not a Valkey or Redis Cluster. Name another folder with --data."
                 : $"{folder.Path} holds the history of a Valkey or Redis Cluster. Start it with --fleet redis, or name another folder with --data.");
         }
 
@@ -27,8 +27,8 @@ internal static class FolderCheck
         }
 
         throw new StartupException(
-            simulated is null ? $"{folder.Path} holds a game day. Start it with --fleet simulated, or name another folder with --data."
-            : isGameDay ? $"{folder.Path} holds a game day of other nodes or segments ({folder.ClusterId}). Name another folder with --data, or say the same --nodes and --segments."
-            : $"{folder.Path} holds the history of a real cluster ({folder.ClusterId}). Name another folder for the game day with --data.");
+            simulated is null ? $"{folder.Path} holds a simulated cluster. Start it with --fleet simulated, or name another folder with --data."
+            : isGameDay ? $"{folder.Path} holds a simulated cluster of a different size ({folder.ClusterId}). Use the same --nodes and --segments, or name another folder with --data."
+            : $"{folder.Path} holds the history of a real cluster ({folder.ClusterId}). Name another folder for the simulation with --data.");
     }
 }

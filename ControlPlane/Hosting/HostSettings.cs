@@ -182,7 +182,7 @@ internal sealed record HostSettings(
         {
             if (ControlPlane.Demo || Fleet.Seeds.Any())
             {
-                yield return "--fleet simulated goes with neither --demo nor --seed-admin: its load is generated and it has no nodes that could be asked.";
+                yield return "--fleet simulated cannot be combined with --demo or --seed-admin: it generates its own load and has no real nodes.";
             }
         }
         else if (LocalCluster.Nodes == 0 && !Fleet.Seeds.Any())
@@ -192,7 +192,7 @@ internal sealed record HostSettings(
 
         if (Fleet.NodeCa.Length > 0 && (Fleet.IsSimulated || LocalCluster.Nodes > 0))
         {
-            yield return "--node-ca goes with --seed-admin and --local-nodes 0: local nodes are on this machine and speak plainly.";
+            yield return "--node-ca needs --seed-admin and --local-nodes 0: local nodes do not use TLS.";
         }
     }
 }

@@ -25,7 +25,7 @@ internal static class ListenCheck
                 // A name may stand for what this machine lacks, IPv6 say: the server does without it.
                 if (Problem(address, parsed.Port) is { } e && (isNumber || e.SocketErrorCode == SocketError.AddressAlreadyInUse))
                 {
-                    throw new StartupException($"{url} cannot be listened at: {e.Message}. Stop what uses it, or choose another with --port or --bind.");
+                    throw new StartupException($"Cannot listen on {url}: {e.Message}. Stop the process that uses the address, or change --port or --bind.");
                 }
             }
         }

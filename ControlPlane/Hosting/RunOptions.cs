@@ -31,8 +31,8 @@ internal sealed class RunOptions
         AddRedis(command);
         Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");
         Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey servers with I/O threads, although such moves can fail");
-        Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated fleet, 1..1000. Default: 100");
-        Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated fleet, a power of two from 64 to 16384. Default: 1024");
+        Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated cluster, 1..1000. Default: 100");
+        Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated cluster, a power of two from 64 to 16384. Default: 1024");
         Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Nodes to start on this machine; 0 for a remote cluster. Default: 3");
         Add<int>(command, "--base-port", "LocalCluster:BasePort", "Local node i serves clients on this port plus i; 0 picks free ports. Default: 7000");
         Add<int>(command, "--replication-factor", "LocalCluster:ReplicationFactor", "Replicas per shard when the local cluster is bootstrapped. Default: 3, or the number of nodes if that is less");
@@ -70,7 +70,7 @@ internal sealed class RunOptions
     /// <param name="given">As <see cref="Given"/> answers.</param>
     public static string? Idle(IReadOnlyDictionary<string, string?> given, bool isSimulated) =>
         !isSimulated && given.Keys.Any(k => k is "Simulated:Nodes" or "Simulated:Segments")
-            ? "--nodes and --segments are of a simulated fleet: add --fleet simulated, or say with --local-nodes how many nodes are started here." : null;
+            ? "--nodes and --segments need --fleet simulated. To set the number of real nodes on this machine, use --local-nodes." : null;
 
     private void AddRedis(Command command)
     {

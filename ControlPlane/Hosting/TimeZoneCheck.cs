@@ -15,7 +15,7 @@ internal sealed partial class TimeZoneCheck(SettingsStore settings, IEventDesk e
         {
             if (TimeZones.Missing(window.TimeZone) is { } cause)
             {
-                var effect = window.Kind == WindowKind.Freeze ? "holds all plans" : "stays closed and holds scheduled plans";
+                var effect = window.Kind == WindowKind.Freeze ? "blocks all plans" : "stays closed and blocks scheduled plans";
                 LogMissing(log, "Window", window.Name, effect, cause);
             }
         }

@@ -34,7 +34,7 @@ internal static partial class ErrorAnswers
         {
             Failed(context.RequestServices.GetRequiredService<ILoggerFactory>().CreateLogger("ShardConsole.Api"), e, context.Request.Method, context.Request.Path);
             context.Response.Clear();
-            await Refusals.Problem(StatusCodes.Status500InternalServerError, "internal", "The control plane failed at this request; its log says why.").ExecuteAsync(context);
+            await Refusals.Problem(StatusCodes.Status500InternalServerError, "internal", "Internal error. See the control plane's log.").ExecuteAsync(context);
             return;
         }
 
@@ -52,11 +52,11 @@ internal static partial class ErrorAnswers
             var field = json.Path is { Length: > 2 } path && path.StartsWith("$.", StringComparison.Ordinal) ? path[2..] : "body";
             if (UnknownField().Match(json.Message) is { Success: true } unknown)
             {
-                return Refusals.Invalid(field, $"There is no such field{Known(unknown.Groups[1].Value, context.RequestServices)}.");
+                return Refusals.Invalid(field, $"Unknown field{Known(unknown.Groups[1].Value, context.RequestServices)}.");
             }
 
             var where = json.LineNumber is { } line ? $" (line {line + 1}, byte {json.BytePositionInLine})" : "";
-            return Refusals.Invalid(field, json.InnerException is not JsonException && field != "body" ? $"The value does not fit{where}." : $"The body is no valid JSON of this request{where}.");
+            return Refusals.Invalid(field, json.InnerException is not JsonException && field != "body" ? $"Invalid value{where}." : $"The body is not valid JSON for this request{where}.");
         }
 
         if (e.StatusCode != StatusCodes.Status400BadRequest)
@@ -65,24 +65,24 @@ internal static partial class ErrorAnswers
         }
 
         var bound = BoundParameter().Match(e.Message);
-        return bound.Success ? Refusals.Invalid(bound.Groups[1].Value, $"\"{bound.Groups[2].Value}\" does not fit.")
-            : e.Message.Contains("body", StringComparison.OrdinalIgnoreCase) ? Refusals.Invalid("body", "A JSON body is needed.")
-            : MissingParameter().Match(e.Message) is { Success: true } missing ? Refusals.Invalid(missing.Groups[1].Value, "It is needed.")
+        return bound.Success ? Refusals.Invalid(bound.Groups[1].Value, $"\"{bound.Groups[2].Value}\" is not a valid value.")
+            : e.Message.Contains("body", StringComparison.OrdinalIgnoreCase) ? Refusals.Invalid("body", "A JSON body is required.")
+            : MissingParameter().Match(e.Message) is { Success: true } missing ? Refusals.Invalid(missing.Groups[1].Value, "A value is required.")
             : Refusals.Problem(e.StatusCode, "invalid", e.Message);
     }
 
     private static string Known(string type, IServiceProvider services)
     {
         var options = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
-        return typeof(ErrorAnswers).Assembly.GetType(type) is { } body ? $"; there are {string.Join(", ", options.GetTypeInfo(body).Properties.Select(p => p.Name))}" : "";
+        return typeof(ErrorAnswers).Assembly.GetType(type) is { } body ? $"; the valid fields are {string.Join(", ", options.GetTypeInfo(body).Properties.Select(p => p.Name))}" : "";
     }
 
     private static IResult OfStatus(int status, HttpContext context) => status switch
     {
         StatusCodes.Status401Unauthorized => Refusals.Problem(
             status, "no-key", context.Request.Headers.Authorization.Count > 0 ? $"The API key is unknown, revoked or expired. {NoKey}" : NoKey),
-        StatusCodes.Status403Forbidden => Refusals.Problem(status, "forbidden", $"\"{context.User.Identity?.Name}\" may not do this; {Needed(context)}."),
-        StatusCodes.Status404NotFound => Refusals.Problem(status, "not-found", $"There is no {context.Request.Path}. /swagger lists what there is."),
+        StatusCodes.Status403Forbidden => Refusals.Problem(status, "forbidden", $"Permission denied for \"{context.User.Identity?.Name}\": {Needed(context)}."),
+        StatusCodes.Status404NotFound => Refusals.Problem(status, "not-found", $"There is no endpoint {context.Request.Path}. See /swagger for the list."),
         StatusCodes.Status405MethodNotAllowed => Refusals.Problem(
             status, "method", $"{context.Request.Method} is not allowed here; allowed: {context.Response.Headers.Allow}."),
         StatusCodes.Status413PayloadTooLarge => Refusals.Problem(
@@ -95,7 +95,7 @@ internal static partial class ErrorAnswers
     {
         var roles = context.Features.Get<IEndpointFeature>()?.Endpoint?.Metadata.GetOrderedMetadata<Microsoft.AspNetCore.Authorization.IAuthorizeData>() ?? [];
         var highest = roles.Select(r => r.Policy).Where(Roles.IsRole).OrderBy(p => Roles.All.ToList().IndexOf(p!)).LastOrDefault();
-        return highest is null ? "another role is needed" : $"the role \"{highest}\" is needed";
+        return highest is null ? "a higher role is required" : $"the role \"{highest}\" is required";
     }
 
     /// <summary>The framework's words for a field that a body's type does not have.</summary>

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace ShardConsole.ControlPlane.Api.Answers;
 
-/// <summary>Some rows of a longer list.</summary>
-/// <param name="Next">What the next page is asked with by older callers: an offset, or for the audit the value of "before"; null on the last page.</param>
-/// <param name="Total">Rows of the whole list; null where nobody counted.</param>
-/// <param name="Cursor">What the next page is asked with (?cursor=); null on the last page. It stays right while rows are added.</param>
+/// <summary>One page of a list.</summary>
+/// <param name="Next">The next offset, or the next "before" in the audit log; null on the last page. Prefer the cursor.</param>
+/// <param name="Total">Rows in the whole list; null if not counted.</param>
+/// <param name="Cursor">Pass it as ?cursor= to get the next page; null on the last page. It stays valid while rows are added.</param>
 internal sealed record Page<T>(IReadOnlyList<T> Items, long? Next, int? Total, string? Cursor = null) : IPage
 {
-    /// <summary>Why the cluster cannot tell what belongs in this list; left out if it can.</summary>
+    /// <summary>Why the cluster cannot provide this list; omitted if it can.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Unknown { get; init; }
 

@@ -40,7 +40,7 @@ internal static partial class Refusals
 
     /// <summary>400: these fields are wrong.</summary>
     public static IResult Invalid(IDictionary<string, string[]> problems) => Results.ValidationProblem(
-        problems.Select(p => KeyValuePair.Create(p.Key, p.Value.Select(Shorten).ToArray())), Shorten(string.Join(' ', problems.Select(p => $"{p.Key}: {Shorten(p.Value[0])}"))), title: "The request cannot be used",
+        problems.Select(p => KeyValuePair.Create(p.Key, p.Value.Select(Shorten).ToArray())), Shorten(string.Join(' ', problems.Select(p => $"{p.Key}: {Shorten(p.Value[0])}"))), title: "Invalid request",
         type: TypeOf("invalid"), extensions: new Dictionary<string, object?> { ["code"] = "invalid" });
 
     /// <summary>A problem with its code for programs.</summary>
@@ -53,30 +53,30 @@ internal static partial class Refusals
     /// <summary>A short title of a problem.</summary>
     public static string TitleOf(int status, string code) => code switch
     {
-        "forbidden" => "The role is not enough",
-        "scope" => "The key is not for this",
-        "cross-site" => "Another site's page sent this",
-        "set-up-code" or "reset-code" => "The link is not valid",
-        "disabled" => "The user is disabled",
+        "forbidden" => "Insufficient role",
+        "scope" => "Insufficient scope",
+        "cross-site" => "Cross-site request refused",
+        "set-up-code" or "reset-code" => "Invalid link",
+        "disabled" => "User disabled",
         _ => TitleOf(status),
     };
 
     /// <summary>A short title of a status.</summary>
     public static string TitleOf(int status) => status switch
     {
-        StatusCodes.Status400BadRequest => "The request cannot be used",
-        StatusCodes.Status401Unauthorized => "Not signed in",
-        StatusCodes.Status403Forbidden => "Not allowed",
+        StatusCodes.Status400BadRequest => "Invalid request",
+        StatusCodes.Status401Unauthorized => "Authentication required",
+        StatusCodes.Status403Forbidden => "Forbidden",
         StatusCodes.Status404NotFound => "Not found",
-        StatusCodes.Status405MethodNotAllowed => "The method is not allowed here",
-        StatusCodes.Status409Conflict => "It cannot be done as things stand",
-        StatusCodes.Status412PreconditionFailed => "It has changed since it was looked at",
-        StatusCodes.Status413PayloadTooLarge => "The body is too large",
-        StatusCodes.Status415UnsupportedMediaType => "The body's media type is not taken here",
-        StatusCodes.Status422UnprocessableEntity => "The idempotency key belongs to another request",
+        StatusCodes.Status405MethodNotAllowed => "Method not allowed",
+        StatusCodes.Status409Conflict => "Conflict with the current state",
+        StatusCodes.Status412PreconditionFailed => "The resource has changed",
+        StatusCodes.Status413PayloadTooLarge => "Request body too large",
+        StatusCodes.Status415UnsupportedMediaType => "Unsupported media type",
+        StatusCodes.Status422UnprocessableEntity => "Idempotency key reused",
         StatusCodes.Status429TooManyRequests => "Too many requests",
-        StatusCodes.Status503ServiceUnavailable => "Not available now",
-        _ => "The request failed",
+        StatusCodes.Status503ServiceUnavailable => "Service unavailable",
+        _ => "Request failed",
     };
 
     // The end stays, since it says what would be right.

@@ -18,7 +18,7 @@ internal static class CallerLimits
         {
             var seconds = rejected.Lease.TryGetMetadata(MetadataName.RetryAfter, out var after) ? Math.Max(1, (int)Math.Ceiling(after.TotalSeconds)) : 1;
             rejected.HttpContext.Response.Headers.RetryAfter = seconds.ToString(CultureInfo.InvariantCulture);
-            await Refusals.Problem(StatusCodes.Status429TooManyRequests, "rate", $"Too many requests from this caller; again in {seconds} s.").ExecuteAsync(rejected.HttpContext);
+            await Refusals.Problem(StatusCodes.Status429TooManyRequests, "rate", $"Rate limit exceeded. Retry in {seconds} s.").ExecuteAsync(rejected.HttpContext);
         };
     });
 

@@ -33,7 +33,7 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
         var key = header.ToString();
         if (key.Length is 0 or > MaxKey)
         {
-            return Refusals.Invalid("idempotencyKey", $"The header {Header} has 1 to {MaxKey} characters.");
+            return Refusals.Invalid("idempotencyKey", $"The {Header} header must be 1 to {MaxKey} characters.");
         }
 
         // With the person: keys of two people may have the same name.
@@ -49,10 +49,10 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
                 return Again(claim.Answer!, key);
             case ClaimKind.UnderWay:
                 http.Response.Headers.RetryAfter = "1";
-                return Conflict("under-way", $"The first request with the {Header} \"{key}\" is still being done; send this one again later.");
+                return Conflict("under-way", $"The first request with {Header} \"{key}\" is still running. Retry later.");
             case ClaimKind.Unknown:
                 return Conflict(
-                    "outcome-unknown", $"The control plane stopped while it did the first request with the {Header} \"{key}\": it may be done or not. Look at what it was to change, and into the audit (GET /api/v1/audit); where it was not done, send it under a new key.");
+                    "outcome-unknown", $"The control plane stopped during the first request with {Header} \"{key}\", so its outcome is unknown. Check the resource and the audit log (GET /api/v1/audit). If the request had no effect, repeat it with a new key.");
             case ClaimKind.Different:
                 return Different(key);
             default:
@@ -62,12 +62,12 @@ internal sealed class IdempotencyFilter(IdempotencyStore store, ApiOptions optio
 
     private static IResult Again(KeptAnswer first, string key) => first.Withheld switch
     {
-        Withheld.Secret => Conflict("secret-answered", $"The first request with the {Header} \"{key}\" was done. Its answer had a secret, which is not kept; where it got lost, remove what was made and make it again under a new key."),
-        Withheld.Size => Conflict("answer-too-large", $"The first request with the {Header} \"{key}\" was answered with {first.Status}. The answer was too large to be kept (Api:MaxKeptAnswerBytes); read what it was about."),
+        Withheld.Secret => Conflict("secret-answered", $"The first request with {Header} \"{key}\" succeeded, but its response held a secret and was not stored. If you lost the secret, delete what was created and repeat the request with a new key."),
+        Withheld.Size => Conflict("answer-too-large", $"The first request with {Header} \"{key}\" returned {first.Status}, but its response was too large to store (Api:MaxKeptAnswerBytes). Read the resource instead."),
         _ => first,
     };
 
-    private static IResult Different(string key) => Refusals.Problem(StatusCodes.Status422UnprocessableEntity, "key-reused", $"The {Header} \"{key}\" was used for a different request; draw a new one.");
+    private static IResult Different(string key) => Refusals.Problem(StatusCodes.Status422UnprocessableEntity, "key-reused", $"{Header} \"{key}\" was already used for a different request. Use a new key.");
 
     // Nothing of it is kept, so its length costs nobody but its sender.
     private static async Task<bool> IsOtherFileAsync(HttpContext http, string first)

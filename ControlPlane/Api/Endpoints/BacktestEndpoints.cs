@@ -18,12 +18,12 @@ internal static class BacktestEndpoints
     {
         var backtest = api.MapGroup("/forecasts/backtest").WithTags("forecasts");
         backtest.MapGet("", async (IBacktestDesk desk, CancellationToken cancellation) => Results.Ok(await desk.ViewAsync(cancellation))).WithName("GetBacktest")
-            .WithSummary("The newest backtest, and how far the one is that runs")
-            .WithDescription("leads: 5 min, 1 h, 8 h and 24 h ahead; mase is the error over that of repeating yesterday.").Produces<BacktestView>();
-        backtest.MapPost("", Start).RequireAuthorization(Roles.Operator).WithName("StartBacktest").WithSummary("Forecasts the cluster's own past with rolling origins")
-            .WithDescription("metric: cpu (where left out), reads, writes, bytesIn, bytesOut. days: 1..14 over which origins roll, 3 where left out. every: minutes between two origins, 60 where left out.")
+            .WithSummary("Get the latest backtest and the progress of a running one")
+            .WithDescription("leads: the results 5 min, 1 h, 8 h and 24 h ahead. mase: the error relative to the previous-day baseline.").Produces<BacktestView>();
+        backtest.MapPost("", Start).RequireAuthorization(Roles.Operator).WithName("StartBacktest").WithSummary("Start a rolling-origin backtest on the cluster's history")
+            .WithDescription("metric: cpu (default), reads, writes, bytesIn or bytesOut. days: the period to test, 1..14, default 3. every: minutes between forecast origins, default 60.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409);
-        backtest.MapDelete("", Cancel).RequireAuthorization(Roles.Operator).WithName("CancelBacktest").WithSummary("Cancels the backtest that runs").Produces<Outcome>().ProducesProblem(409);
+        backtest.MapDelete("", Cancel).RequireAuthorization(Roles.Operator).WithName("CancelBacktest").WithSummary("Cancel the running backtest").Produces<Outcome>().ProducesProblem(409);
     }
 
     private static IResult Start(string? metric, int? days, int? every, HttpContext http, IBacktestDesk desk)
@@ -32,7 +32,7 @@ internal static class BacktestEndpoints
         var what = check.Word("metric", metric, LoadMetric.Cpu);
         if (what is LoadMetric.Keys or LoadMetric.DataBytes or LoadMetric.FollowerCpu)
         {
-            check.Add("metric", $"\"{metric}\" is not forecast by itself; use cpu, reads, writes, bytesIn or bytesOut.");
+            check.Add("metric", $"\"{metric}\" has no forecast of its own. Use cpu, reads, writes, bytesIn or bytesOut.");
         }
 
         if (check.Refusal is { } refusal)

@@ -18,7 +18,7 @@ internal static class BackupEndpoints
     /// <summary>Maps POST backups, outside the idempotency filter: that would store the response.</summary>
     public static void Map(IEndpointRouteBuilder routes) => routes.MapGroup("/api/v1/backups").MapPost("", StreamAsync)
         .RequireAuthorization(Roles.Administrator).DisableAntiforgery().AddEndpointFilterFactory(QueryFilter.Of)
-        .WithTags("cluster").WithName("CreateBackup").WithSummary("Streams a backup of the keys and of the control plane's state")
+        .WithTags("cluster").WithName("CreateBackup").WithSummary("Stream a backup of the keys and the control plane's state")
         .WithDescription("The keys of a Valkey or Redis Cluster are not included. The backup holds secrets. If it fails midway, the "
             + "connection is reset; \"shardconsole restore FILE --check\" verifies a download.")
         .Produces(StatusCodes.Status200OK, contentType: MediaType).ProducesProblem(StatusCodes.Status409Conflict)

@@ -15,29 +15,29 @@ internal static class ClusterEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/cluster", (IClusterQueries queries) => queries.Summary()).WithTags("cluster").WithName("GetCluster")
-            .WithSummary("The cluster at a glance: epoch, halt, limits, moves, plans that wait, model time")
-            .WithDescription("capabilities and controls say what the cluster can measure and do; what it cannot is null elsewhere, or refused with the code \"unsupported\".");
+            .WithSummary("Get the cluster summary: status, map epoch, limits, migrations, pending plans and model time")
+            .WithDescription("capabilities and controls list what the cluster can measure and do. Unsupported figures are null, and unsupported operations fail with the code \"unsupported\".");
         api.MapGet("/overview", GetOverviewAsync).WithTags("cluster").WithName("GetOverview")
-            .WithSummary("The figures of the console's overview: balance, peaks, load with its forecast, what waits for a person")
-            .WithDescription("at: a past moment, model time: what had been measured and forecast until then, and in \"fleet\" also what came after it.").Produces<Overview>().ProducesValidationProblem();
-        api.MapGet("/map", GetMap).WithTags("cluster").WithName("GetMap").WithSummary("The shard map in force")
-            .WithDescription("The ETag changes with the epoch and the digest; with If-None-Match an unchanged map is answered 304.")
+            .WithSummary("Get the overview: imbalance, peaks, load, forecast and required actions")
+            .WithDescription("at: a past model time. Returns the measurements and the forecast as of then; \"fleet\" also includes the load measured since.").Produces<Overview>().ProducesValidationProblem();
+        api.MapGet("/map", GetMap).WithTags("cluster").WithName("GetMap").WithSummary("Get the current shard map")
+            .WithDescription("The ETag changes with the map's epoch and digest. With If-None-Match, an unchanged map returns 304.")
             .Produces<ShardMap>().Produces(StatusCodes.Status304NotModified);
         api.MapGet("/nodes", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("nodes", queries.Nodes(), _ => 0, n => n.Name, limit, cursor, http))
-            .WithTags("cluster").WithName("ListNodes").WithSummary("All nodes with their state, use, comfort zones and predicted peaks").WithDescription(Paging.ArrayWords)
+            .WithTags("cluster").WithName("ListNodes").WithSummary("List nodes with their state, utilisation, comfort zone and predicted peak").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<NodeRow>>().ProducesValidationProblem();
         api.MapGet("/shards", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("shards", queries.Shards(), s => -s.Id.Value, _ => "", limit, cursor, http))
-            .WithTags("cluster").WithName("ListShards").WithSummary("All shards with their replicas, load scores and when they cross the threshold").WithDescription(Paging.ArrayWords)
+            .WithTags("cluster").WithName("ListShards").WithSummary("List shards with their replicas, load scores and predicted time of overload").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<ShardRow>>().ProducesValidationProblem();
-        api.MapGet("/segments", ListSegments).WithTags("segments").WithName("ListSegments").WithSummary("Segments with their owners, load and scores, page by page").WithDescription(Paging.Words)
+        api.MapGet("/segments", ListSegments).WithTags("segments").WithName("ListSegments").WithSummary("List segments with their shard, load and load scores").WithDescription(Paging.Words)
             .Produces<Page<SegmentRow>>().ProducesValidationProblem();
         api.MapGet("/segments/{id}", GetSegmentAsync).WithTags("segments").WithName("GetSegment")
-            .WithSummary("One segment with its last day, its forecast and its hot keys").Produces<SegmentDetail>().ProducesProblem(StatusCodes.Status404NotFound);
+            .WithSummary("Get a segment with its last 24 hours, forecast and hot keys").Produces<SegmentDetail>().ProducesProblem(StatusCodes.Status404NotFound);
         api.MapGet("/segments/{id}/score", GetScore).WithTags("segments").WithName("GetSegmentScore")
-            .WithSummary("What a segment's load score is made of: operations and their prices, the peak that is forecast, whether measured load overrules it")
+            .WithSummary("Explain a segment's load score: cost per operation, predicted peak and measured load")
             .Produces<ScoreBreakdown>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
         api.MapGet("/search", SearchAsync).WithTags("cluster").WithName("Search")
-            .WithSummary("Finds the slot, segment and shard of a key; slots, segments, shards, nodes and plans by name").Produces<IReadOnlyList<SearchHit>>().ProducesValidationProblem();
+            .WithSummary("Look up a key's slot, segment and shard, or find slots, segments, shards, nodes and plans by name").Produces<IReadOnlyList<SearchHit>>().ProducesValidationProblem();
     }
 
     private static async Task<IResult> GetOverviewAsync(string? at, IClusterQueries queries, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal static class ClusterEndpoints
         var moment = check.Time("at", at, now);
         if (moment > now)
         {
-            check.Add("at", $"{moment:O} is after now ({now:O}, model time).");
+            check.Add("at", $"{moment:O} is in the future (model time is {now:O}).");
         }
 
         return check.Refusal ?? Results.Ok(WithRootedLinks(string.IsNullOrEmpty(at) ? await queries.OverviewAsync(cancellation) : await queries.OverviewAtAsync(moment, cancellation)));
@@ -68,7 +68,7 @@ internal static class ClusterEndpoints
         var only = default(ShardId);
         if (shard is not null && !ShardId.TryParse(shard, out only))
         {
-            check.Add("shard", $"\"{shard}\" is no shard; write s-07 or 7.");
+            check.Add("shard", $"\"{shard}\" is not a shard. Use a form like s-07 or 7.");
         }
 
         if (check.Refusal is { } refusal)
@@ -84,7 +84,7 @@ internal static class ClusterEndpoints
     {
         if (!ushort.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            return Refusals.Invalid("id", $"\"{id}\" is no segment; use a whole number.");
+            return Refusals.Invalid("id", $"\"{id}\" is not a segment number.");
         }
 
         return await queries.SegmentAsync(new SegmentId(number), cancellation) is { } segment
@@ -96,12 +96,12 @@ internal static class ClusterEndpoints
     {
         if (!ushort.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            return Refusals.Invalid("id", $"\"{id}\" is no segment; use a whole number.");
+            return Refusals.Invalid("id", $"\"{id}\" is not a segment number.");
         }
 
         return scores.Breakdown(new SegmentId(number)) is { } breakdown
             ? Results.Ok(breakdown)
-            : Refusals.NotFound($"There is no score of a segment {number}: the cluster has no such segment, or was not measured yet.");
+            : Refusals.NotFound($"Segment {number} has no load score: it does not exist or has not been measured yet.");
     }
 
     private static async Task<IResult> SearchAsync(string? q, IClusterQueries queries, CancellationToken cancellation)

@@ -15,13 +15,13 @@ internal static class ConstraintEndpoints
     {
         var constraints = api.MapGroup("/constraints").WithTags("constraints");
         constraints.MapGet("", List).WithName("ListConstraints")
-            .WithSummary("All constraints, in the order in which they were added").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<ConstraintRule>>();
-        constraints.MapGet("/{name}", Get).WithName("GetConstraint").WithSummary("One constraint").WithDescription(SettingsChange.TagNote).Produces<ConstraintRule>().ProducesProblem(404);
+            .WithSummary("List constraints in creation order").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<ConstraintRule>>();
+        constraints.MapGet("/{name}", Get).WithName("GetConstraint").WithSummary("Get a constraint").WithDescription(SettingsChange.TagNote).Produces<ConstraintRule>().ProducesProblem(404);
         constraints.MapPut("/{name}", PutAsync).RequireAuthorization(Roles.Operator).WithName("SaveConstraint")
-            .WithSummary("Adds or replaces a constraint: pins segments, excludes nodes, or keeps segments apart or together")
-            .WithDescription("It holds at once: for the next plan, for what waits for approval (a plan that it forbids becomes stale), and in what-if replays. Moves that run go on. " + SettingsChange.MatchNote)
+            .WithSummary("Create or replace a constraint: pin segments, exclude nodes, or keep segments apart or together")
+            .WithDescription("Applies immediately to new plans and what-if replays. A pending plan that violates it becomes stale. Running migrations continue. " + SettingsChange.MatchNote)
             .Produces<ConstraintRule>().ProducesValidationProblem().ProducesProblem(409);
-        constraints.MapDelete("/{name}", DeleteAsync).RequireAuthorization(Roles.Operator).WithName("RemoveConstraint").WithSummary("Removes a constraint").WithDescription(SettingsChange.MatchNote).Produces<Outcome>().ProducesProblem(404);
+        constraints.MapDelete("/{name}", DeleteAsync).RequireAuthorization(Roles.Operator).WithName("RemoveConstraint").WithSummary("Delete a constraint").WithDescription(SettingsChange.MatchNote).Produces<Outcome>().ProducesProblem(404);
     }
 
     private static IResult List(HttpContext http, ISettingsDesk desk)
@@ -43,13 +43,13 @@ internal static class ConstraintEndpoints
         check.Same("name", body.Name, name);
         if (body.Kind is null)
         {
-            check.Add("kind", "It is needed: pin, exclude, apart or together.");
+            check.Add("kind", "A value is required: pin, exclude, apart or together.");
         }
 
         var segments = queries.Map().SegmentCount;
         if (segments > 0 && (body.Segments ?? []).Where(s => s < 0 || s >= segments).Select(s => (int?)s).FirstOrDefault() is { } unknown)
         {
-            check.Add("segments", $"{unknown} is no segment; they are 0..{segments - 1}.");
+            check.Add("segments", $"Segment {unknown} is outside 0..{segments - 1}.");
         }
 
         var names = queries.Nodes().Select(n => n.Name).ToHashSet(StringComparer.Ordinal);

@@ -15,21 +15,21 @@ internal static class DiagnosisEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/doctor", CheckAsync).WithTags("cluster").WithName("GetDoctor")
-            .WithSummary("Checks every Valkey or Redis server and lists what it lacks, with the line that fixes it")
+            .WithSummary("Check the setup of every Valkey or Redis server, and list problems with their fixes")
             .WithDescription("Changes nothing. A finding's level is what it prevents: watching, moves, or nothing (note).")
             .Produces<DoctorReport>().ProducesProblem(409);
         api.MapGet("/patterns/monitor", Estimate).WithTags("patterns").WithName("EstimateMonitor")
-            .WithSummary("Estimates what a MONITOR window would cost each primary")
+            .WithSummary("Estimate the cost of a MONITOR window for each primary")
             .WithDescription($"Sends nothing to the cluster. CPU is a ratio of the node's capacity; above 1, clients wait. {Limits}")
             .Produces<IReadOnlyList<MonitorCost>>().ProducesValidationProblem().ProducesProblem(409);
         api.MapPost("/patterns/monitor", RunAsync).RequireAuthorization(Roles.Operator).WithTags("patterns").WithName("RunMonitor")
-            .WithSummary("Runs MONITOR on all primaries to sample access patterns, and responds when the window has ended")
+            .WithSummary("Sample access patterns with MONITOR on all primaries, and respond when the window ends")
             .WithDescription($"This slows the servers: GET the estimate first. Keys are stored, values are not. {Limits}")
             .Produces<MonitorAnswer>().ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503);
     }
 
     /// <summary>Requests a MONITOR window.</summary>
-    /// <param name="Reason">For the audit, 1 to 1000 characters; required.</param>
+    /// <param name="Reason">Required. Recorded in the audit log; 1 to 1000 characters.</param>
     /// <param name="Seconds">Longest duration, 1 to 30; default 5.</param>
     /// <param name="MaxBytes">Most bytes read from each primary, 1024 to 67108864; default 8388608.</param>
     internal sealed record MonitorBody(string? Reason, int? Seconds, int? MaxBytes) : IBody;

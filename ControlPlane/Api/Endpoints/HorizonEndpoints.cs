@@ -11,9 +11,11 @@ internal static class HorizonEndpoints
 {
     /// <summary>Maps GET forecasts/horizons.</summary>
     public static void Map(RouteGroupBuilder api) =>
-        api.MapGet("/forecasts/horizons", HorizonsAsync).WithTags("forecasts").WithName("GetForecastHorizons").WithSummary("How good forecasts were at every horizon, and what is in them")
-            .WithDescription($"metric: cpu, or one of those that are learnt beside it (--forecast-metrics). {SegmentScope.Words} segment: the same for one number. skill: the one of an hour ahead, as the console tells it. Per horizon: error, skill against repeating yesterday, weight and own skill of each model, coverage of the 50, 80 and 90 % bands. "
-                + "With it: seasons seen, values refused (negative or infinite), gaps. Null: not known yet.")
+        api.MapGet("/forecasts/horizons", HorizonsAsync).WithTags("forecasts").WithName("GetForecastHorizons").WithSummary("Get forecast accuracy and ensemble weights per horizon")
+            .WithDescription($"metric: cpu, or one of --forecast-metrics. {SegmentScope.Words} segment: a segment number, instead of "
+                + "scope. skill: the forecast skill one hour ahead. Each horizon has its error, its skill against the previous-day "
+                + "baseline, each model's weight and skill, and the coverage of the 50, 80 and 90 % intervals. The report also counts "
+                + "seasons seen, rejected values (negative or infinite) and gaps. Null means not known yet.")
             .Produces<HorizonReport>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> HorizonsAsync(string? metric, string? scope, int? segment, IHorizonQueries horizons, IClusterQueries queries, CancellationToken cancellation)
@@ -33,8 +35,8 @@ internal static class HorizonEndpoints
         }
 
         return Refusals.NotFound(
-            await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation) is null ? "There is no forecast yet; POST /api/v1/forecasts makes one once there is history."
-            : what != LoadMetric.Cpu && await horizons.HorizonsAsync(what, null, cancellation) is null ? $"{metric} is not learnt by itself; it follows CPU. --forecast-metrics names those that are."
-            : asked is null ? SegmentScope.Unknown(scope) : $"\"{scope}\" has no segment that is forecast.");
+            await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation) is null ? "There is no forecast yet. Once there is load history, POST /api/v1/forecasts creates one."
+            : what != LoadMetric.Cpu && await horizons.HorizonsAsync(what, null, cancellation) is null ? $"{metric} is derived from the CPU forecast. Add it to --forecast-metrics to forecast it separately."
+            : asked is null ? SegmentScope.Unknown(scope) : $"No segment of \"{scope}\" has a forecast.");
     }
 }

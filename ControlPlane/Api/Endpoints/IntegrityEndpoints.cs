@@ -18,14 +18,14 @@ internal static class IntegrityEndpoints
         var read = api.MapGroup("/integrity").WithTags("integrity");
         var change = api.MapGroup("/integrity").WithTags("integrity");
         read.MapGet("", (IIntegrityQueries queries) => queries.Integrity()).WithName("GetIntegrity")
-            .WithSummary("Last and next comparison of each shard, what differed and was repaired, orphans, maps that differ");
-        read.MapGet("/comparisons", List).WithName("ListComparisons").WithSummary("Comparisons that have ended, the newest first")
-            .WithDescription("shard: only of this shard. As far back as this control plane has looked, 500 at most. " + Paging.Words).Produces<Page<ComparisonRow>>().ProducesValidationProblem();
-        change.MapPost("/comparisons", CompareAsync).RequireAuthorization(Roles.Operator).WithName("CompareReplicas").WithSummary("Compares the replicas of a shard, or of all, now")
-            .WithDescription("No data are read where digests agree. The answer's id names the shards; GET /integrity says when they are done.")
+            .WithSummary("Get each shard's last and next consistency check, differences, repairs, orphans and map mismatches");
+        read.MapGet("/comparisons", List).WithName("ListComparisons").WithSummary("List finished consistency checks, newest first")
+            .WithDescription("shard: filter by shard. Returns up to 500 checks that this control plane has seen. " + Paging.Words).Produces<Page<ComparisonRow>>().ProducesValidationProblem();
+        change.MapPost("/comparisons", CompareAsync).RequireAuthorization(Roles.Operator).WithName("CompareReplicas").WithSummary("Start a consistency check of one shard or of all shards")
+            .WithDescription("Data is read only where digests differ. The response's id lists the shards; GET /integrity shows when they have finished.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(503);
-        change.MapPost("/orphans/{id}/drop", DropAsync).RequireAuthorization(Roles.Administrator).WithName("DropOrphan").WithSummary("Drops the copy of an orphan segment; nothing undoes it")
-            .WithDescription("The group asks the meta group once more, and drops only what is Importing or Retained and no migration explains.")
+        change.MapPost("/orphans/{id}/drop", DropAsync).RequireAuthorization(Roles.Administrator).WithName("DropOrphan").WithSummary("Permanently delete an orphaned copy of a segment")
+            .WithDescription("The shard confirms with the meta group first, and deletes only a copy in state Importing or Retained that belongs to no migration.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503);
     }
 
@@ -62,7 +62,7 @@ internal static class IntegrityEndpoints
         var reason = check.Text("reason", body.Reason, 1, MaxReason);
         if (!ushort.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var segment))
         {
-            check.Add("id", $"\"{id}\" is no segment; use a whole number.");
+            check.Add("id", $"\"{id}\" is not a segment number.");
         }
 
         if (check.Refusal is { } refusal)
@@ -86,7 +86,7 @@ internal static class IntegrityEndpoints
             return shard;
         }
 
-        check.Add("shard", $"\"{text}\" is no shard; write s-07 or 7.");
+        check.Add("shard", $"\"{text}\" is not a shard. Use a form like s-07 or 7.");
         return null;
     }
 }

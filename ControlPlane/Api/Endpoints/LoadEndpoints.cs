@@ -14,29 +14,33 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class LoadEndpoints
 {
     private const int MaxSteps = 1 << 20;
-    private const string NoHistory = "There is no history yet: nothing was reported or imported. Send load, or import a query log.";
+    private const string NoHistory = "There is no load history yet. Send traffic to the cluster, or import a query log.";
     private static readonly TimeSpan Resolution = TimeSpan.FromSeconds(10);
 
     /// <summary>Maps GET load, GET and POST forecasts.</summary>
     public static void Map(RouteGroupBuilder api)
     {
-        api.MapGet("/load", LoadAsync).WithTags("load").WithName("GetLoad").WithSummary("Measured load of segments over time")
+        api.MapGet("/load", LoadAsync).WithTags("load").WithName("GetLoad").WithSummary("Get the measured load of segments over time")
             .WithDescription(
-                "metric: cpu (mcore), reads, writes, bytesIn, bytesOut, followerCpu (mcore), keys, dataBytes; rates a second. from, to: ISO 8601 or Unix seconds, model time; "
-                + "the last hour where left out. step: seconds, a multiple of 10; where left out, as fine as the limit on columns allows. segments: numbers or ranges, \"3,17,40-44\"; "
-                + "all where left out. values[column][segment]; null is a gap, never a zero.")
+                "metric: cpu or followerCpu (millicores); reads, writes, bytesIn or bytesOut (per second); keys or dataBytes. from, to: "
+                + "model time, as ISO 8601 or Unix seconds; default: the last hour. step: seconds, a multiple of 10; default: the finest "
+                + "that the column limit allows. segments: numbers or ranges such as \"3,17,40-44\"; default: all. The result is "
+                + "values[column][segment], where null means no data.")
             .Produces<LoadMatrix>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status503ServiceUnavailable);
-        api.MapGet("/forecasts", Forecast).WithTags("forecasts").WithName("GetForecast").WithSummary("The newest forecast of all segments, or of one")
+        api.MapGet("/forecasts", Forecast).WithTags("forecasts").WithName("GetForecast").WithSummary("Get the latest forecast for one segment or all segments")
             .WithDescription("metric: cpu, reads, writes, bytesIn, bytesOut, followerCpu. Twelve steps of 5 min, then 23 of 1 h; arrays are [step][segment].")
             .Produces<ForecastFrame>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
-        api.MapGet("/forecasts/quality", QualityAsync).WithTags("forecasts").WithName("GetForecastQuality").WithSummary("Forecasts of the last days against what came, per segment and for the fleet")
-            .WithDescription($"metric: as of the forecast. days: 1 (where left out) to 28. {SegmentScope.Words} For 1 h and 24 h ahead, of all that was kept in these days, each moment alike: mase (error over that of repeating yesterday), pinball90 over the same, "
-                + "coverage of q10 to q90, skill (1 - mase); fleet tells the segments of the scope together. What is told of the present, the newest hours first, is in /forecasts/horizons. Null: nothing to compare. limit and cursor: segments page by page, the first one of the page is firstSegment; all where both are left out. The header Link names the next page.")
+        api.MapGet("/forecasts/quality", QualityAsync).WithTags("forecasts").WithName("GetForecastQuality").WithSummary("Compare recent forecasts with the actual load, per segment and for the cluster")
+            .WithDescription($"metric: as in GET /forecasts. days: 1 (default) to 28. {SegmentScope.Words} Scores all stored forecasts of "
+                + "the period, 1 h and 24 h ahead, with equal weights: mase and pinball90 (both relative to the previous-day baseline), "
+                + "coverage of the q10 to q90 interval, and skill (1 - mase). fleet aggregates the segments in scope. Null means no data. "
+                + "For scores that favour recent hours, see /forecasts/horizons. limit, cursor: page through the segments, starting at "
+                + "firstSegment; default: all. The Link header points to the next page.")
             .Produces<QualityReport>().ProducesValidationProblem();
         HorizonEndpoints.Map(api);
         BacktestEndpoints.Map(api);
         api.MapPost("/forecasts", RunAsync).RequireAuthorization(Roles.Operator).WithTags("forecasts").WithName("RunForecast")
-            .WithSummary("Makes a forecast now, or waits for the one that is being made").WithDescription(AsyncAnswer.Words)
+            .WithSummary("Run a forecast now, or wait for the running one").WithDescription(AsyncAnswer.Words)
             .Produces<ForecastMade>().Produces<OperationView>(StatusCodes.Status202Accepted).ProducesProblem(StatusCodes.Status409Conflict);
     }
 
@@ -44,7 +48,7 @@ internal static class LoadEndpoints
     internal sealed record LoadMatrix(
         LoadMetric Metric, IReadOnlyList<SegmentId> Segments, IReadOnlyList<DateTimeOffset> Starts, IReadOnlyList<double> SpanSeconds, IReadOnlyList<float[]> Values);
 
-    /// <summary>When the newest forecast was made, model time.</summary>
+    /// <summary>The model time of the latest forecast.</summary>
     internal sealed record ForecastMade(DateTimeOffset? MadeAt, long MergedTurns);
 
     private static async Task<IResult> LoadAsync(
@@ -58,7 +62,7 @@ internal static class LoadEndpoints
         var seconds = check.Number("step", step, FinestStep(end - start, options.MaxColumns), 10, 86_400);
         if (seconds % (int)Resolution.TotalSeconds != 0)
         {
-            check.Add("step", $"{seconds} is no multiple of 10 s.");
+            check.Add("step", $"{seconds} is not a multiple of 10 s.");
         }
 
         if (start >= end)
@@ -67,12 +71,12 @@ internal static class LoadEndpoints
         }
         else if ((end - start).TotalSeconds / Math.Max(1, seconds) > options.MaxColumns)
         {
-            check.Add("step", $"{(end - start).TotalSeconds / Math.Max(1, seconds):0} columns are more than {options.MaxColumns}; take a longer step or a shorter time.");
+            check.Add("step", $"{(end - start).TotalSeconds / Math.Max(1, seconds):0} columns exceed the limit of {options.MaxColumns}. Use a larger step or a shorter period.");
         }
 
         if (history.SegmentCount == 0 && check.Refusal is null)
         {
-            return Refusals.Problem(StatusCodes.Status503ServiceUnavailable, "unavailable", "The shard map is not known yet: no node has answered. Try again in some seconds.");
+            return Refusals.Problem(StatusCodes.Status503ServiceUnavailable, "unavailable", "The shard map is unknown because no node has responded yet. Retry in a few seconds.");
         }
 
         var wanted = SegmentSet(segments, history.SegmentCount, check);
@@ -107,7 +111,7 @@ internal static class LoadEndpoints
             return refusal;
         }
 
-        return frame is null ? Refusals.NotFound("There is no forecast yet; POST /api/v1/forecasts makes one once there is history.")
+        return frame is null ? Refusals.NotFound("There is no forecast yet. Once there is load history, POST /api/v1/forecasts creates one.")
             : Results.Ok(segment is { } only ? Of(frame, only) : frame);
     }
 
@@ -117,16 +121,16 @@ internal static class LoadEndpoints
         if (AsyncAnswer.IsAskedFor(http))
         {
             var by = Caller.Of(http);
-            return AsyncAnswer.Of(http, operations.Begin("forecast", "A forecast by hand", by, async stop =>
+            return AsyncAnswer.Of(http, operations.Begin("forecast", "Manual forecast", by, async stop =>
             {
                 var done = await trigger.RunNowAsync(stop);
-                await audit.AddAsync(by, "forecast-run", "forecast", done ? "by hand" : "no history yet", CancellationToken.None);
-                return done ? new Outcome(null, "The forecast is made.", "/api/v1/forecasts") : new Outcome("no-history", NoHistory);
+                await audit.AddAsync(by, "forecast-run", "forecast", done ? "manual" : "no history yet", CancellationToken.None);
+                return done ? new Outcome(null, "The forecast is ready.", "/api/v1/forecasts") : new Outcome("no-history", NoHistory);
             }, () => trigger.LearntShare is var share and < 1 ? share : null));
         }
 
         var made = await trigger.RunNowAsync(cancellation);
-        await audit.AddAsync(Caller.Of(http), "forecast-run", "forecast", made ? "by hand" : "no history yet", cancellation);
+        await audit.AddAsync(Caller.Of(http), "forecast-run", "forecast", made ? "manual" : "no history yet", cancellation);
         return made
             ? Results.Ok(new ForecastMade(forecasts.Latest(LoadMetric.Cpu)?.MadeAt, trigger.MergedTurns))
             : Refusals.Problem(StatusCodes.Status409Conflict, "no-history", NoHistory);
@@ -192,7 +196,7 @@ internal static class LoadEndpoints
             if (!int.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first)
                 || !int.TryParse(ends[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last) || first > last || last >= count)
             {
-                check.Add("segments", $"\"{part}\" is no segment of 0..{count - 1} and no range of them.");
+                check.Add("segments", $"\"{part}\" is not a segment or range of segments in 0..{count - 1}.");
                 break;
             }
 

@@ -20,26 +20,26 @@ internal static class MemberEndpoints
     {
         var read = api.MapGroup("/members").WithTags("members");
         var change = api.MapGroup("/members").WithTags("members").RequireAuthorization(Roles.Operator);
-        read.MapGet("", List).WithName("ListMembers").WithSummary("Members with state, suspicion, incarnation, round trips and how far a drain or a filling is")
-            .WithDescription("Nodes that gossip knows and the member list does not are listed last: stage joining or left. " + Paging.Words).Produces<Page<MemberRow>>().ProducesValidationProblem();
-        read.MapGet("/join", (IMemberQueries queries) => queries.Join()).WithName("GetJoinHelp").WithSummary("How a node is added: whether the control plane can start one, and the command that starts one elsewhere");
+        read.MapGet("", List).WithName("ListMembers").WithSummary("List members with their state, gossip status, round-trip times and drain or fill progress")
+            .WithDescription("Nodes that are known only through gossip come last, with the stage joining or left. " + Paging.Words).Produces<Page<MemberRow>>().ProducesValidationProblem();
+        read.MapGet("/join", (IMemberQueries queries) => queries.Join()).WithName("GetJoinHelp").WithSummary("Get the command that adds a node, and whether the control plane can start one itself");
         read.MapGet("/{id}", (string id, IMemberQueries queries) => queries.Member(id) is { } member ? Results.Ok(member) : NoMember(id)).WithName("GetMember")
-            .WithSummary("One member, by its name or its id").Produces<MemberRow>().ProducesProblem(404);
+            .WithSummary("Get a member by name or id").Produces<MemberRow>().ProducesProblem(404);
         read.MapGet("/{id}/fill", (string id, IMemberQueries queries) => queries.Member(id) is { } member ? Results.Ok(queries.FillPlan(member.Id)) : NoMember(id)).WithName("GetFillPlan")
-            .WithSummary("The plan of kind \"membership\" that would give a member its share of replicas and leaders").Produces<MembershipPlan>().ProducesProblem(404);
-        change.MapPost("", AddAsync).WithName("AddMember").WithSummary("Starts one more node of a local cluster; it joins by itself")
-            .WithDescription("Where the nodes run elsewhere it is refused: GET /members/join has the command.").Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409);
-        change.MapPost("/{id}/drain", DrainAsync).WithName("DrainMember").WithSummary("Empties a member: its replicas and leaders go to others, a few groups at a time")
-            .WithDescription("An operation: the answer's Location is the member, whose progress says how far it is. DELETE ends it.").Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
-        change.MapDelete("/{id}/drain", CancelDrainAsync).WithName("CancelDrain").WithSummary("Ends a drain: what is under way goes back, what has moved stays")
+            .WithSummary("Preview the replicas and leaders that would fill a member to its fair share").Produces<MembershipPlan>().ProducesProblem(404);
+        change.MapPost("", AddAsync).WithName("AddMember").WithSummary("Start another node in a local cluster")
+            .WithDescription("The node joins automatically. Refused for remote clusters: use the command from GET /members/join.").Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409);
+        change.MapPost("/{id}/drain", DrainAsync).WithName("DrainMember").WithSummary("Drain a member: move its replicas and leaders to other nodes, a few groups at a time")
+            .WithDescription("Runs asynchronously. Poll the member at Location for progress, or send DELETE to cancel.").Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
+        change.MapDelete("/{id}/drain", CancelDrainAsync).WithName("CancelDrain").WithSummary("Cancel a drain: running changes are rolled back and completed ones remain")
             .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
-        change.MapPost("/{id}/plan", PlanAsync).WithName("PlanMember").WithSummary("Proposes the plan of kind \"membership\" that moves segments to the shards that came with a member, or from those that go with a drained one")
-            .WithDescription("It is proposed by itself when a member joins, is drained or is dead, and approved as any plan is. With replicas=true, and for a dead member, it replaces the member's replicas by ones on others.").Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
-        api.MapPost("/join-tokens", IssueAsync).WithTags("members").RequireAuthorization(Roles.Administrator).WithName("IssueJoinToken").WithSummary("Issues a token by which new nodes get the cluster key and join, with the command that starts one; the token is answered once")
-            .WithDescription("It serves any number of nodes until it expires, and cannot be taken back.").Produces<JoinTicket>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503).WithMetadata(new SecretAnswerAttribute());
-        Action("leave", "LetMemberLeave", "Lets a member go that holds nothing any more", (desk, id, by, reason, cancellation) => desk.LeaveAsync(id, by, reason, cancellation));
-        Action("remove", "RemoveMember", "Puts a dead member's replicas elsewhere now, and lets it go then", (desk, id, by, reason, cancellation) => desk.RemoveAsync(id, by, reason, cancellation));
-        Action("fill", "FillMember", "Carries out the member's plan of kind \"membership\"", (desk, id, by, reason, cancellation) => desk.FillAsync(id, by, reason, cancellation));
+        change.MapPost("/{id}/plan", PlanAsync).WithName("PlanMember").WithSummary("Propose a membership plan that moves segments to a new member's shards, or off a drained member's")
+            .WithDescription("Such a plan is proposed automatically when a member joins, is drained or is dead, and needs approval like any other. With replicas=true, or for a dead member, the plan re-creates the member's replicas on other nodes.").Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
+        api.MapPost("/join-tokens", IssueAsync).WithTags("members").RequireAuthorization(Roles.Administrator).WithName("IssueJoinToken").WithSummary("Create a join token and the command that starts a node with it")
+            .WithDescription("New nodes use the token to fetch the cluster key. It is returned only once, works for any number of nodes until it expires, and cannot be revoked.").Produces<JoinTicket>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(503).WithMetadata(new SecretAnswerAttribute());
+        Action("leave", "LetMemberLeave", "Remove a drained member from the cluster", (desk, id, by, reason, cancellation) => desk.LeaveAsync(id, by, reason, cancellation));
+        Action("remove", "RemoveMember", "Re-create a dead member's replicas on other nodes now, then remove the member", (desk, id, by, reason, cancellation) => desk.RemoveAsync(id, by, reason, cancellation));
+        Action("fill", "FillMember", "Fill a member to its fair share of replicas and leaders", (desk, id, by, reason, cancellation) => desk.FillAsync(id, by, reason, cancellation));
 
         void Action(string verb, string name, string summary, Func<IMemberDesk, NodeId, string, string, CancellationToken, Task<Outcome>> ask) => change
             .MapPost($"/{{id}}/{verb}", async (string id, ReasonBody body, HttpContext http, IMemberQueries queries, IMemberDesk desk, CancellationToken cancellation) =>
@@ -52,7 +52,7 @@ internal static class MemberEndpoints
     }
 
     /// <summary>404 that names what was looked for.</summary>
-    internal static IResult NoMember(string id) => Refusals.NotFound($"There is no member \"{id}\"; name one as GET /members does, or by its id of 16 hexadecimal digits.");
+    internal static IResult NoMember(string id) => Refusals.NotFound($"There is no member \"{id}\". Use a name from GET /members, or a node id of 16 hexadecimal digits.");
 
     private static async Task<IResult> PlanAsync(string id, bool? replicas, HttpContext http, IMemberQueries queries, IPlanBench bench, CancellationToken cancellation)
     {

@@ -18,22 +18,22 @@ internal static class MigrationEndpoints
     {
         var read = api.MapGroup("").WithTags("migrations");
         var change = api.MapGroup("").WithTags("migrations").RequireAuthorization(Roles.Operator);
-        read.MapGet("/migrations", List).WithName("ListMigrations").WithSummary("Migrations with phase, progress, rate and time left; the newest first")
-            .WithDescription("state: running, finished, failed (cancelled or rolled back) or all. plan: a plan's hash or its beginning. find: a part of the name of its segment, of one of its shards or of one of its nodes. " + Paging.Words).Produces<Page<MigrationRow>>().ProducesValidationProblem();
+        read.MapGet("/migrations", List).WithName("ListMigrations").WithSummary("List migrations with their phase, progress, rate and remaining time, newest first")
+            .WithDescription("state: running, finished, failed (cancelled or rolled back) or all. plan: a plan id or its prefix. find: part of a segment, shard or node name. " + Paging.Words).Produces<Page<MigrationRow>>().ProducesValidationProblem();
         read.MapGet("/migrations/rates", (IClusterQueries queries) => queries.MoveRates()).WithName("ListMoveRates")
-            .WithSummary("Copy rate of all moves and client latency over the last ten minutes, the oldest first");
-        read.MapGet("/migrations/{id}", Get).WithName("GetMigration").WithSummary("One migration with its log").Produces<MigrationRow>().ProducesProblem(404);
-        Action(MoveChange.Cancel, "CancelMigration", "cancel", "Cancels a migration; possible until it commits");
-        Action(MoveChange.Pause, "PauseMigration", "pause", "Pauses copying; possible in every phase before the cut-over, clients notice nothing");
-        Action(MoveChange.Resume, "ResumeMigration", "resume", "Resumes a paused migration");
-        Action(MoveChange.Rollback, "RollBackMigration", "rollback", "Gives the segment back to its former owner, with the writes made since; possible while that keeps its copy. The answer names the migration that does it");
-        Action(MoveChange.Finish, "FinishMigration", "finish", "Ends retention now: the former owner drops its copy");
-        read.MapGet("/limits", Limits).WithName("GetLimits").WithSummary("The limits of all migrations, as the meta group holds them").WithDescription("The answer carries an ETag.").Produces<MigrationLimits>();
-        change.MapPatch("/limits", SetLimitsAsync).WithName("SetLimits").WithSummary("Changes some of the limits; what is left out stays")
-            .WithDescription("If-Match with the ETag refuses it with 412 when the limits have changed since they were looked at.").Produces<MigrationLimits>().ProducesValidationProblem().ProducesProblem(503);
-        read.MapGet("/halt", (IClusterQueries queries) => Now(queries.Summary())).WithName("GetHalt").WithSummary("Whether all migrations are halted, and by whom");
-        change.MapPost("/halt", HaltAsync).WithName("Halt").WithSummary("Halts all migrations where they stand, in the whole cluster").Produces<HaltState>().ProducesValidationProblem().ProducesProblem(503);
-        change.MapDelete("/halt", ResumeAsync).WithName("Resume").WithSummary("Resumes; exactly the former settings are in force again").Produces<HaltState>().ProducesProblem(503);
+            .WithSummary("Get the total copy rate and client latency of the last ten minutes, oldest first");
+        read.MapGet("/migrations/{id}", Get).WithName("GetMigration").WithSummary("Get a migration with its log").Produces<MigrationRow>().ProducesProblem(404);
+        Action(MoveChange.Cancel, "CancelMigration", "cancel", "Cancel a migration that has not committed");
+        Action(MoveChange.Pause, "PauseMigration", "pause", "Pause a migration before its cut-over, without affecting clients");
+        Action(MoveChange.Resume, "ResumeMigration", "resume", "Resume a paused migration");
+        Action(MoveChange.Rollback, "RollBackMigration", "rollback", "Roll back a migration within its rollback window, keeping all writes; returns the id of the reverse migration");
+        Action(MoveChange.Finish, "FinishMigration", "finish", "End the rollback window now and delete the source's copy");
+        read.MapGet("/limits", Limits).WithName("GetLimits").WithSummary("Get the cluster-wide migration limits").WithDescription("The response has an ETag.").Produces<MigrationLimits>();
+        change.MapPatch("/limits", SetLimitsAsync).WithName("SetLimits").WithSummary("Update migration limits; omitted fields are unchanged")
+            .WithDescription("With If-Match, the request fails with 412 if the limits have changed.").Produces<MigrationLimits>().ProducesValidationProblem().ProducesProblem(503);
+        read.MapGet("/halt", (IClusterQueries queries) => Now(queries.Summary())).WithName("GetHalt").WithSummary("Get whether rebalancing is paused, and by whom");
+        change.MapPost("/halt", HaltAsync).WithName("Halt").WithSummary("Pause rebalancing: hold all migrations in the cluster").Produces<HaltState>().ProducesValidationProblem().ProducesProblem(503);
+        change.MapDelete("/halt", ResumeAsync).WithName("Resume").WithSummary("Resume rebalancing with the previous settings").Produces<HaltState>().ProducesProblem(503);
 
         void Action(MoveChange what, string name, string verb, string summary) => change
             .MapPost($"/migrations/{{id}}/{verb}", (string id, ReasonBody body, HttpContext http, IClusterQueries queries, IRolloutDesk desk, CancellationToken cancellation) =>
@@ -41,7 +41,7 @@ internal static class MigrationEndpoints
             .WithName(name).WithSummary(summary).Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
     }
 
-    /// <summary>The halt.</summary>
+    /// <summary>Whether rebalancing is paused, and by whom.</summary>
     internal sealed record HaltState(bool Halted, string By);
 
     private static string TagOf(MigrationLimits limits) => EntityTag.Of("limits", limits);
@@ -60,7 +60,7 @@ internal static class MigrationEndpoints
         var paging = Paging.Read(check, "migrations", limit, cursor, offset, options.PageRows, options.MaxPageRows);
         if (state is not (null or "" or "all" or "running" or "finished" or "failed"))
         {
-            check.Add("state", $"\"{state}\" is none of running, finished, failed, all.");
+            check.Add("state", $"\"{state}\" is not one of running, finished, failed, all.");
         }
 
         var names = queries.Nodes().ToDictionary(n => n.Id, n => n.Name);
@@ -80,7 +80,7 @@ internal static class MigrationEndpoints
     {
         if (!ulong.TryParse(id, out var number))
         {
-            return Refusals.Invalid("id", $"\"{id}\" is no migration; use its number.");
+            return Refusals.Invalid("id", $"\"{id}\" is not a migration number.");
         }
 
         return queries.Migrations().FirstOrDefault(m => m.Status.Id == number) is { } row ? Results.Ok(row) : NoMigration(number);
@@ -93,7 +93,7 @@ internal static class MigrationEndpoints
         var reason = check.Text("reason", body.Reason, 1, MaxReason);
         if (!ulong.TryParse(id, out var number))
         {
-            check.Add("id", $"\"{id}\" is no migration; use its number.");
+            check.Add("id", $"\"{id}\" is not a migration number.");
         }
 
         return check.Refusal is { } refusal ? refusal
@@ -141,7 +141,7 @@ internal static class MigrationEndpoints
         return outcome.Done ? Results.Ok(new HaltState(false, "")) : Refusals.Of(outcome);
     }
 
-    private static IResult NoMigration(ulong id) => Refusals.NotFound($"There is no migration {id}; the cluster keeps ended ones for a while only.");
+    private static IResult NoMigration(ulong id) => Refusals.NotFound($"There is no migration {id}. Finished migrations are retained for a limited time.");
 
     private static IResult Answer(Outcome outcome) => outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
 }

@@ -16,13 +16,13 @@ internal static class OperationEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var operations = api.MapGroup("/operations").WithTags("operations");
-        operations.MapGet("", List).WithName("ListOperations").WithSummary("What takes long, and how far it is; the newest first").WithDescription(Paging.Words)
+        operations.MapGet("", List).WithName("ListOperations").WithSummary("List long-running operations with their progress, newest first").WithDescription(Paging.Words)
             .Produces<Page<OperationView>>().ProducesValidationProblem();
         operations.MapGet("/{id}", (string id, OperationDesk desk) => desk.Find(id) is { } found ? Results.Ok(found) : Missing(id)).WithName("GetOperation")
-            .WithSummary("One operation: state, progress, and the path of its result when it is there").Produces<OperationView>().ProducesProblem(404);
+            .WithSummary("Get an operation's state, progress and result path").Produces<OperationView>().ProducesProblem(404);
         var change = operations.MapGroup("").RequireAuthorization(Roles.Operator);
-        change.MapDelete("/{id}", CancelAsync).WithName("DeleteOperation").WithSummary("Cancels an operation that waits or runs").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
-        change.MapPost("/{id}/cancel", CancelAsync).WithName("CancelOperation").WithSummary("Cancels an operation that waits or runs, for callers that have no DELETE").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
+        change.MapDelete("/{id}", CancelAsync).WithName("DeleteOperation").WithSummary("Cancel a queued or running operation").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
+        change.MapPost("/{id}/cancel", CancelAsync).WithName("CancelOperation").WithSummary("Cancel a queued or running operation (for clients that cannot send DELETE)").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
     private static IResult List(string? kind, int? limit, string? cursor, HttpContext http, OperationDesk desk, ApiOptions options)
@@ -31,7 +31,7 @@ internal static class OperationEndpoints
         var paging = Paging.Read(check, Name, limit, cursor, null, options.PageRows, options.MaxPageRows);
         if (!string.IsNullOrEmpty(kind) && !Kinds.Contains(kind))
         {
-            check.Add("kind", $"\"{kind}\" is none of {string.Join(", ", Kinds)}.");
+            check.Add("kind", $"\"{kind}\" is not one of {string.Join(", ", Kinds)}.");
         }
 
         return check.Refusal ?? Results.Ok(paging.Of(Name, desk.List().Where(o => string.IsNullOrEmpty(kind) || o.Kind == kind), o => o.At.UtcTicks, o => o.Id, http));
@@ -43,5 +43,5 @@ internal static class OperationEndpoints
         return outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
     }
 
-    private static IResult Missing(string id) => Refusals.NotFound($"There is no operation {id}; ended ones are forgotten after a while.");
+    private static IResult Missing(string id) => Refusals.NotFound($"There is no operation {id}. Finished operations are retained for a limited time.");
 }

@@ -9,34 +9,34 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class PatternEndpoints
 {
     private const int MaxLimit = 10_000;
-    private const string Words = $"segment: only what concerns it. limit: 100 where left out, 10000 at most. {Paging.Words} The order is by weight, so that a row can move between two pages.";
+    private const string Words = $"segment: filter by segment. limit: default 100, at most 10000. {Paging.Words} Rows are sorted by weight, so a row can move between pages.";
 
     /// <summary>Maps GET patterns and what is below it.</summary>
     public static void Map(RouteGroupBuilder api)
     {
         var patterns = api.MapGroup("/patterns").WithTags("patterns");
-        patterns.MapGet("", (IPatternQueries queries) => queries.Summary()).WithName("GetPatterns").WithSummary("What is known of access patterns: how much was seen, what was found");
+        patterns.MapGet("", (IPatternQueries queries) => queries.Summary()).WithName("GetPatterns").WithSummary("Get a summary of the sampled requests and detected access patterns");
         patterns.MapGet("/clumps", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) =>
                 Paged(segment, offset, limit, cursor, http, history, s => queries.ClumpViews().Where(c => s is not { } one || c.Segments.Any(m => m.Value == one)).ToList()))
-            .WithName("ListClumps").WithSummary("Groups of segments that are used together, heaviest first").WithDescription(Words).Produces<Page<ClumpView>>().ProducesValidationProblem();
+            .WithName("ListClumps").WithSummary("List co-access groups, heaviest first").WithDescription(Words).Produces<Page<ClumpView>>().ProducesValidationProblem();
         patterns.MapGet("/chains", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, offset, limit, cursor, http, history, queries.ChainViews))
-            .WithName("ListChains").WithSummary("Segments that are used one after the other, two to four, most frequent first").WithDescription(Words).Produces<Page<ChainView>>().ProducesValidationProblem();
+            .WithName("ListChains").WithSummary("List sequences of two to four segments that are accessed in order, most frequent first").WithDescription(Words).Produces<Page<ChainView>>().ProducesValidationProblem();
         patterns.MapGet("/links", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history) => Paged(segment, offset, limit, cursor, http, history, queries.LinkViews))
-            .WithName("ListLinks").WithSummary("Pairs of segments that are used together more often than by chance, heaviest first").WithDescription(Words).Produces<Page<LinkView>>().ProducesValidationProblem();
-        patterns.MapGet("/seasons", SeasonsAsync).WithName("GetSeasons").WithSummary("How the request rate depends on the hour of the day and on the day of the week, over the last four weeks")
-            .WithDescription("zone: IANA name of the zone of the hours; UTC where left out.").Produces<SeasonView>().ProducesValidationProblem();
-        patterns.MapGet("/transitions", Transitions).WithName("ListTransitions").WithSummary("What comes after a segment on the same connection, most frequent first")
-            .WithDescription($"segment: needed. limit: 100 where left out, 10000 at most. {Paging.Words}").Produces<Page<TransitionView>>().ProducesValidationProblem();
+            .WithName("ListLinks").WithSummary("List pairs of segments that are accessed together more often than by chance, heaviest first").WithDescription(Words).Produces<Page<LinkView>>().ProducesValidationProblem();
+        patterns.MapGet("/seasons", SeasonsAsync).WithName("GetSeasons").WithSummary("Get the request rate by hour of day and day of week, over the last four weeks")
+            .WithDescription("zone: an IANA time zone, default UTC.").Produces<SeasonView>().ProducesValidationProblem();
+        patterns.MapGet("/transitions", Transitions).WithName("ListTransitions").WithSummary("List the segments accessed next on the same connection, most frequent first")
+            .WithDescription($"segment: required. limit: default 100, at most 10000. {Paging.Words}").Produces<Page<TransitionView>>().ProducesValidationProblem();
         patterns.MapGet("/hot-keys", (int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IClusterQueries cluster, IHistoryReader history) =>
                 Paged(segment, offset, limit, cursor, http, history, s => queries.HotKeys(s, MaxLimit), cluster.Summary().HotKeysUnknown))
-            .WithName("ListHotKeys").WithSummary("Keys that are used most, with the error bound of their counts")
-            .WithDescription($"Keys that a server measured come first; they name their node and have no counts. \"unknown\" says why no server does. {Words}").Produces<Page<HotKeyView>>().ProducesValidationProblem();
+            .WithName("ListHotKeys").WithSummary("List hot keys with the error bounds of their counts")
+            .WithDescription($"Keys measured by a server come first, with their node and without counts. \"unknown\" says why no server reports any. {Words}").Produces<Page<HotKeyView>>().ProducesValidationProblem();
     }
 
-    /// <summary>Seasons of the request rate.</summary>
-    /// <param name="Zone">Zone of the hours.</param>
+    /// <summary>Daily and weekly seasonality of the request rate.</summary>
+    /// <param name="Zone">The time zone.</param>
     /// <param name="Days">Days that were measured.</param>
-    /// <param name="HourOfWeek">Mean requests a second, 168 values from Monday 00:00; null where nothing was measured.</param>
+    /// <param name="HourOfWeek">Mean requests per second, 168 values from Monday 00:00; null without data.</param>
     /// <param name="Daily">Share of the variance that the hour of the day explains, 0..1; null with less than two days.</param>
     /// <param name="Weekly">Share that the day of the week explains beyond that; null with less than two weeks.</param>
     internal sealed record SeasonView(string Zone, double Days, IReadOnlyList<double> HourOfWeek, double Daily, double Weekly);
@@ -57,7 +57,7 @@ internal static class PatternEndpoints
         var check = new RequestCheck();
         if (segment is null)
         {
-            check.Add("segment", "It is needed.");
+            check.Add("segment", "A value is required.");
         }
 
         return check.Refusal ?? Paged(segment, offset, limit, cursor, http, history, s => queries.Transitions(s!.Value));

@@ -12,35 +12,35 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class PlanEndpoints
 {
     private const int MaxReason = 1000;
-    private const string MatchNote = "If-Match with the ETag of the plan refuses the decision with 412 when the plan has changed since it was looked at.";
+    private const string MatchNote = "With If-Match, the request fails with 412 if the plan has changed.";
 
     /// <summary>Maps GET and POST plans, GET plans/{id}, and the decisions on one.</summary>
     public static void Map(RouteGroupBuilder api)
     {
         var plans = api.MapGroup("/plans").WithTags("plans");
-        plans.MapGet("", ListAsync).WithName("ListPlans").WithSummary("Plans, the newest first")
-            .WithDescription("state: one of the states (proposed, approved, scheduled, running, done, rejected, stale, expired, halted, failed, nothingToDo), or waiting, going, past. " + Paging.Words)
+        plans.MapGet("", ListAsync).WithName("ListPlans").WithSummary("List plans, newest first")
+            .WithDescription("state: a single state (proposed, approved, scheduled, running, done, rejected, stale, expired, halted, failed, nothingToDo) or a group of states (waiting, going, past). " + Paging.Words)
             .Produces<Page<PlanSummary>>().ProducesValidationProblem();
-        plans.MapGet("/{id}", GetAsync).WithName("GetPlan").WithSummary("A whole plan: moves with reasons, refusals, effects, its life so far")
-            .WithDescription("id: the hash, or an unambiguous beginning of at least four digits. The answer carries an ETag.").Produces<PlanDetail>().ProducesProblem(404);
-        plans.MapGet("/{id}/slots", SlotsAsync).WithName("GetPlanSlots").WithSummary("A plan's moves as slots with source and target, to carry out with other tools")
-            .WithDescription("Source and target are the shards' present primaries. format=csv returns the same rows as CSV.").Produces<IReadOnlyList<PlanSlotRow>>().ProducesProblem(404);
-        plans.MapGet("/{id}/courses", CoursesAsync).WithName("GetPlanCourses").WithSummary("What the coming hours are like without a move, with moves made only once a limit is passed, and with this plan")
-            .WithDescription("courses is null while that is worked out, which the first call begins: ask again after some seconds. It stays null while there is no forecast.").Produces<CoursesAnswer>().ProducesProblem(404).ProducesProblem(409);
+        plans.MapGet("/{id}", GetAsync).WithName("GetPlan").WithSummary("Get a plan with its moves, reasons, rejected moves, effects and history")
+            .WithDescription("id: the plan id, or a unique prefix of at least four characters. The response has an ETag.").Produces<PlanDetail>().ProducesProblem(404);
+        plans.MapGet("/{id}/slots", SlotsAsync).WithName("GetPlanSlots").WithSummary("List a plan's moves as slots with source and target, for use with other tools")
+            .WithDescription("Source and target are the shards' current primaries. format=csv returns the same rows as CSV.").Produces<IReadOnlyList<PlanSlotRow>>().ProducesProblem(404);
+        plans.MapGet("/{id}/courses", CoursesAsync).WithName("GetPlanCourses").WithSummary("Get load projections with no moves, with reactive moves and with this plan")
+            .WithDescription("The first request starts the simulation, and courses is null until it finishes: retry after a few seconds. Without a forecast, courses stays null.").Produces<CoursesAnswer>().ProducesProblem(404).ProducesProblem(409);
         var change = plans.MapGroup("").RequireAuthorization(Roles.Operator);
-        change.MapPost("", MakeAsync).WithName("MakePlan").WithSummary("Makes a plan now; the answer's id names it, or the entry that says why there is nothing to do")
+        change.MapPost("", MakeAsync).WithName("MakePlan").WithSummary("Run the planner now; returns the id of the plan, or of the entry that explains why none is needed")
             .WithDescription(AsyncAnswer.Words).Produces<Outcome>(StatusCodes.Status201Created).Produces<OperationView>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(503);
-        Decision(change.MapPost("/{id}/approve", ApproveAsync), "ApprovePlan", "Approves this plan; it starts at once, or at startAt");
-        Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approves this plan for a later moment");
-        Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Takes a scheduled plan off the schedule; it is proposed again");
-        Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Rejects this plan and says why");
-        Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stops a running plan: what has not begun does not begin, what is under way goes back, what is done stays");
-        change.MapPost("/{id}/edit", EditAsync).WithName("EditPlan").WithSummary("Makes a new plan without some of the moves, simulated at once; it takes this one's place")
+        Decision(change.MapPost("/{id}/approve", ApproveAsync), "ApprovePlan", "Approve a plan to start immediately or at startAt");
+        Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approve a plan to start later");
+        Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Unschedule a plan and return it to the proposed state");
+        Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Reject a plan with a reason");
+        Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, running ones are rolled back and completed ones remain");
+        change.MapPost("/{id}/edit", EditAsync).WithName("EditPlan").WithSummary("Replace a plan with a re-simulated copy that omits some moves")
             .WithDescription(MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412).ProducesProblem(503);
-        change.MapPost("/{id}/refresh", RefreshAsync).WithName("RefreshPlan").WithSummary("Makes a new plan for the same segments from what is known now")
+        change.MapPost("/{id}/refresh", RefreshAsync).WithName("RefreshPlan").WithSummary("Recompute a plan for the same segments from current data")
             .WithDescription(MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
-        change.MapPost("/{id}/undo", UndoAsync).WithName("UndoPlan").WithSummary("Proposes a plan that takes back what an ended plan has moved")
-            .WithDescription("Only segments that still are where it moved them. It is approved as any plan is. " + MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
+        change.MapPost("/{id}/undo", UndoAsync).WithName("UndoPlan").WithSummary("Propose a plan that reverts a finished plan")
+            .WithDescription("Covers only the segments that are still on the plan's targets. The new plan needs approval like any other. " + MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409);
     }
 
     private static void Decision(RouteHandlerBuilder route, string name, string summary) => route.WithName(name).WithSummary(summary).WithDescription(MatchNote)
@@ -80,16 +80,16 @@ internal static class PlanEndpoints
 
     private static async Task<IResult> GetAsync(string id, HttpContext http, IPlanDesk desk, CancellationToken cancellation)
     {
-        return await desk.FindAsync(id, cancellation) is { } plan ? EntityTag.Answer(http, plan.Etag, plan) : Refusals.NotFound($"There is no plan {id}, or more than one begins so.");
+        return await desk.FindAsync(id, cancellation) is { } plan ? EntityTag.Answer(http, plan.Etag, plan) : Refusals.NotFound($"There is no plan {id}, or the prefix is ambiguous.");
     }
 
     private static async Task<IResult> SlotsAsync(string id, IPlanDesk desk, IClusterQueries queries, CancellationToken cancellation) =>
-        await desk.FindAsync(id, cancellation) is { } plan ? Results.Ok(PlanSlotRow.Of(plan, queries.Nodes())) : Refusals.NotFound($"There is no plan {id}, or more than one begins so.");
+        await desk.FindAsync(id, cancellation) is { } plan ? Results.Ok(PlanSlotRow.Of(plan, queries.Nodes())) : Refusals.NotFound($"There is no plan {id}, or the prefix is ambiguous.");
 
     private static async Task<IResult> CoursesAsync(string id, IPlanDesk desk, ICourseDesk courses, CancellationToken cancellation)
     {
-        return await desk.FindAsync(id, cancellation) is not { } plan ? Refusals.NotFound($"There is no plan {id}, or more than one begins so.")
-            : !plan.Summary.IsAhead ? Refusals.Of(new Outcome("conflict", $"Plan {id} is {plan.Summary.State}: only a plan for load that has not begun can be held against the coming hours."))
+        return await desk.FindAsync(id, cancellation) is not { } plan ? Refusals.NotFound($"There is no plan {id}, or the prefix is ambiguous.")
+            : !plan.Summary.IsAhead ? Refusals.Of(new Outcome("conflict", $"Plan {id} is {plan.Summary.State}. Projections are available only for load plans that have not started."))
             : Results.Ok(new CoursesAnswer(courses.Of(plan)));
     }
 
@@ -98,23 +98,23 @@ internal static class PlanEndpoints
         var wrong = body?.Segments?.Where(s => s is < 0 or >= Slot.Count).ToList() ?? [];
         if (wrong.Count > 0)
         {
-            return Refusals.Invalid("segments", $"{wrong[0]} is no segment.");
+            return Refusals.Invalid("segments", $"Segment {wrong[0]} does not exist.");
         }
 
         if (body?.Segments is { Count: 0 or > Slot.Count })
         {
-            return Refusals.Invalid("segments", "Name at least one segment, or leave it out for all.");
+            return Refusals.Invalid("segments", "List at least one segment, or omit the field to plan for all.");
         }
 
         if (body?.Together == true && body.Segments?.Distinct().Count() is not > 1)
         {
-            return Refusals.Invalid("segments", "Two at least can be brought together.");
+            return Refusals.Invalid("segments", "At least two segments are needed to bring them together.");
         }
 
         var (by, only) = (Caller.ActorOf(http), body?.Segments?.Distinct().Select(s => new SegmentId((ushort)s)).ToList());
         if (AsyncAnswer.IsAskedFor(http))
         {
-            return AsyncAnswer.Of(http, operations.Begin("plan", only is null ? "A plan" : $"A plan for {only.Count} segments", by.Name, async stop =>
+            return AsyncAnswer.Of(http, operations.Begin("plan", only is null ? "Planning" : $"Planning for {only.Count} segments", by.Name, async stop =>
             {
                 var made = await PlanAsync(stop);
                 return made.Done ? made with { Id = $"/api/v1/plans/{made.Id}" } : made;
@@ -143,11 +143,11 @@ internal static class PlanEndpoints
         var when = check.Word("when", body.When, PlanTiming.At);
         if (when == PlanTiming.At && body.StartAt is null)
         {
-            check.Add("startAt", "A moment in model time is needed.");
+            check.Add("startAt", "A start time, in model time, is required.");
         }
         else if (when != PlanTiming.At && body.StartAt is { } given)
         {
-            check.Add("startAt", $"{given:O} does not go with \"when\":\"{body.When}\", which gives the start itself; leave one of them out.");
+            check.Add("startAt", $"{given:O} cannot be combined with \"when\":\"{body.When}\", which sets the start time itself.");
         }
 
         NotPast(check, when == PlanTiming.At ? body.StartAt : null, queries);
@@ -158,7 +158,7 @@ internal static class PlanEndpoints
     {
         if (startAt is { } at && queries.Summary().Now is var now && at <= now)
         {
-            check.Add("startAt", $"{at:O} is not after now ({now:O}, model time); approve the plan without it to start it at once.");
+            check.Add("startAt", $"{at:O} is not in the future (model time is {now:O}). Omit it to start the plan immediately.");
         }
     }
 
@@ -187,7 +187,7 @@ internal static class PlanEndpoints
     /// <summary>412 where the plan is no longer what If-Match quotes; null where it is, where nothing is quoted, and where there is no such plan.</summary>
     private static async Task<IResult?> ChangedAsync(string id, string? ifMatch, IPlanDesk desk, CancellationToken cancellation) =>
         EntityTag.Quoted(ifMatch) is { } seen && await desk.FindAsync(id, cancellation) is { } plan && !EntityTag.Names(seen, plan.Etag)
-            ? Refusals.Of(new Outcome("changed", $"Plan {plan.Summary.Id[..4]} has changed since it was looked at ({plan.Summary.State}). Look at it again."))
+            ? Refusals.Of(new Outcome("changed", $"Plan {plan.Summary.Id[..4]} has changed since you loaded it, and is now {plan.Summary.State}. Review it again."))
             : null;
 
     private static async Task<IResult> RejectAsync(

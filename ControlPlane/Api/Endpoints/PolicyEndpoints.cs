@@ -13,13 +13,13 @@ internal static class PolicyEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var policies = api.MapGroup("/policies").WithTags("policies");
-        policies.MapGet("", List).WithName("ListPolicies").WithSummary("All policies, by name").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<AutoApplyPolicy>>();
-        policies.MapGet("/{name}", Get).WithName("GetPolicy").WithSummary("One policy").WithDescription(SettingsChange.TagNote).Produces<AutoApplyPolicy>().ProducesProblem(404);
-        policies.MapPut("/{name}", PutAsync).RequireAuthorization(Roles.Administrator).WithName("SavePolicy").WithSummary("Adds or replaces a policy")
+        policies.MapGet("", List).WithName("ListPolicies").WithSummary("List policies by name").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<AutoApplyPolicy>>();
+        policies.MapGet("/{name}", Get).WithName("GetPolicy").WithSummary("Get a policy").WithDescription(SettingsChange.TagNote).Produces<AutoApplyPolicy>().ProducesProblem(404);
+        policies.MapPut("/{name}", PutAsync).RequireAuthorization(Roles.Administrator).WithName("SavePolicy").WithSummary("Create or replace a policy")
             .WithDescription(SettingsChange.MatchNote).Produces<AutoApplyPolicy>().ProducesValidationProblem().ProducesProblem(409);
-        policies.MapDelete("/{name}", DeleteAsync).RequireAuthorization(Roles.Administrator).WithName("RemovePolicy").WithSummary("Removes a policy")
+        policies.MapDelete("/{name}", DeleteAsync).RequireAuthorization(Roles.Administrator).WithName("RemovePolicy").WithSummary("Delete a policy")
             .WithDescription(SettingsChange.MatchNote).Produces<Outcome>().ProducesProblem(404);
-        policies.MapGet("/{name}/dry-run", DryRunAsync).WithName("DryRunPolicy").WithSummary("How a policy would have decided on the plans of the last days")
+        policies.MapGet("/{name}/dry-run", DryRunAsync).WithName("DryRunPolicy").WithSummary("Dry-run a policy against recent plans")
             .Produces<PolicyDryRun>().ProducesValidationProblem().ProducesProblem(404);
     }
 
@@ -73,7 +73,7 @@ internal static class PolicyEndpoints
     {
         if (isMissing)
         {
-            check.Add(field, "It is needed.");
+            check.Add(field, "A value is required.");
         }
     }
 }

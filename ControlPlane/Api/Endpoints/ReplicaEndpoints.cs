@@ -19,18 +19,18 @@ internal static class ReplicaEndpoints
     {
         var read = api.MapGroup("").WithTags("replicas");
         var change = api.MapGroup("").WithTags("replicas").RequireAuthorization(Roles.Operator);
-        read.MapGet("/shards/{id}/replicas", ListOf).WithName("ListReplicasOfShard").WithSummary("The replicas of a shard with role and lag; \"meta\" for the meta group")
+        read.MapGet("/shards/{id}/replicas", ListOf).WithName("ListReplicasOfShard").WithSummary("List a shard's replicas with their role and lag; use \"meta\" for the meta group")
             .Produces<IReadOnlyList<ReplicaRow>>().ProducesValidationProblem().ProducesProblem(404);
-        change.MapPost("/shards/{id}/replicas", ReplaceAsync).WithName("ChangeReplicasOfShard").WithSummary("Adds, removes or replaces a replica of a shard")
-            .WithDescription("from and to: it goes from one to the other; to alone: it is added; from alone: it is removed. The answer's Location is the change: ask it until its phase is Done. Safe to repeat.")
+        change.MapPost("/shards/{id}/replicas", ReplaceAsync).WithName("ChangeReplicasOfShard").WithSummary("Add, remove or replace a replica of a shard")
+            .WithDescription("With from and to, the replica moves. With only to, one is added; with only from, one is removed. Poll the change at Location until its phase is Done. Idempotent.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
-        change.MapPost("/shards/{id}/leader", LeadAsync).WithName("TransferLeadership").WithSummary("Lets another replica of a shard lead it")
-            .WithDescription("Nothing is copied; leadership follows when that replica has caught up, which is a matter of a second. Safe to repeat.")
+        change.MapPost("/shards/{id}/leader", LeadAsync).WithName("TransferLeadership").WithSummary("Transfer a shard's leadership to another replica")
+            .WithDescription("No data is copied. The transfer completes when the replica has caught up, usually within a second. Idempotent.")
             .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
-        read.MapGet("/replicas", List).WithName("ListReplicaChanges").WithSummary("Changes of replicas with phase, progress and what they wait for; the newest first")
-            .WithDescription("state: running, ended or all. node: only those that concern this member. " + Paging.Words).Produces<Page<ReplicaChangeRow>>().ProducesValidationProblem();
-        read.MapGet("/replicas/{id}", Get).WithName("GetReplicaChange").WithSummary("One change of replicas with its log").Produces<ReplicaChangeRow>().ProducesValidationProblem().ProducesProblem(404);
-        change.MapPost("/replicas/{id}/cancel", CancelAsync).WithName("CancelReplicaChange").WithSummary("Takes a change of replicas back: the group comes to the replicas of before")
+        read.MapGet("/replicas", List).WithName("ListReplicaChanges").WithSummary("List replica changes with their phase, progress and what they are waiting for, newest first")
+            .WithDescription("state: running, ended or all. node: filter by member. " + Paging.Words).Produces<Page<ReplicaChangeRow>>().ProducesValidationProblem();
+        read.MapGet("/replicas/{id}", Get).WithName("GetReplicaChange").WithSummary("Get a replica change with its log").Produces<ReplicaChangeRow>().ProducesValidationProblem().ProducesProblem(404);
+        change.MapPost("/replicas/{id}/cancel", CancelAsync).WithName("CancelReplicaChange").WithSummary("Cancel a replica change and restore the previous replicas")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
     }
 
@@ -51,11 +51,11 @@ internal static class ReplicaEndpoints
 
         if (from.IsNone && to.IsNone && check.Refusal is null)
         {
-            check.Add("to", "Neither from nor to names a member: name one of them at least.");
+            check.Add("to", "At least one of from and to is required.");
         }
         else if (from == to && !from.IsNone)
         {
-            check.Add("to", $"\"{body.To}\" is asked to take its own place: name two different members.");
+            check.Add("to", $"from and to are both \"{body.To}\". Specify two different members.");
         }
 
         if (check.Refusal is { } refusal)
@@ -79,12 +79,12 @@ internal static class ReplicaEndpoints
         var to = Node("to", body.To, check, queries);
         if (to.IsNone && check.Refusal is null)
         {
-            check.Add("to", "Name the member that is to lead.");
+            check.Add("to", "Specify the new leader.");
         }
 
         if (!ShardId.TryParse(id, out var shard))
         {
-            return Refusals.Invalid("id", $"\"{id}\" is no shard like s-07.");
+            return Refusals.Invalid("id", $"\"{id}\" is not a shard. Use a form like s-07.");
         }
 
         if (check.Refusal is { } refusal)
@@ -107,7 +107,7 @@ internal static class ReplicaEndpoints
         var paging = Paging.Read(check, "replicas", limit, cursor, offset, options.PageRows, options.MaxPageRows);
         if (state is not (null or "" or "all" or "running" or "ended"))
         {
-            check.Add("state", $"\"{state}\" is none of running, ended, all.");
+            check.Add("state", $"\"{state}\" is not one of running, ended, all.");
         }
 
         var only = Node("node", node, check, queries);
@@ -132,7 +132,7 @@ internal static class ReplicaEndpoints
         var reason = check.Text("reason", body.Reason, 1, MaxReason);
         if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            check.Add("id", $"\"{id}\" is no change of replicas; use its number.");
+            check.Add("id", $"\"{id}\" is not a replica change number.");
         }
 
         if (check.Refusal is { } refusal)
@@ -163,13 +163,13 @@ internal static class ReplicaEndpoints
             return member.Id;
         }
 
-        check.Add(field, $"\"{text}\" is no member; name one as GET /members does.");
+        check.Add(field, $"\"{text}\" is not a member. Use a name from GET /members.");
         return default;
     }
 
     private static IResult NoGroup(string id) => Refusals.Invalid("id", $"\"{id}\" is neither a shard like s-07 nor \"meta\".");
 
-    private static IResult NoNumber(string id) => Refusals.Invalid("id", $"\"{id}\" is no change of replicas; use its number.");
+    private static IResult NoNumber(string id) => Refusals.Invalid("id", $"\"{id}\" is not a replica change number.");
 
-    private static IResult NoChange(ulong id) => Refusals.NotFound($"There is no change {id} of replicas; the cluster keeps ended ones for a while only.");
+    private static IResult NoChange(ulong id) => Refusals.NotFound($"There is no replica change {id}. Finished changes are retained for a limited time.");
 }

@@ -6,10 +6,10 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class SettingsChange
 {
     /// <summary>What the documents say of the ETag of a part.</summary>
-    public const string TagNote = "The ETag is that of the settings, which it is a part of.";
+    public const string TagNote = "The ETag is that of the whole settings document.";
 
     /// <summary>What the documents say of a change.</summary>
-    public const string MatchNote = "If-Match with the ETag refuses it with 412 when another version of the settings came meanwhile.";
+    public const string MatchNote = "With If-Match, the request fails with 412 if the settings have changed.";
 
     /// <summary>How often somebody else may be quicker before the caller is told so.</summary>
     private const int MostTries = 32;

@@ -17,17 +17,17 @@ internal static class SettingsEndpoints
     {
         var settings = api.MapGroup("/settings").WithTags("settings");
         var change = settings.MapGroup("").RequireAuthorization(Roles.Administrator);
-        settings.MapGet("", Get).WithName("GetSettings").WithSummary("The settings in force, with the range, the default and the effect of each")
-            .WithDescription("Windows and policies are part of them. The answer carries an ETag.").Produces<SettingsView>();
+        settings.MapGet("", Get).WithName("GetSettings").WithSummary("Get the current settings with their ranges, defaults and descriptions")
+            .WithDescription("Includes windows and policies. The response has an ETag.").Produces<SettingsView>();
         settings.MapGet("/versions", async (int? limit, string? cursor, HttpContext http, ISettingsDesk desk, CancellationToken cancellation) =>
                 Paging.Rows("versions", await desk.VersionsAsync(cancellation), v => v.Version, _ => "", limit, cursor, http)).WithName("ListSettingsVersions")
-            .WithSummary("All versions with what each changed, the newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<SettingsVersion>>().ProducesValidationProblem();
-        settings.MapPost("/preview", PreviewAsync).WithName("PreviewSettings").WithSummary("What these settings would change, and what would follow; changes nothing")
+            .WithSummary("List settings versions with their changes, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<SettingsVersion>>().ProducesValidationProblem();
+        settings.MapPost("/preview", PreviewAsync).WithName("PreviewSettings").WithSummary("Preview the changes and effects of new settings without saving them")
             .Produces<SettingsPreview>().ProducesValidationProblem();
-        change.MapPut("", PutAsync).WithName("SaveSettings").WithSummary("Puts settings in force as a new version; what is left out stays")
-            .WithDescription("If-Match with the ETag refuses the change with 412 when another version came meanwhile.")
+        change.MapPut("", PutAsync).WithName("SaveSettings").WithSummary("Save settings as a new version; omitted fields are unchanged")
+            .WithDescription("With If-Match, the request fails with 412 if the settings have changed.")
             .Produces<SettingsView>().ProducesValidationProblem().ProducesProblem(412);
-        change.MapPost("/versions/{version:long}/undo", UndoAsync).WithName("UndoSettings").WithSummary("Takes the change of one version back, as a new version")
+        change.MapPost("/versions/{version:long}/undo", UndoAsync).WithName("UndoSettings").WithSummary("Undo the changes of one settings version, as a new version")
             .Produces<SettingsView>().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412);
     }
 

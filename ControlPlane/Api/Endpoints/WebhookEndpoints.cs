@@ -12,29 +12,31 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class WebhookEndpoints
 {
     private const string List = "deliveries";
-    private const string Words = "events: plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost, cluster-status. form: json (where left out) or slack ({\"text\": …}). "
-        + "Each delivery carries X-ShardConsole-Signature: t=<Unix seconds>,v1=<HMAC-SHA256 of \"t.body\" with the secret, hexadecimal>, and X-ShardConsole-Delivery, the same at each attempt. "
-        + "Any 2xx takes it; else it is tried again with growing waits, 410 ends it. One webhook hears in order.";
+    private const string Words = "events: plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost, "
+        + "cluster-status. form: json (default) or slack ({\"text\": …}). Each delivery has the headers X-ShardConsole-Signature (t=<Unix "
+        + "seconds>,v1=<hex HMAC-SHA256 of \"t.body\", keyed with the secret>) and X-ShardConsole-Delivery, which is the same on every "
+        + "retry. Any 2xx counts as delivered. No response, 408, 425, 429 and 5xx are retried with backoff; any other status ends the "
+        + "delivery. Each webhook receives its events in order.";
 
     /// <summary>Maps webhooks and their deliveries.</summary>
     public static void Map(IEndpointRouteBuilder routes)
     {
         var hooks = routes.MapGroup("/api/v1/webhooks").WithTags("webhooks").RequireAuthorization(Roles.Administrator).DisableAntiforgery().AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilterFactory(QueryFilter.Of).AddEndpointFilter<RouteGroupBuilder, BodyFilter>().WithMetadata(new IdempotentAttribute());
-        hooks.MapGet("", (IWebhookDesk desk, CancellationToken cancellation) => desk.ListAsync(cancellation)).WithName("ListWebhooks").WithSummary("All webhooks, without their secrets and the paths of their addresses");
-        hooks.MapGet("/{id:long}", GetAsync).WithName("GetWebhook").WithSummary("One webhook").Produces<WebhookView>().ProducesProblem(404);
-        hooks.MapPost("", AddAsync).WithName("AddWebhook").WithSummary("Adds a webhook; its secret is answered once").WithDescription(Words)
+        hooks.MapGet("", (IWebhookDesk desk, CancellationToken cancellation) => desk.ListAsync(cancellation)).WithName("ListWebhooks").WithSummary("List webhooks, without their secrets and URL paths");
+        hooks.MapGet("/{id:long}", GetAsync).WithName("GetWebhook").WithSummary("Get a webhook").Produces<WebhookView>().ProducesProblem(404);
+        hooks.MapPost("", AddAsync).WithName("AddWebhook").WithSummary("Create a webhook; its secret is returned only once").WithDescription(Words)
             .Produces<WebhookAdded>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
-        hooks.MapPatch("/{id:long}", ChangeAsync).WithName("ChangeWebhook").WithSummary("Changes a webhook; what is left out stays").WithDescription(Words)
+        hooks.MapPatch("/{id:long}", ChangeAsync).WithName("ChangeWebhook").WithSummary("Update a webhook; omitted fields are unchanged").WithDescription(Words)
             .Produces<WebhookView>().ProducesValidationProblem().ProducesProblem(404);
         hooks.MapDelete("/{id:long}", async (long id, HttpContext http, IWebhookDesk desk, CancellationToken cancellation) => Answer(await desk.RemoveAsync(id, Caller.Of(http), cancellation)))
-            .WithName("RemoveWebhook").WithSummary("Removes a webhook with its deliveries").Produces<Outcome>().ProducesProblem(404);
-        hooks.MapPost("/{id:long}/secret", NewSecretAsync).WithName("NewWebhookSecret").WithSummary("Draws a new secret, in force at once; it is answered once").Produces<WebhookAdded>().ProducesProblem(404).WithMetadata(new SecretAnswerAttribute());
-        hooks.MapPost("/{id:long}/test", TestAsync).WithName("TestWebhook").WithSummary("Sends a test now, once, and tells what the receiver answered").Produces<DeliveryView>().ProducesProblem(404);
-        hooks.MapGet("/{id:long}/deliveries", DeliveriesAsync).WithName("ListWebhookDeliveries").WithSummary("Deliveries with their last status, the newest first").WithDescription(Paging.Words)
+            .WithName("RemoveWebhook").WithSummary("Delete a webhook and its deliveries").Produces<Outcome>().ProducesProblem(404);
+        hooks.MapPost("/{id:long}/secret", NewSecretAsync).WithName("NewWebhookSecret").WithSummary("Rotate a webhook's secret immediately; the new one is returned only once").Produces<WebhookAdded>().ProducesProblem(404).WithMetadata(new SecretAnswerAttribute());
+        hooks.MapPost("/{id:long}/test", TestAsync).WithName("TestWebhook").WithSummary("Send a test event, without retries, and return the receiver's response").Produces<DeliveryView>().ProducesProblem(404);
+        hooks.MapGet("/{id:long}/deliveries", DeliveriesAsync).WithName("ListWebhookDeliveries").WithSummary("List a webhook's deliveries with their last status, newest first").WithDescription(Paging.Words)
             .Produces<Page<DeliveryView>>().ProducesValidationProblem().ProducesProblem(404);
     }
 
-    /// <summary>A webhook with its secret, which is answered this one time.</summary>
+    /// <summary>A webhook with its secret, which is returned only once.</summary>
     internal sealed record WebhookAdded(WebhookView Webhook, string Secret);
 
     private static IResult Answer(Outcome outcome) => outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);

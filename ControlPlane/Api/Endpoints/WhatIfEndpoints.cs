@@ -13,14 +13,15 @@ internal static class WhatIfEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var runs = api.MapGroup("/what-if").WithTags("what-if");
-        runs.MapGet("", List).WithName("ListWhatIf").WithSummary("Replays that are kept, the newest first, without their curves")
+        runs.MapGet("", List).WithName("ListWhatIf").WithSummary("List stored replays without their series, newest first")
             .WithDescription(Paging.Words).Produces<Page<WhatIfRun>>().ProducesValidationProblem();
-        runs.MapGet("/{id}", Get).WithName("GetWhatIf").WithSummary("A replay: its progress, and its result when it is done").Produces<WhatIfRun>().ProducesProblem(404);
-        runs.MapPost("", Start).RequireAuthorization(Roles.Operator).WithName("StartWhatIf").WithSummary("Replays the last days of the cluster's own history under a change")
-            .WithDescription("Compares no move, reactive and plan by forecast (and on request the moves of a plan, or perfect foresight). What is left out of the change stays as it is now. "
-                + "The answer's Location is the replay, and its operation is the same under /operations: ask either until its state is done.")
+        runs.MapGet("/{id}", Get).WithName("GetWhatIf").WithSummary("Get a replay's progress and result").Produces<WhatIfRun>().ProducesProblem(404);
+        runs.MapPost("", Start).RequireAuthorization(Roles.Operator).WithName("StartWhatIf").WithSummary("Replay the cluster's recent history with changed parameters")
+            .WithDescription("Compares no moves, reactive planning and predictive planning, and optionally a given plan or perfect "
+                + "foresight. Omitted parameters keep their current values. Poll the replay at Location, or its entry under /operations, "
+                + "until its state is done.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409);
-        runs.MapDelete("/{id}", Cancel).RequireAuthorization(Roles.Operator).WithName("CancelWhatIf").WithSummary("Cancels a replay that waits or runs")
+        runs.MapDelete("/{id}", Cancel).RequireAuthorization(Roles.Operator).WithName("CancelWhatIf").WithSummary("Cancel a queued or running replay")
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
@@ -33,7 +34,7 @@ internal static class WhatIfEndpoints
     }
 
     private static IResult Get(string id, IWhatIfDesk desk) =>
-        desk.Find(id) is { } run ? Results.Ok(run) : Refusals.NotFound($"There is no replay {id}; only the newest are kept.");
+        desk.Find(id) is { } run ? Results.Ok(run) : Refusals.NotFound($"There is no replay {id}. Only the latest replays are retained.");
 
     private static IResult Start(WhatIfBody body, HttpContext http, IWhatIfDesk desk)
     {

@@ -109,6 +109,6 @@ internal sealed partial class ClusterFeed(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The hub could not be told what has changed; the next change tells it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Pushing an update to the hub failed; the next update will include it")]
     private static partial void Failed(ILogger logger, Exception exception);
 }

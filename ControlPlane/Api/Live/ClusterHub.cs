@@ -48,7 +48,7 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
         var areas = AccessCheck.AreasOf(Context.User);
         if (areas.Count > 0 && wanted.Select(ScopeOf).FirstOrDefault(s => s is not null && !areas.Contains(s)) is { } closed)
         {
-            throw new HubException($"\"{Context.User?.Identity?.Name}\" is bound to {string.Join(", ", areas)}; the scope \"{closed}\" is needed.");
+            throw new HubException($"\"{Context.User?.Identity?.Name}\" is limited to {string.Join(", ", areas)}; the scope \"{closed}\" is required.");
         }
 
         foreach (var topic in wanted)
@@ -87,11 +87,11 @@ internal sealed class ClusterHub(ClusterFeed feed, HubCallers callers) : Hub
     {
         if (topics is null || topics.Length == 0 || topics.Length > Topics.Count)
         {
-            throw new HubException($"Name 1 to {Topics.Count} topics of {string.Join(", ", Topics)}.");
+            throw new HubException($"Specify 1 to {Topics.Count} of these topics: {string.Join(", ", Topics)}.");
         }
 
         return topics.FirstOrDefault(t => !Topics.Contains(t)) is { } unknown
-            ? throw new HubException($"There is no topic \"{unknown}\"; topics are {string.Join(", ", Topics)}.")
+            ? throw new HubException($"Unknown topic \"{unknown}\". The topics are {string.Join(", ", Topics)}.")
             : topics.Distinct();
     }
 }

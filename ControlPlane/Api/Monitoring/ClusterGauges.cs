@@ -60,7 +60,7 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
             "shardconsole_cluster_migrations", "Migrations that the cluster still lists, by phase.", "phase",
             Enum.GetValues<MigrationPhase>().Select(phase => (Show.Word(phase), (double)phases[phase].Count())));
         gauges.Add("shardconsole_cluster_copy_bytes_per_second", "Copy rate of all migrations.", cluster.CopyBytesPerSecond);
-        gauges.Add("shardconsole_cluster_halted", "1 while migrations are halted.", cluster.Halted);
+        gauges.Add("shardconsole_cluster_halted", "1 while rebalancing is paused.", cluster.Halted);
     }
 
     private double RealSeconds(TimeSpan? model) => model is { } span ? Math.Max(0, span.TotalSeconds / cluster.ClockFactor) : double.NaN;

@@ -62,6 +62,6 @@ internal sealed partial class MetricsExporter(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The metrics lack the plans, because the database cannot be read: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Plan metrics are omitted because the database cannot be read: {Reason}")]
     private static partial void PlansNotRead(ILogger logger, string reason);
 }

@@ -12,9 +12,9 @@ internal static class OpenApiSetup
     public const string Scheme = "ApiKey";
 
     private const string About = """
-        Everything that the console shows and does, for programs. Times are model time in ISO 8601 (UTC); scores are thousandths of a core (mcore); null is "unknown".
-        Each refusal is a problem (RFC 9457) with a code for programs. A POST with the header Idempotency-Key is done once per caller and key within 24 h; sent again it gets
-        the first answer again. Lists come in pages: ask the next one with what "next" says. Live events come over SignalR at /hubs/cluster.
+        The API offers everything that the console does. Times are model time in ISO 8601 (UTC), load scores are millicores, and null means unknown.
+        Errors are problem details (RFC 9457) with a stable code. A POST with an Idempotency-Key header runs once per caller and key within 24 h; a retry gets
+        the original response. Lists are paginated: pass a response's cursor to get the next page. Live updates use SignalR at /hubs/cluster.
         """;
 
     /// <summary>Adds the generator.</summary>
@@ -40,13 +40,13 @@ internal static class OpenApiSetup
         {
             Type = SecuritySchemeType.Http,
             Scheme = "bearer",
-            Description = "An API key: \"Authorization: Bearer sck_…\". Administrators make them at POST /api/v1/tokens. The console's session cookie works as well.",
+            Description = "An API key: \"Authorization: Bearer sck_…\". Administrators create keys with POST /api/v1/tokens. The console's session cookie also works.",
         });
         generator.AddSecurityRequirement(document => new OpenApiSecurityRequirement { [new OpenApiSecuritySchemeReference(Scheme, document)] = [] });
         generator.CustomSchemaIds(SchemaId);
-        generator.MapType<SegmentId>(() => new OpenApiSchema { Type = JsonSchemaType.Integer, Minimum = "0", Description = "A segment." });
-        generator.MapType<ShardId>(() => new OpenApiSchema { Type = JsonSchemaType.String, Description = "A shard: s-07." });
-        generator.MapType<NodeId>(() => new OpenApiSchema { Type = JsonSchemaType.String, Description = "A node: 16 hexadecimal digits; empty for none." });
+        generator.MapType<SegmentId>(() => new OpenApiSchema { Type = JsonSchemaType.Integer, Minimum = "0", Description = "A segment number." });
+        generator.MapType<ShardId>(() => new OpenApiSchema { Type = JsonSchemaType.String, Description = "A shard id, such as s-07." });
+        generator.MapType<NodeId>(() => new OpenApiSchema { Type = JsonSchemaType.String, Description = "A node id of 16 hexadecimal digits, or empty for none." });
         generator.OperationFilter<OperationDetails>();
         generator.DocumentFilter<BodyExamples>();
         var comments = Path.Combine(AppContext.BaseDirectory, "ShardConsole.ControlPlane.xml");

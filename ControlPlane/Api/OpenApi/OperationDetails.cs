@@ -19,7 +19,7 @@ internal sealed class OperationDetails : IOperationFilter
         var metadata = context.ApiDescription.ActionDescriptor.EndpointMetadata;
         var rule = AccessTable.Find(context.ApiDescription.HttpMethod ?? "", $"/{context.ApiDescription.RelativePath}");
         var role = rule is null ? Roles.Administrator : rule.Role;
-        var note = role is null ? "Needs no key." : $"Needs the role \"{role}\".";
+        var note = role is null ? "No authentication required." : $"Required role: {role}.";
         operation.Description = string.IsNullOrEmpty(operation.Description) ? note : $"{operation.Description} {note}";
         operation.Responses ??= [];
         if (role is null)
@@ -83,7 +83,7 @@ internal sealed class OperationDetails : IOperationFilter
             {
                 Name = IdempotencyFilter.Header,
                 In = ParameterLocation.Header,
-                Description = "1 to 128 characters drawn by the caller. Sent again within 24 h, the request gets the first answer again. Where the control plane ended while doing it, it is answered 409 with the code outcome-unknown.",
+                Description = "A unique value of 1 to 128 characters. A retry within 24 h gets the original response. If the control plane stopped during the first request, the retry gets 409 with the code outcome-unknown.",
                 Schema = new OpenApiSchema { Type = JsonSchemaType.String, MaxLength = 128 },
             });
         }
@@ -100,7 +100,7 @@ internal sealed class OperationDetails : IOperationFilter
         return new JsonObject
         {
             ["type"] = Refusals.TypeOf(code), ["title"] = Refusals.TitleOf(status, code), ["status"] = status,
-            ["detail"] = "A sentence that names the thing, the value, the limit and what to do.", ["code"] = code,
+            ["detail"] = "What went wrong, and how to fix it.", ["code"] = code,
         };
     }
 

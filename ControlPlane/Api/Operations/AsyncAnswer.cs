@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Api.Operations;
 internal static class AsyncAnswer
 {
     /// <summary>What the documents say of it.</summary>
-    public const string Words = "With the header \"Prefer: respond-async\" it is answered 202 at once: Location is the operation, which tells state, progress and the result's path, and can be cancelled.";
+    public const string Words = "With the header \"Prefer: respond-async\", returns 202 immediately. Location points to the operation, which reports state, progress and result path, and can be cancelled.";
 
     private const string Wish = "respond-async";
 

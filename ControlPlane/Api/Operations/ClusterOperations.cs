@@ -16,7 +16,7 @@ internal sealed class ClusterOperations(IMemberQueries queries, IMemberDesk memb
     /// <summary>Id of the newest backtest: one runs at a time.</summary>
     public const string Backtest = "backtest";
 
-    private const string Reason = "its operation was cancelled";
+    private const string Reason = "the operation was cancelled";
 
     /// <summary>All that are known, in no order.</summary>
     public IEnumerable<OperationView> List() =>
@@ -32,14 +32,14 @@ internal sealed class ClusterOperations(IMemberQueries queries, IMemberDesk memb
         "drain" when queries.Member(running.Id[Drain.Length..]) is { } member => await members.CancelDrainAsync(member.Id, by, Reason, cancellation),
         "replicas" => await members.CancelReplicasAsync(ulong.Parse(running.Id.AsSpan(Replicas.Length), CultureInfo.InvariantCulture), by, Reason, cancellation),
         "backtest" => backtests.Cancel(),
-        _ => new Outcome("not-found", $"There is no operation {running.Id} any more."),
+        _ => new Outcome("not-found", $"Operation {running.Id} no longer exists."),
     };
 
     private static OperationView Of(MemberRow member)
     {
         var (progress, isDone) = (member.Progress!, member.Stage == MemberStage.Drained);
         return new OperationView(
-            $"{Drain}{member.Id}", "drain", $"Empties {member.Name}", isDone ? OperationState.Done : OperationState.Running, progress.Ratio, null, progress.Waiting,
+            $"{Drain}{member.Id}", "drain", $"Drain of {member.Name}", isDone ? OperationState.Done : OperationState.Running, progress.Ratio, null, progress.Waiting,
             $"/api/v1/members/{Uri.EscapeDataString(member.Name)}", progress.By, progress.BeganAt ?? DateTimeOffset.UnixEpoch);
     }
 
@@ -47,13 +47,13 @@ internal sealed class ClusterOperations(IMemberQueries queries, IMemberDesk memb
     {
         var state = change.Phase switch { ReplicaPhase.Done => OperationState.Done, ReplicaPhase.Cancelled => OperationState.Cancelled, _ => OperationState.Running };
         return new OperationView(
-            $"{Replicas}{change.Id}", "replicas", $"Replicas of {change.Group}", state, change.Ratio, null, change.Waiting, $"/api/v1/replicas/{change.Id}", change.By, change.BeganAt);
+            $"{Replicas}{change.Id}", "replicas", $"Replica change of {change.Group}", state, change.Ratio, null, change.Waiting, $"/api/v1/replicas/{change.Id}", change.By, change.BeganAt);
     }
 
     private static OperationView Of(BacktestRun run)
     {
         var state = run.IsRunning ? OperationState.Running : run.IsCancelled ? OperationState.Cancelled : run.Failure is null ? OperationState.Done : OperationState.Failed;
         return new OperationView(
-            Backtest, "backtest", "A backtest of the last days", state, run.Progress, state == OperationState.Failed ? "failed" : null, run.Failure ?? "", "/api/v1/forecasts/backtest", run.By, run.AskedAt);
+            Backtest, "backtest", "Backtest", state, run.Progress, state == OperationState.Failed ? "failed" : null, run.Failure ?? "", "/api/v1/forecasts/backtest", run.By, run.AskedAt);
     }
 }

@@ -44,7 +44,7 @@ internal sealed partial class OperationDesk(ApiOptions options, IWhatIfDesk what
         {
             if (stopping || own.Count(o => !o.View.Ended) >= options.MaxRunningOperations)
             {
-                return (null, new Outcome("busy", $"{options.MaxRunningOperations} operations run already, the limit Api:MaxRunningOperations. Wait for one to end, or cancel one."));
+                return (null, new Outcome("busy", $"{options.MaxRunningOperations} operations are already running, which is the limit (Api:MaxRunningOperations). Wait for one to finish, or cancel one."));
             }
 
             var begun = new Own(new OperationView(RandomNumberGenerator.GetHexString(12, lowercase: true), kind, title, OperationState.Running, null, null, "", null, by, time.GetUtcNow()), progress);
@@ -81,7 +81,7 @@ internal sealed partial class OperationDesk(ApiOptions options, IWhatIfDesk what
         {
             if (own.Find(o => o.View.Id == id) is not { } found)
             {
-                return new Outcome("not-found", $"There is no operation {id}; ended ones are forgotten after a while.");
+                return new Outcome("not-found", $"There is no operation {id}. Finished operations are retained for a limited time.");
             }
 
             if (found.View.Ended)
@@ -90,7 +90,7 @@ internal sealed partial class OperationDesk(ApiOptions options, IWhatIfDesk what
             }
 
             found.Cancel.Cancel();
-            return new Outcome(null, $"Operation {id} stops.", id);
+            return new Outcome(null, $"Cancelling operation {id}.", id);
         }
     }
 
@@ -112,7 +112,7 @@ internal sealed partial class OperationDesk(ApiOptions options, IWhatIfDesk what
     }
 
     private static Outcome Over(OperationView view) =>
-        new("conflict", $"Operation {view.Id} is {view.State.ToString().ToLowerInvariant()}; only one that waits or runs can be cancelled.", view.Id);
+        new("conflict", $"Operation {view.Id} is {view.State.ToString().ToLowerInvariant()}. Only a queued or running operation can be cancelled.", view.Id);
 
     private async Task RunAsync(Own begun, Func<CancellationToken, Task<Outcome>> work)
     {
@@ -125,13 +125,13 @@ internal sealed partial class OperationDesk(ApiOptions options, IWhatIfDesk what
         }
         catch (OperationCanceledException) when (begun.Cancel.IsCancellationRequested)
         {
-            ended = begun.View with { State = OperationState.Cancelled, Detail = "It was cancelled." };
+            ended = begun.View with { State = OperationState.Cancelled, Detail = "The operation was cancelled." };
         }
 #pragma warning disable CA1031 // Whatever went wrong is the operation's end, not the program's.
         catch (Exception e)
         {
             Failed(log, e, begun.View.Kind, begun.View.Id);
-            ended = begun.View with { State = OperationState.Failed, Code = "internal", Detail = "The control plane failed at it; its log says why." };
+            ended = begun.View with { State = OperationState.Failed, Code = "internal", Detail = "Internal error. See the control plane's log." };
         }
 #pragma warning restore CA1031
 

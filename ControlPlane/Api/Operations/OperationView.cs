@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Api.Operations;
 
-/// <summary>How far an operation is. Words of REST.</summary>
+/// <summary>The state of an operation.</summary>
 internal enum OperationState
 {
     /// <summary>Others run before it.</summary>
@@ -19,15 +19,15 @@ internal enum OperationState
     Cancelled,
 }
 
-/// <summary>Something that takes long.</summary>
-/// <param name="Id">Names it below /operations.</param>
+/// <summary>A long-running operation.</summary>
+/// <param name="Id">Its id under /operations.</param>
 /// <param name="Kind">"forecast", "plan", "what-if", "import", "drain", "replicas" or "backtest".</param>
-/// <param name="Title">What it is, for people.</param>
-/// <param name="Progress">0..1; null where it is not known before the end.</param>
-/// <param name="Code">Why it failed, one word for programs; null where it did not.</param>
-/// <param name="Detail">What it does or came to, a sentence; may be empty.</param>
-/// <param name="Result">Path of the result; null before it is there.</param>
-/// <param name="At">When it was asked for: model time for a replay and a backtest, real time for the others.</param>
+/// <param name="Title">A human-readable title.</param>
+/// <param name="Progress">0..1; null if unknown.</param>
+/// <param name="Code">The error code if it failed; otherwise null.</param>
+/// <param name="Detail">Its current activity or its outcome; may be empty.</param>
+/// <param name="Result">Path of the result; null until it is available.</param>
+/// <param name="At">When it was requested: model time for replays and backtests, otherwise real time.</param>
 internal sealed record OperationView(
     string Id, string Kind, string Title, OperationState State, double? Progress, string? Code, string Detail, string? Result, string By, DateTimeOffset At)
 {

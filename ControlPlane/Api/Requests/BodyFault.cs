@@ -19,7 +19,7 @@ internal sealed record BodyFault(string Field, string Problem)
 
     /// <summary>Null, or what is wrong with a text: control characters beside tabs and ends of lines would reach logs, terminals and the arguments of programs.</summary>
     public static string? InText(string text) =>
-        text.FirstOrDefault(c => char.IsControl(c) && c is not ('\t' or '\n' or '\r'), ' ') is var control and not ' ' ? $"The control character U+{(int)control:X4} is not taken." : null;
+        text.FirstOrDefault(c => char.IsControl(c) && c is not ('\t' or '\n' or '\r'), ' ') is var control and not ' ' ? $"The control character U+{(int)control:X4} is not allowed." : null;
 
     // Lists of numbers are long and cannot have it.
     private static bool MayHold(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReadOnlyList<>)
@@ -28,10 +28,10 @@ internal sealed record BodyFault(string Field, string Problem)
 
     private static string? Of(object? value) => value switch
     {
-        Enum word when !Enum.IsDefined(word.GetType(), word) => $"{word} is none of {string.Join(", ", Enum.GetNames(word.GetType()).Select(JsonNamingPolicy.CamelCase.ConvertName))}.",
+        Enum word when !Enum.IsDefined(word.GetType(), word) => $"{word} is not one of {string.Join(", ", Enum.GetNames(word.GetType()).Select(JsonNamingPolicy.CamelCase.ConvertName))}.",
         string text => InText(text),
         null => null,
-        IEnumerable entries => entries.Cast<object?>().Select(e => e is null ? "An entry of this list is null." : Of(e)).FirstOrDefault(p => p is not null),
+        IEnumerable entries => entries.Cast<object?>().Select(e => e is null ? "The list must not contain null." : Of(e)).FirstOrDefault(p => p is not null),
         _ => value.GetType().Assembly == Own ? In(value)?.Problem : null,
     };
 }

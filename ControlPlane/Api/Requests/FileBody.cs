@@ -35,7 +35,7 @@ internal sealed record FileBody(string? Name, Stream Content, string Field)
         var boundary = HeaderUtilities.RemoveQuotes(type.Boundary).Value;
         if (string.IsNullOrEmpty(boundary) || boundary.Length > MaxBoundary)
         {
-            return Refusals.Invalid("file", "The multipart form names no boundary.");
+            return Refusals.Invalid("file", "The multipart form has no boundary.");
         }
 
         try
@@ -55,7 +55,7 @@ internal sealed record FileBody(string? Name, Stream Content, string Field)
             return Refusals.Invalid("file", $"The multipart form cannot be read: {e.Message}");
         }
 
-        return Refusals.Invalid("file", "The multipart form holds no file.");
+        return Refusals.Invalid("file", "The multipart form contains no file.");
     }
 
     private static async Task<IResult> MarkedAsync(HttpContext http, FileBody file, Func<FileBody, Task<IResult>> take)

@@ -13,7 +13,7 @@ internal static class MatchCheck
     /// <summary>Adds it. Goes after routing and authorization.</summary>
     public static void Use(IApplicationBuilder app) => app.Use((http, next) =>
         http.Request.Headers.IfMatch.Count > 0 && !HttpMethods.IsGet(http.Request.Method) && http.Request.Path.StartsWithSegments("/api/v1") && http.GetEndpoint() is RouteEndpoint endpoint && !Honours(endpoint)
-            ? Refusals.Invalid("ifMatch", $"What this changes has no ETag, so nothing can be held against {http.Request.Headers.IfMatch}; leave the header {Header} out. Plans, limits and the settings with their policies and constraints have one.").ExecuteAsync(http)
+            ? Refusals.Invalid("ifMatch", $"This resource has no ETag to compare with {http.Request.Headers.IfMatch}. Omit the {Header} header. Only plans, limits, settings, policies and constraints have ETags.").ExecuteAsync(http)
             : next(http));
 
     private static bool Honours(RouteEndpoint endpoint) =>

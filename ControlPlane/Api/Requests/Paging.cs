@@ -9,10 +9,10 @@ namespace ShardConsole.ControlPlane.Api.Requests;
 internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
 {
     /// <summary>What the documents say of it.</summary>
-    public const string Words = "limit: rows of the page. cursor: the answer's cursor, for the page after it; it stays right while rows are added. The header Link names the next page.";
+    public const string Words = "limit: the page size. cursor: the previous response's cursor; it stays valid while rows are added. The Link header points to the next page.";
 
     /// <summary>The same where the answer is a plain array.</summary>
-    public const string ArrayWords = "limit and cursor may be left out for all rows. With them the answer is one page, and the header Link names the next one.";
+    public const string ArrayWords = "Returns all rows, or one page if limit or cursor is given. The Link header points to the next page.";
 
     private const int MaxOffset = 1_000_000;
     private const int ArrayLimit = 100;
@@ -27,12 +27,12 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
         PagePlace place = default;
         if (cursor is not null && !PageCursor.TryRead(list, cursor, out place))
         {
-            check.Add("cursor", "It is no cursor of this list; take it from an answer of this list, or leave it out for the first page.");
+            check.Add("cursor", "Invalid cursor. Use one that this list returned, or omit it for the first page.");
         }
 
         if (cursor is not null && offset is not null)
         {
-            check.Add("offset", "It does not go with a cursor; leave one of them out.");
+            check.Add("offset", "Cannot be combined with cursor.");
         }
 
         return new Paging(count, from, cursor is null ? null : place);

@@ -27,7 +27,7 @@ internal static class QueryFilter
             }
 
             var there = known.Where(k => !request.RouteValues.ContainsKey(k)).ToList();
-            return ValueTask.FromResult<object?>(Refusals.Invalid(strange, $"There is no such parameter here{(there.Count > 0 ? $"; there are {string.Join(", ", there)}" : "")}."));
+            return ValueTask.FromResult<object?>(Refusals.Invalid(strange, $"Unknown parameter{(there.Count > 0 ? $"; the valid ones are {string.Join(", ", there)}" : "")}."));
         };
     }
 

@@ -19,7 +19,7 @@ internal sealed class RequestCheck
     {
         if (inBody is not null && inBody != inAddress)
         {
-            Add(field, $"The body says \"{inBody}\", the address \"{inAddress}\".");
+            Add(field, $"The body has \"{inBody}\", but the URL has \"{inAddress}\".");
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class RequestCheck
             return Within(field, DateTimeOffset.FromUnixTimeSeconds(seconds), otherwise);
         }
 
-        Add(field, $"\"{text}\" is no moment; use ISO 8601 (2026-03-02T12:00:00Z) or Unix seconds.");
+        Add(field, $"\"{text}\" is not a valid time. Use ISO 8601 (2026-03-02T12:00:00Z) or Unix seconds.");
         return otherwise;
     }
 
@@ -72,7 +72,7 @@ internal sealed class RequestCheck
             return value;
         }
 
-        Add(field, $"\"{text}\" is none of {string.Join(", ", Enum.GetNames<T>().Select(n => char.ToLowerInvariant(n[0]) + n[1..]))}.");
+        Add(field, $"\"{text}\" is not one of {string.Join(", ", Enum.GetNames<T>().Select(n => char.ToLowerInvariant(n[0]) + n[1..]))}.");
         return otherwise;
     }
 
@@ -82,7 +82,7 @@ internal sealed class RequestCheck
         var trimmed = text?.Trim() ?? "";
         if (trimmed.Length < min || trimmed.Length > max)
         {
-            Add(field, min == 0 ? $"At most {max} characters." : $"{min} to {max} characters are needed.");
+            Add(field, min == 0 ? $"Must be at most {max} characters." : $"Must be {min} to {max} characters.");
         }
 
         return trimmed;

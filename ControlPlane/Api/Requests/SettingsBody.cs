@@ -2,9 +2,9 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
 
-/// <summary>Settings to change; what is left out stays. Windows, policies and constraints are replaced as whole lists; a window without a time zone is in UTC.</summary>
-/// <param name="Reason">For the audit, up to 1000 characters.</param>
-/// <param name="LoosenedFourEyes">Whom the rule of four eyes binds as it was. It is sent back with the settings that were answered, and then stays; where fourEyes is set without it, the rule is set anew.</param>
+/// <summary>Settings to change. Omitted fields are unchanged. Windows, policies and constraints are replaced as whole lists. A window's time zone defaults to UTC.</summary>
+/// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>
+/// <param name="LoosenedFourEyes">The previous two-person approval rule, if it still applies to someone. Send it back unchanged to keep it; send fourEyes without it to confirm the new rule.</param>
 internal sealed record SettingsBody(
     double? ThresholdMillicores, double? ComfortZone, double? Quantile, double? HorizonHours, int? PlanMaxMoves, long? PlanMaxBytes, double? MinGainMinutes, double? Hysteresis, double? CoolDownMinutes,
     double? ReturnCoolDownMinutes, double? ForecastTolerance, bool? PlanAfterForecast, bool? AutoApply, FourEyes? FourEyes, int? FourEyesAboveMoves,

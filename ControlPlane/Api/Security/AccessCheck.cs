@@ -27,7 +27,7 @@ internal static class AccessCheck
     /// Refuses a key that is bound to areas what would lead out of them: whoever it adds, or whose password it sets, may use all areas of a role. Null: the caller is not bound.
     /// </summary>
     public static IResult? LeadsOut(HttpContext http) => AreasOf(http) is { Count: > 0 } areas
-        ? Refusals.Problem(StatusCodes.Status403Forbidden, "scope", $"\"{http.User.Identity?.Name}\" is bound to {string.Join(", ", areas)}. A person is not, so this key adds none and sets neither role nor password.")
+        ? Refusals.Problem(StatusCodes.Status403Forbidden, "scope", $"\"{http.User.Identity?.Name}\" is limited to {string.Join(", ", areas)}. A scoped key cannot create users or set roles or passwords, because users have no scope limits.")
         : null;
 
     /// <summary>The areas that the caller's key is bound to; none: all that its role may.</summary>
@@ -62,16 +62,16 @@ internal static class AccessCheck
         var name = http.User.Identity?.Name;
         if (rule?.Role is not { } role || !Roles.AtLeast(role).Any(http.User.IsInRole))
         {
-            return Refusals.Problem(StatusCodes.Status403Forbidden, "forbidden", $"\"{name}\" may not do this; {(rule is null ? "it is in no role" : $"the role \"{rule.Role}\" is needed")}.");
+            return Refusals.Problem(StatusCodes.Status403Forbidden, "forbidden", $"Permission denied for \"{name}\": {(rule is null ? "no role allows this request" : $"the role \"{rule.Role}\" is required")}.");
         }
 
         var scopes = AreasOf(http);
         return scopes.Count == 0 || scopes.Contains(rule.Scope) ? null
-            : Refusals.Problem(StatusCodes.Status403Forbidden, "scope", $"\"{name}\" is bound to {string.Join(", ", scopes)}; the scope \"{rule.Scope}\" is needed.");
+            : Refusals.Problem(StatusCodes.Status403Forbidden, "scope", $"\"{name}\" is limited to {string.Join(", ", scopes)}; the scope \"{rule.Scope}\" is required.");
     }
 
     private static IResult CrossSite() =>
-        Refusals.Problem(StatusCodes.Status403Forbidden, "cross-site", "A page of another site sent this with your cookie. Use an API key from programs.");
+        Refusals.Problem(StatusCodes.Status403Forbidden, "cross-site", "Cross-site requests cannot use the session cookie. Use an API key.");
 
     /// <summary>
     /// A change with a session's cookie that the browser says comes from elsewhere. The cookie is SameSite=Strict, so browsers do not send it then; this holds where one does.

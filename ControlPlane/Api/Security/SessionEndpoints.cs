@@ -13,16 +13,16 @@ namespace ShardConsole.ControlPlane.Api.Security;
 /// <summary>Signing in and out, and the one-time set-up. Forms of the console (with antiforgery token) and JSON of scripts.</summary>
 internal static class SessionEndpoints
 {
-    /// <summary>What a script sends.</summary>
+    /// <summary>Creates the first administrator.</summary>
     internal sealed record SetupRequest(string? Code, string? Name, string? Password);
 
-    /// <summary>What a script sends.</summary>
+    /// <summary>The credentials to sign in with.</summary>
     internal sealed record SignInRequest(string? Name, string? Password);
 
-    /// <summary>What a script sends.</summary>
+    /// <summary>Sets a new password with a reset code.</summary>
     internal sealed record ResetRequest(string? Code, string? Password);
 
-    /// <summary>Who is signed in now.</summary>
+    /// <summary>The signed-in user.</summary>
     internal sealed record SessionView(string Name, string Role);
 
     /// <summary>Maps POST /setup, /session, /session/end and /password-reset for forms, POST /api/v1/setup, /api/v1/password-reset, POST and DELETE /api/v1/session for scripts, and GET and DELETE below /api/v1/sessions for administrators.</summary>
@@ -33,18 +33,18 @@ internal static class SessionEndpoints
         routes.MapPost("/session/end", SignOutFormAsync).ExcludeFromDescription().DisableAntiforgery();
         routes.MapPost("/password-reset", ResetFormAsync).AllowAnonymous().ExcludeFromDescription().DisableAntiforgery();
         var api = routes.MapGroup("/api/v1").WithTags("session");
-        api.MapPost("/password-reset", ResetAsync).AllowAnonymous().WithSummary("Chooses a new password by the code of a link that an administrator made; the person's sessions end")
+        api.MapPost("/password-reset", ResetAsync).AllowAnonymous().WithSummary("Set a new password with a reset code; ends the user's sessions")
             .Produces(StatusCodes.Status204NoContent).ProducesValidationProblem().ProducesProblem(403);
-        api.MapPost("/setup", SetupAsync).AllowAnonymous().WithSummary("Creates the first administrator by the one-time code, and signs in")
+        api.MapPost("/setup", SetupAsync).AllowAnonymous().WithSummary("Create the first administrator with the setup code, and sign in")
             .Produces<SessionView>().ProducesValidationProblem().ProducesProblem(403).ProducesProblem(409);
-        api.MapPost("/session", SignInAsync).AllowAnonymous().WithSummary("Signs in; the answer sets the session's cookie")
+        api.MapPost("/session", SignInAsync).AllowAnonymous().WithSummary("Sign in; the response sets the session cookie")
             .Produces<SessionView>().ProducesValidationProblem().ProducesProblem(401).ProducesProblem(403);
-        api.MapDelete("/session", (Delegate)SignOutAsync).AllowAnonymous().WithSummary("Signs out").Produces(StatusCodes.Status204NoContent);
+        api.MapDelete("/session", (Delegate)SignOutAsync).AllowAnonymous().WithSummary("Sign out").Produces(StatusCodes.Status204NoContent);
         var all = routes.MapGroup("/api/v1/sessions").WithTags("sessions").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilterFactory(QueryFilter.Of);
         all.MapGet("", async (int? limit, string? cursor, HttpContext http, SessionStore sessions, CancellationToken cancellation) =>
                 Paging.Rows("sessions", await sessions.ListAsync(cancellation), s => s.Id, _ => "", limit, cursor, http))
-            .WithSummary("Who is signed in where, the newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<OpenSession>>().ProducesValidationProblem();
-        all.MapDelete("/{id:long}", EndAsync).WithSummary("Signs a person out at one browser or program; its open pages end within ten seconds").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
+            .WithSummary("List active sessions, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<OpenSession>>().ProducesValidationProblem();
+        all.MapDelete("/{id:long}", EndAsync).WithSummary("End a session; its open pages close within ten seconds").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
     }
 
     private static async Task<IResult> SetupFormAsync(HttpContext http, IAntiforgery antiforgery, Enrolment enrolment)

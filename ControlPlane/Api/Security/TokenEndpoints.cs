@@ -13,14 +13,14 @@ namespace ShardConsole.ControlPlane.Api.Security;
 /// <summary>API keys over REST, for administrators.</summary>
 internal static class TokenEndpoints
 {
-    /// <summary>What a new key needs.</summary>
+    /// <summary>Creates an API key.</summary>
     /// <param name="Name">1..64 characters.</param>
     /// <param name="Role">"viewer", "operator" or "administrator".</param>
-    /// <param name="Days">Life, days; 90 where it is left out. A key that a key makes ends no later than that one.</param>
-    /// <param name="Scopes">Areas that it may use within its role (the first word of the path, "plans" say); everything where it is left out.</param>
+    /// <param name="Days">Lifetime in days. Default: 90. A key that is created with another key expires no later than that key.</param>
+    /// <param name="Scopes">The scopes that limit the key, such as "plans". Default: everything that its role allows.</param>
     internal sealed record NewKey(string? Name, string? Role, int? Days, IReadOnlyList<string>? Scopes = null) : IBody;
 
-    /// <summary>A key that was made, with its secret: no later answer has it.</summary>
+    /// <summary>A new API key with its secret, which is returned only once.</summary>
     internal sealed record MadeKey(long Id, string Name, string Role, IReadOnlyList<string> Scopes, DateTimeOffset? ExpiresAt, string Secret);
 
     /// <summary>Maps GET, POST and DELETE below /api/v1/tokens.</summary>
@@ -29,9 +29,9 @@ internal static class TokenEndpoints
         var api = routes.MapGroup("/api/v1/tokens").WithTags("tokens").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilterFactory(QueryFilter.Of).AddEndpointFilter<RouteGroupBuilder, BodyFilter>().WithMetadata(new IdempotentAttribute());
         api.MapGet("", async (int? limit, string? cursor, HttpContext http, ApiKeyStore keys, CancellationToken cancellation) =>
                 Paging.Rows("tokens", await keys.ListAsync(cancellation), k => k.Id, _ => "", limit, cursor, http))
-            .WithSummary("All API keys, without their secrets, the newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<ApiKey>>().ProducesValidationProblem();
-        api.MapPost("", CreateAsync).WithSummary("Makes an API key; the secret is answered once").WithDescription("A key that a key makes ends no later than that one.").Produces<MadeKey>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
-        api.MapDelete("/{id:long}", RevokeAsync).WithSummary("Revokes an API key at once").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
+            .WithSummary("List API keys without their secrets, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<ApiKey>>().ProducesValidationProblem();
+        api.MapPost("", CreateAsync).WithSummary("Create an API key; its secret is returned only once").WithDescription("A key that is created with another key expires no later than that key.").Produces<MadeKey>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
+        api.MapDelete("/{id:long}", RevokeAsync).WithSummary("Revoke an API key immediately").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
     }
 
     private static async Task<IResult> CreateAsync(
@@ -40,12 +40,12 @@ internal static class TokenEndpoints
         var problems = new Dictionary<string, string[]>();
         if (string.IsNullOrWhiteSpace(request.Name) || request.Name.Length > 64)
         {
-            problems["name"] = ["A name has 1 to 64 characters."];
+            problems["name"] = ["The name must be 1 to 64 characters."];
         }
 
         if (!Roles.IsRole(request.Role))
         {
-            problems["role"] = [$"\"{request.Role}\" is no role; use viewer, operator or administrator."];
+            problems["role"] = [$"\"{request.Role}\" is not a role. Use viewer, operator or administrator."];
         }
 
         var days = request.Days ?? 90;
@@ -56,11 +56,11 @@ internal static class TokenEndpoints
 
         if (request.Scopes?.FirstOrDefault(s => !AccessTable.Scopes.Contains(s)) is { } unknown)
         {
-            problems["scopes"] = [$"\"{unknown}\" is none of {string.Join(", ", AccessTable.Scopes)}."];
+            problems["scopes"] = [$"\"{unknown}\" is not one of {string.Join(", ", AccessTable.Scopes)}."];
         }
         else if (AccessCheck.AreasOf(http) is { Count: > 0 } areas && (request.Scopes is not { Count: > 0 } wanted || wanted.Except(areas).Any()))
         {
-            problems["scopes"] = [$"The key that asks is bound to {string.Join(", ", areas)}; a key that it makes has to be too."];
+            problems["scopes"] = [$"The calling key is limited to {string.Join(", ", areas)}, so the new key must be limited to these scopes too."];
         }
 
         if (problems.Count > 0)

@@ -12,22 +12,22 @@ namespace ShardConsole.ControlPlane.Api.Security;
 /// <summary>People who may sign in, over REST, for administrators. The last administrator stays one.</summary>
 internal static class UserEndpoints
 {
-    /// <summary>A person to add.</summary>
+    /// <summary>Creates a user.</summary>
     /// <param name="Name">1..64 characters.</param>
-    /// <param name="Password">First password.</param>
+    /// <param name="Password">Initial password.</param>
     /// <param name="Role">"viewer", "operator" or "administrator".</param>
     internal sealed record NewUser(string? Name, string? Password, string? Role) : IBody;
 
-    /// <summary>What is to change; what is left out stays. Each ends the person's sessions.</summary>
-    /// <param name="Disabled">May no longer sign in; keys that act for this person are refused while it lasts.</param>
+    /// <summary>Updates a user and ends their sessions. Omitted fields are unchanged.</summary>
+    /// <param name="Disabled">A disabled user cannot sign in, and their API keys are refused.</param>
     internal sealed record UserChange(string? Role = null, string? Password = null, bool? Disabled = null);
 
-    /// <summary>A link by which a person chooses a new password, once. It is answered this one time.</summary>
+    /// <summary>A one-time password reset link. It is returned only once.</summary>
     /// <param name="Link">Path of the page.</param>
-    /// <param name="Code">What POST /password-reset takes.</param>
+    /// <param name="Code">The code for POST /password-reset.</param>
     internal sealed record ResetLink(string Link, string Code, DateTimeOffset ExpiresAt);
 
-    /// <summary>A person, without what proves who it is.</summary>
+    /// <summary>A user, without credentials.</summary>
     internal sealed record UserView(long Id, string Name, string Role, DateTimeOffset CreatedAt, bool Disabled, DateTimeOffset? SignedInAt);
 
     /// <summary>Maps GET, POST, PATCH and DELETE below /api/v1/users.</summary>
@@ -36,13 +36,13 @@ internal static class UserEndpoints
         var api = routes.MapGroup("/api/v1/users").WithTags("users").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilterFactory(QueryFilter.Of).WithMetadata(new IdempotentAttribute());
         api.MapGet("", async (int? limit, string? cursor, HttpContext http, UserStore users, CancellationToken cancellation) =>
                 Paging.Rows("users", (await users.ListAsync(cancellation)).Select(View), u => -u.Id, _ => "", limit, cursor, http))
-            .WithSummary("All people who may sign in").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<UserView>>().ProducesValidationProblem();
-        api.MapPost("", AddAsync).WithSummary("Adds a person").Produces<UserView>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
-        api.MapPatch("/{id:long}", ChangeAsync).WithSummary("Changes a person's role, password or whether it is disabled; the person's sessions end")
+            .WithSummary("List users").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<UserView>>().ProducesValidationProblem();
+        api.MapPost("", AddAsync).WithSummary("Create a user").Produces<UserView>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
+        api.MapPatch("/{id:long}", ChangeAsync).WithSummary("Change a user's role, password or disabled state; ends the user's sessions")
             .Produces<UserView>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
-        api.MapPost("/{id:long}/password-reset", MakeResetAsync).WithSummary("Makes a link by which the person chooses a new password, once; it is answered this one time")
+        api.MapPost("/{id:long}/password-reset", MakeResetAsync).WithSummary("Create a one-time password reset link; it is returned only once")
             .Produces<ResetLink>(StatusCodes.Status201Created).ProducesProblem(404).WithMetadata(new SecretAnswerAttribute());
-        api.MapDelete("/{id:long}", RemoveAsync).WithSummary("Removes a person with the API keys that act for it; the person's sessions end").Produces(StatusCodes.Status204NoContent).ProducesProblem(404).ProducesProblem(409);
+        api.MapDelete("/{id:long}", RemoveAsync).WithSummary("Delete a user with their API keys and sessions").Produces(StatusCodes.Status204NoContent).ProducesProblem(404).ProducesProblem(409);
     }
 
     private static UserView View(User user) => new(user.Id, user.Name, user.Role, user.CreatedAt, user.Disabled, user.SignedInAt);
@@ -67,7 +67,7 @@ internal static class UserEndpoints
 
         if (await users.AddAsync(request.Name!, request.Password!, request.Role!, cancellation) is not { } user)
         {
-            return Refusals.Of(new Outcome("conflict", $"There is a user {request.Name!.Trim()} already."));
+            return Refusals.Of(new Outcome("conflict", $"The user {request.Name!.Trim()} already exists."));
         }
 
         await audit.AddAsync(Caller.Of(http), "user-added", user.Name, user.Role, cancellation);
@@ -94,7 +94,7 @@ internal static class UserEndpoints
 
         if (request.Role is null && request.Password is null && request.Disabled is null)
         {
-            problems["role"] = ["Name a role, a password or disabled."];
+            problems["role"] = ["Specify role, password or disabled."];
         }
 
         if (problems.Count > 0)
@@ -108,7 +108,7 @@ internal static class UserEndpoints
             return Refused(id, refusal);
         }
 
-        var what = string.Join(", ", new[] { request.Role is null ? null : $"role {request.Role}", request.Password is null ? null : "a new password", request.Disabled is { } off ? off ? "disabled" : "enabled" : null }.Where(w => w is not null));
+        var what = string.Join(", ", new[] { request.Role is null ? null : $"role {request.Role}", request.Password is null ? null : "new password", request.Disabled is { } off ? off ? "disabled" : "enabled" : null }.Where(w => w is not null));
         keys.Forget();
         await audit.AddAsync(Caller.Of(http), "user-changed", user.Name, what, cancellation);
         return Results.Ok(View(user));
@@ -139,11 +139,11 @@ internal static class UserEndpoints
             return Refused(id, null);
         }
 
-        await audit.AddAsync(Caller.Of(http), "password-reset-made", made.User.Name, $"works until {made.ExpiresAt:u}", cancellation);
+        await audit.AddAsync(Caller.Of(http), "password-reset-made", made.User.Name, $"expires {made.ExpiresAt:u}", cancellation);
         return Results.Created((string?)null, new ResetLink($"/reset#code={made.Code}", made.Code, made.ExpiresAt));
     }
 
-    private static string NoRole(string? role) => $"\"{role}\" is no role; use viewer, operator or administrator.";
+    private static string NoRole(string? role) => $"\"{role}\" is not a role. Use viewer, operator or administrator.";
 
     private static IResult Refused(long id, string? refusal) => refusal is null
         ? Refusals.NotFound(string.Create(CultureInfo.InvariantCulture, $"There is no user {id}.")) : Refusals.Of(new Outcome("conflict", refusal));

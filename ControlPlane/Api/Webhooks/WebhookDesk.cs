@@ -36,7 +36,7 @@ internal sealed class WebhookDesk(
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         if (await db.Webhooks.CountAsync(cancellation) >= options.MaxWebhooks)
         {
-            return new WebhookSecret(new Outcome("conflict", $"There are {options.MaxWebhooks} webhooks already, the limit Webhooks:MaxWebhooks. Remove one first."), null, "");
+            return new WebhookSecret(new Outcome("conflict", $"There are already {options.MaxWebhooks} webhooks, which is the limit (Webhooks:MaxWebhooks). Remove one first."), null, "");
         }
 
         var secret = WebhookVault.NewSecret();
@@ -55,7 +55,7 @@ internal sealed class WebhookDesk(
             return new Outcome("invalid", $"{field}: {problem[0]}");
         }
 
-        return await WithAsync(id, "webhook-changed", by, (_, row) => Take(row, input), Words, row => $"Changed webhook \"{row.Name}\".", cancellation);
+        return await WithAsync(id, "webhook-changed", by, (_, row) => Take(row, input), Words, row => $"Updated webhook \"{row.Name}\".", cancellation);
     }
 
     /// <inheritdoc/>
@@ -67,7 +67,7 @@ internal sealed class WebhookDesk(
     {
         var secret = WebhookVault.NewSecret();
         var outcome = await WithAsync(
-            id, "webhook-secret-changed", by, (_, row) => row.Secret = vault.Protect(secret), _ => "the former secret signs nothing more", row => $"Webhook \"{row.Name}\" signs with a new secret.", cancellation);
+            id, "webhook-secret-changed", by, (_, row) => row.Secret = vault.Protect(secret), _ => "secret rotated", row => $"Rotated the secret of webhook \"{row.Name}\".", cancellation);
         return new WebhookSecret(outcome, outcome.Done ? (await ListAsync(cancellation)).FirstOrDefault(w => w.Id == id) : null, outcome.Done ? secret : "");
     }
 
@@ -81,13 +81,13 @@ internal sealed class WebhookDesk(
         }
 
         var now = time.GetUtcNow();
-        var row = await store.AddAsync(id, new WebhookEvent(WebhookKinds.Test, now, $"A test of webhook \"{webhook.Name}\"", "Nothing happened; somebody wants to see that this arrives.", by, webhook.Name, "", Urls.Webhooks), cancellation);
+        var row = await store.AddAsync(id, new WebhookEvent(WebhookKinds.Test, now, $"Test of webhook \"{webhook.Name}\"", "This is a test event. No action is required.", by, webhook.Name, "", Urls.Webhooks), cancellation);
         var attempt = await sender.SendAsync(webhook, row, cancellation);
         (row.Attempts, row.Status, row.Error, row.TriedAt) = (1, attempt.Status, attempt.Error, time.GetUtcNow());
         row.State = attempt.Taken ? WebhookStore.Delivered : WebhookStore.Failed;
         await store.SaveAsync(row, cancellation);
-        await audit.AddAsync(by, "webhook-tested", webhook.Name, attempt.Taken ? $"taken with {attempt.Status}" : attempt.Error, cancellation);
-        return new WebhookTest(new Outcome(null, attempt.Taken ? $"It was taken with {attempt.Status}." : attempt.Error, Text(row.Id)), View(row));
+        await audit.AddAsync(by, "webhook-tested", webhook.Name, attempt.Taken ? $"delivered (HTTP {attempt.Status})" : attempt.Error, cancellation);
+        return new WebhookTest(new Outcome(null, attempt.Taken ? $"Delivered (HTTP {attempt.Status})." : attempt.Error, Text(row.Id)), View(row));
     }
 
     /// <inheritdoc/>
@@ -123,7 +123,7 @@ internal sealed class WebhookDesk(
 
     private string Words(WebhookRow row) => $"{(row.Enabled ? "on" : "off")}, {Target(row)}, {row.Form}: {row.Events}";
 
-    private string Target(WebhookRow row) => vault.TryUnprotect(row.Url) is { } url ? WebhookCheck.Shown(url) : "an address that cannot be read";
+    private string Target(WebhookRow row) => vault.TryUnprotect(row.Url) is { } url ? WebhookCheck.Shown(url) : "unreadable URL";
 
     private static Outcome Missing(long id) => new("not-found", $"There is no webhook {Text(id)}.");
 

@@ -106,9 +106,9 @@ internal sealed partial class WebhookDriver(
             : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead);
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": {Kind} was given up after {Attempts} attempts. {Error}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": delivery of {Kind} failed permanently after {Attempts} attempts. {Error}")]
     private static partial void GaveUp(ILogger logger, string name, string kind, int attempts, string error);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "What webhooks are to tell could not be read or kept ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Webhook events could not be read or stored ({Reason}); retrying")]
     private static partial void NotKept(ILogger logger, string reason);
 }

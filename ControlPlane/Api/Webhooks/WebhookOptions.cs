@@ -57,7 +57,7 @@ internal sealed class WebhookOptions
 
         if (PublicUrl.Length > 0 && !(Uri.TryCreate(PublicUrl, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
         {
-            yield return $"Webhooks:PublicUrl {PublicUrl} is no address; write https://console.example.";
+            yield return $"Webhooks:PublicUrl {PublicUrl} is not a URL like https://console.example.";
         }
     }
 }

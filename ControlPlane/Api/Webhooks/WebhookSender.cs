@@ -34,7 +34,7 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
     {
         if (vault.TryUnprotect(webhook.Url) is not { } url || vault.TryUnprotect(webhook.Secret) is not { } secret)
         {
-            return new Attempt(0, "Address and secret cannot be read: the keys of the data folder are not those that protected them. Enter the address again and draw a new secret.", null);
+            return new Attempt(0, "The URL and secret cannot be decrypted, because the data folder's keys have changed. Enter the URL again and rotate the secret.", null);
         }
 
         var body = WebhookBody.Of(webhook.Form, WebhookStore.EventOf(delivery), delivery.Id, cluster, options.PublicUrl);
@@ -56,15 +56,15 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
             }
 
             var reason = await ResponseReason.ReadAsync(response, request.RequestUri!, either.Token);
-            return new Attempt(status, $"It answered {status} {Shortened(response.ReasonPhrase ?? "")}{(reason.Length > 0 ? $": {Shortened(reason)}" : ".")}", after);
+            return new Attempt(status, $"The receiver returned {status} {Shortened(response.ReasonPhrase ?? "")}{(reason.Length > 0 ? $": {Shortened(reason)}" : ".")}", after);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            return new Attempt(0, $"It did not answer within {options.TimeoutSeconds:0.#} s (Webhooks:TimeoutSeconds).", null);
+            return new Attempt(0, $"The receiver did not respond within {options.TimeoutSeconds:0.#} s (Webhooks:TimeoutSeconds).", null);
         }
         catch (HttpRequestException e)
         {
-            return new Attempt(0, $"It cannot be reached: {e.HttpRequestError} ({Shortened(e.InnerException?.Message ?? e.Message)}).", null);
+            return new Attempt(0, $"The receiver is unreachable: {e.HttpRequestError} ({Shortened(e.InnerException?.Message ?? e.Message)}).", null);
         }
     }
 

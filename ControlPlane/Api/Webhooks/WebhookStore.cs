@@ -131,7 +131,7 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
                 db.WebhookDeliveries.Add(new WebhookDeliveryRow
                 {
                     WebhookId = webhook.Id, Kind = e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
-                    Error = fits ? "" : $"{options.MaxWaiting} deliveries waited already, the limit Webhooks:MaxWaiting.",
+                    Error = fits ? "" : $"Dropped: {options.MaxWaiting} deliveries were already queued, which is the limit (Webhooks:MaxWaiting).",
                 });
             }
         }

@@ -50,12 +50,12 @@ internal sealed class FleetOptions
     {
         if (Kind is not ("agents" or "simulated") && !IsRedis)
         {
-            yield return $"--fleet {Kind} is none of agents, redis, simulated.";
+            yield return $"--fleet {Kind} is not one of agents, redis, simulated.";
         }
 
         foreach (var seed in Seeds.Where(s => !Uri.TryCreate($"http://{s}", UriKind.Absolute, out var uri) || uri.AbsolutePath != "/" || uri.IsDefaultPort))
         {
-            yield return $"--seed-admin {seed} is no host:port.";
+            yield return $"--seed-admin {seed} is not a host:port address.";
         }
 
         if (PollMs is < 100 or > 60_000)

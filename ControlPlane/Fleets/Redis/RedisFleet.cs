@@ -143,7 +143,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
     {
         if (known is null)
         {
-            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, "The cluster has not answered yet. Try again when it does."));
+            return refuse(FleetAnswer.Refuse(FleetRefusal.Unavailable, "The cluster has not responded yet. Try again later."));
         }
 
         try

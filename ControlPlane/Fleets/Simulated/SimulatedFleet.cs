@@ -184,7 +184,7 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
     /// <inheritdoc/>
     public Task<FleetAnswer> TransferLeaderAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) => AnswerAsync(
         _ => replicas.All.Any(c => c.Group == GroupId.Of(shard) && c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
-            ? FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"The replicas of {shard} are being changed: wait for it or cancel it.")
+            ? FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"A replica change of {shard} is running. Wait for it, or cancel it.")
             : moves.Lead(shard, request));
 
     /// <inheritdoc/>
@@ -205,7 +205,7 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
 
     /// <inheritdoc/>
     public Task<FleetAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation) =>
-        Task.FromResult(FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard holds segment {segment} as an orphan: a simulated fleet has none."));
+        Task.FromResult(FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"Segment {segment} is not an orphan: a simulated cluster has none."));
 
     /// <inheritdoc/>
     public Task<(string? Name, string? Problem)> AddNodeAsync(string zone, CancellationToken cancellation)
@@ -216,7 +216,7 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
             var number = (int)replicas.Members.Max(m => m.Id.Value) + 1;
             if (replicas.Members.Length >= MaxNodes)
             {
-                return Task.FromResult<(string?, string?)>((null, $"The cluster has {replicas.Members.Length} nodes, the limit is {MaxNodes}: let one leave first."));
+                return Task.FromResult<(string?, string?)>((null, $"The cluster has {replicas.Members.Length} nodes; the limit is {MaxNodes}. Remove one first."));
             }
 
             var member = NodeOf(Options, number, zone.Length > 0 ? zone : $"zone-{(char)('a' + ((number - 1) % 3))}");

@@ -114,7 +114,7 @@ internal sealed partial class SimulatedFleetDriver(
         }
 
         var to = new DateTimeOffset(now.UtcTicks - (now.UtcTicks % TimeSpan.TicksPerHour), TimeSpan.Zero).AddHours(1);
-        var row = new ImportLogRow { FileName = Label, State = ImportStore.Done, By = "game day", CreatedAt = now, From = to.AddDays(-fleet.Options.HistoryDays), To = now };
+        var row = new ImportLogRow { FileName = Label, State = ImportStore.Done, By = "simulation", CreatedAt = now, From = to.AddDays(-fleet.Options.HistoryDays), To = now };
         db.Imports.Add(row);
         await db.SaveChangesAsync(stopping);
         foreach (var rows in DemoHistory.Of(profile, to.AddDays(-fleet.Options.HistoryDays), to, fleet.Options.Segments, SimulatedLoad.Requests, SimulatedLoad.Cost, _ => 1, 1, row.Id))
@@ -125,7 +125,7 @@ internal sealed partial class SimulatedFleetDriver(
         Ready(log, fleet.Options.Nodes, fleet.Options.Segments, fleet.Options.HistoryDays);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Game day: {Nodes} simulated nodes, {Segments} segments, {Days} model days of history generated")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Simulation: {Nodes} nodes, {Segments} segments, {Days} model days of generated history")]
     private static partial void Ready(ILogger logger, int nodes, int segments, int days);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "{Problem}")]

@@ -7,7 +7,7 @@ internal sealed class SimulatedJoin : IJoinDesk
 {
     private static readonly Outcome Refused = new(
         "simulated",
-        "This fleet is simulated: no node can join it. Start the control plane without --fleet simulated to steer a real cluster.");
+        "Nodes cannot join a simulated cluster. Start the control plane without --fleet simulated to manage a real one.");
 
     /// <inheritdoc/>
     public string KeyFileCommand() => "";

@@ -66,7 +66,7 @@ internal sealed class SimulatedOptions
 
         if (!Slot.IsSegmentCount(Segments))
         {
-            yield return $"--segments {Segments} is no power of two from 64 to {Slot.Count}.";
+            yield return $"--segments {Segments} is not a power of two from 64 to {Slot.Count}.";
         }
 
         if (ShardsPerNode is < 1 or > 64 || (long)ShardsPerNode * Nodes > ushort.MaxValue)

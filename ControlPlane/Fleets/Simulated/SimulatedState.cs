@@ -52,11 +52,11 @@ internal sealed record SimulatedState(int Format, ulong Epoch, IReadOnlyList<ush
         try
         {
             return JsonSerializer.Deserialize<SimulatedState>(File.ReadAllText(path), Json) is { Format: CurrentFormat, Owners: not null, Limits: not null } kept && kept.Owners.Count == segments
-                ? kept : throw new StartupException($"{path} is of another format or of another number of segments. Name another folder with --data.");
+                ? kept : throw new StartupException($"{path} has a different format or segment count. Name another folder with --data.");
         }
         catch (JsonException e)
         {
-            throw new StartupException($"{path} cannot be read ({e.Message}). Remove it to begin anew, or name another folder with --data.");
+            throw new StartupException($"{path} cannot be read ({e.Message}). Remove it to start over, or name another folder with --data.");
         }
     }
 

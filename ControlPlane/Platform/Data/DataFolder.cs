@@ -99,7 +99,7 @@ internal sealed class DataFolder : IDisposable
             // A cluster that was recovered from this folder's goes on with its history.
             if (stamp.ClusterId.Length > 0 && !ClusterLineage.Supersedes(clusterId, stamp.ClusterId))
             {
-                return $"{Path} holds the history of cluster {stamp.ClusterId} ({stamp.SegmentCount} segments), but the nodes are of cluster {clusterId} ({segmentCount} segments). Name another folder with --data, or the right nodes with --seed-admin.";
+                return $"{Path} holds the history of cluster {stamp.ClusterId} ({stamp.SegmentCount} segments), but the nodes belong to cluster {clusterId} ({segmentCount} segments). Name another folder with --data, or the right nodes with --seed-admin.";
             }
 
             if (stamp.SegmentCount != 0 && stamp.SegmentCount != segmentCount)

@@ -34,11 +34,11 @@ internal static class EventFinder
         var plan = row.Plan.Length >= 4 ? row.Plan[..4] : row.Plan;
         var (kind, title) = row.Action switch
         {
-            "plan-proposed" => (WebhookKinds.PlanProposed, $"Plan {plan} waits for a decision"),
-            "plan-stale" => (WebhookKinds.PlanStale, $"Plan {plan} went stale"),
+            "plan-proposed" => (WebhookKinds.PlanProposed, $"Plan {plan} needs approval"),
+            "plan-stale" => (WebhookKinds.PlanStale, $"Plan {plan} is stale"),
             "plan-approved" => (WebhookKinds.PlanApproved, $"Plan {plan} was approved"),
-            "plan-scheduled" => (WebhookKinds.PlanApproved, $"Plan {plan} was approved for later"),
-            "move-ended" when BeganAndFailed(row.Detail) => (WebhookKinds.MigrationFailed, $"{Sentence(row.Subject)} of plan {plan} did not end as planned"),
+            "plan-scheduled" => (WebhookKinds.PlanApproved, $"Plan {plan} was scheduled"),
+            "move-ended" when BeganAndFailed(row.Detail) => (WebhookKinds.MigrationFailed, $"{Sentence(row.Subject)} of plan {plan} did not complete"),
             _ => ("", ""),
         };
         return kind.Length == 0 ? null
@@ -54,7 +54,7 @@ internal static class EventFinder
         foreach (var node in lost.Except(before.Lost))
         {
             events.Add(new WebhookEvent(
-                WebhookKinds.NodeLost, now, $"Node {node} is lost", $"It neither answers nor reports since {away[node]:u}.", System, node, "", Urls.Node(node)));
+                WebhookKinds.NodeLost, now, $"Node {node} is down", $"The node has not responded since {away[node]:u}.", System, node, "", Urls.Node(node)));
         }
 
         var skillLost = before.SkillLost;
@@ -65,8 +65,8 @@ internal static class EventFinder
             if (skillLost && !before.SkillLost)
             {
                 events.Add(new WebhookEvent(
-                    WebhookKinds.SkillLost, now, "The forecast lost its skill",
-                    string.Create(CultureInfo.InvariantCulture, $"One hour ahead it is worse than repeating yesterday (skill {skill:0.00}); planning goes by measured load until it is better."),
+                    WebhookKinds.SkillLost, now, "The forecast is worse than the baseline",
+                    string.Create(CultureInfo.InvariantCulture, $"One hour ahead, its error exceeds that of the previous-day baseline (skill {skill:0.00}). Planning uses measured load until it recovers."),
                     System, "forecast", "", Urls.Quality));
             }
         }

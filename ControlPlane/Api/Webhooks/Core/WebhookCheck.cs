@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 internal static class WebhookCheck
 {
     /// <summary>Why a link-local address is refused.</summary>
-    public const string LinkLocal = "Link-local addresses (169.254.0.0/16, fe80::/10) are not taken; use one that other machines reach too.";
+    public const string LinkLocal = "Link-local addresses (169.254.0.0/16, fe80::/10) are not allowed. Use a routable address.";
 
     private const int MaxName = 64;
     private const int MaxUrl = 2000;
@@ -19,7 +19,7 @@ internal static class WebhookCheck
         var problems = new Dictionary<string, string[]>();
         if (input.Name is { } name ? name.Trim().Length is 0 or > MaxName : isNew)
         {
-            problems["name"] = [$"A name has 1 to {MaxName} characters."];
+            problems["name"] = [$"The name must be 1 to {MaxName} characters."];
         }
 
         if (input.Url is { } url ? UrlProblem(url) is not null : isNew)
@@ -29,16 +29,16 @@ internal static class WebhookCheck
 
         if (input.Form is { } form ? form is not (WebhookBody.JsonForm or WebhookBody.SlackForm) : false)
         {
-            problems["form"] = [$"\"{input.Form}\" is no form; use json or slack."];
+            problems["form"] = [$"\"{input.Form}\" is not a payload format. Use json or slack."];
         }
 
         if (input.Events is { } events ? events.Count == 0 : isNew)
         {
-            problems["events"] = [$"Name at least one of {Kinds}."];
+            problems["events"] = [$"Specify at least one of {Kinds}."];
         }
         else if (input.Events?.FirstOrDefault(e => !WebhookKinds.IsKind(e)) is { } unknown)
         {
-            problems["events"] = [$"\"{unknown}\" is none of {Kinds}."];
+            problems["events"] = [$"\"{unknown}\" is not one of {Kinds}."];
         }
 
         return problems;
@@ -54,9 +54,9 @@ internal static class WebhookCheck
     private static string Kinds => string.Join(", ", WebhookKinds.All.Select(k => k.Kind));
 
     private static string? UrlProblem(string url) =>
-        url.Length > MaxUrl ? $"An address has {MaxUrl} characters at most; this one has {url.Length}."
-        : !Uri.TryCreate(url.Trim(), UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0 ? "It is no address; use https://host/path, or http:// inside a network that is trusted."
-        : uri.UserInfo.Length > 0 ? "An address with name and password in it is not taken: the signature proves who sends."
+        url.Length > MaxUrl ? $"The URL has {url.Length} characters; the limit is {MaxUrl}."
+        : !Uri.TryCreate(url.Trim(), UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0 ? "Invalid URL. Use https://host/path, or http:// within a trusted network."
+        : uri.UserInfo.Length > 0 ? "The URL must not contain credentials. Authenticate deliveries by their signature."
         : IPAddress.TryParse(uri.DnsSafeHost, out var address) && IsLinkLocal(address) ? LinkLocal
         : null;
 }

@@ -17,13 +17,14 @@ internal static class WebhookKinds
     /// <summary>All that can be asked for, with words for people.</summary>
     public static readonly IReadOnlyList<(string Kind, string Words)> All =
     [
-        (PlanProposed, "A plan is proposed"), (PlanStale, "A plan went stale"), (PlanApproved, "A plan is approved or scheduled"),
-        (MigrationFailed, "A migration did not end as planned"), (NodeLost, "A node is lost"), (SkillLost, "The forecast lost its skill"),
+        (PlanProposed, "A plan is proposed"), (PlanStale, "A plan becomes stale"), (PlanApproved, "A plan is approved or scheduled"),
+        (MigrationFailed, "A migration fails or is cancelled"), (NodeLost, "A node is down"), (SkillLost, "The forecast is worse than the "
+            + "baseline"),
         (ClusterStatus, "The cluster's status changes"),
     ];
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>
-    public static string WordsOf(string kind) => kind == Test ? "A test" : All.FirstOrDefault(k => k.Kind == kind).Words ?? kind;
+    public static string WordsOf(string kind) => kind == Test ? "Test event" : All.FirstOrDefault(k => k.Kind == kind).Words ?? kind;
 
     /// <summary>Whether a webhook can ask for it.</summary>
     public static bool IsKind(string kind) => All.Any(k => k.Kind == kind);

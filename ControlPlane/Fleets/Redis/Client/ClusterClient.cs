@@ -106,13 +106,13 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
         AddressesOf(server).Concat(server.Latest is { } latest ? [latest.Address] : []).Select(a => readers.GetValueOrDefault(a))
             .FirstOrDefault(reader => reader is not null) switch
         {
-            null => "It has no address. If it is gone for good, forget it on every node.",
+            null => "The node has no address. If it is permanently gone, run CLUSTER FORGET on every node.",
             { Error: { } error } => error.Message,
-            _ => "Another node answers at its address. If it was replaced, forget it on every node.",
+            _ => "Another node responds at this address. If the node was replaced, run CLUSTER FORGET on every node.",
         };
 
     private string Describe(ServerAddress address) =>
-        $"{address}: {readers[address].Error?.Message ?? "It is a node of another cluster. Check --redis."}";
+        $"{address}: {readers[address].Error?.Message ?? "The node belongs to another cluster. Check --redis."}";
 
     private Task<NodeSnapshot?[]> PollAsync(IEnumerable<ServerAddress> addresses, PollDepth depth, CancellationToken cancellation) =>
         Task.WhenAll(addresses.Distinct().Select(address =>

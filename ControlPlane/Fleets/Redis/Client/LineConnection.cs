@@ -107,14 +107,14 @@ internal sealed class LineConnection : IDisposable
         {
             (_, false, _) => new(ServerFault.Unreachable, $"Cannot connect ({(e is SocketException ? cause : "timed out")}). "
                 + "Check that the server runs and is reachable; behind NAT, name its address with --redis-map."),
-            (OperationCanceledException, _, var tls) => new(ServerFault.Unreachable, "It accepts connections but does not reply. "
-                + $"Check that the server is not stalled{(tls ? ", and that this is its TLS port" : "")}."),
+            (OperationCanceledException, _, var tls) => new(ServerFault.Unreachable, "The server accepts connections but does not reply. "
+                + $"Check that it is not stalled{(tls ? ", and that this is its TLS port" : "")}."),
             (AuthenticationException, _, _) when e.InnerException is null => new(ServerFault.Misconfigured,
-                $"Its certificate is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
+                $"The server's certificate is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
             (_, _, true) =>
-                new(ServerFault.Misconfigured, $"It ended the TLS connection ({cause}). Check that this is its TLS port, "
-                + "and name a client certificate that it accepts with --redis-certificate and --redis-key."),
-            _ => new(ServerFault.Misconfigured, "It closed the connection. If it expects TLS, use rediss:// or --redis-ca."),
+                new(ServerFault.Misconfigured, $"The server closed the TLS connection ({cause}). Check that this is its TLS port, and name "
+                + "a client certificate that it accepts with --redis-certificate and --redis-key."),
+            _ => new(ServerFault.Misconfigured, "The server closed the connection. If it expects TLS, use rediss:// or --redis-ca."),
         };
     }
 
@@ -124,25 +124,25 @@ internal sealed class LineConnection : IDisposable
         RequiresAuth = reply.StartsWith("-NOAUTH", StringComparison.Ordinal);
         if (reply is not ['+' or '-', ..])
         {
-            throw new ServerException(ServerFault.Misconfigured, "It does not speak the Redis protocol. Name a server's client port.");
+            throw new ServerException(ServerFault.Misconfigured, "The server does not speak the Redis protocol. Use its client port.");
         }
 
         if (access.SignsIn && !reply.StartsWith("-DENIED", StringComparison.Ordinal))
         {
             // The reply is never shown: an error can quote the command.
             reply = await AskAsync(["AUTH", access.User, access.Password], cancellation) == "+OK" ? await AskAsync(["PING"], cancellation)
-                : throw new ServerException(ServerFault.Misconfigured, $"It refused the password of user {access.User}, or that user is "
-                    + "disabled. Check --redis-user, and --redis-password-file or SHARDCONSOLE_Redis__Password.");
+                : throw new ServerException(ServerFault.Misconfigured, $"The server refused the password of user {access.User}, or that "
+                    + "user is disabled. Check --redis-user, and --redis-password-file or SHARDCONSOLE_Redis__Password.");
         }
 
         _ = reply.Split(' ')[0] switch
         {
             "+PONG" => reply,
             "-NOAUTH" => throw new ServerException(ServerFault.Misconfigured,
-                "It requires a password. Give it with --redis-password-file or SHARDCONSOLE_Redis__Password, "
-                + "and the user with --redis-user."),
+                "The server requires a password. Give it with --redis-password-file or SHARDCONSOLE_Redis__Password, and the user with "
+                + "--redis-user."),
             "-NOPERM" => throw ServerConnection.Denied(access.User, "ping"),
-            _ => throw new ServerException(ServerFault.Unreachable, $"It answers PING with: {reply[1..Math.Min(reply.Length, 200)]}"),
+            _ => throw new ServerException(ServerFault.Unreachable, $"Unexpected reply to PING: {reply[1..Math.Min(reply.Length, 200)]}"),
         };
     }
 }

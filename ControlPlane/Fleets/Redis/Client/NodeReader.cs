@@ -60,7 +60,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         }
         catch (Exception e) when (e is FormatException or InvalidCastException)
         {
-            Error = new ServerException(ServerFault.Misconfigured, $"Its reply cannot be read: {e.Message}");
+            Error = new ServerException(ServerFault.Misconfigured, $"The server's reply cannot be read: {e.Message}");
         }
         catch (TimeoutException)
         {
@@ -114,7 +114,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
             (_, { } e) when e.Fault == ServerFault.UnknownCommand
                 || e.Message.Contains("cluster support disabled", StringComparison.Ordinal) =>
                 throw new ServerException(
-                    ServerFault.Misconfigured, "It is not a cluster node. Name a server that runs with \"cluster-enabled yes\"."),
+                    ServerFault.Misconfigured, "The server is not a cluster node. Name one that runs with \"cluster-enabled yes\"."),
             (_, var e) => throw e!,
         };
 }

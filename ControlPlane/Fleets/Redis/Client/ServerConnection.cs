@@ -75,7 +75,7 @@ internal sealed class ServerConnection : IDisposable
     }
 
     public static ServerException Denied(string user, string right) => new(
-        ServerFault.Denied, $"User {user} lacks the right {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
+        ServerFault.Denied, $"User {user} lacks the permission {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
     {
         Right = right,
     };
@@ -111,7 +111,7 @@ internal sealed class ServerConnection : IDisposable
     }
 
     private static ServerException Silent() =>
-        new(ServerFault.Unreachable, "It stopped replying. Check that the server runs and is not stalled.");
+        new(ServerFault.Unreachable, "The server stopped replying. Check that it runs and is not stalled.");
 
 #pragma warning disable CA1308 // ACL rules are spelled in lower case.
     private static string RightOf(string command, object[] arguments, string error) =>

@@ -13,7 +13,7 @@ internal static class FleetAlerts
 
     private static readonly TimeSpan UnconfirmedFor = TimeSpan.FromHours(1);
 
-    public static FleetAlert Unreachable(string reason) => new("The cluster does not answer", reason);
+    public static FleetAlert Unreachable(string reason) => new("The cluster does not respond", reason);
 
     public static IEnumerable<FleetAlert> Of(ClusterView view, Ledger ledger, MovePolicy policy)
     {
@@ -30,11 +30,11 @@ internal static class FleetAlerts
         return
         [
             .. ledger.Record.Halt is { IsAutomatic: true } halt
-                ? new[] { new FleetAlert("Moves were halted automatically", halt.Reason) } : [],
+                ? new[] { new FleetAlert("Rebalancing was paused automatically", halt.Reason) } : [],
             .. PerNode("ShardConsole cannot poll", s =>
                 s.HealthAt(view.At) == NodeHealth.Unknown ? new(FindingLevel.Watching, s.Error) : null),
             .. PerNode("The cluster state is \"fail\" on", s => s.Now is { IsClusterOk: false } && s.Earlier is { IsClusterOk: false }
-                ? new(FindingLevel.Moves, "It refuses commands.", $"{s.Now.Info.Cli} --cluster check {s.Now.Address}") : null),
+                ? new(FindingLevel.Moves, "The server refuses commands.", $"{s.Now.Info.Cli} --cluster check {s.Now.Address}") : null),
             .. PerNode("A slot is open on", Diagnosis.OpenSlot),
             .. PerNode("A migration's fork is stuck on", StuckFork),
             .. PerNode("Slots cannot move from", s => willMove && s.Line.IsPrimary ? Diagnosis.Link(s, view.Topology) : null),

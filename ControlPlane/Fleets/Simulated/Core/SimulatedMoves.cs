@@ -94,7 +94,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
 
         if (Halted)
         {
-            return FleetAnswer.Refuse(FleetRefusal.Halted, $"All moves are halted by {HaltedBy}.");
+            return FleetAnswer.Refuse(FleetRefusal.Halted, $"Rebalancing is paused by {HaltedBy}.");
         }
 
         if (order.Segment.Value >= Map.SegmentCount || Map.OwnerOf(order.Segment) != order.From)
@@ -104,11 +104,11 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
 
         if (order.From == order.To || Map.Find(order.To) is null)
         {
-            return FleetAnswer.Refuse(FleetRefusal.SameShard, $"{order.To} is no other shard of the map.");
+            return FleetAnswer.Refuse(FleetRefusal.SameShard, $"The target {order.To} is the source, or is not in the shard map.");
         }
 
         return moves.Exists(m => m.Order.Segment == order.Segment && !m.Phase.IsEnded())
-            ? FleetAnswer.Refuse(FleetRefusal.SegmentUnderWay, $"Segment {order.Segment} has a migration that has not ended.")
+            ? FleetAnswer.Refuse(FleetRefusal.SegmentUnderWay, $"Segment {order.Segment} has an unfinished migration.")
             : FleetAnswer.Accept(Add(order, 0, unixMs).Id);
     }
 
@@ -117,7 +117,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
     {
         if (Map.Find(shard) is not { } found)
         {
-            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"{shard} is no shard of the map.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"Shard {shard} is not in the shard map.");
         }
 
         if (found.PreferredLeader == request.To)
@@ -127,7 +127,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
 
         if (Halted)
         {
-            return FleetAnswer.Refuse(FleetRefusal.Halted, $"All moves are halted by {HaltedBy}.");
+            return FleetAnswer.Refuse(FleetRefusal.Halted, $"Rebalancing is paused by {HaltedBy}.");
         }
 
         if (found.PreferredLeader != request.From)
@@ -150,7 +150,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
         var at = moves.FindIndex(m => m.Id == id);
         if (at < 0)
         {
-            return FleetAnswer.Refuse(FleetRefusal.UnknownMigration, $"Migration {id} is not known.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownMigration, $"There is no migration {id}.");
         }
 
         var move = moves[at];
@@ -230,12 +230,12 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
         switch (move.Phase)
         {
             case MigrationPhase.Preparing when move.InPhase >= PreparingSeconds && HasPlace(move):
-                return move.To(MigrationPhase.Shadowing, unixMs, "", undoes ? "the copy is still there" : "") with { Copied = undoes ? move.Bytes : 0 };
+                return move.To(MigrationPhase.Shadowing, unixMs, "", undoes ? "the source still has its copy" : "") with { Copied = undoes ? move.Bytes : 0 };
             case MigrationPhase.Shadowing:
                 var copied = Math.Min(move.Bytes, move.Copied + (move.Rate * seconds));
                 return copied >= move.Bytes ? move.To(MigrationPhase.Verifying, unixMs, "", "") with { Copied = move.Bytes } : move with { Copied = copied };
             case MigrationPhase.Verifying when move.InPhase >= VerifyingSeconds:
-                return move.To(MigrationPhase.CuttingOver, unixMs, "", "digests are equal");
+                return move.To(MigrationPhase.CuttingOver, unixMs, "", "digests match");
             case MigrationPhase.CuttingOver when move.InPhase >= CuttingOverSeconds:
                 Commit(move);
                 return undoes ? Undone(move, unixMs) : move.To(MigrationPhase.Retaining, unixMs, "", "");
@@ -266,7 +266,7 @@ internal sealed class SimulatedMoves(ShardMap map, Func<SegmentId, long> bytesOf
         var at = moves.FindIndex(m => m.Id == back.Base);
         if (at >= 0)
         {
-            moves[at] = moves[at].To(MigrationPhase.RolledBack, unixMs, "", $"undone by {back.Id}");
+            moves[at] = moves[at].To(MigrationPhase.RolledBack, unixMs, "", $"rolled back by migration {back.Id}");
         }
 
         return back.To(MigrationPhase.Done, unixMs, "", "");

@@ -67,7 +67,7 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
     {
         if (Members.FirstOrDefault(m => m.Id == node) is not { } member)
         {
-            return FleetAnswer.Refuse(FleetRefusal.NotMember, $"Node {node} is no member of the cluster: it has left already, or never was one.");
+            return FleetAnswer.Refuse(FleetRefusal.NotMember, $"Node {node} is not a member of the cluster.");
         }
 
         switch (change)
@@ -87,7 +87,7 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
                 var held = map.Shards.Count(s => s.Replicas.Contains(node)) + (MetaReplicas.Contains(node) ? 1 : 0) + changes.Count(c => c.IsOpen && c.Target.Contains(node));
                 if (held > 0)
                 {
-                    return FleetAnswer.Refuse(FleetRefusal.NotEmpty, $"{member.Name} still has a part in {held} groups: drain it first, and ask again when it holds no replica.");
+                    return FleetAnswer.Refuse(FleetRefusal.NotEmpty, $"{member.Name} still has replicas in {held} groups. Drain it first.");
                 }
 
                 (Members, Draining) = (Members.Remove(member), Draining.Remove(node));
@@ -101,28 +101,28 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
         var now = Of(group, map);
         if (now.IsEmpty)
         {
-            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"The group {group} is not in the map of epoch {map.Epoch}: name one that exists.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"Group {group} is not in the shard map (epoch {map.Epoch}).");
         }
 
         if (changes.Find(c => c.IsOpen && c.Status.Group == group) is { } other)
         {
             return other.Status.Wanted.SequenceEqual(With(other.Status.Before, request.From, request.To)) && !other.Status.IsCancelled ? FleetAnswer.Accept(other.Status.Id)
-                : FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"The replicas of {group} are being changed by {other.Status.Id} ({other.Status.Phase}): wait for it or cancel it.");
+                : FleetAnswer.Refuse(FleetRefusal.ReplicasUnderWay, $"Replica change {other.Status.Id} of {group} is running ({other.Status.Phase}). Wait for it, or cancel it.");
         }
 
         if (!request.From.IsNone && !now.Contains(request.From))
         {
-            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.From} holds no replica of {group}: name one of {string.Join(", ", now)}.");
+            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.From} has no replica of {group}. Choose one of {string.Join(", ", now)}.");
         }
 
         if (!request.To.IsNone && (now.Contains(request.To) || Members.All(m => m.Id != request.To) || Draining.Contains(request.To)))
         {
-            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.To} holds a replica of {group} already, is no member or is being emptied: name another.");
+            return FleetAnswer.Refuse(FleetRefusal.Replicas, $"Node {request.To} already has a replica of {group}, is not a member, or is draining. Choose another node.");
         }
 
         var wanted = With(now, request.From, request.To);
         return wanted.Length is < 1 or > MaxReplicas
-            ? FleetAnswer.Refuse(FleetRefusal.Replicas, $"The group {group} would have {wanted.Length} replicas: 1 to {MaxReplicas} are possible.")
+            ? FleetAnswer.Refuse(FleetRefusal.Replicas, $"Group {group} would have {wanted.Length} replicas; the allowed range is 1 to {MaxReplicas}.")
             : FleetAnswer.Accept(Begin(group, now, wanted, map, default, request.By, request.Reason, unixMs).Status.Id);
     }
 
@@ -132,12 +132,12 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
         var at = changes.FindIndex(c => c.Status.Id == id);
         if (at < 0)
         {
-            return FleetAnswer.Refuse(FleetRefusal.UnknownChange, $"The change {id} of replicas is not known: it never began, or it ended long ago.");
+            return FleetAnswer.Refuse(FleetRefusal.UnknownChange, $"There is no replica change {id}. Finished changes are retained for a limited time.");
         }
 
         if (!changes[at].IsOpen)
         {
-            return FleetAnswer.Refuse(FleetRefusal.TooLate, $"The change {id} of the replicas of {changes[at].Status.Group} is {changes[at].Status.Phase}: it has ended.");
+            return FleetAnswer.Refuse(FleetRefusal.TooLate, $"Replica change {id} of {changes[at].Status.Group} has already ended ({changes[at].Status.Phase}).");
         }
 
         changes[at] = changes[at].Enter(changes[at].Status.Phase, unixMs, by, $"Cancelled: {reason}", cancelled: true);
@@ -194,7 +194,7 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
                 if (free > 0 && Taker(group, node, map) is { IsNone: false } to)
                 {
                     free--;
-                    Begin(group, Of(group, map), With(Of(group, map), node, to), map, node, "cluster", "The node is being emptied", unixMs);
+                    Begin(group, Of(group, map), With(Of(group, map), node, to), map, node, "cluster", "The node is draining", unixMs);
                 }
             }
         }

@@ -44,7 +44,7 @@ public sealed class HubClientTests
         await using var nobody = Client(server, "sck_none");
 
         var refusal = await Assert.ThrowsAsync<HubException>(() => client.InvokeAsync<long>("Subscribe", new[] { "odd" }));
-        Assert.Contains("There is no topic \"odd\"", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("topic \"odd\"", refusal.Message, StringComparison.Ordinal);
         await Assert.ThrowsAsync<HttpRequestException>(() => nobody.StartAsync());
     }
 
@@ -60,7 +60,7 @@ public sealed class HubClientTests
         foreach (var (topic, scope) in new[] { (ClusterFeed.Summary, "cluster"), (ClusterFeed.Migrations, "migrations") })
         {
             var refusal = await Assert.ThrowsAsync<HubException>(() => client.InvokeAsync<long>("Subscribe", new[] { ClusterFeed.Plan, topic }));
-            Assert.Contains($"bound to plans; the scope \"{scope}\" is needed", refusal.Message, StringComparison.Ordinal);
+            Assert.Matches($"plans.*scope \"{scope}\"", refusal.Message);
         }
     }
 

@@ -43,12 +43,12 @@ public sealed class OpenApiTests(ApiServer server) : IClassFixture<ApiServer>
         var document = (await server.SendAsync("GET", "/swagger/v1/swagger.json", Roles.Viewer)).Body;
 
         var poor = document.GetProperty("paths").EnumerateObject().SelectMany(p => p.Value.EnumerateObject().Select(o => (Name: $"{o.Name} {p.Name}", o.Value)))
-            .Where(o => !o.Value.TryGetProperty("summary", out _) || !o.Value.GetProperty("description").GetString()!.Contains("Needs ", StringComparison.Ordinal)
+            .Where(o => !o.Value.TryGetProperty("summary", out _) || !o.Value.GetProperty("description").GetString()!.Contains("required", StringComparison.OrdinalIgnoreCase)
                 || o.Value.GetProperty("tags").GetArrayLength() != 1)
             .Select(o => o.Name);
         Assert.Equal([], poor);
         var approve = document.GetProperty("paths").GetProperty("/api/v1/plans/{id}/approve").GetProperty("post");
-        Assert.EndsWith("Needs the role \"operator\".", approve.GetProperty("description").GetString(), StringComparison.Ordinal);
+        Assert.EndsWith("Required role: operator.", approve.GetProperty("description").GetString(), StringComparison.Ordinal);
         Assert.Equal(["Idempotency-Key", "If-Match", "id"], approve.GetProperty("parameters").EnumerateArray().Select(p => p.GetProperty("name").GetString()).Order(StringComparer.Ordinal));
         Assert.Equal(["200", "400", "401", "403", "404", "409", "412", "413", "415", "422", "429"], approve.GetProperty("responses").EnumerateObject().Select(r => r.Name).Order(StringComparer.Ordinal));
         Assert.StartsWith("3.0.", document.GetProperty("openapi").GetString(), StringComparison.Ordinal);

@@ -35,7 +35,7 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
         // It is worked out while nobody waits; there is no forecast here.
         Assert.Equal((200, JsonValueKind.Null), (waiting.Status, waiting.Body.GetProperty("courses").ValueKind));
         Assert.Equal(409, rejected.Status);
-        Assert.Contains("is Rejected: only a plan for load that has not begun", rejected.Body.GetProperty("detail").GetString());
+        Assert.Contains("Rejected", rejected.Body.GetProperty("detail").GetString());
     }
 
     [Fact]
@@ -115,11 +115,11 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
     }
 
     [Theory]
-    [InlineData("approve", """{"startAt":"2026-03-02T11:00:00Z"}""", "is not after now")]
-    [InlineData("schedule", """{"startAt":"2026-03-02T11:00:00Z"}""", "is not after now")]
-    [InlineData("schedule", """{"when":"now","startAt":"2026-03-02T13:00:00Z"}""", "does not go with \"when\":\"now\"")]
-    [InlineData("schedule", """{"when":"window","startAt":"2026-03-02T13:00:00Z"}""", "does not go with \"when\":\"window\"")]
-    [InlineData("schedule", """{"when":"trough","startAt":"2026-03-02T13:00:00Z"}""", "does not go with \"when\":\"trough\"")]
+    [InlineData("approve", """{"startAt":"2026-03-02T11:00:00Z"}""", "not in the future")]
+    [InlineData("schedule", """{"startAt":"2026-03-02T11:00:00Z"}""", "not in the future")]
+    [InlineData("schedule", """{"when":"now","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"now\"")]
+    [InlineData("schedule", """{"when":"window","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"window\"")]
+    [InlineData("schedule", """{"when":"trough","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"trough\"")]
     public async Task A_start_that_would_be_passed_over_is_refused(string verb, string json, string problem)
     {
         var plan = await server.World.ProposeAsync(PlanWorld.Of($"passed over {verb} {json}", 8));

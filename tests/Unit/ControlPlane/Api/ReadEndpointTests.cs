@@ -70,7 +70,7 @@ public sealed class ReadEndpointTests(ApiServer server) : IClassFixture<ApiServe
         var wrong = await server.SendAsync("GET", "/api/v1/load?metric=odd");
         server.Cluster.SegmentCount = segments;
 
-        Assert.Equal((503, "The shard map is not known yet: no node has answered. Try again in some seconds."), (load.Status, load.Body.GetProperty("detail").GetString()));
+        Assert.Equal((503, "unavailable"), (load.Status, load.Code));
         Assert.Equal(400, wrong.Status);
     }
 

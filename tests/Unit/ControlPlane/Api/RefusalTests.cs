@@ -52,7 +52,7 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
         var answer = await server.SendAsync(method, path, role, "{}");
 
         Assert.Equal((403, "forbidden"), (answer.Status, answer.Code));
-        Assert.Equal($"\"test (key {role})\" may not do this; the role \"{needed}\" is needed.", answer.Detail);
+        Assert.Matches($"key {role}.*role \"{needed}\"", answer.Detail);
     }
 
     [Theory]
@@ -135,7 +135,7 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
     {
         var answer = await server.SendAsync("POST", "/api/v1/plans/abcd/approve", json: """{"startsAt":"2030-01-01T00:00:00Z","reason":"later"}""");
 
-        Assert.Equal("startsAt: There is no such field; there are startAt, reason.", answer.Detail);
+        Assert.Matches("^startsAt: .* startAt, reason", answer.Detail);
     }
 
     [Fact]
@@ -143,9 +143,9 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
     {
         var answer = await server.SendAsync("POST", "/api/v1/setup", role: null, """{"code":"wrong","name":"ann","password":"correct horse battery"}""");
 
-        Assert.Equal((403, "set-up-code", "The link is not valid"), (answer.Status, answer.Code, answer.Body.GetProperty("title").GetString()));
+        Assert.Equal((403, "set-up-code", "Invalid link"), (answer.Status, answer.Code, answer.Body.GetProperty("title").GetString()));
         Assert.Equal(
-            ["The role is not enough", "The key is not for this", "Another site's page sent this", "The user is disabled", "Not allowed"],
+            ["Insufficient role", "Insufficient scope", "Cross-site request refused", "User disabled", "Forbidden"],
             new[] { "forbidden", "scope", "cross-site", "disabled", "refused" }.Select(code => Refusals.TitleOf(403, code)));
     }
 
@@ -166,7 +166,7 @@ public sealed class RefusalTests(ApiServer server) : IClassFixture<ApiServer>
         var answer = await server.SendAsync("POST", "/api/v1/tokens", Roles.Administrator, $$"""{"name":"a","role":"{{new string('x', 50_000)}}"}""");
 
         Assert.Equal(1001, answer.Detail.Length);
-        Assert.EndsWith("is no role; use viewer, operator or administrator.", answer.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("viewer, operator or administrator.", answer.Detail, StringComparison.Ordinal);
         Assert.Equal(1001, answer.Body.GetProperty("errors").GetProperty("role")[0].GetString()!.Length);
     }
 

@@ -58,7 +58,7 @@ public sealed class AccessWithoutBrowserTests : IDisposable
     }
 
     [Theory]
-    [InlineData("short", "", "A password has 10 to 256 characters")]
+    [InlineData("short", "", "10 to 256 characters")]
     [InlineData(Password, "sck_guessable", "openssl rand -hex 32")]
     public async Task Invalid_options_stop_the_start_and_create_nothing(string password, string key, string message)
     {

@@ -24,7 +24,7 @@ public sealed class FolderCheckTests : IDisposable
         database.Folder.Bind("01285f57c1c514eb", 1024);
 
         FolderCheck.Check(database.Folder, null);
-        Assert.Contains("Name another folder for the game day with --data", Refusal(new SimulatedOptions()), StringComparison.Ordinal);
+        Assert.Contains("Name another folder for the simulation with --data", Refusal(new SimulatedOptions()), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class FolderCheckTests : IDisposable
         database.Folder.Bind(new SimulatedOptions { Nodes = 25 }.ClusterId, 1024);
 
         FolderCheck.Check(database.Folder, new SimulatedOptions { Nodes = 25 });
-        Assert.Contains("say the same --nodes", Refusal(new SimulatedOptions()), StringComparison.Ordinal);
+        Assert.Contains("the same --nodes", Refusal(new SimulatedOptions()), StringComparison.Ordinal);
         Assert.Contains("Start it with --fleet simulated", Refusal(null), StringComparison.Ordinal);
     }
 

@@ -62,7 +62,7 @@ public sealed class HostStartTests
         other.Start();
         var url = $"http://{host}:{((IPEndPoint)other.LocalEndpoint).Port}";
 
-        Assert.StartsWith($"{url} cannot be listened at: ", Assert.Throws<StartupException>(() => ListenCheck.Check(url)).Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Cannot listen on {url}: ", Assert.Throws<StartupException>(() => ListenCheck.Check(url)).Message, StringComparison.Ordinal);
     }
 
     /// <summary>A part of a host that does something when it starts.</summary>

@@ -63,7 +63,7 @@ internal static class Diagnosis
         : null;
 
     public static Finding Right(Server server, string user, string right, FindingLevel level) =>
-        new(level, $"User {user} lacks the right {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
+        new(level, $"User {user} lacks the permission {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
 
     private static IEnumerable<Finding> Findings(Server server, Topology topology, string user)
     {
@@ -80,12 +80,12 @@ internal static class Diagnosis
         [
             Stats(server, user), Link(server, topology), IoThreads(server), OpenSlot(server),
             now.IsClusterOk
-                ? null : new(FindingLevel.Moves, "It reports cluster_state:fail.", $"{now.Info.Cli} --cluster check {now.Address}"),
+                ? null : new(FindingLevel.Moves, "The server reports cluster_state:fail.", $"{now.Info.Cli} --cluster check {now.Address}"),
             now.Setup.Dialect != MigrationDialect.None ? null : new(
                 FindingLevel.Note, $"{now.Info.Version} has no atomic slot migration (Valkey 9, Redis 8.4), so plans are advice."),
             .. now.Setup.Denied.Select(right => Right(server, user, right, LevelOf(right, now.Setup))),
             .. now.Setup.Unchecked.Select(right => new Finding(FindingLevel.Note,
-                $"The right {Rule(right)} was not checked, because trying it would cancel running migrations.",
+                $"The permission {Rule(right)} was not checked, because trying it would cancel running migrations.",
                 server.Run($"ACL DRYRUN {user} {right.Replace('|', ' ')}"))),
         ];
         return found.OfType<Finding>();

@@ -72,9 +72,9 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             ? server?.LiveJobs.FirstOrDefault(j => j.Slots != job.Slots && !j.IsImport) : null;
         var waiting = stop is null ? null
             : !policy.AllowMoves ? "The job is not cancelled, because ShardConsole runs without --allow-moves."
-            : foreign is not null ? $"The job is not cancelled yet, because that would also end another tool's migration of slots "
+            : foreign is not null ? "The job is not cancelled yet, because that would also end another tool's migration of slots "
                 + $"{foreign.Slots.Brief()} on {server!.Name}."
-            : server is null ? "The node that can cancel the job does not list it; the other one has yet to give it up."
+            : server is null ? "The node that can cancel the job does not list it, and the other node has not abandoned it yet."
             : null;
         var phase = listed.Exists(l => l.Job.IsHandingOver) ? MigrationPhase.CuttingOver : MigrationPhase.Shadowing;
         var progress = new MoveProgress(waiting, Copied: Math.Min(1, (counts.Target ?? 0) / Math.Max(1.0, job.Keys)));
@@ -85,7 +85,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     }
 
     private JobStop? WhyStop(ImmutableArray<SlotMove> current, List<(Server Server, EngineJob Job)> listed) =>
-        halt is not null ? new JobStop($"All moves were halted by {halt.By}.", IsFailure: false)
+        halt is not null ? new JobStop($"Rebalancing was paused by {halt.By}.", IsFailure: false)
         : current.Any(m => m.Phase == MigrationPhase.Aborting)
         ? new JobStop("Another move of the same job was cancelled.", IsFailure: false)
         : listed.Exists(l => l.Job.IsImport && l.Job.Retries >= MostEngineRetries) ? new JobStop(Messages(), IsFailure: true)
@@ -97,7 +97,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         if (new[] { source?.Primary, target?.Primary }.FirstOrDefault(s =>
             s is { Now: null or { Setup.DeniedJobList: not null } }) is { } silent)
         {
-            var waiting = $"{silent.Name} does not tell whether the job still runs. {silent.Error}".TrimEnd();
+            var waiting = $"{silent.Name} does not report whether the job is still running. {silent.Error}".TrimEnd();
             return now - job.SentUnixMs > DeadlineMs + policy.DeadlineMs
                 ? moves.Select(m => m.Abort(now, $"The outcome is unknown: {waiting} The slots may still move."))
                 : moves.Select(m => m with { Progress = new MoveProgress(waiting) });
@@ -109,7 +109,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             return moves.Select(m => m with { Progress = new MoveProgress(QuietSinceUnixMs: since) });
         }
 
-        var stop = job.Stop ?? (halt is null ? null : new JobStop($"All moves were halted by {halt.By}.", IsFailure: false));
+        var stop = job.Stop ?? (halt is null ? null : new JobStop($"Rebalancing was paused by {halt.By}.", IsFailure: false));
         return stop is { IsFailure: false }
             ? moves.Select(m =>
             m.Phase == MigrationPhase.Aborting ? m.Abort(now, m.Log[^1].Reason) : m.Enter(MigrationPhase.Preparing, now, stop.Reason))

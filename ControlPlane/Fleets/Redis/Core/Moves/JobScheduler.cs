@@ -58,7 +58,7 @@ internal sealed class JobScheduler(
     }
 
     private static Obstacle? Silent(RedisShard source, RedisShard target) => new[] { source.Primary, target.Primary }
-        .Where(s => s.Now is null).Select(s => new Obstacle($"{s.Name} does not answer: {s.Error}")).FirstOrDefault();
+        .Where(s => s.Now is null).Select(s => new Obstacle($"{s.Name} does not respond: {s.Error}")).FirstOrDefault();
 
     /// <summary>Ends a move that has lost its purpose, and notes why one rests. True if it could start.</summary>
     private bool IsDue(SlotMove move)
@@ -67,7 +67,7 @@ internal sealed class JobScheduler(
             view.Owns(move.To, move.Slots) ? move.Enter(MigrationPhase.Done, now, "The target already owns the slots.")
             : !view.Owns(move.From, move.Slots) ? move.Abort(now, $"Another tool moved slots {move.Slots.Brief()}.")
             : view.Find(move.To) is null ? move.Abort(now, $"Shard {move.To} is no longer in the cluster.")
-            : next.Record.Halt is { } halt ? move with { Progress = new MoveProgress($"All moves are halted by {halt.By}.") }
+            : next.Record.Halt is { } halt ? move with { Progress = new MoveProgress($"Rebalancing is paused by {halt.By}.") }
             : move.Paused ? move with { Progress = default }
             : move.NotBeforeUnixMs > now ? move with { Progress = new MoveProgress($"Attempt {move.Attempt} follows after a pause.") }
             : null;
@@ -107,8 +107,8 @@ internal sealed class JobScheduler(
         if (!allFits && source.Primary.Now!.Info.HasOtherDatabases)
         {
             Block(queued, new Obstacle(
-                $"{source.Primary.Name} has keys outside database 0, which cannot be weighed per slot, and {target.Primary.Name} "
-                + "has no room for all of its data. Raise the target's maxmemory.", IsFinal: true));
+                $"{source.Primary.Name} has keys outside database 0, whose size per slot is unknown, and {target.Primary.Name} has no room "
+                + "for all of its data. Raise the target's maxmemory.", IsFinal: true));
         }
         else if (measured.Count == 0)
         {
@@ -134,8 +134,8 @@ internal sealed class JobScheduler(
         foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = sizes[m.Id].Bytes ?? estimate(m.Segment) }))
         {
             var refusal = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id)
-                ? $"The move would take the last slots of {source.Primary.Name}, which would turn it into a replica. "
-                    + "Empty that primary instead."
+                ? $"The move would take the last slots of {source.Primary.Name}, which would turn it into a replica. Drain that primary "
+                    + "instead."
                 : allFits ? null : MemoryRoom.WhyNot(target, bytes + move.Bytes);
             if (refusal is not null && taken.Count == 0)
             {

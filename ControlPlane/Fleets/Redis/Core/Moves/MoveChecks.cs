@@ -43,7 +43,7 @@ internal static class MoveChecks
         var silent = view.Servers.Where(s => s.Now is null && (!s.HasFailed || view.Topology.SlotOwners.Contains(s.Id)));
         var answered = view.Servers.Where(s => s.Now is not null).ToList();
         var reason = AdviceOnly(view, policy)
-            ?? silent.Select(s => $"{s.Name} does not answer: {s.Error}").FirstOrDefault()
+            ?? silent.Select(s => $"{s.Name} does not respond: {s.Error}").FirstOrDefault()
             ?? answered.Select(s => Diagnosis.OpenSlot(s) is { } open ? Describe(s, open) : null).FirstOrDefault(r => r is not null)
             ?? answered.Where(s => !s.Now!.IsClusterOk).Select(s => $"{s.Name} reports cluster_state:fail.").FirstOrDefault()
             ?? answered.Select(s => Disagreement(view, s)).FirstOrDefault(r => r is not null)
@@ -92,7 +92,7 @@ internal static class MoveChecks
         var mark = Math.Min(primary.ReplicationOffset, target.Primary.Earlier?.Info.ReplicationOffset ?? long.MaxValue);
         foreach (var replica in target.Replicas)
         {
-            var problem = replica.Now?.Info is not { } info ? "does not answer"
+            var problem = replica.Now?.Info is not { } info ? "does not respond"
                 : !info.IsLinkedToPrimary ? "is not linked to its primary"
                 : info.ReplicationOffset < mark ? "lags behind its primary"
                 : null;

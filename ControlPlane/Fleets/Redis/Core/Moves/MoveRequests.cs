@@ -47,7 +47,7 @@ internal static class MoveRequests
             MoveChange.Pause or MoveChange.Resume when move.IsQueued => Accept(move with { Paused = change == MoveChange.Pause }),
             MoveChange.Pause or MoveChange.Resume =>
                 Refuse(FleetRefusal.TooLate,
-                    $"Migration {id} has started, and a server cannot pause a copy. Cancel it, or halt all moves."),
+                    $"Migration {id} has started, and a server cannot pause a copy. Cancel it, or pause rebalancing."),
             MoveChange.Rollback when ledger.Moves.Values.FirstOrDefault(m =>
                 m.Base == id && m.Phase != MigrationPhase.Aborted) is { } back =>
                 (ledger, FleetAnswer.Accept(back.Id)),
@@ -81,7 +81,7 @@ internal static class MoveRequests
             MemberChange.Retire =>
                 (ledger with { Record = ledger.Record with { Draining = others.Add(shard.Id).Sort() } }, FleetAnswer.Accept()),
             _ when shard is not null && view.SlotCountOf(shard.Id) > 0 =>
-                Refuse(FleetRefusal.NotEmpty, $"{server.Name} still owns {view.SlotCountOf(shard.Id)} slots. Empty it first."),
+                Refuse(FleetRefusal.NotEmpty, $"{server.Name} still owns {view.SlotCountOf(shard.Id)} slots. Drain it first."),
             _ => Refuse(FleetRefusal.Unsupported, $"ShardConsole does not remove nodes from this cluster. Run: {remove}"),
         };
     }
@@ -103,13 +103,13 @@ internal static class MoveRequests
 
     private static FleetAnswer? WhyRefused(Ledger ledger, ClusterView view, MovePolicy policy, StartMigration move, SlotSet slots) =>
         MoveChecks.AdviceOnly(view, policy) is { } advice ? FleetAnswer.Refuse(FleetRefusal.Unsupported, advice)
-        : ledger.Record.Halt is { } halt ? FleetAnswer.Refuse(FleetRefusal.Halted, $"All moves are halted by {halt.By}.")
+        : ledger.Record.Halt is { } halt ? FleetAnswer.Refuse(FleetRefusal.Halted, $"Rebalancing is paused by {halt.By}.")
         : move.From == move.To ? FleetAnswer.Refuse(FleetRefusal.SameShard, $"Source and target are both {view.NameOf(move.To)}.")
         : view.Find(move.To) is null ? FleetAnswer.Refuse(FleetRefusal.UnknownShard, $"Shard {move.To} is no longer in the cluster.")
         : slots.Count == 0 || !view.Owns(move.From, slots)
             ? FleetAnswer.Refuse(FleetRefusal.NotOwner, $"{view.NameOf(move.From)} does not own the slots of segment {move.Segment}.")
         : ledger.Record.Draining.Contains(move.To)
-            ? FleetAnswer.Refuse(FleetRefusal.Retiring, $"{view.NameOf(move.To)} is being emptied.")
+            ? FleetAnswer.Refuse(FleetRefusal.Retiring, $"{view.NameOf(move.To)} is draining.")
         : ledger.Open.FirstOrDefault(m => m.Segment == move.Segment) is { } other
             ? FleetAnswer.Refuse(FleetRefusal.SegmentUnderWay, $"Segment {move.Segment} is being moved by migration {other.Id}.")
         : ledger.Open.Count() >= MostOpen ? FleetAnswer.Refuse(FleetRefusal.Limit, $"{MostOpen} moves are queued, which is the limit.")

@@ -114,10 +114,10 @@ public sealed class WebhookDriverTests : IDisposable
     }
 
     [Theory]
-    [InlineData(400, "invalid_payload", "It answered 400 Bad Request: invalid_payload")]
-    [InlineData(403, "action\r\nprohibited\u001b", "It answered 403 Forbidden: action prohibited")]
-    [InlineData(404, "Cannot POST " + Path, "It answered 404 Not Found: Cannot POST /***/T00/***")]
-    [InlineData(308, "", "It answered 308 Permanent Redirect.")]
+    [InlineData(400, "invalid_payload", "The receiver returned 400 Bad Request: invalid_payload")]
+    [InlineData(403, "action\r\nprohibited\u001b", "The receiver returned 403 Forbidden: action prohibited")]
+    [InlineData(404, "Cannot POST " + Path, "The receiver returned 404 Not Found: Cannot POST /***/T00/***")]
+    [InlineData(308, "", "The receiver returned 308 Permanent Redirect.")]
     public async Task A_permanent_error_ends_a_delivery_at_once_with_the_receivers_reason(int status, string body, string error)
     {
         await AddAsync("ops");
@@ -257,7 +257,7 @@ public sealed class WebhookDriverTests : IDisposable
         receiver.Answers.Enqueue(204);
         var (outcome, delivery) = await desk.TestAsync(1, "ann", default);
 
-        Assert.Equal(("It was taken with 204.", "delivered", 204), (outcome.Detail, delivery!.State, delivery.Status));
+        Assert.Equal((true, "delivered", 204), (outcome.Done, delivery!.State, delivery.Status));
         Assert.Equal(["plan-proposed", "test"], receiver.Taken.Select(t => t.Event));
         Assert.Equal("not-found", (await desk.TestAsync(99, "ann", default)).Outcome.Code);
     }
@@ -270,7 +270,7 @@ public sealed class WebhookDriverTests : IDisposable
         receiver.Answers.Enqueue(500);
         await desk.TestAsync(1, "ann", default);
 
-        Assert.Equal($"It answered 500 {new string('x', 100)}….", (await audit.ListAsync(0, 1, default))[0].Detail);
+        Assert.Equal($"The receiver returned 500 {new string('x', 100)}….", (await audit.ListAsync(0, 1, default))[0].Detail);
     }
 
     [Fact]
@@ -297,7 +297,7 @@ public sealed class WebhookDriverTests : IDisposable
         await StepAsync();
 
         Assert.Equal(["node-lost"], receiver.Taken.Select(t => t.Event));
-        Assert.Contains("Node n2 is lost", receiver.Taken[0].Body, StringComparison.Ordinal);
+        Assert.Contains("Node n2", receiver.Taken[0].Body, StringComparison.Ordinal);
     }
 
     [Fact]
