@@ -35,12 +35,12 @@ internal static class GenesisStore
 
     /// <summary>The genesis of an opened store; null where the node belongs to no cluster yet. One that cannot be read must not pass for none: the node would found anew, over its data.</summary>
     /// <exception cref="StartupException">It is damaged, or another version wrote it.</exception>
-    public static Genesis? Read(NodeStore store) => RecordOf(store, Place) is { IsEmpty: false } record ? Decode(record.Span) ?? throw OtherVersion("founding") : null;
+    public static Genesis? Read(NodeStore store) => RecordOf(store, Place) is { IsEmpty: false } record ? Decode(record.Span) ?? throw OtherVersion("bootstrap") : null;
 
     /// <summary>A record of the node itself that this version cannot read.</summary>
-    /// <param name="what">What it is of: "founding".</param>
+    /// <param name="what">What it is of: "bootstrap".</param>
     internal static StartupException OtherVersion(string what) =>
-        new($"The node's record of its {what} was written by a version that this one does not know. Start that version; or start this one with an empty folder, and it joins as another node.");
+        new($"The node's {what} record was written by an unknown version. Start that version, or start this one with an empty folder to join as a new node.");
 
     /// <summary>What the node keeps for itself under a number that no Raft group has. A damaged one must not pass for none: the node would found anew, or hold what it has given away.</summary>
     /// <exception cref="StartupException">It is damaged.</exception>
@@ -48,6 +48,6 @@ internal static class GenesisStore
     {
         var image = store.LoadGroup(place);
         return image.Damages.Count == 0 ? image.Record
-            : throw new StartupException($"The node's own records are damaged: {image.Damages[0].Message}. Move the data folder away and let the node join anew as another one.");
+            : throw new StartupException($"The node's own records are damaged: {image.Damages[0].Message}. Move the data folder away and restart to join as a new node.");
     }
 }

@@ -25,8 +25,8 @@ internal readonly record struct HeldRows(bool LogStart, bool SnapshotMark, bool 
         LogStart && !found.LogStart ? (StoreDamageKind.HardState, "the beginning of the log is missing")
         : SnapshotMark && !found.SnapshotMark ? (StoreDamageKind.SnapshotMark, "the snapshot mark is missing")
         : Record && !found.Record ? (StoreDamageKind.GroupRecord, "the record is missing")
-        : Checkpoints != found.Checkpoints ? (StoreDamageKind.Structure, $"{found.Checkpoints} checkpoints are there where {Checkpoints} were written")
-        : CheckpointSum != found.CheckpointSum ? (StoreDamageKind.Structure, "the checkpoints are not those that were written")
+        : Checkpoints != found.Checkpoints ? (StoreDamageKind.Structure, $"{found.Checkpoints} checkpoints were found, but {Checkpoints} were written")
+        : CheckpointSum != found.CheckpointSum ? (StoreDamageKind.Structure, "the checkpoints differ from those that were written")
         : null;
 
     private static ulong Hash(long key, ulong generation)

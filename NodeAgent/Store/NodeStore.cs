@@ -193,7 +193,7 @@ internal sealed partial class NodeStore : IDisposable
         }
         catch (IOException e)
         {
-            return new StoreResult(StoreErrorKind.Other, $"{options.DatabasePath}: its mark cannot be written ({e.Message}), so its log stays as it is. Check the disk.");
+            return new StoreResult(StoreErrorKind.Other, $"{options.DatabasePath}: the commit mark cannot be written ({e.Message}), so the write-ahead log is not truncated. Check the disk.");
         }
     }
 

@@ -101,7 +101,7 @@ internal sealed partial class NodeStore
                 if (operation.Data.Length > options.MaxChunkBytes || operation.B >= 1 << StoreSchema.ChunkBits)
                 {
                     throw new ArgumentException(
-                        $"Chunk {operation.B} of {operation.Data.Length} bytes passes the limits of {options.MaxChunkBytes} bytes and {1 << StoreSchema.ChunkBits} chunks.");
+                        $"Chunk {operation.B} of {operation.Data.Length} bytes exceeds the limits of {options.MaxChunkBytes} bytes and {1 << StoreSchema.ChunkBits} chunks.");
                 }
 
                 statements.Chunk.Write(StoreSchema.ChunkKey(generation, (int)operation.B), StoreCodec.Chunk(blob, generation, (int)operation.B, operation.Data.Span));

@@ -289,7 +289,7 @@ internal sealed partial class NodeStore
     {
         if (broken is not null)
         {
-            return new StoreResult(StoreErrorKind.Broken, $"The store {options.DatabasePath} refuses everything: {broken}. Restart the node.");
+            return new StoreResult(StoreErrorKind.Broken, $"The store {options.DatabasePath} has failed: {broken}. Restart the node.");
         }
 
         if (WhyNotWrite_NeedsLock(batch) is { } damage)
@@ -338,7 +338,7 @@ internal sealed partial class NodeStore
         switch (e.PrimaryCode)
         {
             case raw.SQLITE_FULL:
-                return new StoreResult(StoreErrorKind.Full, $"No room for {options.DatabasePath}: make room on the disk; nothing was written, and the write may be tried again.");
+                return new StoreResult(StoreErrorKind.Full, $"The disk of {options.DatabasePath} is full, and nothing was written. Free some space, then retry.");
             case raw.SQLITE_IOERR:
                 broken = $"the operating system reported an error ({e.Message}, SQLite code {e.Code})";
                 return new StoreResult(StoreErrorKind.Io, $"{options.DatabasePath}: {broken}; what reached the disk is unknown. Check the disk and restart the node.");

@@ -49,7 +49,7 @@ internal sealed partial class NodeStore
         {
             Close();
             return lockFile is null && IsSharing(e)
-                ? Failed(StoreOpenError.Locked, $"The data folder {options.Folder} is in use by another process: stop that one, or give this node a folder of its own.")
+                ? Failed(StoreOpenError.Locked, $"The data folder {options.Folder} is in use by another process. Stop that process, or give this node its own folder.")
                 : Failed(StoreOpenError.Io, $"The data folder {options.Folder} cannot be used: {e.Message}");
         }
 
@@ -76,7 +76,7 @@ internal sealed partial class NodeStore
         {
             return Failed(
                 StoreOpenError.Damaged,
-                $"{lost}. This node may have forgotten what it acknowledged: move the folder away and let the node join anew as another one.");
+                $"{lost}. This node may have lost acknowledged writes. Move the folder away and restart to join as a new node.");
         }
 
         database = StoreDatabase.Open(path);
@@ -85,7 +85,7 @@ internal sealed partial class NodeStore
         {
             return Failed(
                 StoreOpenError.Format,
-                $"{path} has format {version}; this program reads up to {StoreOptions.FormatVersion}: start the program that wrote it, or a newer one.");
+                $"{path} has format {version}; this version reads up to {StoreOptions.FormatVersion}. Start the version that wrote it, or a newer one.");
         }
 
         if (version == 0)
@@ -100,7 +100,7 @@ internal sealed partial class NodeStore
         var statements = new StoreStatements(database);
         if (ReadIdentity(statements, out var identity, out _) is { } complaint)
         {
-            return Failed(StoreOpenError.Damaged, $"{path}: the node's identity {complaint}. Move the folder away and let the node join anew as another one.");
+            return Failed(StoreOpenError.Damaged, $"{path}: the node's identity {complaint}. Move the folder away and restart to join as a new node.");
         }
 
         identity = identity with { Boot = identity.Boot + 1 };
@@ -182,7 +182,7 @@ internal sealed partial class NodeStore
 
         if ((!File.Exists(path) || new FileInfo(path).Length == 0) && (mark is not null || log.GoodFrames > 0))
         {
-            return $"{path} is {(File.Exists(path) ? "empty" : "gone")}, although commits were written to it";
+            return $"{path} is {(File.Exists(path) ? "empty" : "missing")}, although commits were written to it";
         }
 
         if (mark is not { } noted)
@@ -190,8 +190,8 @@ internal sealed partial class NodeStore
             return null;
         }
 
-        return log.Salts != noted.Salts ? $"{path}-wal is gone or another one, although {noted.Frames} frames of commits were durable in it"
-            : log.GoodFrames < noted.Frames ? $"{path}-wal was cut or is damaged: {log.GoodFrames} of the {noted.Frames} frames of finished commits are left"
+        return log.Salts != noted.Salts ? $"{path}-wal is missing or was replaced, although it held {noted.Frames} committed frames"
+            : log.GoodFrames < noted.Frames ? $"{path}-wal is truncated or damaged: only {log.GoodFrames} of {noted.Frames} committed frames remain"
             : null;
     }
 
@@ -213,7 +213,7 @@ internal sealed partial class NodeStore
 
         var ours = read == header.Length && header.AsSpan(0, 16).SequenceEqual("SQLite format 3\0"u8)
             && BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(68)) == StoreSchema.ApplicationId;
-        return ours ? null : $"{path} is not a store of a ShardConsole node: name another data folder, or move that file away.";
+        return ours ? null : $"{path} is not a ShardConsole node's store. Name another data folder, or move that file away.";
     }
 
     /// <summary>A store of a format before 3 names a group only once it has rows.</summary>
@@ -302,10 +302,10 @@ internal sealed partial class NodeStore
 
     private static string Sentence(StoreDatabaseException e) => e.PrimaryCode switch
     {
-        raw.SQLITE_BUSY or raw.SQLITE_LOCKED => "another process holds the database: stop that one, or give this node a folder of its own.",
-        raw.SQLITE_NOTADB => "this is not a store of a ShardConsole node: name another data folder, or move that file away.",
-        raw.SQLITE_CORRUPT or raw.SQLITE_ERROR => $"the database is damaged ({e.Message}). Move the folder away and let the node join anew as another one.",
-        raw.SQLITE_FULL => "the disk is full: make room.",
+        raw.SQLITE_BUSY or raw.SQLITE_LOCKED => "another process has locked the database. Stop that process, or give this node its own folder.",
+        raw.SQLITE_NOTADB => "this is not a ShardConsole node's store. Name another data folder, or move that file away.",
+        raw.SQLITE_CORRUPT or raw.SQLITE_ERROR => $"the database is damaged ({e.Message}). Move the folder away and restart to join as a new node.",
+        raw.SQLITE_FULL => "the disk is full. Free some space.",
         _ => $"{e.Message} (SQLite code {e.Code}).",
     };
 

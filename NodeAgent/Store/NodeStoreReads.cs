@@ -112,19 +112,19 @@ internal sealed partial class NodeStore
         {
             if (first > rows.FirstKept)
             {
-                return $"does not follow entry {rows.FirstKept - 1}: what is between is missing";
+                return $"does not follow entry {rows.FirstKept - 1}: the entries in between are missing";
             }
 
             log.StartAt(first, termBefore);
         }
         else if (first > log.LastIndex + 1)
         {
-            return $"does not follow entry {log.LastIndex}: what is between is missing";
+            return $"does not follow entry {log.LastIndex}: the entries in between are missing";
         }
 
         if (log.TermOf(first - 1) != termBefore)
         {
-            return $"was written behind an entry of term {termBefore}, where one of term {log.TermOf(first - 1)} stands: a row between is missing";
+            return $"expects a preceding entry of term {termBefore}, but found term {log.TermOf(first - 1)}: a row in between is missing";
         }
 
         log.Append(entries);
@@ -145,7 +145,7 @@ internal sealed partial class NodeStore
 
         if (log.TermOf(rows.FirstKept - 1) != rows.TermBefore)
         {
-            return $"has term {log.TermOf(rows.FirstKept - 1)} at entry {rows.FirstKept - 1}, where term {rows.TermBefore} was noted";
+            return $"has term {log.TermOf(rows.FirstKept - 1)} at entry {rows.FirstKept - 1}, but term {rows.TermBefore} was recorded";
         }
 
         log.TruncateBefore(rows.FirstKept);

@@ -102,7 +102,7 @@ internal ref struct StoreBlobReader
             { Length: < StoreBlobWriter.HeaderBytes } => $"is {blob.Length} bytes long, too short for its header",
             _ when BinaryPrimitives.ReadUInt32LittleEndian(blob[4..]) != Checksum(blob) => "fails its checksum",
             _ when blob[0] is 0 or > StoreOptions.FormatVersion => $"has format version {blob[0]}; this program reads up to {StoreOptions.FormatVersion}",
-            _ when blob[1] != (byte)kind => $"is of kind {blob[1]} where {(byte)kind} belongs",
+            _ when blob[1] != (byte)kind => $"is of kind {blob[1]} instead of {(byte)kind}",
             _ => "",
         };
         if (complaint.Length > 0)

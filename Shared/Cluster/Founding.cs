@@ -21,7 +21,7 @@ public static class Founding
     {
         if (members.Count == 0)
         {
-            throw new ArgumentException("A cluster is founded with at least one node.");
+            throw new ArgumentException("Bootstrapping a cluster needs at least one node.");
         }
 
         if (shardsPerNode is < 1 or > 64)

@@ -9,7 +9,7 @@ public sealed class SegmentIdJsonConverter : JsonConverter<SegmentId>
     /// <inheritdoc/>
     public override SegmentId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.Number && reader.TryGetUInt16(out var number) && number < Slot.Count ? new SegmentId(number)
-        : throw new JsonException($"A segment is written as a whole number from 0 to {Slot.Count - 1}.");
+        : throw new JsonException($"A segment must be an integer from 0 to {Slot.Count - 1}.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, SegmentId value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
@@ -22,7 +22,7 @@ public sealed class ShardIdJsonConverter : JsonConverter<ShardId>
     public override ShardId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.Number && reader.TryGetUInt16(out var number) ? new ShardId(number)
         : reader.TokenType == JsonTokenType.String && ShardId.TryParse(reader.GetString(), out var id) ? id
-        : throw new JsonException("A shard is written as \"s-07\".");
+        : throw new JsonException("A shard must be a string like \"s-07\".");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, ShardId value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
@@ -37,7 +37,7 @@ public sealed class NodeIdJsonConverter : JsonConverter<NodeId>
         var text = reader.GetString();
         return string.IsNullOrEmpty(text) ? default
             : NodeId.TryParse(text, out var id) ? id
-            : throw new JsonException("A node is written as 16 hexadecimal digits.");
+            : throw new JsonException("A node must be 16 hexadecimal digits.");
     }
 
     /// <inheritdoc/>
@@ -50,7 +50,7 @@ public sealed class GroupIdJsonConverter : JsonConverter<GroupId>
 {
     /// <inheritdoc/>
     public override GroupId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        GroupId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A group is written as \"meta\" or \"s-07\".");
+        GroupId.TryParse(reader.GetString(), out var id) ? id : throw new JsonException("A group must be \"meta\" or a shard like \"s-07\".");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, GroupId value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());

@@ -37,7 +37,7 @@ public readonly record struct ShardId(ushort Value) : IComparable<ShardId>
     }
 }
 
-/// <summary>A Raft group on a node: 0 is the meta group M, n is the group of shard n.</summary>
+/// <summary>A Raft group: 0 is the meta group, and n is the group of shard n.</summary>
 [JsonConverter(typeof(GroupIdJsonConverter))]
 public readonly record struct GroupId(ushort Value) : IComparable<GroupId>
 {
@@ -61,7 +61,7 @@ public readonly record struct GroupId(ushort Value) : IComparable<GroupId>
         return ok;
     }
 
-    /// <summary>The shard of this group. Meaningless for <see cref="Meta"/>.</summary>
+    /// <summary>The group's shard. Meaningless for the meta group.</summary>
     public ShardId Shard => new(Value);
 
     /// <inheritdoc/>

@@ -1,10 +1,10 @@
 namespace ShardConsole.Shared.Cluster;
 
-/// <summary>What a node can give, per dimension. A dimension that is 0 is not limited and not judged.</summary>
+/// <summary>A node's capacity per resource. 0 means unlimited, and leaves the resource out of planning.</summary>
 /// <param name="CpuMillicores">Thousandths of a core.</param>
 /// <param name="MemoryBytes">Resident bytes.</param>
-/// <param name="DiskBytesPerSecond">Written and read bytes a second.</param>
-/// <param name="NetworkBytesPerSecond">Sent and received bytes a second.</param>
+/// <param name="DiskBytesPerSecond">Bytes read and written per second.</param>
+/// <param name="NetworkBytesPerSecond">Bytes sent and received per second.</param>
 public sealed record NodeCapacity(int CpuMillicores, long MemoryBytes, long DiskBytesPerSecond, long NetworkBytesPerSecond);
 
 /// <summary>Where a node is reached. Hosts are the announced ones; a port is 1..65535.</summary>

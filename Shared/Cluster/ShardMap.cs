@@ -10,19 +10,17 @@ namespace ShardConsole.Shared.Cluster;
 /// <param name="PreferredLeader">The replica that leads when it is healthy.</param>
 public sealed record ShardInfo(ShardId Id, ImmutableArray<NodeId> Replicas, NodeId PreferredLeader);
 
-/// <summary>A segment that stands elsewhere than the placement ring would put it.</summary>
+/// <summary>A segment that is not where the consistent hash ring would place it.</summary>
 public sealed record PlacementException(SegmentId Segment, ShardId Shard, string Reason);
 
-/// <summary>
-/// Who owns what: epoch, segment to shard, shard to replicas and preferred leader. Immutable and replaced whole;
-/// the next epoch comes only from a committed entry of the meta group.
-/// </summary>
+/// <summary>The shard map: each segment's shard, and each shard's replicas and preferred leader.</summary>
+/// <remarks>Immutable and replaced whole; the next epoch comes only from a committed entry of the meta group.</remarks>
 public sealed record ShardMap
 {
     /// <summary>The map before genesis: epoch 0, no segment, no shard.</summary>
     public static readonly ShardMap Empty = new();
 
-    /// <summary>Rises by one with every change; 1 is genesis.</summary>
+    /// <summary>The map's version. It starts at 1 and grows by one with each change.</summary>
     public ulong Epoch { get; init; }
 
     /// <summary>Owner of each segment; its length is the cluster's segment count.</summary>
@@ -34,7 +32,7 @@ public sealed record ShardMap
     /// <summary>Segments that a plan moved for load, ascending by segment.</summary>
     public ImmutableArray<PlacementException> Exceptions { get; init; } = [];
 
-    /// <summary>Number of segments; 0 before genesis.</summary>
+    /// <summary>Number of segments; 0 before bootstrap.</summary>
     public int SegmentCount => Owners.Length;
 
     /// <summary>Slots in one segment.</summary>
@@ -94,7 +92,7 @@ public sealed record ShardMap
 
         if (!change.Replicas.Contains(change.PreferredLeader))
         {
-            throw new ArgumentException($"The preferred leader {change.PreferredLeader} of {change.Shard} is none of its replicas.");
+            throw new ArgumentException($"The preferred leader {change.PreferredLeader} of {change.Shard} is not one of its replicas.");
         }
 
         return this with

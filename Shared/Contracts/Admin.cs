@@ -5,16 +5,16 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Shared.Contracts;
 
-/// <summary>One step in a migration's life, as the meta group's log has it.</summary>
+/// <summary>An entry in a migration's history, from the meta group's log.</summary>
 public sealed record PhaseEntry(MigrationPhase Phase, long UnixMs, string By, ulong RaftIndex, string Reason);
 
-/// <summary>A migration as the meta group's leader knows it, with the progress that the source last reported.</summary>
+/// <summary>A migration's state in the meta group, with the progress that its source last reported.</summary>
 /// <param name="Id">The migration's index in the meta group's log.</param>
-/// <param name="PlanHash">With <paramref name="MoveNumber"/> the move's id.</param>
+/// <param name="PlanHash">The plan's id. Together with the move number, it identifies the move.</param>
 /// <param name="TotalKeys">Keys in the source at the last report; 0 while unknown.</param>
 /// <param name="BytesPerSecond">Copy rate of the last second.</param>
-/// <param name="ShadowLag">Entries that the target is behind the source.</param>
-/// <param name="CutOverMicros">How long the segment was closed to clients, microseconds; 0 before the cut-over.</param>
+/// <param name="ShadowLag">Replication lag: log entries by which the target trails the source.</param>
+/// <param name="CutOverMicros">How long the cut-over blocked the segment, in microseconds; 0 before the cut-over.</param>
 public sealed record MigrationStatus(
     ulong Id, string PlanHash, int MoveNumber, SegmentId Segment, ShardId From, ShardId To, MigrationPhase Phase, bool Paused,
     long CopiedKeys, long CopiedBytes, long TotalKeys, long TotalBytes, double BytesPerSecond, long ShadowLag, long CutOverMicros,
@@ -24,54 +24,54 @@ public sealed record MigrationStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Slots { get; init; }
 
-    /// <summary>What the migration is waiting for, where the fleet can tell.</summary>
+    /// <summary>What the migration is waiting for, if known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingFor { get; init; }
 
-    /// <summary>Of a rollback the migration that it undoes; else 0.</summary>
+    /// <summary>For a rollback, the migration that it undoes; otherwise 0.</summary>
     public ulong Base { get; init; }
 
     /// <summary>The rollback that undoes it, or tried to; else 0.</summary>
     public ulong RolledBackBy { get; init; }
 
-    /// <summary>Which attempt at its move it is, from 1.</summary>
+    /// <summary>The attempt number, from 1.</summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>The next attempt at the same move, begun because the cut-over of this one took too long; else 0.</summary>
+    /// <summary>The migration that retries this one after its cut-over timed out; otherwise 0.</summary>
     public ulong RetriedBy { get; init; }
 
-    /// <summary>Unix ms before which a further attempt does not begin; 0 where it waits for no time.</summary>
+    /// <summary>Earliest start of a retry, in Unix ms; 0 without a delay.</summary>
     public long NotBeforeUnixMs { get; init; }
 
-    /// <summary>Unix ms at which retention ends by itself; 0 outside of it.</summary>
+    /// <summary>End of the rollback window, in Unix ms; 0 outside of it.</summary>
     public long RetainUntilUnixMs { get; init; }
 
-    /// <summary>Copy limit that is in force at the source, bytes a second, the guard's slow-down included; 0 while unknown.</summary>
+    /// <summary>The source's current copy rate limit, including throttling; 0 if unknown.</summary>
     public long AllowedBytesPerSecond { get; init; }
 
-    /// <summary>Seconds until the copy is complete, as the source foresees it; null while nothing is copied or known.</summary>
+    /// <summary>The source's estimate of the remaining copy time; null if unknown or not copying.</summary>
     public double? EtaSeconds { get; init; }
 
-    /// <summary>Median error of past predictions of this kind, a ratio of the time that was predicted; null before the first.</summary>
+    /// <summary>Median relative error of past estimates; null before the first.</summary>
     public double? EtaError { get; init; }
 
-    /// <summary>How long the copy took, from its first byte to equal digests, milliseconds; 0 before.</summary>
+    /// <summary>Time from the first copied byte until the digests matched, in ms; 0 until then.</summary>
     public long CopyMs { get; init; }
 
-    /// <summary>How long it was foreseen to take when a tenth was copied, milliseconds; 0 where nothing was foreseen.</summary>
+    /// <summary>The copy time estimated at 10 % progress, in ms; 0 without an estimate.</summary>
     public long PredictedCopyMs { get; init; }
 }
 
-/// <summary>Limits that the meta group holds. Rates are real time.</summary>
-/// <param name="MaxConcurrentMoves">Moves under way at once in the cluster, from their admission until they commit or abort. Segments that move between the same two shards share one place.</param>
+/// <summary>Cluster-wide migration limits. Rates are in real time.</summary>
+/// <param name="MaxConcurrentMoves">Concurrency slots in the cluster. A migration holds one from admission until it commits or aborts; migrations between the same two shards share one.</param>
 /// <param name="NodeBytesPerSecond">Copy limit per node.</param>
 /// <param name="ClusterBytesPerSecond">Copy limit of the whole cluster.</param>
-/// <param name="ClientP99GuardMicros">Copying slows down while the clients' 99th percentile is three times what it is without a copy, but not below this; 0: not below 5 ms. Who wants no slow-down names a minute.</param>
-/// <param name="RetainSeconds">How long the source keeps its copy after the cut-over, real seconds; 0 is not at all.</param>
-/// <param name="CutOverLimitMs">Longest time a segment may be closed before the meta group aborts the cut-over.</param>
-/// <param name="MaxNodeMoves">Places that one node takes part in at once, as preferred leader of source or target; 0 is no limit of its own.</param>
-/// <param name="BatchSegments">Segments of one place that are under way at once: what moves between the same two shards goes as one batch, with one commit per segment.</param>
-/// <param name="CutOverAttempts">Attempts at a move, the first included, while nothing but a cut-over over its limit ends them; 1: it is not tried again.</param>
+/// <param name="ClientP99GuardMicros">Copying is throttled when the clients' p99 latency exceeds both this value and three times its baseline. 0 means 5 ms; one minute effectively disables throttling.</param>
+/// <param name="RetainSeconds">The rollback window, in real seconds; 0 disables it.</param>
+/// <param name="CutOverLimitMs">The longest time that a cut-over may block a segment before it is aborted.</param>
+/// <param name="MaxNodeMoves">Concurrency slots per node, counted for the preferred leaders of source and target; 0 is no limit.</param>
+/// <param name="BatchSegments">Segments that migrate concurrently between the same two shards. Each commits separately.</param>
+/// <param name="CutOverAttempts">Total attempts at a move whose cut-over times out; 1 disables retries.</param>
 public sealed record MigrationLimits(
     int MaxConcurrentMoves, long NodeBytesPerSecond, long ClusterBytesPerSecond, int ClientP99GuardMicros, int RetainSeconds, int CutOverLimitMs,
     int MaxNodeMoves = 0, int BatchSegments = 128, int CutOverAttempts = 4)

@@ -4,7 +4,8 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Shared.Contracts;
 
-/// <summary>How a comparison of a shard's replicas ended. Append-only.</summary>
+/// <summary>The outcome of a consistency check.</summary>
+/// <remarks>Append-only.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<CheckOutcome>))]
 public enum CheckOutcome : byte
 {

@@ -24,7 +24,7 @@ public sealed record SegmentLoad(
     public long ScannedKeys { get; init; }
 }
 
-/// <summary>The process's own use, from the operating system, over one bucket. Absolute figures; divide by the capacity for the ratio.</summary>
+/// <summary>A node process's resource usage over one reporting interval. The figures are absolute: divide by the capacity to get the utilisation.</summary>
 public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double DiskBytesPerSecond, double NetworkBytesPerSecond);
 
 /// <summary>What sets a polled report apart: a server counts commands per node only, so the segments' reads and writes are unknown.</summary>

@@ -4,7 +4,8 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Shared.Contracts;
 
-/// <summary>Life of a change of a group's replicas. Persisted, append-only, never renumber.</summary>
+/// <summary>The phase of a replica change.</summary>
+/// <remarks>Persisted, append-only, never renumber.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<ReplicaPhase>))]
 public enum ReplicaPhase : byte
 {
@@ -24,19 +25,19 @@ public enum ReplicaPhase : byte
     Cancelled = 5,
 }
 
-/// <summary>One step in the life of a change of replicas, as the meta group's log has it.</summary>
+/// <summary>An entry in a replica change's history, from the meta group's log.</summary>
 public sealed record ReplicaEntry(ReplicaPhase Phase, long UnixMs, string By, ulong RaftIndex, string Reason);
 
-/// <summary>A change of a group's replicas: <c>GET /v1/replicas</c>.</summary>
+/// <summary>A change of a group's replicas.</summary>
 /// <param name="Id">Its index in the meta group's log.</param>
 /// <param name="Group">"s-07", or "meta" for the meta group.</param>
-/// <param name="Before">Replicas when it began, ascending.</param>
-/// <param name="Wanted">Replicas that it leads to, ascending.</param>
-/// <param name="PreferredLeader">Of the wanted ones; the absent node for the meta group, which has none.</param>
-/// <param name="IsCancelled">It goes back to <paramref name="Before"/>.</param>
+/// <param name="Before">The original replicas, ascending.</param>
+/// <param name="Wanted">The target replicas, ascending.</param>
+/// <param name="PreferredLeader">The preferred leader among the target replicas; empty for the meta group.</param>
+/// <param name="IsCancelled">Whether the change was cancelled and restores the original replicas.</param>
 /// <param name="Voters">Voters that the group last reported.</param>
 /// <param name="Learners">Learners that it last reported.</param>
-/// <param name="Waiting">What it waits for, as the group's leader says; empty where it says nothing.</param>
+/// <param name="Waiting">What it is waiting for, according to the group's leader; may be empty.</param>
 public sealed record ReplicaChangeStatus(
     ulong Id, GroupId Group, ImmutableArray<NodeId> Before, ImmutableArray<NodeId> Wanted, NodeId PreferredLeader, ReplicaPhase Phase, bool IsCancelled,
     ImmutableArray<NodeId> Voters, ImmutableArray<NodeId> Learners, string Waiting, ImmutableArray<ReplicaEntry> Log);

@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace ShardConsole.Shared.Plans;
 
-/// <summary>Life of a migration. Persisted, append-only, never renumber. Paused is a flag, not a phase.</summary>
+/// <summary>The phase of a migration. Pausing is a separate flag.</summary>
+/// <remarks>Persisted, append-only, never renumber.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<MigrationPhase>))]
 public enum MigrationPhase : byte
 {

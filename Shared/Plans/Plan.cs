@@ -7,30 +7,31 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Shared.Plans;
 
-/// <summary>One segment from one shard to another.</summary>
-/// <param name="Number">1-based place in the plan; with the plan's hash it is the move's id.</param>
-/// <param name="Segment">What moves.</param>
+/// <summary>A move of one segment to another shard.</summary>
+/// <param name="Number">Position in the plan, from 1. Together with the plan's hash, it identifies the move.</param>
+/// <param name="Segment">The segment to move.</param>
 /// <param name="From">Owner when the plan was made: a precondition.</param>
 /// <param name="To">The new owner.</param>
-/// <param name="PeakMillicores">Predicted peak load score of the segment in the horizon, mcore.</param>
+/// <param name="PeakMillicores">The segment's predicted peak load score within the horizon, in millicores.</param>
 /// <param name="Bytes">Bytes to copy, estimated.</param>
-/// <param name="Reason">Why it moves, and why there; one sentence each.</param>
-/// <param name="StartAt">When it is to begin where the plan is carried out in its own time, model time; null: with the plan. In the hash only where it is there.</param>
-/// <param name="Clump">Moves of one plan with the same clump are of segments that are asked for together and stay so; null: it moves for itself. In the hash only where it is there.</param>
+/// <param name="Reason">Why the segment moves, and why to this target.</param>
+/// <param name="StartAt">Its own start, in model time, if the plan follows its schedule; null: with the plan. Hashed only if set.</param>
+/// <param name="Clump">The co-access group that moves together with this segment; null without one. Hashed only if set.</param>
 public sealed record Move(
     int Number, SegmentId Segment, ShardId From, ShardId To, double PeakMillicores, long Bytes, string Reason, DateTimeOffset? StartAt = null, int? Clump = null);
 
-/// <summary>One shard's leadership from one node to another that holds a replica of it: nothing is copied, the shard keeps its segments and its replicas.</summary>
-/// <param name="Number">Its place in the plan, after the plan's moves; with the plan's hash it is its id. It is carried out before them.</param>
-/// <param name="Shard">What is led.</param>
+/// <summary>A transfer of a shard's leadership to another of its replicas. No data is copied.</summary>
+/// <param name="Number">Position in the plan. Transfers are numbered after the moves, but run before them.</param>
+/// <param name="Shard">The shard.</param>
 /// <param name="From">Preferred leader when the plan was made: a precondition.</param>
 /// <param name="To">The new preferred leader.</param>
-/// <param name="PeakMillicores">Predicted peak load score of the shard in the horizon, mcore.</param>
-/// <param name="Reason">Why it goes, and why there.</param>
-/// <param name="StartAt">When it is to be made where the plan is carried out in its own time, model time; null: with the plan. In the hash only where it is there.</param>
+/// <param name="PeakMillicores">The shard's predicted peak load score within the horizon, in millicores.</param>
+/// <param name="Reason">Why leadership moves, and why to this node.</param>
+/// <param name="StartAt">Its own start, in model time, if the plan follows its schedule; null: with the plan. Hashed only if set.</param>
 public sealed record LeaderTransfer(int Number, ShardId Shard, NodeId From, NodeId To, double PeakMillicores, string Reason, DateTimeOffset? StartAt = null);
 
-/// <summary>Why a replica is replaced. Persisted, append-only, never renumber.</summary>
+/// <summary>Why a replica is replaced.</summary>
+/// <remarks>Persisted, append-only, never renumber.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<ReplacementCause>))]
 public enum ReplacementCause : byte
 {
@@ -44,14 +45,14 @@ public enum ReplacementCause : byte
     Undo = 3,
 }
 
-/// <summary>One replica of a shard from one node to another: the new one is made from those that live before the old one goes.</summary>
-/// <param name="Number">Its place in the plan, after the plan's transfers; with the plan's hash it is its id.</param>
-/// <param name="Shard">Whose replica it is.</param>
-/// <param name="From">Holds it when the plan is made: a precondition.</param>
-/// <param name="To">Holds none when the plan is made: a precondition.</param>
-/// <param name="TakesLead">The new one leads the shard, as the old one was to.</param>
+/// <summary>A move of a shard's replica to another node. The new replica is built from the live ones before the old one is removed.</summary>
+/// <param name="Number">Position in the plan, after the leader transfers.</param>
+/// <param name="Shard">The shard.</param>
+/// <param name="From">The node that has the replica: a precondition.</param>
+/// <param name="To">A node that has no replica of the shard: a precondition.</param>
+/// <param name="TakesLead">Whether the new replica takes over as preferred leader.</param>
 /// <param name="Bytes">Bytes to fetch, estimated.</param>
-/// <param name="Cause">Why it is replaced; where a dead node is the cause, that it is dead is a precondition.</param>
+/// <param name="Cause">Why it is replaced. If the cause is a dead node, the node must still be dead.</param>
 /// <param name="Reason">What would happen without it, and why this target.</param>
 public sealed record ReplicaReplacement(int Number, ShardId Shard, NodeId From, NodeId To, bool TakesLead, long Bytes, ReplacementCause Cause, string Reason);
 
@@ -62,32 +63,30 @@ public readonly record struct MoveId(string PlanHash, int Number)
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{PlanHash}:{Number}");
 }
 
-/// <summary>A candidate that was looked at and not taken, and why.</summary>
+/// <summary>A candidate move that the planner rejected, with the reason.</summary>
 public sealed record Refusal(SegmentId Segment, ShardId From, ShardId? To, string Reason);
 
 /// <summary>What must still hold when a plan is approved and when each of its moves starts.</summary>
 /// <param name="ShardsUsed">Shards that must exist.</param>
 /// <param name="MembersUsed">Nodes that must be members and alive.</param>
-/// <param name="ForecastTolerance">
-/// How far the newest forecast peak of a used shard may be from the one planned with, to the side on which the plan would be wrong, as a ratio of <paramref name="ThresholdMillicores"/>.
-/// </param>
-/// <param name="ShardPeaks">Predicted peak per used shard at planning time, mcore, in the order of <paramref name="ShardsUsed"/>.</param>
-/// <param name="ThresholdMillicores">Sharding threshold when the plan was made, mcore; 0 in plans of older versions, whose tolerance is of the planned peak. In the hash only above 0.</param>
-/// <param name="Emptied">The member whose drain the plan serves: when that ends, so does the plan; the absent node: none. In the hash only where it is there.</param>
+/// <param name="ForecastTolerance">How far a used shard's latest predicted peak may drift against the plan, as a ratio of the sharding threshold.</param>
+/// <param name="ShardPeaks">The predicted peak of each used shard at planning time, in millicores and in the same order.</param>
+/// <param name="ThresholdMillicores">The sharding threshold at planning time; 0 in plans of older versions, whose tolerance is relative to the planned peak. Hashed only if above 0.</param>
+/// <param name="Emptied">The member that the plan drains; empty for none. Cancelling the drain ends the plan. Hashed only if set.</param>
 public sealed record PlanPreconditions(
     ImmutableArray<ShardId> ShardsUsed, ImmutableArray<NodeId> MembersUsed, double ForecastTolerance, ImmutableArray<double> ShardPeaks, double ThresholdMillicores = 0, NodeId Emptied = default);
 
-/// <summary>An immutable list of moves, of transfers of leadership and of replacements of replicas. The hash covers everything an operator approves.</summary>
-/// <param name="Transfers">Transfers of leadership, numbered after the moves; in the hash only where there are some.</param>
-/// <param name="Replacements">Replacements of replicas, numbered after the transfers; in the hash only where there are some.</param>
+/// <summary>An immutable list of moves, leader transfers and replica replacements. The hash covers everything that an operator approves.</summary>
+/// <param name="Transfers">Leader transfers, numbered after the moves. Hashed only if there are any.</param>
+/// <param name="Replacements">Replica replacements, numbered after the transfers. Hashed only if there are any.</param>
 public sealed record Plan(
     string Kind, DateTimeOffset MadeAt, ulong Epoch, string Reason, ImmutableArray<Move> Moves, PlanPreconditions Preconditions, ImmutableArray<LeaderTransfer> Transfers = default,
     ImmutableArray<ReplicaReplacement> Replacements = default)
 {
-    /// <summary>Transfers of leadership, carried out before the moves.</summary>
+    /// <summary>Leader transfers, which run before the moves.</summary>
     public ImmutableArray<LeaderTransfer> Transfers { get; init; } = Transfers.IsDefault ? [] : Transfers;
 
-    /// <summary>Replacements of replicas, a few at once.</summary>
+    /// <summary>Replica replacements, which run a few at a time.</summary>
     public ImmutableArray<ReplicaReplacement> Replacements { get; init; } = Replacements.IsDefault ? [] : Replacements;
 
     /// <summary>Moves, transfers and replacements together.</summary>

@@ -72,7 +72,7 @@ public sealed class JoinToken
 
     /// <summary>What is wrong with a text that <see cref="Read"/> does not take, without repeating it: most of it may be right.</summary>
     public static string WhyNot(string text) =>
-        $"{text.Length} characters that are no join token: it begins with {Prefix} and has {TextLength}, digits and a to f after that. Copy it whole";
+        $"{text.Length} characters and is not a valid token: a token starts with {Prefix}, continues in hexadecimal and has {TextLength} characters. Copy all of it";
 
     /// <summary>The secret that belongs to a head in the cluster with this key.</summary>
     /// <remarks>The label sets it apart from everything else that the key authenticates: no message between nodes begins like it.</remarks>

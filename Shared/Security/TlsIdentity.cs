@@ -19,7 +19,7 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
 
         if (keyText.Contains("ENCRYPTED", StringComparison.Ordinal))
         {
-            throw new FormatException($"--tls-key {keyPath} is encrypted. Name a key without a password (openssl pkey -in KEY -out PLAIN) that this user alone may read.");
+            throw new FormatException($"--tls-key {keyPath} is encrypted. Use an unencrypted key (openssl pkey -in KEY -out PLAIN) that only this user can read.");
         }
 
         if (!keyText.Contains("PRIVATE KEY", StringComparison.Ordinal))
@@ -41,11 +41,11 @@ public sealed record TlsIdentity(X509Certificate2 Certificate, X509Certificate2C
             chain.ImportFromPem(certificateText);
             return now >= certificate.NotBefore && now <= certificate.NotAfter
                 ? new TlsIdentity(certificate, chain)
-                : throw new FormatException($"--tls-certificate {certificatePath} is in force from {certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}, not now ({now:u}). Name one that is.");
+                : throw new FormatException($"--tls-certificate {certificatePath} is valid only from {certificate.NotBefore.ToUniversalTime():u} to {certificate.NotAfter.ToUniversalTime():u}, and it is now {now:u}. Use a valid certificate.");
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            throw new FormatException($"--tls-certificate {certificatePath} and --tls-key {keyPath} cannot be used together: {e.Message} Name the key that the certificate was made for.");
+            throw new FormatException($"--tls-certificate {certificatePath} and --tls-key {keyPath} cannot be used together: {e.Message} Use the certificate's own key.");
         }
     }
 }

@@ -9,5 +9,5 @@ public sealed class StartupException(string message) : Exception(message)
     /// <summary>A port that cannot be bound.</summary>
     /// <param name="option">The option that names it, "--gossip-port".</param>
     public static StartupException PortTaken(string option, System.Net.IPEndPoint at, string why) =>
-        new($"{option} {at.Port}: cannot listen on {at} ({why}). Stop what uses it, or choose another port with {option}.");
+        new($"{option} {at.Port}: cannot listen on {at} ({why}). Stop the process that uses it, or choose another port with {option}.");
 }

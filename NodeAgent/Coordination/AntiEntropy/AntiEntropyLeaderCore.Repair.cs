@@ -28,7 +28,7 @@ internal sealed partial class AntiEntropyLeaderCore
         }
         else if (repair.Attempts >= options.MaxAttempts)
         {
-            repair.Failed("The segment was written to, or moved, each time before the repair was applied");
+            repair.Failed("The segment was written or moved before every repair attempt could be applied");
         }
         else
         {
@@ -46,11 +46,11 @@ internal sealed partial class AntiEntropyLeaderCore
             var repaired = tally.Rows.Count > 0;
             Finish(
                 tally.Silent.Length > 0 ? CheckOutcome.Incomplete : repaired ? CheckOutcome.Repaired : CheckOutcome.Equal,
-                tally.Silent.Length > 0 ? "The replicas that answered hold the same" : "", nowMs, unixMs);
+                tally.Silent.Length > 0 ? "The replicas that responded are identical" : "", nowMs, unixMs);
             return;
         }
 
-        alarms.Add($"The replicas of {machine.Shard} differ in {differences.Count} places as of index {own!.Index}, in segments {string.Join(", ", differences.Select(d => d.Segment).Distinct().Take(8))}.");
+        alarms.Add($"The replicas of {machine.Shard} have {differences.Count} differences at index {own!.Index}, in segments {string.Join(", ", differences.Select(d => d.Segment).Distinct().Take(8))}.");
         successor = default;
         var isLast = round >= options.MaxRounds;
         foreach (var difference in differences)
@@ -61,14 +61,14 @@ internal sealed partial class AntiEntropyLeaderCore
             }
             else if (!tally.Rows.Keys.Any(r => r.Segment == difference.Segment))
             {
-                tally.Add(new Repair(difference, difference.BucketCount, difference.Bucket).Failed("It was found when this check had no more rounds"));
+                tally.Add(new Repair(difference, difference.BucketCount, difference.Bucket).Failed("Found after the check's last repair round"));
             }
         }
 
         if (isLast || (queue.Count == 0 && successor.IsNone))
         {
             queue.Clear();
-            alarms.Add($"{machine.Shard}: a difference between replicas remains that could not be repaired. Compare the nodes with shardconsole node dump, then replace the wrong replica.");
+            alarms.Add($"{machine.Shard}: a difference between replicas could not be repaired. Compare the nodes with shardconsole node dump, then replace the faulty replica.");
             Finish(CheckOutcome.Unrepaired, "A difference remains", nowMs, unixMs);
             return;
         }
@@ -84,16 +84,16 @@ internal sealed partial class AntiEntropyLeaderCore
         if (!difference.IsRepairable || segment.State != SegmentState.Owned)
         {
             tally.Add(new Repair(difference, difference.BucketCount, difference.Bucket).Failed(
-                difference.Bucket < 0 ? "The replicas differ in what state the segment has: replace the wrong replica"
-                : difference.Right.IsEmpty ? "No majority of the voters holds the same"
-                : $"The segment is {segment.State}: it is compared again when its migration has ended"));
+                difference.Bucket < 0 ? "The replicas disagree on the segment's state. Replace the faulty replica"
+                : difference.Right.IsEmpty ? "No majority of the voters has identical data"
+                : $"The segment is {segment.State} and will be checked again after its migration"));
             return;
         }
 
         if (!difference.Right.Contains(self))
         {
             successor = successor.IsNone ? difference.Right.FirstOrDefault(voters.Contains) : successor;
-            tally.Add(new Repair(difference, difference.BucketCount, difference.Bucket).Failed("The leader's own copy is wrong: it hands over, and the new leader repairs it"));
+            tally.Add(new Repair(difference, difference.BucketCount, difference.Bucket).Failed("The leader's copy is faulty. Leadership is being transferred, and the new leader will repair it"));
             return;
         }
 
@@ -121,7 +121,7 @@ internal sealed partial class AntiEntropyLeaderCore
         {
             handOver = successor;
             messages.Add((successor, new TakeOver(group)));
-            Finish(CheckOutcome.HandedOver, $"The leader's own copy is not what the majority holds: it hands over to {successor}", nowMs, unixMs);
+            Finish(CheckOutcome.HandedOver, $"The leader's copy differs from the majority's. Leadership is being transferred to {successor}", nowMs, unixMs);
         }
         else
         {
@@ -137,7 +137,7 @@ internal sealed partial class AntiEntropyLeaderCore
         {
             if (nowMs - stepAt >= options.HoldMs)
             {
-                TryAgain("writes that were under way did not end in time", nowMs);
+                TryAgain("in-flight writes did not finish in time", nowMs);
             }
 
             return;
@@ -152,7 +152,7 @@ internal sealed partial class AntiEntropyLeaderCore
         if (entry is null || entry.Content.Length > options.MaxRepairBytes)
         {
             current = null;
-            repair.Failed(entry is null ? "The segment is moving: it is compared again when its migration has ended" : $"The bucket has {entry.Content.Length} bytes, over the limit of {options.MaxRepairBytes}");
+            repair.Failed(entry is null ? "The segment is migrating and will be checked again afterwards" : $"The bucket has {entry.Content.Length} bytes, over the limit of {options.MaxRepairBytes}");
             return;
         }
 
@@ -166,7 +166,7 @@ internal sealed partial class AntiEntropyLeaderCore
         Go(CheckStep.Repairing, nowMs);
         if (repair.Attempts >= options.MaxAttempts)
         {
-            repair.Failed($"It was tried {repair.Attempts} times: {why}");
+            repair.Failed($"Failed after {repair.Attempts} attempts: {why}");
         }
         else
         {

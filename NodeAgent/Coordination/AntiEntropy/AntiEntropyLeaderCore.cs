@@ -131,7 +131,7 @@ internal sealed partial class AntiEntropyLeaderCore
                 Probe(nowMs, unixMs);
                 break;
             case CheckStep.Proposed when nowMs - stepAt >= options.CompareMs:
-                Finish(CheckOutcome.Incomplete, "The entry at which the replicas were to be compared was not committed in time", nowMs, unixMs);
+                Finish(CheckOutcome.Incomplete, "The check's log entry was not committed in time", nowMs, unixMs);
                 break;
             case CheckStep.Comparing:
                 Compare(nowMs, unixMs);
@@ -140,7 +140,7 @@ internal sealed partial class AntiEntropyLeaderCore
                 ReadWhenApplied(picture, nowMs);
                 break;
             case CheckStep.Repairing when current is not null && nowMs - stepAt >= options.RepairMs:
-                TryAgain("the entry of the repair was not committed in time", nowMs);
+                TryAgain("the repair's log entry was not committed in time", nowMs);
                 break;
         }
 
@@ -192,7 +192,7 @@ internal sealed partial class AntiEntropyLeaderCore
         else if (nowMs - stepAt >= options.ProbeMs)
         {
             tally.Silent = [.. silent];
-            Finish(CheckOutcome.Incomplete, "Not every replica answers, or not in a version that knows checks; they are compared when all do", nowMs, unixMs);
+            Finish(CheckOutcome.Incomplete, "Some replicas do not respond, or run a version without consistency checks. The check will run when all of them can take part", nowMs, unixMs);
         }
         else
         {
@@ -207,7 +207,7 @@ internal sealed partial class AntiEntropyLeaderCore
     {
         if (own is null)
         {
-            Finish(CheckOutcome.Incomplete, "The leader was started so lately that it does not know what it held at the index of the check", nowMs, unixMs);
+            Finish(CheckOutcome.Incomplete, "The leader restarted recently and has no digests for the check's log index", nowMs, unixMs);
             return;
         }
 

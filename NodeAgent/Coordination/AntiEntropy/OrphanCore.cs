@@ -74,7 +74,7 @@ internal sealed class OrphanCore(ShardMachine machine, ulong term, long periodMs
                 segment.Id, segment.State.ToString(), segment.Migration, row.Owner, segment.Table?.Count ?? 0, segment.Table?.DataBytes ?? 0, old?.SinceUnixMs ?? unixMs);
             if (isNew)
             {
-                alarms.Add($"{machine.Shard} holds segment {segment.Id} in {segment.State}({segment.Migration}), which the meta group gives to {row.Owner} without an open migration: an orphan. Nothing is dropped unless an operator asks.");
+                alarms.Add($"{machine.Shard} has an orphaned copy of segment {segment.Id} in state {segment.State}({segment.Migration}): the owner is {row.Owner}, and no migration is open. The copy is kept until an operator deletes it.");
             }
 
             if (toDrop.Remove(segment.Id) && segment.State is SegmentState.Importing or SegmentState.Retained)

@@ -64,7 +64,7 @@ internal sealed class ComfortWatch(double comfortZone, int looks)
             ? null
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"{node.Name} {(after >= other && ahead > cpu ? "is predicted to" : "would")} use {100 * Math.Max(after, other):0} % of its {(after >= other ? "CPU" : "memory, disk or network")}{(after >= other && ahead > cpu ? " within the next hour with it" : "")}, its comfort zone is {100 * comfortZone:0} %: move the segment elsewhere, or relieve the node first.");
+                $"{node.Name} {(after >= other && ahead > cpu ? "is predicted to" : "would")} use {100 * Math.Max(after, other):0} % of its {(after >= other ? "CPU" : "memory, disk or network")}{(after >= other && ahead > cpu ? " within the next hour after the move" : "")}, above its comfort zone of {100 * comfortZone:0} %. Move the segment elsewhere, or offload the node first.");
     }
 
     private (double Cpu, double Other) Lasting(NodeId node) =>

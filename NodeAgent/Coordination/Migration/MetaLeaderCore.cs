@@ -286,7 +286,7 @@ internal sealed class MetaLeaderCore
             }
             else if (record.IsRetained && Comfort.IsOver(state.LeaderOf(record.From)))
             {
-                Propose(2, new FinishMigration(Unix(nowMicros), record.Id) { Reason = $"The node of {record.From} is over its comfort zone: keeping the copy up to date costs it" }, record.Id, nowMicros);
+                Propose(2, new FinishMigration(Unix(nowMicros), record.Id) { Reason = $"Rollback window ended early: the node of {record.From} exceeds its comfort zone" }, record.Id, nowMicros);
             }
         }
     }
@@ -337,7 +337,7 @@ internal sealed class MetaLeaderCore
         }
         else if (nowMicros - heardAt[record.Id] >= options.StallMs * 1000L)
         {
-            Propose(3, new AbortMigration(Unix(nowMicros), record.Id, "cluster", $"Nothing was heard of it for {options.StallMs} ms"), record.Id, nowMicros);
+            Propose(3, new AbortMigration(Unix(nowMicros), record.Id, "cluster", $"No progress reported for {options.StallMs} ms"), record.Id, nowMicros);
         }
         else if (IsCloseEnough(record) && closing.MayClose(record.Id, nowMicros) && guard.MayTake(4, record.Id, nowMicros))
         {
@@ -358,7 +358,7 @@ internal sealed class MetaLeaderCore
         var mayRetry = record.Base == 0 && state.Level >= RetryMigration.FirstLevel && !state.Retiring.Contains(record.To);
         return mayRetry && record.Attempt < most
             ? new RetryMigration(now, record.Id, now + ((long)options.RetryDelayMs << Math.Min(record.Attempt - 1, MaxDoublings)), reason)
-            : new AbortMigration(now, record.Id, "cluster", record.Attempt > 1 ? $"{reason}, at attempt {record.Attempt} of {most}" : reason);
+            : new AbortMigration(now, record.Id, "cluster", record.Attempt > 1 ? $"{reason} (attempt {record.Attempt} of {most})" : reason);
     }
 
     private bool IsCloseEnough(MigrationRecord record) =>

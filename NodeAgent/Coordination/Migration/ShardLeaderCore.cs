@@ -336,7 +336,7 @@ internal sealed partial class ShardLeaderCore
         {
             if (segment.Migration != 0 && heldAtQuestion.Contains(segment.Migration) && !orders.ContainsKey(segment.Migration) && alarmed.Add(segment.Migration))
             {
-                alarms.Add($"{machine.Shard} holds segment {segment.Id} in {segment.State} for migration {segment.Migration}, which the meta group does not know: nothing is dropped.");
+                alarms.Add($"{machine.Shard} has segment {segment.Id} in state {segment.State} for migration {segment.Migration}, which the meta group does not know. The copy is kept.");
             }
         }
     }

@@ -25,7 +25,7 @@ internal sealed partial class SourceStream
         {
             if (!back && ++restarts > options.MaxRestarts)
             {
-                Complaint = $"The copy fell behind {options.MaxRestarts} times: clients write to the segment faster than {AllowedBytesPerSecond} bytes a second can be copied.";
+                Complaint = $"The copy fell behind {options.MaxRestarts} times: clients write to the segment faster than the copy rate of {AllowedBytesPerSecond} bytes/s.";
                 return;
             }
 

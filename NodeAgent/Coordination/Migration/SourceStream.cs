@@ -176,13 +176,13 @@ internal sealed partial class SourceStream
 
         if (back && log.Overflows != overflowsBefore)
         {
-            Complaint = $"{to} does not follow: more than {options.MaxLogEntries} entries or {options.MaxLogBytes} bytes of effects wait for it.";
+            Complaint = $"The target {to} is lagging: more than {options.MaxLogEntries} entries or {options.MaxLogBytes} bytes of writes are queued for it.";
             return;
         }
 
         if (nowMicros - heardAt > options.TargetSilenceMs * 1000L && !Paused)
         {
-            Complaint = $"The target {to} has not answered for {options.TargetSilenceMs} ms.";
+            Complaint = $"The target {to} has not responded for {options.TargetSilenceMs} ms.";
             return;
         }
 

@@ -159,7 +159,7 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
     /// <summary>Replicas that have to go from where they are: of members that are drained, then of dead ones.</summary>
     private List<MetaCommand> Moves(MetaState state, Func<NodeId, bool> isAlive, long nowMs, long unixMs)
     {
-        var leaving = state.Draining.Select(n => (Node: n, Reason: "The node is being emptied")).Concat(Dead(state, isAlive, nowMs)).ToList();
+        var leaving = state.Draining.Select(n => (Node: n, Reason: "The node is draining")).Concat(Dead(state, isAlive, nowMs)).ToList();
         var moves = new List<MetaCommand>();
         var free = leaving.Count == 0 ? 0 : options.MaxOwnChanges - state.ReplicaChanges.Values.Count(c => !c.Emptied.IsNone);
         foreach (var (node, reason) in leaving)
@@ -202,7 +202,7 @@ internal sealed class ReplicaMetaCore(MetaMachine machine, ReplicaOptions option
     /// <summary>What M has begun by itself and leads to a node that has died since goes back, so that another can be chosen.</summary>
     private IEnumerable<MetaCommand> Hopeless(MetaState state, long nowMs, long unixMs) => state.ReplicaChanges.Values
         .Where(c => !c.IsCancelled && c.Wanted.Any(n => !c.Before.Contains(n) && (c.Emptied.IsNone ? state.IsReplaced(n) : IsLongDead(n, nowMs))) && guard.MayTake(2, c.Id, nowMs * 1000))
-        .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "The node that was to take the replica is dead"));
+        .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "The target node is dead"));
 
     private bool IsLongDead(NodeId node, long nowMs) =>
         machine.State.IsReplaced(node) || (deadSince.TryGetValue(node, out var since) && nowMs - since >= options.ReplaceDeadMs);

@@ -46,7 +46,7 @@ internal static class ReplicaRepair
             if (!to.IsNone)
             {
                 var leader = removed.PreferredBefore == removed.Repairs ? to : default;
-                yield return new SetReplicas(unixMs, group, now, now.Add(to).Sort(), leader, "cluster", "The replica that was damaged is made again from the others");
+                yield return new SetReplicas(unixMs, group, now, now.Add(to).Sort(), leader, "cluster", "Rebuilding the damaged replica from the others");
             }
         }
     }

@@ -21,12 +21,12 @@ internal static class ReplicaRequests
 
         if (!now.IsEmpty && !request.From.IsNone && !now.Contains(request.From))
         {
-            return (null, new MetaAnswer(false, 0, "replicas", $"Node {request.From} holds no replica of {group}: name one of {string.Join(", ", now)}."));
+            return (null, new MetaAnswer(false, 0, "replicas", $"Node {request.From} has no replica of {group}. Choose one of {string.Join(", ", now)}."));
         }
 
         if (!request.To.IsNone && now.Contains(request.To))
         {
-            return (null, new MetaAnswer(false, 0, "replicas", $"Node {request.To} holds a replica of {group} already: name a node that is none of {string.Join(", ", now)}."));
+            return (null, new MetaAnswer(false, 0, "replicas", $"Node {request.To} already has a replica of {group}. Choose a node other than {string.Join(", ", now)}."));
         }
 
         var expected = under is { IsCancelled: false } && under.Wanted.SequenceEqual(wanted) ? now : state.ReplicasOf(group);

@@ -21,7 +21,7 @@ internal static class ReplicaSteps
         var now = picture.Configuration;
         if (now.IsJoint)
         {
-            return new ReplicaStep.Wait($"the joint configuration {now} to be left");
+            return new ReplicaStep.Wait($"the end of the joint configuration {now}");
         }
 
         var wanted = order.Target.Select(n => n.Value).Order().ToList();
@@ -31,7 +31,7 @@ internal static class ReplicaSteps
         }
 
         return Resign(order, picture, caughtUpLag) ?? Enrol(wanted, picture, opened) ?? Vote(wanted, picture, caughtUpLag)
-            ?? new ReplicaStep.Wait("a wanted replica that could take over from this leader");
+            ?? new ReplicaStep.Wait("a target replica that can take over leadership");
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal static class ReplicaSteps
         var behind = wanted.Where(id => !now.Voters.Contains(id) && !picture.IsCaughtUp(id, caughtUpLag)).ToList();
         if (behind.Count > 0)
         {
-            return new ReplicaStep.Wait("replicas that catch up: " + string.Join(", ", behind.Select(id => Progress(id, picture))));
+            return new ReplicaStep.Wait("replicas to catch up: " + string.Join(", ", behind.Select(id => Progress(id, picture))));
         }
 
         List<ulong> voters = wanted.Contains(picture.Self) ? wanted : [.. wanted, picture.Self];
@@ -83,7 +83,7 @@ internal static class ReplicaSteps
         var active = voters.Count(picture.IsActive);
         return active * 2 > voters.Count
             ? new ReplicaStep.Change(Steps(steps))
-            : new ReplicaStep.Wait($"a majority of the wanted replicas to answer; {active} of {voters.Count} do");
+            : new ReplicaStep.Wait($"a majority of the target replicas to respond ({active} of {voters.Count} do)");
     }
 
     private static ReplicaStep? Resign(ReplicaOrder order, GroupPicture picture, ulong caughtUpLag)

@@ -24,12 +24,12 @@ internal sealed class ShardBirths(ReplicaOptions options)
         opened.Clear();
         foreach (var shard in state.Retiring.Where(s => MetaMachine.WhyNotRemove(state, s) is null && May(2, s)))
         {
-            proposals.Add(new RemoveShard(unixMs, shard, Cluster, "It is empty and its node is being emptied"));
+            proposals.Add(new RemoveShard(unixMs, shard, Cluster, "The shard is empty and its node is draining"));
         }
 
         foreach (var birth in state.Births.Where(b => !b.IsOpen && (isLongDead(b.Node) || state.Draining.Contains(b.Node)) && MetaMachine.WhyNotRemove(state, b.Shard) is null && May(3, b.Shard)))
         {
-            proposals.Add(new RemoveShard(unixMs, birth.Shard, Cluster, "Its node is gone, or leaves, and has not opened it"));
+            proposals.Add(new RemoveShard(unixMs, birth.Shard, Cluster, "The shard's node is down or leaving, and never opened it"));
         }
 
         proposals.AddRange(Widenings(state, isAlive, unixMs).Where(w => May(4, w.Group.Shard)));
@@ -60,7 +60,7 @@ internal sealed class ShardBirths(ReplicaOptions options)
             {
                 // The node is no replica yet only after a recovery.
                 var leader = wanted.Contains(birth.Node) && !now.Contains(birth.Node) ? birth.Node : state.Map.Find(birth.Shard)!.PreferredLeader;
-                widenings.Add(new SetReplicas(unixMs, group, now, wanted, leader, Cluster, "The shard gets its other replicas"));
+                widenings.Add(new SetReplicas(unixMs, group, now, wanted, leader, Cluster, "Adding the new shard's remaining replicas"));
             }
         }
 
@@ -82,12 +82,12 @@ internal sealed class ShardBirths(ReplicaOptions options)
             wanted = ReplicaPlacement.Widen(state, GroupId.Meta, wanted.Length - 1, isAlive, []);
         }
 
-        return wanted.Length > now.Length ? [new SetReplicas(unixMs, GroupId.Meta, now, wanted, default, Cluster, "The meta group grows back after a recovery")] : [];
+        return wanted.Length > now.Length ? [new SetReplicas(unixMs, GroupId.Meta, now, wanted, default, Cluster, "Restoring the meta group's replicas after a recovery")] : [];
     }
 
     /// <summary>A widening that leads to a node that has died since goes back, so that another can be chosen.</summary>
     private static IEnumerable<CancelReplicas> Hopeless(MetaState state, Func<NodeId, bool> isLongDead, long unixMs) => state.ReplicaChanges.Values
         .Where(c => c.Group == GroupId.Meta ? state.PendingMetaReplicas > 0 : state.BirthOf(c.Group.Shard) is not null)
         .Where(c => c.Emptied.IsNone && !c.IsCancelled && c.Wanted.Any(n => !c.Before.Contains(n) && isLongDead(n)))
-        .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "A node that was to take a replica is dead"));
+        .Select(c => new CancelReplicas(unixMs, c.Id, Cluster, "A target node is dead"));
 }

@@ -22,14 +22,14 @@ internal static class AdminChecks
     {
         if (request.Moves.IsDefaultOrEmpty || request.Moves.Length > StartMigrations.Most)
         {
-            return ("moves", $"{(request.Moves.IsDefault ? 0 : request.Moves.Length)} moves are outside 1..{StartMigrations.Most}: ask for the others with a request of their own.");
+            return ("moves", $"The number of moves, {(request.Moves.IsDefault ? 0 : request.Moves.Length)}, is outside 1..{StartMigrations.Most}. Send larger batches as several requests.");
         }
 
         for (var i = 0; i < request.Moves.Length; i++)
         {
             if (request.Moves[i] is not { } move)
             {
-                return ($"moves[{i}]", "A move is needed.");
+                return ($"moves[{i}]", "A move is required.");
             }
 
             if (Check(move, segmentCount) is var (field, problem))
@@ -45,12 +45,12 @@ internal static class AdminChecks
 
     public static (string Field, string Problem)? Check(ReplaceReplica request) =>
         request.From == request.To
-            ? ("to", request.To.IsNone ? "Neither \"from\" nor \"to\" names a node: name one of them at least." : $"{request.To} is asked to take its own place: name two different nodes.")
+            ? ("to", request.To.IsNone ? "At least one of \"from\" and \"to\" is required." : $"\"from\" and \"to\" are both {request.To}. Specify two different nodes.")
             : Signed(request.By, request.Reason);
 
     public static (string Field, string Problem)? Check(TransferLeader request) =>
         request.To.IsNone || request.From.IsNone || request.From == request.To
-            ? ("to", "Name two different nodes, \"from\" that leads and \"to\" that is to lead.")
+            ? ("to", "Specify two different nodes: the current leader in \"from\" and the new one in \"to\".")
             : Signed(request.By, request.Reason);
 
     public static (string Field, string Problem)? Check(StartCheck request) => Signed(request.By, request.Reason);
@@ -72,7 +72,7 @@ internal static class AdminChecks
         Text("by", by, 1, MaxName) ?? Text("reason", reason, 0, MaxReason);
 
     private static (string Field, string Problem)? Text(string field, string value, int least, int most) =>
-        value.Length < least || value.Length > most ? (field, $"{value.Length} characters are outside {least}..{most}.") : null;
+        value.Length < least || value.Length > most ? (field, $"The length, {value.Length}, is outside {least}..{most}.") : null;
 
     private static (string Field, string Problem)? Range(string field, long value, long least, long most) =>
         value < least || value > most ? (field, $"{value} is outside {least}..{most}.") : null;

@@ -46,7 +46,7 @@ internal static class AdminEndpoints
         var allowed = response.Headers.Allow.ToString();
         var detail = response.StatusCode switch
         {
-            StatusCodes.Status404NotFound => $"There is no {request.Path} at a node's admin port.",
+            StatusCodes.Status404NotFound => $"The admin port has no endpoint {request.Path}.",
             StatusCodes.Status405MethodNotAllowed => $"{request.Method} is not allowed at {request.Path}; allowed: {allowed}.",
             _ => null,
         };
@@ -59,7 +59,7 @@ internal static class AdminEndpoints
         return key.Equals(context.HttpContext.Request.Headers[AdminRoutes.KeyHeader].ToString())
             ? await next(context)
             : Results.Problem(
-                $"The header {AdminRoutes.KeyHeader} does not carry this cluster's key.", statusCode: StatusCodes.Status401Unauthorized);
+                $"The header {AdminRoutes.KeyHeader} is missing or does not match this cluster's key.", statusCode: StatusCodes.Status401Unauthorized);
     }
 
     private static IResult Health(IAdminBackend backend) => backend.NotServing is { } reason
@@ -96,12 +96,12 @@ internal static class AdminEndpoints
     {
         if (!Verbs.Contains(verb))
         {
-            return Results.Problem($"A migration knows {string.Join(", ", Verbs)}, not \"{verb}\".", statusCode: StatusCodes.Status404NotFound);
+            return Results.Problem($"Unknown migration action \"{verb}\". Use one of {string.Join(", ", Verbs)}.", statusCode: StatusCodes.Status404NotFound);
         }
 
         if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var migration))
         {
-            return AdminJson.Invalid("id", $"\"{id}\" is not the number of a migration.");
+            return AdminJson.Invalid("id", $"\"{id}\" is not a migration number.");
         }
 
         return await ChangeMetaAsync<ChangeMigration>(
@@ -117,25 +117,25 @@ internal static class AdminEndpoints
     private static async Task<IResult> TransferAsync(string shard, HttpContext context, IAdminBackend backend) => ShardId.TryParse(shard, out var id)
         ? await ChangeMetaAsync<TransferLeader>(
             context, backend, StatusCodes.Status202Accepted, AdminChecks.Check, (request, cancellation) => backend.TransferAsync(id, request, cancellation))
-        : AdminJson.Invalid("shard", $"\"{shard}\" is no shard like \"s-07\".");
+        : AdminJson.Invalid("shard", $"\"{shard}\" is not a shard like \"s-07\".");
 
     private static async Task<IResult> CancelReplicasAsync(string id, HttpContext context, IAdminBackend backend) =>
         ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var change)
             ? await ChangeMetaAsync<ChangeMigration>(
                 context, backend, StatusCodes.Status202Accepted, AdminChecks.Check, (request, cancellation) => backend.CancelReplicasAsync(change, request, cancellation))
-            : AdminJson.Invalid("id", $"\"{id}\" is not the number of a change of replicas.");
+            : AdminJson.Invalid("id", $"\"{id}\" is not a replica change number.");
 
     private static async Task<IResult> ChangeMemberAsync(string id, string verb, HttpContext context, IAdminBackend backend)
     {
         if (!MemberVerbs.Contains(verb))
         {
-            return Results.Problem($"A member knows {string.Join(", ", MemberVerbs)}, not \"{verb}\".", statusCode: StatusCodes.Status404NotFound);
+            return Results.Problem($"Unknown member action \"{verb}\". Use one of {string.Join(", ", MemberVerbs)}.", statusCode: StatusCodes.Status404NotFound);
         }
 
         return NodeId.TryParse(id, out var node)
             ? await ChangeMetaAsync<ChangeMigration>(
                 context, backend, StatusCodes.Status202Accepted, AdminChecks.Check, (request, cancellation) => backend.ChangeMemberAsync(node, verb, request, cancellation))
-            : AdminJson.Invalid("id", $"\"{id}\" is not the id of a node, 16 hexadecimal digits.");
+            : AdminJson.Invalid("id", $"\"{id}\" is not a node id of 16 hexadecimal digits.");
     }
 
     /// <summary>Every node compares what it leads, so nothing is redirected: who wants all shards compared asks all nodes.</summary>
@@ -151,14 +151,14 @@ internal static class AdminEndpoints
     {
         if (!ushort.TryParse(segment, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
         {
-            return AdminJson.Invalid("segment", $"\"{segment}\" is not the number of a segment.");
+            return AdminJson.Invalid("segment", $"\"{segment}\" is not a segment number.");
         }
 
         var (request, refusal) = await AdminJson.ReadAsync<ChangeMigration>(context.Request);
         return request is null ? refusal!
             : AdminChecks.Check(request) is var (field, problem) ? AdminJson.Invalid(field, problem)
             : await backend.DropOrphanAsync(new SegmentId(id), request) ? Results.StatusCode(StatusCodes.Status202Accepted)
-            : Results.Problem($"No shard that this node leads holds segment {id} as an orphan that can be dropped. GET {AdminRoutes.Integrity} lists them.", statusCode: StatusCodes.Status409Conflict);
+            : Results.Problem($"No shard that this node leads has a deletable orphan of segment {id}. GET {AdminRoutes.Integrity} lists the orphans.", statusCode: StatusCodes.Status409Conflict);
     }
 
     private static Task<IResult> HaltAsync(HttpContext context, IAdminBackend backend) => ChangeMetaAsync<SetHalt>(

@@ -54,7 +54,7 @@ internal static class AdminJson
     {
         value = null;
         field = "body";
-        problem = "A JSON object is needed.";
+        problem = "A JSON object is required.";
         try
         {
             using var document = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = Options.MaxDepth });
@@ -79,7 +79,7 @@ internal static class AdminJson
             field = (e as JsonException)?.Path is { Length: > 2 } path ? path[2..] : "body";
             problem = e is JsonException && !e.Message.Contains("could not be converted", StringComparison.Ordinal) && !e.Message.Contains(" type '", StringComparison.Ordinal)
                 ? "The value cannot be read: " + e.Message
-                : "The value is null, incomplete, of another kind than the field, or outside its range.";
+                : "The value is null, incomplete, of the wrong type or out of range.";
             return false;
         }
     }

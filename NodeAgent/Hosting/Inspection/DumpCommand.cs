@@ -37,7 +37,7 @@ internal static class DumpCommand
 
         if (GenesisStore.Read(store) is not { } genesis)
         {
-            output.WriteLine($"{data}: the node belongs to no cluster yet.");
+            output.WriteLine($"{data}: the node has not joined a cluster yet.");
             return 0;
         }
 

@@ -55,7 +55,7 @@ internal static class InspectionCommands
                     output.WriteLine(JoinToken.Issue(key.Bytes.Span, RandomNumberGenerator.GetBytes(JoinToken.IdBytes), TimeProvider.System.GetUtcNow() + JoinToken.UsualLife).Text);
                     return 0;
                 case ["verify" or "dump" or "export" or "failpoints" or "join-token", ..]:
-                    errors.WriteLine("shardconsole node verify FOLDER | dump FOLDER | export FOLDER | failpoints | join-token FILE: verify, dump and export take the data folder of a node that does not run, join-token the file with the cluster key.");
+                    errors.WriteLine("Usage: shardconsole node verify FOLDER | dump FOLDER | export FOLDER | failpoints | join-token FILE. FOLDER is the data folder of a stopped node, and FILE holds the cluster key.");
                     return Wrong;
                 default:
                     return null;

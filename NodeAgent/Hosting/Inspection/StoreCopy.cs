@@ -37,7 +37,7 @@ internal sealed class StoreCopy : IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             copy.Dispose();
-            throw new StartupException($"The data folder {data} cannot be read: {e.Message} Stop the node that uses it, or mend its rights.");
+            throw new StartupException($"The data folder {data} cannot be read: {e.Message} Stop the node that uses it, or fix its permissions.");
         }
     }
 
@@ -74,6 +74,6 @@ internal sealed class StoreCopy : IDisposable
             }
         }
 
-        Opening = NodeStore.Open(to, static () => throw new InvalidDataException("The store holds no identity: it was never finished."));
+        Opening = NodeStore.Open(to, static () => throw new InvalidDataException("The store has no node identity: its initialisation never finished."));
     }
 }

@@ -29,7 +29,7 @@ internal static class VerifyCommand
         var raft = report.PerGroup.Where(g => !IsRecord(g.Group)).ToList();
         foreach (var record in report.PerGroup.Where(g => IsRecord(g.Group)))
         {
-            output.WriteLine($"record {(record.Group == GenesisStore.Place ? "of the founding" : "of the groups held")}: kept");
+            output.WriteLine($"{(record.Group == GenesisStore.Place ? "bootstrap" : "group list")} record: present");
         }
 
         foreach (var group in raft)
@@ -40,7 +40,7 @@ internal static class VerifyCommand
 
         foreach (var header in report.BehindLog)
         {
-            output.WriteLine($"note: the checkpoint of segment {header.Segment} in group {header.Group} is as of {header.AppliedIndex}, before the log begins: right where nothing has touched it since");
+            output.WriteLine($"note: the checkpoint of segment {header.Segment} in group {header.Group} is at index {header.AppliedIndex}, before the start of the log; this is normal if the segment has not changed since");
         }
 
         foreach (var damage in report.Damages)
@@ -50,7 +50,7 @@ internal static class VerifyCommand
 
         var verdict = report.Damages.Count == 0 ? "sound"
             : report.Damages.Any(d => d.Quarantines) ? "DAMAGED, must not vote"
-            : "DAMAGED checkpoints, fetched again from other replicas";
+            : "DAMAGED checkpoints, will be fetched from other replicas";
         output.WriteLine($"{data}: {verdict}; {raft.Count} groups, {report.Entries} log entries, {report.Checkpoints} checkpoints in {report.Chunks} chunks, {report.Bytes} bytes read");
         return report.Damages.Count == 0 ? Sound : Damaged;
     }

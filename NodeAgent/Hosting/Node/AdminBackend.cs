@@ -68,8 +68,8 @@ internal sealed class AdminBackend(
         "pause" => ProposeAsync(new PauseMigration(NowMs, migration, true, request.By, request.Reason), request, cancellation),
         "resume" => ProposeAsync(new PauseMigration(NowMs, migration, false, request.By, request.Reason), request, cancellation),
         "rollback" => ProposeAsync(new RollBack(NowMs, migration, request.By, request.Reason), request, cancellation),
-        "finish" => ProposeAsync(new FinishMigration(NowMs, migration) { By = request.By, Reason = request.Reason.Length == 0 ? "Retention is ended" : request.Reason }, request, cancellation),
-        _ => Task.FromResult(new MetaAnswer(false, migration, "unsupported", $"A migration cannot be asked to {verb} in this version.")),
+        "finish" => ProposeAsync(new FinishMigration(NowMs, migration) { By = request.By, Reason = request.Reason.Length == 0 ? "The rollback window was ended" : request.Reason }, request, cancellation),
+        _ => Task.FromResult(new MetaAnswer(false, migration, "unsupported", $"This version does not support the migration action {verb}.")),
     };
 
     /// <inheritdoc/>

@@ -145,12 +145,12 @@ internal sealed partial class FoundingService(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Founded cluster {ClusterId}: {Nodes} nodes, {Shards} shards")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Bootstrapped cluster {ClusterId}: {Nodes} nodes, {Shards} shards")]
     private static partial void Founded(ILogger logger, string clusterId, int nodes, int shards);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Node {Node} was told to found a cluster too, or has one: this node waits for what it offers")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Node {Node} is also bootstrapping a cluster, or already has one; waiting for its configuration")]
     private static partial void Waits(ILogger logger, NodeId node);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Node {Node} refused this cluster's genesis: its data folder belongs to another cluster. Empty it, or start that node elsewhere")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Node {Node} refused to bootstrap: its data folder belongs to another cluster. Empty the folder, or start that node with another one")]
     private static partial void Refused(ILogger logger, NodeId node);
 }

@@ -44,6 +44,6 @@ internal sealed partial class HandOver(NodeOptions options, NodeHost host, IMemb
     /// <inheritdoc/>
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Stops while it leads {Groups} groups that could not be handed over within {DrainMs} ms: they elect new leaders")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Stopping while still leading {Groups} groups that could not be transferred within {DrainMs} ms; they will elect new leaders")]
     private static partial void Kept(ILogger logger, int groups, int drainMs);
 }

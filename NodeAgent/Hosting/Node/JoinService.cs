@@ -105,6 +105,6 @@ internal sealed partial class JoinService : BackgroundService
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The cluster does not take this node: {Detail}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The cluster refused this node: {Detail}")]
     private static partial void Refused(ILogger logger, string detail);
 }

@@ -11,8 +11,9 @@ namespace ShardConsole.NodeAgent.Hosting.Node;
 internal sealed partial class NodeHost
 {
     /// <summary>Of a damaged copy: what happens with it, and what a person can do where nothing happens by itself.</summary>
-    private const string WhatNow = "It is not open here, and the data folder is kept as it is. Where two other replicas are well it is made again from them by itself. "
-        + "Where there are fewer, nobody can decide without it and it stays closed: put a copy of the folder from before the damage in its place, or give up what only it held and found the cluster anew.";
+    private const string WhatNow = "The replica stays offline and its files are left untouched. If two other replicas are healthy, it is "
+        + "rebuilt from them automatically. Otherwise the group has no quorum: restore a copy of the folder from before the damage, or "
+        + "accept the data loss and bootstrap a new cluster.";
 
     private readonly HashSet<GroupId> opening = [];
     private HostedGroups hosted = HostedGroups.None;
@@ -153,7 +154,7 @@ internal sealed partial class NodeHost
         }
 
         replica.Close();
-        damaged = damaged.SetItem(replica.Id, $"The replica of {replica.Id} is older than what this node held in its last run: its data folder was put back from a backup. {WhatNow}");
+        damaged = damaged.SetItem(replica.Id, $"The replica of {replica.Id} is older than in this node's last run: the data folder was restored from a backup. {WhatNow}");
         return true;
     }
 
@@ -186,12 +187,12 @@ internal sealed partial class NodeHost
         knowledge.SignalChange();
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} goes on from a data folder that is older than this node's last run: what was written since is lost where no other replica has it")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Group {Group} resumes from a data folder that is older than this node's last run; later writes are lost unless another replica has them")]
     private static partial void OldCopy(ILogger logger, GroupId group);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group} is opened here by change {Change}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Opened a replica of group {Group} for replica change {Change}")]
     private static partial void Opened(ILogger logger, GroupId group, ulong change);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Group {Group} is closed here and its copy deleted: its configuration does not name this node any more")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Deleted the replica of group {Group}: this node is no longer in its configuration")]
     private static partial void Closed(ILogger logger, GroupId group);
 }

@@ -81,7 +81,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     public string? NotServing => problems.Count > 0 ? problems[0]
         : !damaged.IsEmpty ? damaged.Values.First()
         : membership.Trouble is { } trouble ? trouble
-        : genesis is null ? JoinRefusal.Length > 0 ? $"The cluster does not take this node: {JoinRefusal}" : "The cluster is not founded yet."
+        : genesis is null ? JoinRefusal.Length > 0 ? $"The cluster refused this node: {JoinRefusal}" : "The cluster has not been bootstrapped yet."
         : knowledge.Map.Epoch > 1 && !knowledge.Members.ContainsKey(knowledge.Self)
             ? "This node has left the cluster: stop it. To join again, start it with an empty data folder."
             : null;
@@ -259,7 +259,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
     private void OnLoopFailed(Exception failure)
     {
-        problems.Insert(0, $"The node's consensus has stopped: {failure.Message} The data folder is kept as it is.");
+        problems.Insert(0, $"Raft has stopped on this node: {failure.Message} The data folder is left untouched.");
         // First of all: who asked meanwhile would be sent to a loop that hears nobody, and others would go on being told that this node leads.
         (meta, shards) = (null, []);
         knowledge.Host(null, []);
@@ -267,10 +267,10 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         knowledge.SignalChange();
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Cluster {ClusterId}: {Shards} shards here ({How}, boot {Boot})")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "Cluster {ClusterId}: {Shards} shards on this node ({How}, boot {Boot})")]
     private static partial void Started(ILogger logger, string clusterId, int shards, string how, ulong boot);
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The node's consensus has stopped; it neither votes nor acknowledges any more")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Raft has stopped on this node; it no longer votes or acknowledges writes")]
     private static partial void Stopped(ILogger logger, Exception failure);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Problem}")]

@@ -18,15 +18,15 @@ internal sealed class NodeMetrics(NodeHost host, ClusterKnowledge knowledge, Nod
         yield return Metric.Gauge("shardconsole_shards_led", "Shards that the node leads and serves.", host.Shards.Count(s => s.ServingTerm != 0));
         yield return Metric.Gauge("shardconsole_shards", "Shards of which the node holds a replica.", host.Shards.Count);
         yield return new Metric("shardconsole_segments", "Segments that the node's replicas hold, by their state.", MetricKind.Gauge, SegmentsByState());
-        yield return Metric.Counter("shardconsole_raft_rounds_total", "Rounds of the raft loop.", host.Loop.Rounds);
-        yield return Metric.Counter("shardconsole_raft_dropped_messages_total", "Messages of peers that were dropped because the inbox was full.", host.Loop.DroppedMessages);
+        yield return Metric.Counter("shardconsole_raft_rounds_total", "Iterations of the Raft loop.", host.Loop.Rounds);
+        yield return Metric.Counter("shardconsole_raft_dropped_messages_total", "Peer messages dropped because the inbox was full.", host.Loop.DroppedMessages);
         yield return Metric.Counter("shardconsole_store_commits_total", "Transactions of the store, each with one fsync.", host.Writer.Commits);
         yield return new Metric(
-            "shardconsole_store_commits_by_duration_total", "Transactions of the store by how long each took, up to so many milliseconds and longer than the class before.", MetricKind.Counter, CommitsByDuration());
-        yield return Metric.Counter("shardconsole_store_bytes_total", "Bytes handed to the store.", host.Writer.Bytes);
+            "shardconsole_store_commits_by_duration_total", "Store transactions by duration bucket in milliseconds, not cumulative.", MetricKind.Counter, CommitsByDuration());
+        yield return Metric.Counter("shardconsole_store_bytes_total", "Bytes written to the store.", host.Writer.Bytes);
         yield return Metric.Gauge("shardconsole_store_wal_bytes", "Size of the store's write-ahead log.", store.WalBytes);
         yield return Metric.Gauge("shardconsole_store_disk_full", "1 while the disk is full and writes are refused.", host.Writer.IsDiskFull ? 1 : 0);
-        yield return Metric.Counter("shardconsole_store_disk_filled_total", "How often the disk has become full, also between two looks at it.", host.Writer.DiskFilled);
+        yield return Metric.Counter("shardconsole_store_disk_filled_total", "Times that the disk became full, including between scrapes.", host.Writer.DiskFilled);
         yield return Metric.Gauge("shardconsole_data_bytes", "Memory of keys and values outside the managed heap.", NativeArena.Shared.BytesInUse);
         yield return Metric.Counter("shardconsole_peer_sent_bytes_total", "Bytes sent to other nodes.", hub.SentBytes);
         yield return Metric.Counter("shardconsole_peer_received_bytes_total", "Bytes received from other nodes.", hub.ReceivedBytes);

@@ -18,7 +18,7 @@ internal static class NodeOptionsReader
     /// <param name="settings">The section "Node"; null where there is none.</param>
     public static NodeStart Read(IReadOnlyList<string> arguments, Func<string, string?> environment, IConfiguration? settings)
     {
-        var root = new RootCommand($"One node of a ShardConsole cluster. Without any option it is a whole cluster by itself.\n\n{InspectionCommands.Help}");
+        var root = new RootCommand($"One node of a ShardConsole cluster. Without options it runs as a single-node cluster.\n\n{InspectionCommands.Help}");
         root.HelpName = "shardconsole node";
         var flags = NodeFlag.All.Select(f => (Flag: f, Option: new Option<string[]>(f.Flag)
         {

@@ -36,11 +36,11 @@ internal sealed class ClusterKey(string text)
 
             var text = File.ReadAllText(path).Trim();
             return text.Length >= MinLength ? new ClusterKey(text)
-                : throw new StartupException($"--cluster-key-file {path} holds {text.Length} characters; a key has at least {MinLength}.");
+                : throw new StartupException($"--cluster-key-file {path} has {text.Length} characters; a key needs at least {MinLength}.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"--cluster-key-file {path} cannot be read ({e.Message}). Copy it from another node, or mend its rights.");
+            throw new StartupException($"--cluster-key-file {path} cannot be read ({e.Message}). Copy it from another node, or fix its permissions.");
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class ClusterKey(string text)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"The cluster key cannot be written to {path} ({e.Message}). Mend the folder's rights, or name another one with --data.");
+            throw new StartupException($"The cluster key cannot be written to {path} ({e.Message}). Fix the folder's permissions, or name another one with --data.");
         }
     }
 }

@@ -34,14 +34,14 @@ internal static class KeyFingerprint
             if (isFounded && known.Length > 0)
             {
                 throw new StartupException(
-                    $"--data {options.Data} belongs to another cluster than the key in {options.ClusterKeyPath}. Name the folder's own key or an empty folder; where the key was changed on all nodes, remove {path}.");
+                    $"--data {options.Data} belongs to another cluster than the key in {options.ClusterKeyPath}. Use the folder's own key or an empty folder. If the key was changed on all nodes, remove {path}.");
             }
 
             File.WriteAllText(path, own + "\n");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartupException($"--data {options.Data}: {path} cannot be read or written ({e.Message}). Mend its rights, or name another folder.");
+            throw new StartupException($"--data {options.Data}: {path} cannot be read or written ({e.Message}). Fix its permissions, or name another folder.");
         }
     }
 }

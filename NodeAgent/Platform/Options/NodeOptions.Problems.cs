@@ -45,7 +45,7 @@ internal sealed partial class NodeOptions
         }
         else if (Announce.Length == 0 && bind is not null && (bind.Equals(IPAddress.Any) || bind.Equals(IPAddress.IPv6Any)))
         {
-            yield return $"--bind {Bind} is no address that others can reach; name one with --announce.";
+            yield return $"--bind {Bind} is not an address that other nodes can connect to. Set one with --announce.";
         }
 
         if (Announce.Length > NameLimits.MaxHostBytes || Uri.CheckHostName(Announce.Length == 0 ? "x" : Announce) == UriHostNameType.Unknown)
@@ -62,7 +62,7 @@ internal sealed partial class NodeOptions
 
         foreach (var same in ports.GroupBy(p => p.Port).Where(g => g.Count() > 1))
         {
-            yield return $"{string.Join(" and ", same.Select(p => p.Flag))} are both {same.Key}; each port needs a number of its own.";
+            yield return $"{string.Join(" and ", same.Select(p => p.Flag))} are both {same.Key}; the ports must differ.";
         }
 
         (string Flag, int Given, int Port)[] announced =
@@ -78,7 +78,7 @@ internal sealed partial class NodeOptions
             }
             else if (given > 0 && announced.Count(other => other.Port == port) > 1)
             {
-                yield return $"{flag} {given} is announced for another port too; each port needs a number of its own.";
+                yield return $"{flag} {given} is also announced for another port; the ports must differ.";
             }
         }
 
@@ -102,7 +102,7 @@ internal sealed partial class NodeOptions
 
         if (TlsCa.Length > 0 && TlsCertificate.Length == 0)
         {
-            yield return $"--tls-ca {TlsCa} needs --tls-certificate and --tls-key: peers and the control plane are answered with them.";
+            yield return $"--tls-ca {TlsCa} needs --tls-certificate and --tls-key, which secure the peer and admin ports.";
         }
 
         if (ControlPlaneCertificate.Length > 0 && !File.Exists(ControlPlaneCertificate))
@@ -121,7 +121,7 @@ internal sealed partial class NodeOptions
         // The first node makes a key, and one that has joined keeps it in its folder.
         if (ClusterKeyFile.Length == 0 && JoinToken.Length == 0 && Seeds.Count > 0 && !ClusterKey.Exists(ClusterKeyPath))
         {
-            yield return "--cluster-key-file is missing; nodes that are to meet need the same key. A new node gets it with --join-token.";
+            yield return "--cluster-key-file is missing. All nodes of a cluster need the same key; a new node can fetch it with --join-token.";
         }
 
         if (JoinToken.Length > 0 && Shared.Security.JoinToken.Read(JoinToken) is null)
@@ -131,17 +131,17 @@ internal sealed partial class NodeOptions
 
         if (JoinToken.Length > 0 && (ClusterKeyFile.Length > 0 || Found > 0))
         {
-            yield return $"--join-token and {(Found > 0 ? "--found" : "--cluster-key-file")} exclude each other: by a token a node gets the key of a cluster that there is. Name one of them.";
+            yield return $"--join-token cannot be combined with {(Found > 0 ? "--found" : "--cluster-key-file")}: a token fetches the key of an existing cluster. Remove one of them.";
         }
 
         if (JoinToken.Length > 0 && Seeds.Count == 0)
         {
-            yield return "--join-token needs --seed with the gossip address of a member: it is asked for the key.";
+            yield return "--join-token needs --seed with the gossip address of a member to fetch the key from.";
         }
 
         if (ReplicationFactor is { } factor && (factor < 1 || (FoundWhenEnrolled > 0 && factor > FoundWhenEnrolled)))
         {
-            yield return $"--replication-factor {factor} is outside 1..{Math.Max(1, FoundWhenEnrolled)}, the number of nodes that found the cluster.";
+            yield return $"--replication-factor {factor} is outside 1..{Math.Max(1, FoundWhenEnrolled)}, the number of nodes at bootstrap.";
         }
 
         if (!Slot.IsSegmentCount(Segments))

@@ -79,7 +79,7 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
             return caller;
         }
 
-        hub.Complain($"The node {caller} at {Host(connection)} is refused: it has another cluster key. Compare the key files.");
+        hub.Complain($"Refused node {caller} at {Host(connection)}: it has another cluster key. Compare the key files.");
         return null;
     }
 
@@ -91,7 +91,7 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
             return;
         }
 
-        hub.Complain($"A node at {Host(connection)} is refused: it speaks version {version} between nodes, this one {PeerHandshake.Version}. Bring both to versions that follow each other.");
+        hub.Complain($"Refused a node at {Host(connection)}: it uses peer protocol version {version}, and this node uses {PeerHandshake.Version}. Run the same or consecutive releases on both.");
         await connection.Transport.Output.WriteAsync(PeerHandshake.Refusal(), cancellation);
     }
 

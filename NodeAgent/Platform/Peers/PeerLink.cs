@@ -262,7 +262,7 @@ internal sealed class PeerLink : IDisposable
 
     private string? WhyNot(byte[] call, byte[] answer) =>
         PeerHandshake.RefusedBy(answer) is not 0 and var version
-            ? $"refuses this one: it speaks version {version} between nodes, this one {PeerHandshake.Version}. Bring both to versions that follow each other."
+            ? $"refused this node: it uses peer protocol version {version}, and this node uses {PeerHandshake.Version}. Run the same or consecutive releases on both."
         : !PeerHandshake.IsGenuineAnswer(key, call, answer, out var listener) ? "has another cluster key. Compare the key files."
         : listener != peer ? $"is {listener}, not {peer}: another node has taken its address."
         : null;

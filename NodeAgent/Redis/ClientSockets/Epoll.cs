@@ -45,7 +45,7 @@ internal sealed unsafe partial class Epoll : IDisposable
     {
         if (descriptor < 0)
         {
-            throw new IOException("No epoll instance could be made: the process has as many open files as the system lets it have (ulimit -n).");
+            throw new IOException("Cannot create an epoll instance: the open file limit is reached (ulimit -n).");
         }
 
         this.maxEvents = maxEvents;

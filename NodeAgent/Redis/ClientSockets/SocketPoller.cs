@@ -39,7 +39,7 @@ internal sealed class SocketPoller
         }
 
         Forget(key);
-        throw new IOException("The system watches no further socket (fs.epoll.max_user_watches).");
+        throw new IOException("Cannot watch another socket: the epoll limit is reached (fs.epoll.max_user_watches).");
     }
 
     /// <summary>Tells a reader nothing more. The system stops to watch when the socket is closed.</summary>

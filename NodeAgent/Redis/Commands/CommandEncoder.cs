@@ -75,7 +75,7 @@ internal sealed class CommandEncoder
     {
         if (command.IsEmpty || command[0] != Version)
         {
-            throw new InvalidDataException($"A command of format {(command.IsEmpty ? 0 : command[0])} was found in the log; this node reads {Version}.");
+            throw new InvalidDataException($"The log has a command in format {(command.IsEmpty ? 0 : command[0])}; this node reads format {Version}.");
         }
 
         var at = 1;

@@ -30,7 +30,7 @@ internal sealed unsafe partial class ReplyBlock : MemoryManager<byte>
         {
             start = null;
             memory.Release(bytes);
-            throw new ReplyTooLargeException($"OOM the system has no {bytes} bytes for the reply");
+            throw new ReplyTooLargeException($"OOM cannot allocate {bytes} bytes for the reply");
         }
     }
 

@@ -67,7 +67,7 @@ internal sealed class ReplyBuffer(int maxBytes = int.MaxValue) : IBufferWriter<b
 
         if (Length + (long)size > maxBytes)
         {
-            throw new ReplyTooLargeException($"ERR the reply is over the limit of {maxBytes} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.HardOutputBytes)}): ask for less at once");
+            throw new ReplyTooLargeException($"ERR reply exceeds the limit of {maxBytes} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.HardOutputBytes)}); request less data at once");
         }
 
         var larger = ArrayPool<byte>.Shared.Rent(Math.Max(checked(Length + size), Math.Max(1024, (int)Math.Min(Array.MaxLength, bytes.Length * 2L))));

@@ -200,7 +200,7 @@ internal sealed class ReplyChain(int maxBytes, int maxBytesBefore, ReplyMemory m
         if (Length + (long)size > maxBytes + (long)maxBytesBefore)
         {
             throw new ReplyTooLargeException(
-                $"ERR the reply is over the limit of {maxBytes} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.HardOutputBytes)}): ask for less at once");
+                $"ERR reply exceeds the limit of {maxBytes} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.HardOutputBytes)}); request less data at once");
         }
     }
 

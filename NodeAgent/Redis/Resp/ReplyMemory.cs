@@ -26,7 +26,7 @@ internal sealed class ReplyMemory(long maxBytes)
         {
             Release(bytes);
             throw new ReplyTooLargeException(
-                $"OOM replies that clients have not taken yet hold the {maxBytes} bytes that they may ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.NodeOutputBytes)}): ask again later, or for less");
+                $"OOM unsent replies have reached the limit of {maxBytes} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.NodeOutputBytes)}); retry later, or request less data");
         }
     }
 

@@ -271,7 +271,7 @@ internal sealed class RespParser(RespLimits limits)
 
         if (words.Count > 0 && IsHttp(inlineBytes.AsSpan(words[0].Start, words[0].Length)))
         {
-            return Fail("an HTTP request, not a Redis client's");
+            return Fail("received an HTTP request instead of a Redis command");
         }
 
         foreach (var word in words)

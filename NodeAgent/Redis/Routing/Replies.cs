@@ -22,18 +22,18 @@ internal static class Replies
     public const string CrossSlot = "CROSSSLOT Keys in request don't hash to the same slot";
     public const string NoMap = "CLUSTERDOWN Hash slot not served";
     public const string NoLeader = "CLUSTERDOWN The cluster is down";
-    public const string LeaderChanged = "CLUSTERDOWN A shard changed its leader a moment ago; nothing was cleared here, send the command to all nodes again";
-    public const string TryAgain = "TRYAGAIN The slot's segment is changing its owner; the command was not executed";
-    public const string Busy = "TRYAGAIN The shard has too many commands under way; the command was not executed";
+    public const string LeaderChanged = "CLUSTERDOWN A shard has just changed its leader; nothing was flushed on this node, resend the command to all nodes";
+    public const string TryAgain = "TRYAGAIN The slot is being migrated; the command was not executed";
+    public const string Busy = "TRYAGAIN The shard has too many commands in flight; the command was not executed";
     public const string StorageFailed = "MISCONF Errors writing to disk: commands that may modify the data set are disabled on this node; the command was not executed";
     public const string OutOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
-    public const string Unknown = "UNKNOWN leadership changed while the command was under way; it may or may not have been executed";
+    public const string Unknown = "UNKNOWN leadership changed while the command was in flight; it may or may not have been executed";
 
     /// <summary>Some shards were cleared and others not.</summary>
-    public const string PartlyFlushed = "UNKNOWN some shards of this node were cleared before one refused or changed its leader; send the command again";
+    public const string PartlyFlushed = "UNKNOWN only some shards of this node were flushed before one refused or changed its leader; resend the command";
 
     public static string NotKnownToAll(string command) =>
-        $"TRYAGAIN Not every node of the cluster has said yet that it knows '{command}': if this lasts, bring all nodes to one version; the command was not executed";
+        $"TRYAGAIN Not all nodes have confirmed support for '{command}'; if this persists, upgrade all nodes to the same version; the command was not executed";
 
     public static string Moved(int slot, NodeAddresses address) => $"MOVED {slot} {address.Host}:{address.ClientPort}";
 

@@ -109,14 +109,14 @@ internal sealed partial class AntiEntropyDriver(
     public IEnumerable<Metric> Metrics()
     {
         var status = published;
-        yield return Metric.Counter("shardconsole_checks_total", "Comparisons of the replicas of a shard that ended at this leader.", status.Checks);
+        yield return Metric.Counter("shardconsole_checks_total", "Consistency checks finished by this node as leader.", status.Checks);
         yield return Metric.Counter("shardconsole_check_differences_total", "Buckets in which replicas were found to differ.", status.Differences);
-        yield return Metric.Counter("shardconsole_check_repaired_total", "Buckets that were repaired from the majority's side.", status.Repaired);
+        yield return Metric.Counter("shardconsole_check_repaired_total", "Buckets repaired from the majority's copy.", status.Repaired);
         yield return Metric.Counter("shardconsole_repaired_buckets_total", "Buckets of this node's own replicas that were repaired.", status.RepairedHere);
-        yield return Metric.Gauge("shardconsole_orphan_segments", "Segments held here that the meta group gives to another shard.", status.Shards.Sum(s => s.Orphans.Length));
+        yield return Metric.Gauge("shardconsole_orphan_segments", "Orphaned segment copies on this node.", status.Shards.Sum(s => s.Orphans.Length));
         yield return Metric.Gauge("shardconsole_map_differences", "Members whose map differs from the meta group's at the same epoch.", status.Maps.Length);
         yield return new Metric(
-            "shardconsole_check_age_seconds", "Time since the last comparison of a shard that is led here ended.", MetricKind.Gauge,
+            "shardconsole_check_age_seconds", "Time since the last consistency check of a shard that this node leads.", MetricKind.Gauge,
             [.. status.Shards.Where(s => s is { Leads: true, Last: not null }).Select(s => new MetricSample([("shard", s.Shard.ToString())], (UnixMs - s.Last!.EndedUnixMs) / 1000.0))]);
     }
 
@@ -207,7 +207,7 @@ internal sealed partial class AntiEntropyDriver(
         maps = [.. found.Where(f => suspectMaps.Contains((f.Node, f.Epoch, f.Digest)))];
         suspectMaps.Clear();
         suspectMaps.UnionWith(found.Select(f => (f.Node, f.Epoch, f.Digest)));
-        Alarm([.. maps.Where(m => !known.Contains(m.Node)).Select(m => $"The map of {m.Node} differs from the meta group's at epoch {m.Epoch}: it is to fetch it again.")]);
+        Alarm([.. maps.Where(m => !known.Contains(m.Node)).Select(m => $"The shard map of {m.Node} differs from the meta group's at epoch {m.Epoch}; the node will fetch it again.")]);
     }
 
     private void Publish() => published = new NodeIntegrity(
@@ -234,6 +234,6 @@ internal sealed partial class AntiEntropyDriver(
     [LoggerMessage(Level = LogLevel.Error, Message = "{Sentence}")]
     private static partial void Alarmed(ILogger logger, string sentence);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The comparison of the replicas of {Shard} ended: {Outcome}, {Differences} buckets differed, {Repaired} were repaired. {Detail}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Consistency check of {Shard} finished: {Outcome}, {Differences} buckets differed, {Repaired} repaired. {Detail}")]
     private static partial void Ended(ILogger logger, ShardId shard, CheckOutcome outcome, int differences, int repaired, string detail);
 }

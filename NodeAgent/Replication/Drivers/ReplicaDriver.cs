@@ -281,9 +281,9 @@ internal sealed partial class ReplicaDriver(
 
         var clusterId = host.Genesis?.ClusterId ?? "";
         var answer = request.FormatVersion != Founding.FormatVersion
-            ? new MetaAnswer(false, 0, "version", $"The node {request.Member.Name} has format {request.FormatVersion}, this cluster {Founding.FormatVersion}: start it with the cluster's version.")
+            ? new MetaAnswer(false, 0, "version", $"Node {request.Member.Name} uses format {request.FormatVersion}, but the cluster uses {Founding.FormatVersion}. Start it with the cluster's version.")
             : request.Level < replica.Machine.State.Level
-                ? new MetaAnswer(false, 0, "version", $"The node {request.Member.Name} reads commands up to level {request.Level}, this cluster writes {replica.Machine.State.Level}: start it with the cluster's version.")
+                ? new MetaAnswer(false, 0, "version", $"Node {request.Member.Name} supports commands up to level {request.Level}, but the cluster uses level {replica.Machine.State.Level}. Start it with the cluster's version.")
             : replica.Machine.State.Members.Contains(request.Member)
                 ? new MetaAnswer(true, 0, null, null)
             : replica.Machine.State.Members.FirstOrDefault(m => m.Name == request.Member.Name && m.Id != request.Member.Id) is { } holder
@@ -342,6 +342,6 @@ internal sealed partial class ReplicaDriver(
     [LoggerMessage(Level = LogLevel.Warning, Message = "Node {Node} replaces the dead member {Name} ({Dead}) and takes over its replicas")]
     private static partial void Replaced(ILogger logger, NodeId node, string name, NodeId dead);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Refused to take {Name} ({Node}) as a member: {Detail}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Refused to add {Name} ({Node}) as a member: {Detail}")]
     private static partial void Refused(ILogger logger, string name, NodeId node, string detail);
 }

@@ -262,7 +262,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
 
             if (differed)
             {
-                driver.Alarm([$"Segment {segment.Id} of {replica.Shard} holds other bytes in this node's memory than were written: the memory is damaged. The replicas are compared and the copy is repaired."]);
+                driver.Alarm([$"Memory corruption detected in segment {segment.Id} of {replica.Shard} on this node. A consistency check will repair the copy."]);
                 driver.Send(core is null ? replica.Leader : driver.Self, new SuspectCopy(replica.Id));
             }
 

@@ -80,8 +80,8 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
 
     /// <summary>Why a command may not be written; null: it may. While levels are awaited it is to be asked again, and not to be done in another way.</summary>
     internal static MetaAnswer? WhyNotRead(int wanted, int level, bool awaitsLevels) => wanted <= level ? null
-        : awaitsLevels ? new MetaAnswer(false, 0, "unavailable", "The members have not all said yet whether they read this. Ask again in a moment.")
-        : new MetaAnswer(false, 0, "version", $"Not every member reads this yet (level {wanted}, the cluster is at {level}): bring all members to one version first.");
+        : awaitsLevels ? new MetaAnswer(false, 0, "unavailable", "Not all members have confirmed support for this request yet. Retry shortly.")
+        : new MetaAnswer(false, 0, "version", $"Not all members support this request (it needs level {wanted}; the cluster is at {level}). Upgrade all members to the same version first.");
 
     /// <summary>Proposes a command for which nobody waits; not one that not every member reads yet. On the loop's thread.</summary>
     public bool TryPropose(MetaCommand command) => command.Level <= Machine.State.Level && TryPropose(command.Encode(), null);
@@ -240,14 +240,14 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
             }
         }
 
-        public void Refuse() => answer.TrySetResult(new MetaAnswer(false, 0, "unavailable", "This node does not lead the meta group now. Ask again."));
+        public void Refuse() => answer.TrySetResult(new MetaAnswer(false, 0, "unavailable", "This node is not the meta group's leader. Retry."));
 
         public void Applied(MetaAnswer given) => answer.TrySetResult(given);
 
         public void Lost() =>
-            answer.TrySetResult(new MetaAnswer(false, 0, "unknown", "The meta group's leadership changed while the request was under way: it may or may not be in force. Look, and ask again."));
+            answer.TrySetResult(new MetaAnswer(false, 0, "unknown", "The meta group's leader changed during the request, so its outcome is unknown. Check the current state before you retry."));
 
-        public void Overwritten() => answer.TrySetResult(new MetaAnswer(false, 0, "unavailable", "The meta group's leadership changed; the request is not in force. Ask again."));
+        public void Overwritten() => answer.TrySetResult(new MetaAnswer(false, 0, "unavailable", "The meta group's leader changed, and the request was not applied. Retry."));
     }
 }
 

@@ -204,7 +204,7 @@ internal sealed partial class RaftLoop
         gather.Written(NowMicros);
         if (failure is not null)
         {
-            throw new IOException("The store failed for good; nothing more is acknowledged by this node.", failure);
+            throw new IOException("The store has failed permanently; this node no longer acknowledges writes.", failure);
         }
 
         foreach (var group in persisting)

@@ -55,7 +55,7 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
         transfer.Bytes += content.Length;
         if (transfer.Bytes > options.MaxStagedBytes)
         {
-            hub.Complain($"The copy of {group.Id} that {transfer.From} sends is over {options.MaxStagedBytes} bytes, more than this node can receive: its replica here stays behind. Move segments from that shard to others, or give this node more memory.");
+            hub.Complain($"The snapshot of {group.Id} from {transfer.From} exceeds this node's limit of {options.MaxStagedBytes} bytes, so the local replica cannot catch up. Move segments off that shard, or give this node more memory.");
             return false;
         }
 

@@ -146,8 +146,8 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
 
     private static StoreResult? FailureAt(string point) => Failpoint.Ask(point) switch
     {
-        FailpointAction.Full => new StoreResult(StoreErrorKind.Full, $"The failpoint {point} says that the disk is full."),
-        FailpointAction.Error => new StoreResult(StoreErrorKind.Io, $"The failpoint {point} says that the disk failed."),
+        FailpointAction.Full => new StoreResult(StoreErrorKind.Full, $"Failpoint {point} simulates a full disk."),
+        FailpointAction.Error => new StoreResult(StoreErrorKind.Io, $"Failpoint {point} simulates a disk failure."),
         _ => null,
     };
 

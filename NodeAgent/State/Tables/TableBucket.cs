@@ -323,7 +323,7 @@ internal unsafe partial struct TableBucket
         var room = LiveBytes + more;
         if (room > OffsetMask << UnitShift)
         {
-            throw new InvalidOperationException($"A bucket of {room} bytes passes the limit of {OffsetMask << UnitShift}: a segment holds too much.");
+            throw new InvalidOperationException($"A bucket of {room} bytes exceeds the limit of {OffsetMask << UnitShift}: the segment holds too much data.");
         }
 
         // Where an eighth was waste, the same size does again.

@@ -23,7 +23,7 @@ internal sealed record FailpointRule(string Point, long From, long To, Failpoint
             }
             else
             {
-                problems.Add($"SHARDCONSOLE_FAILPOINT: '{part}' is no rule. Write point[@n|@n-|@n-m]:kill|error|full|lose|sleep=ms; `NodeAgent failpoints` lists the points.");
+                problems.Add($"SHARDCONSOLE_FAILPOINT: '{part}' is not a valid rule. Write point[@n|@n-|@n-m]:kill|error|full|lose|sleep=ms; `shardconsole node failpoints` lists the points.");
             }
         }
 

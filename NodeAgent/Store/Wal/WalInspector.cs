@@ -119,7 +119,7 @@ internal static class WalInspector
         if (commitsBehind > 0 && (commitEnds > 1 || !powerMayHaveFailed))
         {
             return new WalInspection(
-                WalVerdict.Damaged, good, $"frame {good + 1} fails its checksum, but {commitsBehind} finished commit(s) stand behind it, up to frame {lastCommitFrame}", BinaryPrimitives.ReadUInt64BigEndian(salts));
+                WalVerdict.Damaged, good, $"frame {good + 1} fails its checksum, but {commitsBehind} finished commit(s) follow it, up to frame {lastCommitFrame}", BinaryPrimitives.ReadUInt64BigEndian(salts));
         }
 
         var verdict = framesOfAge > good ? WalVerdict.TornTail : good > 0 ? WalVerdict.Sound : WalVerdict.Empty;

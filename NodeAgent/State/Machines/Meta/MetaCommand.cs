@@ -116,7 +116,7 @@ internal sealed record FinishMigration(long UnixMs, ulong Migration) : MetaComma
     public string By { get; init; } = "cluster";
 
     /// <summary>Why.</summary>
-    public string Reason { get; init; } = "Retention has ended";
+    public string Reason { get; init; } = "The rollback window has ended";
 }
 
 /// <summary>Ends Retaining(m) and begins its rollback, a migration of its own whose id is this entry's index, from T back to S. Only in Retaining.</summary>

@@ -10,22 +10,22 @@ internal sealed partial class MetaMachine
         {
             return known == member
                 ? new MetaResult(Accepted(0), [], false)
-                : Refused(0, "same-identity", $"Node {member.Id} is a member already, as {known.Name} at {known.Addresses.Host}:{known.Addresses.PeerPort}: two nodes were started with one identity. Start the new one with an empty data folder.");
+                : Refused(0, "same-identity", $"Node {member.Id} is already a member, as {known.Name} at {known.Addresses.Host}:{known.Addresses.PeerPort}: two nodes were started with one identity. Start the new one with an empty data folder.");
         }
 
         if (State.Members.FirstOrDefault(m => m.Name == member.Name) is { } namesake)
         {
-            return Refused(0, "name-taken", $"The name {member.Name} belongs to node {namesake.Id} at {namesake.Addresses.Host}:{namesake.Addresses.PeerPort}: start the new node with another name, or let the old one leave first.");
+            return Refused(0, "name-taken", $"The name {member.Name} belongs to node {namesake.Id} at {namesake.Addresses.Host}:{namesake.Addresses.PeerPort}. Start the new node with another name, or remove the old one first.");
         }
 
         if (State.Genesis is null || State.Members.Length >= ReplicaOptions.MaxMembers)
         {
-            return Refused(0, "limit", $"The cluster has {State.Members.Length} members, the limit is {ReplicaOptions.MaxMembers}: let one leave first.");
+            return Refused(0, "limit", $"The cluster has {State.Members.Length} members; the limit is {ReplicaOptions.MaxMembers}. Remove one first.");
         }
 
         if (State.FirstFreeShard + command.Shards - 1 > ReplicaOptions.MaxShardNumber)
         {
-            return Refused(0, "limit", $"The next shard would be {State.FirstFreeShard}, the limit is {ReplicaOptions.MaxShardNumber}: found a new cluster.");
+            return Refused(0, "limit", $"The next shard number, {State.FirstFreeShard}, exceeds the limit of {ReplicaOptions.MaxShardNumber}. Bootstrap a new cluster.");
         }
 
         // What nodes outside the meta group know goes by the epoch, so the member list has part in it.
@@ -38,7 +38,7 @@ internal sealed partial class MetaMachine
     {
         if (MemberChanges.Updated(State, command.Member) is not { } updated)
         {
-            return Refused(0, "stale", $"Node {command.Member.Id} is recorded like this already, or is no member.");
+            return Refused(0, "stale", $"Node {command.Member.Id} is unchanged, or is not a member.");
         }
 
         State = State with { Members = [.. State.Members.Select(m => m.Id == updated.Id ? updated : m)], Map = State.Map with { Epoch = State.Map.Epoch + 1 } };
@@ -70,12 +70,12 @@ internal sealed partial class MetaMachine
     {
         if (State.Members.FirstOrDefault(m => m.Id == command.Node) is not { } member)
         {
-            return Refused(0, "not-member", $"Node {command.Node} is no member of the cluster: it has left already, or never was one.");
+            return Refused(0, "not-member", $"Node {command.Node} is not a member of the cluster.");
         }
 
         if (State.GroupCountOf(command.Node) is > 0 and var groups)
         {
-            return Refused(0, "not-empty", $"{member.Name} still has a part in {groups} groups: drain it first, and ask again when it holds no replica.");
+            return Refused(0, "not-empty", $"{member.Name} still has replicas in {groups} groups. Drain it first.");
         }
 
         State = State with
@@ -91,7 +91,7 @@ internal sealed partial class MetaMachine
         if (command.To > MetaCommand.NewestLevel)
         {
             throw new InvalidDataException(
-                $"Since entry {index} the meta group writes commands of level {command.To}; this version reads up to {MetaCommand.NewestLevel}: start the node with the version of the others.");
+                $"The meta group has used command level {command.To} since entry {index}, but this version supports only up to {MetaCommand.NewestLevel}. Start the node with the same version as the others.");
         }
 
         if (command.To <= State.Level)
@@ -107,7 +107,7 @@ internal sealed partial class MetaMachine
     {
         if (State.Members.All(m => m.Id != command.Node))
         {
-            return Refused(0, "not-member", $"Node {command.Node} is no member of the cluster: name one of its {State.Members.Length} members.");
+            return Refused(0, "not-member", $"Node {command.Node} is not one of the cluster's {State.Members.Length} members.");
         }
 
         if (command.Drains == State.Draining.Contains(command.Node))
@@ -121,7 +121,7 @@ internal sealed partial class MetaMachine
         Retire(command);
         foreach (var change in command.Drains ? [] : State.ReplicaChanges.Values.Where(c => c.Emptied == command.Node).ToList())
         {
-            _ = Cancel(change, new CancelReplicas(command.UnixMs, change.Id, command.By, "The drain was ended"), index);
+            _ = Cancel(change, new CancelReplicas(command.UnixMs, change.Id, command.By, "The drain was cancelled"), index);
         }
 
         return new MetaResult(Accepted(0), [], false);

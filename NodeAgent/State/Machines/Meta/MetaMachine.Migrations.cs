@@ -38,43 +38,43 @@ internal sealed partial class MetaMachine
 
         if (from == to)
         {
-            return No("same-shard", $"Segment {segment} is asked to move from {from} to itself: name another target.");
+            return No("same-shard", $"Segment {segment} cannot move from {from} to the same shard. Choose another target.");
         }
 
         if (state.Map.Find(to) is null)
         {
-            return No("unknown-shard", $"The target {to} is not in the map of epoch {state.Map.Epoch}: name a shard that exists.");
+            return No("unknown-shard", $"The target {to} is not in the shard map (epoch {state.Map.Epoch}).");
         }
 
         if (state.BirthOf(to) is not null)
         {
-            return No("not-born", $"The target {to} came with a node that joined and has not all its replicas yet: wait until it has.");
+            return No("not-born", $"The target {to} is a new shard that does not have all of its replicas yet. Retry when it does.");
         }
 
         if (state.Retiring.Contains(to))
         {
-            return No("retiring", $"The target {to} goes with its node: name another target, or end the drain.");
+            return No("retiring", $"The target {to} is being removed with its node. Choose another target, or cancel the drain.");
         }
 
         if (state.Map.OwnerOf(segment) != from)
         {
-            return No("not-owner", $"Segment {segment} belongs to {state.Map.OwnerOf(segment)} since the map of epoch {state.Map.Epoch}, not to {from}: plan anew.");
+            return No("not-owner", $"Segment {segment} belongs to {state.Map.OwnerOf(segment)}, not {from} (map epoch {state.Map.Epoch}). Recompute the plan.");
         }
 
         if (state.Migrations.Values.FirstOrDefault(m => m.Segment == segment && !m.IsOver) is { } other)
         {
             return No("segment-under-way", other.Phase == MigrationPhase.Retaining
-                ? $"Segment {segment} was moved by migration {other.Id}, whose source still keeps its copy: finish that retention or roll it back first."
-                : $"Segment {segment} is moved by migration {other.Id} ({other.Phase}): wait for it or cancel it.");
+                ? $"Segment {segment} is in the rollback window of migration {other.Id}. End that window or roll the migration back first."
+                : $"Segment {segment} is being moved by migration {other.Id} ({other.Phase}). Wait for it, or cancel it.");
         }
 
         if (state.Halted)
         {
-            return No("halted", $"All migrations are halted by {state.HaltedBy}: resume first.");
+            return No("halted", $"Rebalancing is paused by {state.HaltedBy}. Resume it first.");
         }
 
         return state.Migrations.Count >= MaxMigrations
-            ? No("limit", $"{state.Migrations.Count} migrations are known, the limit is {MaxMigrations}: wait until some have ended.")
+            ? No("limit", $"The cluster tracks {state.Migrations.Count} migrations; the limit is {MaxMigrations}. Wait for some to finish.")
             : null;
     }
 
@@ -87,25 +87,25 @@ internal sealed partial class MetaMachine
 
         return State.Find(migration) is { } ended
             ? TooLate(ended, "it has ended")
-            : Refused(migration, "unknown-migration", $"Migration {migration} is not known: it never began, or it ended more than 30 days ago.");
+            : Refused(migration, "unknown-migration", $"There is no migration {migration}. Finished migrations are retained for 30 days.");
     }
 
     private MetaResult Admit(MigrationRecord record, AdmitMigration command, ulong index) =>
-        !record.IsOpen || record.Admitted ? TooLate(record, "it has a place or is over")
-        : State.Halted ? Refused(record.Id, "halted", $"All migrations are halted by {State.HaltedBy}.")
+        !record.IsOpen || record.Admitted ? TooLate(record, "it has already started or ended")
+        : State.Halted ? Refused(record.Id, "halted", $"Rebalancing is paused by {State.HaltedBy}.")
         : State.WhyNoPlace(record) is { } full ? Refused(record.Id, "limit", full)
-        : Put((record with { Admitted = true }).Note(command.UnixMs, Cluster, index, "A place is free"));
+        : Put((record with { Admitted = true }).Note(command.UnixMs, Cluster, index, "A concurrency slot is free"));
 
     private MetaResult Imported(MigrationRecord record, NoteImporting command, ulong index) => record.Phase != MigrationPhase.Preparing || !record.Admitted
         ? TooLate(record, "it is not preparing")
-        : Put(record.Enter(MigrationPhase.Shadowing, command.UnixMs, Cluster, index, $"{record.To} has begun to receive"));
+        : Put(record.Enter(MigrationPhase.Shadowing, command.UnixMs, Cluster, index, $"{record.To} has started receiving data"));
 
     private MetaResult Verify(MigrationRecord record, NoteVerified command, ulong index) => record.Phase != MigrationPhase.Shadowing
         ? TooLate(record, "it is not shadowing")
-        : Put((record with { Verified = true }).Enter(MigrationPhase.Verifying, command.UnixMs, Cluster, index, "All bucket digests are equal"));
+        : Put((record with { Verified = true }).Enter(MigrationPhase.Verifying, command.UnixMs, Cluster, index, "All bucket digests match"));
 
     private MetaResult CutOver(MigrationRecord record, AllowCutOver command, ulong index) =>
-        State.Halted ? Refused(record.Id, "halted", $"All migrations are halted by {State.HaltedBy}.")
+        State.Halted ? Refused(record.Id, "halted", $"Rebalancing is paused by {State.HaltedBy}.")
         : !rules.MayCutOver(record) ? TooLate(record, "its copy is not verified, or it is paused")
         : Put((record with { Copied = command.Copied }).Enter(MigrationPhase.CuttingOver, command.UnixMs, Cluster, index, "The target has caught up"));
 
@@ -119,16 +119,16 @@ internal sealed partial class MetaMachine
         var map = State.Map.Apply(new SegmentMoved(record.Segment, record.To, record.Log[0].Reason));
         State = State with { Map = map };
         var result = Put((record with { Epoch = map.Epoch }).Enter(
-            MigrationPhase.Retaining, command.UnixMs, Cluster, index, $"{record.To} owns the segment in epoch {map.Epoch}; it was ready at {command.ReadyIndex}"));
+            MigrationPhase.Retaining, command.UnixMs, Cluster, index, $"{record.To} owns the segment as of epoch {map.Epoch}; it was ready at index {command.ReadyIndex}"));
         return result with { MapChanged = true };
     }
 
     private MetaResult Activated(MigrationRecord record, NoteActivated command, ulong index) => record.Phase != MigrationPhase.Retaining || record.ActivatedUnixMs != 0
         ? TooLate(record, "it is not waiting for the target")
-        : Put((record with { ActivatedUnixMs = command.UnixMs }).Note(command.UnixMs, Cluster, index, $"{record.To} serves"));
+        : Put((record with { ActivatedUnixMs = command.UnixMs }).Note(command.UnixMs, Cluster, index, $"{record.To} is serving the segment"));
 
     private MetaResult Finish(MigrationRecord record, FinishMigration command, ulong index) => !rules.MayFinish(record)
-        ? TooLate(record, "the target has not reported that it serves, or it is over")
+        ? TooLate(record, "the target has not reported that it is serving, or the migration has ended")
         : Put(record.Enter(MigrationPhase.Cleaning, command.UnixMs, command.By, index, command.Reason));
 
     /// <summary>One entry ends the retention of a migration and begins its rollback, which has the id of the entry; a Done that comes later finds nothing to end.</summary>
@@ -141,19 +141,19 @@ internal sealed partial class MetaMachine
 
         if (record.Base != 0)
         {
-            return Refused(record.Id, "not-retained", $"Migration {record.Id} is itself the rollback of {record.Base}: move the segment by a new plan.");
+            return Refused(record.Id, "not-retained", $"Migration {record.Id} is itself the rollback of {record.Base}. Move the segment with a new plan.");
         }
 
         if (!rules.MayRollBack(record))
         {
             return record.Phase == MigrationPhase.Retaining || record.IsOpen
-                ? Refused(record.Id, "not-retained", $"Migration {record.Id} is {record.Phase}: its target does not serve yet. {(record.IsOpen ? "Cancel it instead." : "Ask again in a moment.")}")
-                : TooLate(record, "the former owner's copy is kept no longer; move the segment back by a new plan");
+                ? Refused(record.Id, "not-retained", $"Migration {record.Id} is {record.Phase}: its target is not serving yet. {(record.IsOpen ? "Cancel it instead." : "Retry shortly.")}")
+                : TooLate(record, "its rollback window has ended; move the segment back with a new plan");
         }
 
         if (State.Halted)
         {
-            return Refused(record.Id, "halted", $"All migrations are halted by {State.HaltedBy}: resume first.");
+            return Refused(record.Id, "halted", $"Rebalancing is paused by {State.HaltedBy}. Resume it first.");
         }
 
         var reason = command.Reason.Length == 0 ? $"Rolls back migration {record.Id}" : $"Rolls back migration {record.Id}: {command.Reason}";
@@ -165,7 +165,7 @@ internal sealed partial class MetaMachine
     }
 
     private MetaResult Abort(MigrationRecord record, AbortMigration command, ulong index) => !record.IsOpen
-        ? TooLate(record, record.IsOver ? "it is over" : "it is committed")
+        ? TooLate(record, record.IsOver ? "it has ended" : "it is committed")
         : Put((record with { Paused = false }).Enter(MigrationPhase.Aborting, command.UnixMs, command.By, index, command.Reason));
 
     /// <summary>What is answered, and told to the shards, is the attempt that ends: its segment is closed. The next one waits for its place, as any migration that has begun.</summary>
@@ -173,7 +173,7 @@ internal sealed partial class MetaMachine
     {
         if (record.Phase != MigrationPhase.CuttingOver || record.Base != 0)
         {
-            return TooLate(record, "only a move whose cut-over lasts too long is tried again");
+            return TooLate(record, "only a migration whose cut-over timed out can be retried");
         }
 
         var first = record.Log[0];
@@ -181,14 +181,14 @@ internal sealed partial class MetaMachine
             .Enter(MigrationPhase.Preparing, command.UnixMs, first.By, index, first.Reason)
             .Note(command.UnixMs, Cluster, index, $"Attempt {record.Attempt + 1}, after migration {record.Id}: {command.Reason}");
         State = State with { Migrations = State.Migrations.SetItem(next.Id, next) };
-        return Put((record with { RetriedBy = index }).Enter(MigrationPhase.Aborting, command.UnixMs, Cluster, index, $"{command.Reason}: tried again as migration {index}"));
+        return Put((record with { RetriedBy = index }).Enter(MigrationPhase.Aborting, command.UnixMs, Cluster, index, $"{command.Reason}; retried as migration {index}"));
     }
 
     private MetaResult Pause(MigrationRecord record, PauseMigration command, ulong index)
     {
         if (!record.IsOpen || record.Phase == MigrationPhase.CuttingOver)
         {
-            return TooLate(record, "pause and resume end with the cut-over");
+            return TooLate(record, "it can be paused or resumed only before the cut-over");
         }
 
         if (record.Paused == command.Paused)
@@ -204,7 +204,7 @@ internal sealed partial class MetaMachine
     {
         if (!record.IsOver || (command.Shard != record.From && command.Shard != record.To))
         {
-            return TooLate(record, "it is not over, or does not concern that shard");
+            return TooLate(record, "it has not ended, or does not involve that shard");
         }
 
         var next = record with
@@ -220,7 +220,7 @@ internal sealed partial class MetaMachine
     {
         if (record.Epoch == 0 || record.ClosedMicros != 0 || command.Micros <= 0)
         {
-            return TooLate(record, "how long its segment was closed is known, or it is not committed");
+            return TooLate(record, "its cut-over duration is already recorded, or it is not committed");
         }
 
         // Nobody acts upon it: no shard is told.
@@ -238,7 +238,7 @@ internal sealed partial class MetaMachine
             // The end of the rollback raised both fences above it: nothing of it can change anything any more.
             kept = kept.Add(phase == MigrationPhase.Done
                 ? undone.Enter(MigrationPhase.RolledBack, unixMs, Cluster, index, $"{undone.From} owns the segment again since epoch {record.Epoch}")
-                : undone.Enter(MigrationPhase.Done, unixMs, Cluster, index, $"Its rollback {record.Id} was taken back; {undone.To} stays the owner"));
+                : undone.Enter(MigrationPhase.Done, unixMs, Cluster, index, $"Rollback {record.Id} was cancelled; {undone.To} remains the owner"));
         }
 
         kept = kept.Add(ended);
@@ -259,5 +259,5 @@ internal sealed partial class MetaMachine
     }
 
     private static MetaResult TooLate(MigrationRecord record, string why) =>
-        Refused(record.Id, "too-late", $"Migration {record.Id} of segment {record.Segment} is {record.Phase}: {why}.{(record.RetriedBy == 0 ? "" : $" It is tried again as migration {record.RetriedBy}.")}");
+        Refused(record.Id, "too-late", $"Migration {record.Id} of segment {record.Segment} is {record.Phase}: {why}.{(record.RetriedBy == 0 ? "" : $" It is retried as migration {record.RetriedBy}.")}");
 }

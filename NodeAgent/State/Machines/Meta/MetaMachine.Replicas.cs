@@ -55,7 +55,7 @@ internal sealed partial class MetaMachine
     {
         if (State.Map.Find(command.Shard) is not { } shard)
         {
-            return Refused(0, "unknown-shard", $"The shard {command.Shard} is not in the map of epoch {State.Map.Epoch}: name one that exists.");
+            return Refused(0, "unknown-shard", $"Shard {command.Shard} is not in the shard map (epoch {State.Map.Epoch}).");
         }
 
         if (shard.PreferredLeader == command.Leader)
@@ -65,27 +65,27 @@ internal sealed partial class MetaMachine
 
         if (State.Halted)
         {
-            return Refused(0, "halted", $"All moves are halted by {State.HaltedBy}: resume, then ask again.");
+            return Refused(0, "halted", $"Rebalancing is paused by {State.HaltedBy}. Resume it first.");
         }
 
         if (State.Retiring.Contains(command.Shard))
         {
-            return Refused(0, "retiring", $"The shard {command.Shard} goes with the node that leads it: end the drain to keep it.");
+            return Refused(0, "retiring", $"Shard {command.Shard} is being removed with its node. Cancel the drain to keep it.");
         }
 
         if (State.ChangeOf(GroupId.Of(command.Shard)) is { } change)
         {
-            return Refused(0, "replicas-under-way", $"The replicas of {command.Shard} are being changed by {change.Id} ({change.Phase}): wait for it or cancel it.");
+            return Refused(0, "replicas-under-way", $"Replica change {change.Id} of {command.Shard} is running ({change.Phase}). Wait for it, or cancel it.");
         }
 
         if (shard.PreferredLeader != command.Expected)
         {
-            return Refused(0, "stale", $"The preferred leader of {command.Shard} is {shard.PreferredLeader}, not {command.Expected}: look and ask again.");
+            return Refused(0, "stale", $"The preferred leader of {command.Shard} is {shard.PreferredLeader}, not {command.Expected}. Reload and retry.");
         }
 
         if (!shard.Replicas.Contains(command.Leader))
         {
-            return Refused(0, "replicas", $"Node {command.Leader} holds no replica of {command.Shard}: name one of {Names(shard.Replicas)}.");
+            return Refused(0, "replicas", $"Node {command.Leader} has no replica of {command.Shard}. Choose one of {Names(shard.Replicas)}.");
         }
 
         State = State with { Map = State.Map.Apply(new ReplicasChanged(command.Shard, shard.Replicas, command.Leader)) };
@@ -98,54 +98,54 @@ internal sealed partial class MetaMachine
         var now = State.ReplicasOf(command.Group);
         if (now.IsEmpty)
         {
-            return No("unknown-shard", $"The group {command.Group} is not in the map of epoch {State.Map.Epoch}: name one that exists.");
+            return No("unknown-shard", $"Group {command.Group} is not in the shard map (epoch {State.Map.Epoch}).");
         }
 
         if (State.BirthOf(command.Group.Shard) is { IsOpen: false } birth && command.Group != GroupId.Meta)
         {
-            return No("not-born", $"The shard {birth.Shard} waits for node {birth.Node} to open it: ask again when it has.");
+            return No("not-born", $"Shard {birth.Shard} is waiting for node {birth.Node} to open it. Retry later.");
         }
 
         if (command.Group != GroupId.Meta && command.Emptied.IsNone && command.Repairs.IsNone && State.Retiring.Contains(command.Group.Shard))
         {
-            return No("retiring", $"The shard {command.Group} goes with its node: its replicas stay where they are until it is empty. End the drain to keep it.");
+            return No("retiring", $"Shard {command.Group} is being removed with its node, so its replicas cannot change. Cancel the drain to keep it.");
         }
 
         if (State.ChangeOf(command.Group) is { } other)
         {
-            return No("replicas-under-way", $"The replicas of {command.Group} are being changed by {other.Id} ({other.Phase}): wait for it or cancel it.");
+            return No("replicas-under-way", $"Replica change {other.Id} of {command.Group} is running ({other.Phase}). Wait for it, or cancel it.");
         }
 
         if (!now.SequenceEqual(command.Expected))
         {
-            return No("stale", $"The replicas of {command.Group} are {Names(now)}, not {Names(command.Expected)}: look and ask again.");
+            return No("stale", $"The replicas of {command.Group} are {Names(now)}, not {Names(command.Expected)}. Reload and retry.");
         }
 
         if (command.Wanted.Length is < 1 or > ReplicaOptions.MaxReplicas || command.Wanted.Distinct().Count() != command.Wanted.Length || !command.Wanted.Sort().SequenceEqual(command.Wanted))
         {
-            return No("replicas", $"The wanted replicas of {command.Group} are {Names(command.Wanted)}: name 1 to {ReplicaOptions.MaxReplicas} different nodes, ascending.");
+            return No("replicas", $"Invalid replicas for {command.Group}: {Names(command.Wanted)}. List 1 to {ReplicaOptions.MaxReplicas} distinct nodes in ascending order.");
         }
 
         if (now.SequenceEqual(command.Wanted))
         {
-            return No("replicas", $"The group {command.Group} has just these replicas already: {Names(now)}.");
+            return No("replicas", $"Group {command.Group} already has exactly these replicas: {Names(now)}.");
         }
 
         if (!command.PreferredLeader.IsNone && !command.Wanted.Contains(command.PreferredLeader))
         {
-            return No("replicas", $"The preferred leader {command.PreferredLeader} is none of the wanted replicas {Names(command.Wanted)}.");
+            return No("replicas", $"The preferred leader {command.PreferredLeader} is not among the requested replicas {Names(command.Wanted)}.");
         }
 
         foreach (var node in command.Wanted.Where(n => !now.Contains(n)))
         {
             if (State.Members.All(m => m.Id != node))
             {
-                return No("not-member", $"Node {node} is no member of the cluster: let it join first, or name one of its {State.Members.Length} members.");
+                return No("not-member", $"Node {node} is not one of the cluster's {State.Members.Length} members. Add it to the cluster first.");
             }
 
             if (State.Draining.Contains(node))
             {
-                return No("draining", $"Node {node} is being emptied: name another, or end its drain.");
+                return No("draining", $"Node {node} is draining. Choose another node, or cancel the drain.");
             }
         }
 
@@ -155,19 +155,19 @@ internal sealed partial class MetaMachine
     private MetaResult OnReplicas(ulong id, Func<ReplicaChange, MetaResult> change) => State.ReplicaChanges.TryGetValue(id, out var record)
         ? change(record)
         : State.EndedReplicaChanges.FirstOrDefault(c => c.Id == id) is { } ended
-            ? Refused(id, "too-late", $"The change {id} of the replicas of {ended.Group} is {ended.Phase}: it has ended.")
-            : Refused(id, "unknown-change", $"The change {id} of replicas is not known: it never began, or it ended long ago.");
+            ? Refused(id, "too-late", $"Replica change {id} of {ended.Group} has already ended ({ended.Phase}).")
+            : Refused(id, "unknown-change", $"There is no replica change {id}. Finished changes are retained for a limited time.");
 
     private MetaResult Note(ReplicaChange record, NoteReplicas command, ulong index)
     {
         if (!command.Target.SequenceEqual(record.Target))
         {
-            return Refused(record.Id, "stale", $"The group {record.Group} was on its way to {Names(command.Target)} when it reported, and is to come to {Names(record.Target)}.");
+            return Refused(record.Id, "stale", $"Group {record.Group} reported progress towards {Names(command.Target)}, but its target is now {Names(record.Target)}.");
         }
 
         if (command.Voters.IsEmpty || !record.MayNote(command.Index, command.Voters, command.Learners))
         {
-            return Refused(record.Id, "stale", $"The replicas of {record.Group} are known as of {record.NotedIndex}; a report as of {command.Index} says nothing new.");
+            return Refused(record.Id, "stale", $"The replicas of {record.Group} are known as of index {record.NotedIndex}; the report for index {command.Index} is outdated.");
         }
 
         var mapChanged = ShowReplicas(record, command.Voters);

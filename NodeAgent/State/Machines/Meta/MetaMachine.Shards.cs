@@ -39,7 +39,7 @@ internal sealed partial class MetaMachine
     {
         if (State.BirthOf(command.Shard) is not { IsOpen: false } birth)
         {
-            return Refused(0, "too-late", $"The shard {command.Shard} does not wait to be opened: it is open already, or is no more.");
+            return Refused(0, "too-late", $"Shard {command.Shard} is already open, or no longer exists.");
         }
 
         // With one replica each it is complete as it is.
@@ -99,18 +99,18 @@ internal sealed partial class MetaMachine
     {
         if (state.Map.Find(shard) is null)
         {
-            return $"The shard {shard} is not in the map of epoch {state.Map.Epoch}.";
+            return $"Shard {shard} is not in the shard map (epoch {state.Map.Epoch}).";
         }
 
         if (!state.Retiring.Contains(shard) && state.BirthOf(shard) is not { IsOpen: false })
         {
-            return $"The shard {shard} is not about to go: drain the node that leads it, naming the shard.";
+            return $"Shard {shard} is not marked for removal. Drain the node that leads it, and include the shard in the drain.";
         }
 
         var owned = state.Map.Owners.Count(o => o == shard);
-        return owned > 0 ? $"The shard {shard} owns {owned} segments: move them first."
-            : state.Migrations.Values.FirstOrDefault(m => m.From == shard || m.To == shard) is { } migration ? $"Migration {migration.Id} ({migration.Phase}) still names the shard {shard}."
-            : state.ChangeOf(GroupId.Of(shard)) is { } change ? $"The replicas of {shard} are being changed by {change.Id}: wait for it or cancel it."
+        return owned > 0 ? $"Shard {shard} still owns {owned} segments. Move them first."
+            : state.Migrations.Values.FirstOrDefault(m => m.From == shard || m.To == shard) is { } migration ? $"Migration {migration.Id} ({migration.Phase}) still involves shard {shard}."
+            : state.ChangeOf(GroupId.Of(shard)) is { } change ? $"Replica change {change.Id} of {shard} is running. Wait for it, or cancel it."
             : null;
     }
 }

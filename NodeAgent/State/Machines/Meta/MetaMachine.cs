@@ -41,7 +41,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         if (entry.Kind == EntryKind.Normal && !entry.Data.IsEmpty)
         {
             var command = MetaCommand.Decode(entry.Data.Span)
-                ?? throw new InvalidDataException($"Entry {entry.Index} of the meta group is no command that this version knows: a newer version wrote it, or the log is damaged.");
+                ?? throw new InvalidDataException($"Entry {entry.Index} of the meta group is an unknown command: a newer version wrote it, or the log is damaged.");
             result = ApplyOnce(command, entry.Index);
         }
 
@@ -104,7 +104,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
     {
         if (State.Genesis is not null)
         {
-            return Refused(0, "founded", $"The cluster {State.Genesis.ClusterId} is founded already.");
+            return Refused(0, "founded", $"Cluster {State.Genesis.ClusterId} is already bootstrapped.");
         }
 
         State = State with { Genesis = command.Genesis, Map = command.Genesis.Map, Members = command.Genesis.Members, MetaReplicas = command.Genesis.MetaVoters };
@@ -123,7 +123,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         if (l.MaxConcurrentMoves < 0 || l.NodeBytesPerSecond < 1 || l.ClusterBytesPerSecond < 1 || l.ClientP99GuardMicros < 0 || l.RetainSeconds < 0 || l.CutOverLimitMs < 1
             || l.MaxNodeMoves < 0 || l.BatchSegments < 1 || l.CutOverAttempts < 1)
         {
-            return Refused(0, "limit", $"The limits {l} hold a value below its range: rates, the cut-over limit, its attempts and the batch begin at 1, the others at 0.");
+            return Refused(0, "limit", $"The limits {l} are out of range: rates, the cut-over limit, its attempts and the batch size must be at least 1, and the others at least 0.");
         }
 
         State = State with { Limits = l };

@@ -109,13 +109,13 @@ internal sealed record MetaState
         var batch = held.Count(m => m.From == record.From && m.To == record.To);
         if (batch > 0)
         {
-            return batch < Limits.BatchSegments ? null : $"{batch} segments move from {record.From} to {record.To}, the limit of a batch is {Limits.BatchSegments}.";
+            return batch < Limits.BatchSegments ? null : $"{batch} segments are already moving from {record.From} to {record.To}; the batch limit is {Limits.BatchSegments}.";
         }
 
         var pairs = held.Select(m => (m.From, m.To)).Distinct().ToList();
         if (pairs.Count >= Limits.MaxConcurrentMoves)
         {
-            return $"{pairs.Count} places are taken, the limit is {Limits.MaxConcurrentMoves}.";
+            return $"{pairs.Count} concurrency slots are in use; the limit is {Limits.MaxConcurrentMoves}.";
         }
 
         foreach (var node in new[] { LeaderOf(record.From), LeaderOf(record.To) })
@@ -123,7 +123,7 @@ internal sealed record MetaState
             var taken = pairs.Count(p => LeaderOf(p.From) == node || LeaderOf(p.To) == node);
             if (Limits.MaxNodeMoves > 0 && taken >= Limits.MaxNodeMoves)
             {
-                return $"Node {node} takes part in {taken} places, the limit of a node is {Limits.MaxNodeMoves}.";
+                return $"Node {node} uses {taken} concurrency slots; the limit per node is {Limits.MaxNodeMoves}.";
             }
         }
 

@@ -69,7 +69,7 @@ public sealed class AddressChangeTests
 
     [Theory]
     [InlineData("70000", "--announce-admin-port 70000 is outside 0..65535.")]
-    [InlineData("7001", "--announce-admin-port 7001 is announced for another port too; each port needs a number of its own.")]
+    [InlineData("7001", "--announce-admin-port 7001 is also announced for another port; the ports must differ.")]
     public void A_bad_announced_port_is_refused(string port, string problem) =>
         Assert.Equal([problem], Read("--announce-admin-port", port).Problems);
 

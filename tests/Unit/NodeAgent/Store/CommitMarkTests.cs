@@ -27,7 +27,7 @@ public sealed class CommitMarkTests : IDisposable
 
         using var gone = folder.Crash(sameBoot);
         File.Delete(gone.Wal);
-        Refused(gone, "gone or another one");
+        Refused(gone, "missing or was replaced");
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class CommitMarkTests : IDisposable
         var bytes = File.ReadAllBytes(crash.Wal);
         bytes[crash.WalEnd - 100] ^= 1;
         File.WriteAllBytes(crash.Wal, bytes);
-        Refused(crash, "was cut or is damaged");
+        Refused(crash, "truncated or damaged");
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class CommitMarkTests : IDisposable
         Append(store, 1, 1);
         using var gone = folder.Crash();
         File.Delete(gone.Database);
-        Refused(gone, "is gone");
+        Refused(gone, "is missing");
         using var empty = folder.Crash();
         File.WriteAllBytes(empty.Database, []);
         Refused(empty, "is empty");

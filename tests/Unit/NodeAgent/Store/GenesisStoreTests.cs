@@ -16,6 +16,6 @@ public sealed class GenesisStoreTests : IDisposable
         Assert.Null(GenesisStore.Read(store));
 
         StoreFolder.MustCommit(store, b => b.SetRecord(GenesisStore.Place, """{"formatVersion":2}"""u8.ToArray()));
-        Assert.Contains("another node", Assert.Throws<StartupException>(() => GenesisStore.Read(store)).Message, StringComparison.Ordinal);
+        Assert.Contains("unknown version", Assert.Throws<StartupException>(() => GenesisStore.Read(store)).Message, StringComparison.Ordinal);
     }
 }

@@ -201,7 +201,7 @@ public sealed class NodeStoreDamageTests : IDisposable
     }
 
     [Theory]
-    [InlineData(14, "a row between is missing")]
+    [InlineData(14, "a row in between is missing")]
     [InlineData(15, "although entry 15 was written")]
     public void A_missing_row_that_had_replaced_a_suffix_is_damage_although_no_index_is_missing(int first, string message)
     {

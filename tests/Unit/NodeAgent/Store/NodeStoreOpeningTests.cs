@@ -15,7 +15,7 @@ public sealed class NodeStoreOpeningTests : IDisposable
         using var store = folder.Open();
         var second = folder.TryOpen();
         Assert.Equal(
-            (null, StoreOpenError.Locked, $"The data folder {folder.Path} is in use by another process: stop that one, or give this node a folder of its own."),
+            (null, StoreOpenError.Locked, $"The data folder {folder.Path} is in use by another process. Stop that process, or give this node its own folder."),
             (second.Store, second.Error, second.Message));
         MustCommit(store, b => b.Append(Group, Entries(1, 1, 1)));
     }

@@ -50,7 +50,7 @@ public sealed class TlsCertificatesTests : IDisposable
     [InlineData("another key", "cannot be used together")]
     [InlineData("missing", "cannot be read")]
     [InlineData("empty", "holds no certificate")]
-    [InlineData("expired", "not now")]
+    [InlineData("expired", "is valid only from")]
     public void An_unusable_file_is_reported_and_the_old_certificate_stays(string damage, string reason)
     {
         authority.Issue("CN=old", Certificate, Key);

@@ -38,7 +38,7 @@ public sealed class TlsFilesTests : IDisposable
     [InlineData("no key", "--tls-key", "BEGIN PRIVATE KEY")]
     [InlineData("encrypted", "--tls-key", "is encrypted")]
     [InlineData("another key", "--tls-key", "cannot be used together")]
-    [InlineData("over", "--tls-certificate", "is in force from")]
+    [InlineData("over", "--tls-certificate", "is valid only from")]
     public void A_mistake_is_named_with_its_file(string what, string flag, string words)
     {
         var (certificate, key) = Write("a");

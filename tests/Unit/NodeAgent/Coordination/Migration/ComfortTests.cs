@@ -32,7 +32,7 @@ public sealed class ComfortTests
         Look(1, 300, 3);
         Assert.Null(leader.WhyNotTake(from, to, 50));
         Assert.Equal(
-            "n2 would use 80 % of its CPU, its comfort zone is 70 %: move the segment elsewhere, or relieve the node first.",
+            "n2 would use 80 % of its CPU, above its comfort zone of 70 %. Move the segment elsewhere, or offload the node first.",
             leader.WhyNotTake(from, to, 100));
 
         // One quiet second and it is at ease.
@@ -47,7 +47,7 @@ public sealed class ComfortTests
         leader.Comfort.Note(members[1].Id, Capacity, new NodeUse(100, 0, 0, 0), 300);
         Assert.Null(leader.WhyNotTake(from, to, 50));
         Assert.Equal(
-            "n2 is predicted to use 80 % of its CPU within the next hour with it, its comfort zone is 70 %: move the segment elsewhere, or relieve the node first.",
+            "n2 is predicted to use 80 % of its CPU within the next hour after the move, above its comfort zone of 70 %. Move the segment elsewhere, or offload the node first.",
             leader.WhyNotTake(from, to, 100));
         Assert.False(leader.Comfort.IsOver(members[1].Id));
 
@@ -97,7 +97,7 @@ public sealed class ComfortTests
         // It serves: now there is a copy to give up, and only now may it be given up.
         Apply(new NoteActivated(7, id));
         var done = Assert.Single(Finished(2_000_000));
-        Assert.Equal((id, $"The node of {from} is over its comfort zone: keeping the copy up to date costs it"), (done.Migration, done.Reason));
+        Assert.Equal((id, $"Rollback window ended early: the node of {from} exceeds its comfort zone"), (done.Migration, done.Reason));
         Apply(done);
         Assert.Equal(MigrationPhase.Cleaning, machine.State.Migrations[id].Phase);
     }

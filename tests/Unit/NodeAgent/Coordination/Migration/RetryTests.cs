@@ -45,7 +45,7 @@ public sealed class RetryTests
         Apply(retry);
 
         var (ended, second) = (machine.State.Migrations[first], machine.State.Migrations[index]);
-        Assert.Equal((MigrationPhase.Aborting, index, $"{Slow}: tried again as migration {index}"), (ended.Phase, ended.RetriedBy, ended.Log[^1].Reason));
+        Assert.Equal((MigrationPhase.Aborting, index, $"{Slow}; retried as migration {index}"), (ended.Phase, ended.RetriedBy, ended.Log[^1].Reason));
         Assert.Equal((MigrationPhase.Preparing, "p", 1, 2, "me", "hot"), (second.Phase, second.PlanHash, second.MoveNumber, second.Attempt, second.Log[0].By, second.Log[0].Reason));
         Assert.Equal(retry.NotBeforeMs, second.ToStatus(null, 0, null).NotBeforeUnixMs);
         Assert.Equal(second.Id, Begin());
@@ -62,7 +62,7 @@ public sealed class RetryTests
         Apply(retry);
         var third = CutOver(index);
         now += LimitMicros;
-        Assert.Equal([new AbortMigration(now / 1000, third, "cluster", $"{Slow}, at attempt 3 of 3")], Look());
+        Assert.Equal([new AbortMigration(now / 1000, third, "cluster", $"{Slow} (attempt 3 of 3)")], Look());
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class RetryTests
         Apply(new RetryMigration(1, first, 5000, Slow));
         var second = index;
 
-        Assert.EndsWith($"It is tried again as migration {second}.", Apply(new AbortMigration(2, first, "ann", "")).Detail, StringComparison.Ordinal);
+        Assert.EndsWith($"retried as migration {second}.", Apply(new AbortMigration(2, first, "ann", "")).Detail, StringComparison.Ordinal);
         Assert.True(Apply(new AbortMigration(3, second, "ann", "")).Accepted);
         now = 6_000_000;
         Assert.Empty(Look());

@@ -50,7 +50,7 @@ public sealed class AdminEndpointsTests
     }
 
     [Theory]
-    [InlineData("GET", "/v1/nothing", 404, "There is no /v1/nothing at a node's admin port.")]
+    [InlineData("GET", "/v1/nothing", 404, "The admin port has no endpoint /v1/nothing.")]
     [InlineData("DELETE", "/health", 405, "DELETE is not allowed at /health; allowed: GET.")]
     public async Task What_no_route_takes_is_answered_in_words(string method, string path, int status, string detail)
     {
@@ -192,7 +192,7 @@ public sealed class AdminEndpointsTests
         Assert.Equal(202, (await SendAsync("POST", "/v1/migrations/batch", Moves(StartMigrations.Most))).Status);
         var (status, body) = await SendAsync("POST", "/v1/migrations/batch", Moves(StartMigrations.Most + 1));
         Assert.Equal(400, status);
-        Assert.Contains("257 moves are outside 1..256", body, StringComparison.Ordinal);
+        Assert.Contains("257, is outside 1..256", body, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class VerifyCommandTests : IDisposable
     [InlineData("log_slot", "damage (Log)", "must not vote")]
     [InlineData("hard_state", "damage (HardState)", "must not vote")]
     [InlineData("identity", "the node's identity", "must not vote")]
-    [InlineData("chunk", "damage (Checkpoint)", "fetched again")]
+    [InlineData("chunk", "damage (Checkpoint)", "DAMAGED checkpoints")]
     public void A_flipped_bit_is_named_with_exit_code_1(string table, string damage, string verdict)
     {
         folder.FlipBlob(table);

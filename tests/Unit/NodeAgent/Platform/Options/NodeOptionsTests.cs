@@ -70,12 +70,12 @@ public sealed class NodeOptionsTests
                 "--bind x is not an IP address.",
                 "--client-port 0 is outside 1..65535.",
                 "--peer-port 70000 is outside 1..65535.",
-                "--gossip-port and --admin-port are both 5; each port needs a number of its own.",
+                "--gossip-port and --admin-port are both 5; the ports must differ.",
                 "--seed nowhere is not host:port with a port from 1 to 65535.",
                 "--control-plane ftp://x is not an address like http://127.0.0.1:5080.",
                 "--found 2000 is outside 0..1024.",
-                "--cluster-key-file is missing; nodes that are to meet need the same key. A new node gets it with --join-token.",
-                "--replication-factor 0 is outside 1..2000, the number of nodes that found the cluster.",
+                "--cluster-key-file is missing. All nodes of a cluster need the same key; a new node can fetch it with --join-token.",
+                "--replication-factor 0 is outside 1..2000, the number of nodes at bootstrap.",
                 "--segments 100 is not a power of two from 64 to 16384.",
                 "--shards-per-node 65 is outside 1..64.",
             ],
@@ -95,7 +95,7 @@ public sealed class NodeOptionsTests
     [Fact]
     public void An_address_for_all_needs_an_announced_one()
     {
-        Assert.Equal(["--bind 0.0.0.0 is no address that others can reach; name one with --announce."], Read("--bind", "0.0.0.0").Problems);
+        Assert.Matches("^--bind 0.0.0.0 .* --announce", Assert.Single(Read("--bind", "0.0.0.0").Problems));
         Assert.Equal([], Read("--bind", "0.0.0.0", "--announce", "node.example").Problems);
     }
 
@@ -107,13 +107,13 @@ public sealed class NodeOptionsTests
         Assert.Equal([], Read("--join-token", token, "--seed", "10.0.0.1:7201").Problems);
         Assert.Equal(
             [
-                "--join-token and --found exclude each other: by a token a node gets the key of a cluster that there is. Name one of them.",
-                "--join-token needs --seed with the gossip address of a member: it is asked for the key.",
+                "--join-token cannot be combined with --found: a token fetches the key of an existing cluster. Remove one of them.",
+                "--join-token needs --seed with the gossip address of a member to fetch the key from.",
             ],
             Read("--join-token", token, "--found", "3").Problems);
-        Assert.StartsWith("--join-token and --cluster-key-file exclude each other", Assert.Single(Read("--join-token", token, "--cluster-key-file", "x", "--seed", "10.0.0.1:7201").Problems), StringComparison.Ordinal);
+        Assert.StartsWith("--join-token cannot be combined with --cluster-key-file", Assert.Single(Read("--join-token", token, "--cluster-key-file", "x", "--seed", "10.0.0.1:7201").Problems), StringComparison.Ordinal);
         Assert.Equal(
-            ["--join-token has 91 characters that are no join token: it begins with scj_ and has 92, digits and a to f after that. Copy it whole."],
+            ["--join-token has 91 characters and is not a valid token: a token starts with scj_, continues in hexadecimal and has 92 characters. Copy all of it."],
             Read("--join-token", token[..^1], "--seed", "10.0.0.1:7201").Problems);
     }
 

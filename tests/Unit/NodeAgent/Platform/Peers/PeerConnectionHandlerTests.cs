@@ -83,7 +83,7 @@ public sealed class PeerConnectionHandlerTests : IDisposable
             await running.WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
         }
 
-        Assert.Contains($"speaks version {PeerHandshake.Version + 1}", Assert.Single(log.Sentences), StringComparison.Ordinal);
+        Assert.Contains($"version {PeerHandshake.Version + 1}", Assert.Single(log.Sentences), StringComparison.Ordinal);
     }
 
     private async Task<Task> ConnectAsync()

@@ -261,7 +261,7 @@ public sealed class ClientConnectionTests : OneNodeScript
         }
 
         Assert.Equal(
-            "+PONG\r\n-ERR the reply is over the limit of 4096 bytes (ClientProtocol:HardOutputBytes): ask for less at once\r\n:1000\r\n",
+            "+PONG\r\n-ERR reply exceeds the limit of 4096 bytes (ClientProtocol:HardOutputBytes); request less data at once\r\n:1000\r\n",
             await client.CallAsync($"PING\r\n{command}\r\nSTRLEN a"));
     }
 

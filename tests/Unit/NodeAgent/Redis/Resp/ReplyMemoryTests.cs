@@ -51,7 +51,7 @@ public sealed class ReplyMemoryTests : IAsyncLifetime
         Assert.InRange(node.ReplyMemory.HeldBytes, 10 * LargeBytes, node.Options.NodeOutputBytes);
 
         Assert.Equal(
-            "-OOM replies that clients have not taken yet hold the 1300000 bytes that they may (ClientProtocol:NodeOutputBytes): ask again later, or for less\r\n",
+            "-OOM unsent replies have reached the limit of 1300000 bytes (ClientProtocol:NodeOutputBytes); retry later, or request less data\r\n",
             await third.CallAsync(FiveLarge.TrimEnd()));
         Assert.Equal($":{LargeBytes}\r\n", await third.CallAsync("STRLEN {t}a"));
         Assert.Equal(SmallBytes + 10, (await third.CallAsync("GET {t}b")).Length);

@@ -79,8 +79,8 @@ public sealed class RespParserTests
     [InlineData("*1\r\n$ 1\r\nx\r\n", "Protocol error: invalid bulk length")]
     [InlineData("SET \"a\r\n", "Protocol error: unbalanced quotes in request")]
     [InlineData("SET 'a'b\r\n", "Protocol error: unbalanced quotes in request")]
-    [InlineData("POST / HTTP/1.1\r\nHost: localhost\r\n", "Protocol error: an HTTP request, not a Redis client's")]
-    [InlineData("host: localhost\r\n", "Protocol error: an HTTP request, not a Redis client's")]
+    [InlineData("POST / HTTP/1.1\r\nHost: localhost\r\n", "Protocol error: received an HTTP request instead of a Redis command")]
+    [InlineData("host: localhost\r\n", "Protocol error: received an HTTP request instead of a Redis command")]
     public void Broken_bytes_get_redis_own_error(string bytes, string expected)
     {
         Read([bytes], out var error);

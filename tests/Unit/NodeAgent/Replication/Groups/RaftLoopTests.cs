@@ -168,7 +168,7 @@ public sealed class RaftLoopTests : IDisposable
         await writer.NextAsync(Guard);
 
         loop.Persisted(new IOException("the disk is gone"));
-        Assert.Contains("nothing more is acknowledged", (await failure.Task.WaitAsync(Guard)).Message, StringComparison.Ordinal);
+        Assert.Contains("no longer acknowledges", (await failure.Task.WaitAsync(Guard)).Message, StringComparison.Ordinal);
         Assert.Equal("lost", await waiter.End.WaitAsync(Guard));
     }
 

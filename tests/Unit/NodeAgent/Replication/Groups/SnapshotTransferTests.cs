@@ -89,7 +89,7 @@ public sealed class SnapshotTransferTests : IDisposable
         Receive(receiver, 9, new SentPiece(2, SnapshotPieceKind.End, default, 0, End()));
 
         Assert.Equal(0, receiver.Received);
-        Assert.Contains("is over 10 bytes", Assert.Single(log.Sentences), StringComparison.Ordinal);
+        Assert.Contains("limit of 10 bytes", Assert.Single(log.Sentences), StringComparison.Ordinal);
     }
 
     private void Receive(SnapshotReceiver receiver, ulong transfer, SentPiece piece) => receiver.Receive(
