@@ -3,11 +3,11 @@ using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>How a backtest stands, and the newest one that came to its end.</summary>
-/// <param name="Running">Whether one runs now.</param>
-/// <param name="Progress">Of the one that runs, 0..1.</param>
-/// <param name="Failure">Why the last one gave no result; null where it did, or none was asked for.</param>
-/// <param name="MadeAt">When the result was made, model time; null where there is none.</param>
+/// <summary>The state of the running backtest, and the latest result.</summary>
+/// <param name="Running">Whether a backtest is running.</param>
+/// <param name="Progress">Progress of the running backtest, 0..1.</param>
+/// <param name="Failure">Why the last backtest failed; otherwise null.</param>
+/// <param name="MadeAt">Model time of the result; null without one.</param>
 internal sealed record BacktestView(bool Running, double Progress, string? Failure, DateTimeOffset? MadeAt, string? By, BacktestResult? Result);
 
 /// <summary>The backtest that was asked for last since the control plane began.</summary>

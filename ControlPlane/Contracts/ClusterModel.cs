@@ -4,17 +4,17 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>What the global bar shows. Times are model time.</summary>
-/// <param name="ClusterId">Identity; empty before the cluster was founded.</param>
-/// <param name="Name">Name for people.</param>
+/// <summary>A summary of the cluster. Times are model time.</summary>
+/// <param name="ClusterId">The cluster's id; empty before bootstrap.</param>
+/// <param name="Name">Display name.</param>
 /// <param name="Reachable">Nodes respond and every shard serves: the status is not "down".</param>
 /// <param name="MetaLeader">Name of the node that leads the meta group; empty without one.</param>
-/// <param name="ForecastAt">When the newest forecast was made; null before the first.</param>
-/// <param name="PlanningReactive">Why planning is reactive ("the forecast is worse than repeating yesterday", "the forecast is 25 minutes old, limit 15"); null when it is predictive.</param>
+/// <param name="ForecastAt">Time of the latest forecast; null before the first.</param>
+/// <param name="PlanningReactive">Why planning uses current load instead of the forecast; null if it uses the forecast.</param>
 /// <param name="CopyBytesPerSecond">Copy rate of all running migrations.</param>
 /// <param name="Now">Model time.</param>
 /// <param name="ClockFactor">Model seconds per real second.</param>
-/// <param name="Demo">Load is generated.</param>
+/// <param name="Demo">Whether the load is generated.</param>
 internal sealed record ClusterSummary(
     string ClusterId, string Name, bool Reachable, string MetaLeader, ulong Epoch, bool Halted, string HaltedBy,
     DateTimeOffset? ForecastAt, string? PlanningReactive, int MovesRunning, int MovesWaiting, MigrationLimits Limits, double CopyBytesPerSecond,
@@ -35,10 +35,10 @@ internal sealed record ClusterSummary(
     /// <summary>Shards that serve with fewer working replicas than they should have.</summary>
     public int ShardsUnderReplicated { get; init; }
 
-    /// <summary>When moves were halted, model time; null while they are not, or where it is not known.</summary>
+    /// <summary>When rebalancing was paused, in model time; null if it is not paused or the time is unknown.</summary>
     public DateTimeOffset? HaltedAt { get; init; }
 
-    /// <summary>The fleet exists on paper only: a game day.</summary>
+    /// <summary>Whether the cluster is simulated.</summary>
     public bool Simulated => !Capabilities.ServesClients;
 
     /// <summary>What the cluster can measure and how it moves data.</summary>
@@ -59,34 +59,34 @@ internal sealed record ClusterSummary(
     /// <summary>Problems of the cluster that need an operator.</summary>
     public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 
-    /// <summary>99th percentile of service time over the last minute, ms; NaN while nothing is served.</summary>
+    /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
 }
 
-/// <summary>One dimension of a node. Use and peaks are ratios of the capacity; NaN where unknown.</summary>
-/// <param name="Peak">Highest from now to the end of the planning horizon, at least <paramref name="Now"/>; NaN where nothing is predicted.</param>
+/// <summary>A node's utilisation of one resource, as ratios of its capacity; NaN if unknown.</summary>
+/// <param name="Peak">The maximum from now to the end of the planning horizon; NaN without a forecast.</param>
 internal sealed record DimensionUse(string Name, double Now, double Peak, DateTimeOffset? PeakAt, double PeakAfterPlan, double ComfortZone)
 {
-    /// <summary>The same per step of the planning horizon, whose starts are <see cref="NodeRow.CpuStarts"/>; empty where nothing is predicted.</summary>
+    /// <summary>The peak of each step of the planning horizon, at the times in the node's cpuStarts; empty without a forecast.</summary>
     public IReadOnlyList<double> PerStep { get; init; } = [];
 }
 
-/// <summary>A node as the console shows it.</summary>
-/// <param name="Use">What it uses now; all 0 while it is not heard of.</param>
+/// <summary>A node.</summary>
+/// <param name="Use">Current resource usage; all 0 while the node does not report.</param>
 /// <param name="Dimensions">cpu, memory, disk, network, in this order.</param>
-/// <param name="CpuPeaks">Predicted CPU (the quantile that is judged of the sum of what it leads and follows), mcore, one value per step of the planning horizon; empty without forecast.</param>
+/// <param name="CpuPeaks">Predicted CPU of its leaders and followers at the planning quantile, in millicores, per step of the planning horizon; empty without a forecast.</param>
 internal sealed record NodeRow(
     NodeId Id, string Name, string Zone, NodeHealth State, NodeCapacity Capacity, NodeUse Use, IReadOnlyList<DimensionUse> Dimensions,
     IReadOnlyList<ShardId> Leads, IReadOnlyList<ShardId> Follows, string Version, long ConnectedClients, IReadOnlyList<double> CpuPeaks,
     IReadOnlyDictionary<string, int> RoundTripMicros)
 {
-    /// <summary>Start of each step of <see cref="CpuPeaks"/>.</summary>
+    /// <summary>The start time of each step.</summary>
     public IReadOnlyList<DateTimeOffset> CpuStarts { get; init; } = [];
 
-    /// <summary>As <see cref="CpuPeaks"/>, with the plan that waits or runs; empty without one.</summary>
+    /// <summary>Predicted CPU per step with the pending or running plan; empty without one.</summary>
     public IReadOnlyList<double> CpuPeaksAfterPlan { get; init; } = [];
 
-    /// <summary>Where clients reach it, "host:port"; empty while unknown.</summary>
+    /// <summary>Client address, "host:port"; empty if unknown.</summary>
     public string Address { get; init; } = "";
 
     /// <summary>Slots that it serves as leader or primary.</summary>
@@ -101,26 +101,26 @@ internal sealed record NodeRow(
     /// <summary>The server's own node id, as in CLUSTER NODES; null for ShardConsole's own nodes.</summary>
     public string? ServerId { get; init; }
 
-    /// <summary>It is being emptied.</summary>
+    /// <summary>Whether the node is draining.</summary>
     public bool Draining { get; init; }
 
     internal bool IsPrimary => Role == "primary";
 }
 
-/// <summary>A shard as the console shows it. Scores in mcore.</summary>
-/// <param name="Leader">The node that leads now; the absent node while none does.</param>
+/// <summary>A shard. Load scores are in millicores.</summary>
+/// <param name="Leader">The current leader; empty without one.</param>
 /// <param name="Now">Measured load score of the last minute.</param>
 /// <param name="Peak">Predicted load score (maximum over the steps), NaN without forecast.</param>
-/// <param name="Threshold">The sharding threshold, mcore.</param>
-/// <param name="CrossesAt">First step at which the score passes the threshold; null where it never does.</param>
+/// <param name="Threshold">The sharding threshold, in millicores.</param>
+/// <param name="CrossesAt">When the score is first predicted to exceed the threshold; null if it never is.</param>
 internal sealed record ShardRow(
     ShardId Id, NodeId Leader, NodeId PreferredLeader, IReadOnlyList<NodeId> Replicas, int Segments, long Keys, long DataBytes,
     double OpsPerSecond, double Now, double Peak, DateTimeOffset? PeakAt, double Threshold, DateTimeOffset? CrossesAt)
 {
-    /// <summary>When the score is below the threshold again after that, or the horizon ends; the peak may come later. Null where it never passes it.</summary>
+    /// <summary>When that overload ends, or the end of the horizon; null without one. The highest peak may come later.</summary>
     public DateTimeOffset? OverUntil { get; init; }
 
-    /// <summary>As the peak, with the newest plan that waits or runs; NaN without one.</summary>
+    /// <summary>The predicted peak with the latest pending or running plan; NaN without one.</summary>
     public double PeakAfterPlan { get; init; } = double.NaN;
 
     /// <summary>Slots that it owns.</summary>
@@ -130,25 +130,25 @@ internal sealed record ShardRow(
     public ClusterStatus Status { get; init; }
 }
 
-/// <summary>Something that waits for a person. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
+/// <summary>An item that requires action. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {
-    /// <summary>Hash of the plan that may be approved; null for anything else.</summary>
+    /// <summary>Id of the plan to approve; null for other kinds.</summary>
     public string? Plan { get; init; }
 
-    /// <summary>When that plan should start, model time; null: at once.</summary>
+    /// <summary>That plan's suggested start, in model time; null: immediately.</summary>
     public DateTimeOffset? StartAt { get; init; }
 
-    /// <summary>Until when it was planned: what its detail promises is of that time. Null: of the whole horizon.</summary>
+    /// <summary>The end of the period that the plan's figures cover; null: the whole horizon.</summary>
     public DateTimeOffset? PlannedUntil { get; init; }
 }
 
-/// <summary>A series with its forecast. Values in the unit named; measured NaN = gap. Forecast arrays have one value per ForecastTimes.</summary>
+/// <summary>A measured series with its forecast, in the given unit. NaN is a gap. Forecast arrays have one value per forecast time.</summary>
 internal sealed record LoadSeries(
     string Unit, IReadOnlyList<DateTimeOffset> Times, IReadOnlyList<double> Measured,
     IReadOnlyList<DateTimeOffset> ForecastTimes, IReadOnlyList<double> Q10, IReadOnlyList<double> Q50, IReadOnlyList<double> Q90)
 {
-    /// <summary>The other quantiles; empty where only those above are known.</summary>
+    /// <summary>Further quantiles; empty if unavailable.</summary>
     public IReadOnlyList<double> Q05 { get; init; } = [];
 
     /// <inheritdoc cref="Q05"/>
@@ -172,18 +172,18 @@ internal sealed record LoadSeries(
     }
 }
 
-/// <summary>Shards × time: value / threshold, NaN = no data.</summary>
+/// <summary>Load per shard and time step, as a ratio of the threshold; NaN: no data.</summary>
 internal sealed record ShardStrips(IReadOnlyList<DateTimeOffset> Times, int FirstForecastColumn, IReadOnlyList<ShardId> Shards, IReadOnlyList<IReadOnlyList<double>> Rows);
 
-/// <summary>Everything of the Overview page.</summary>
-/// <param name="Balance">Highest load of a node ÷ highest mean load of all nodes, within the planning horizon; NaN without forecast.</param>
-/// <param name="BalanceAfterPlan">The same after the newest plan that waits or runs; NaN where there is none.</param>
-/// <param name="Skill">1 − error ÷ error of repeating yesterday, one hour ahead; NaN while unknown.</param>
+/// <summary>The data of the Overview page.</summary>
+/// <param name="Balance">Forecast imbalance: the peak load of any node ÷ the peak of the average load, within the planning horizon; NaN without a forecast.</param>
+/// <param name="BalanceAfterPlan">The imbalance with the latest pending or running plan; NaN without one.</param>
+/// <param name="Skill">Forecast skill one hour ahead: 1 − error ÷ error of the previous-day baseline; NaN if unknown.</param>
 internal sealed record Overview(
     double Balance, double BalanceAfterPlan, string PeakNode, double PeakRatio, DateTimeOffset? PeakAt, double OpsPerSecond, double ReadRatio,
     double BytesOutPerSecond, double ClientP99Ms, double Skill, LoadSeries Fleet, ShardStrips Strips, IReadOnlyList<NeedsYou> Needs);
 
-/// <summary>One segment, for its drawer.</summary>
+/// <summary>A segment in detail.</summary>
 internal sealed record SegmentDetail(
     SegmentId Id, int FirstSlot, int LastSlot, ShardId Shard, NodeId Leader, long Keys, long DataBytes, double ReadsPerSecond, double WritesPerSecond,
     double ScoreNow, double ScorePeak, DateTimeOffset? PeakAt, string Model, double ModelError, LoadSeries Series, IReadOnlyList<HotKeyView> HotKeys, string? PlacementReason)
@@ -195,5 +195,5 @@ internal sealed record SegmentDetail(
 /// <summary>A key seen often in the sampled query log. Share is of the segment's samples, 0..1.</summary>
 internal sealed record HotKey(string Key, double Share, long Samples);
 
-/// <summary>Where a search leads. Kind: "key", "slot", "segment", "shard", "node", "plan", "page".</summary>
+/// <summary>A search result. Kind: "key", "slot", "segment", "shard", "node", "plan", "page".</summary>
 internal sealed record SearchHit(string Kind, string Title, string Detail, string Link);

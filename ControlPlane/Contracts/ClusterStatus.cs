@@ -2,7 +2,8 @@ using System.Text.Json.Serialization;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>The health of a cluster or of one shard. The names are in REST, webhooks, metrics and the database: never rename one.</summary>
+/// <summary>The health of a cluster or of one shard.</summary>
+/// <remarks>The names are in REST, webhooks, metrics and the database: never rename one.</remarks>
 [JsonConverter(typeof(JsonStringEnumConverter<ClusterStatus>))]
 internal enum ClusterStatus
 {

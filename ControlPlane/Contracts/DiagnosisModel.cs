@@ -19,8 +19,8 @@ internal enum FindingLevel
     Watching,
 }
 
-/// <summary>Something that a node lacks.</summary>
-/// <param name="Fix">A command or flag that mends it, ready to copy; null if there is none.</param>
+/// <summary>A problem with a node's setup.</summary>
+/// <param name="Fix">A command or flag that fixes it; null if there is none.</param>
 internal sealed record Finding(FindingLevel Level, string Problem, string? Fix = null);
 
 /// <summary>The result of checking one node. It is healthy if it has no findings.</summary>

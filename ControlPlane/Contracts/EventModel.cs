@@ -6,34 +6,34 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Factor">What the load is multiplied by; null: learn it from its occurrences.</param>
 internal sealed record EventInput(string Name, string Rule, double Minutes, string Zone, string Scope, double? Factor);
 
-/// <summary>An event of the calendar.</summary>
-/// <param name="Factor">As announced; null: it is learnt.</param>
-/// <param name="FactorInForce">What the next occurrence is expected with; null while nothing is known of it.</param>
-/// <param name="Next">Beginnings of the next occurrences, model time, three at most.</param>
-/// <param name="Segments">Segments that it concerns; null: all.</param>
+/// <summary>A calendar event.</summary>
+/// <param name="Factor">The configured load multiplier; null if it is learnt.</param>
+/// <param name="FactorInForce">The multiplier expected for the next occurrence; null if unknown.</param>
+/// <param name="Next">Start times of up to three upcoming occurrences, in model time.</param>
+/// <param name="Segments">The affected segments; null: all.</param>
 internal sealed record EventView(
     long Id, string Name, string Rule, double Minutes, string Zone, string Scope, double? Factor, double? FactorInForce, IReadOnlyList<DateTimeOffset> Next, int? Segments,
     string By, DateTimeOffset ChangedAt)
 {
-    /// <summary>It is announced or changed, and no forecast has been made with it yet.</summary>
+    /// <summary>Whether it was created or changed after the latest forecast.</summary>
     public bool IsNew { get; init; }
 
-    /// <summary>Why the forecast leaves it out; otherwise null.</summary>
+    /// <summary>Why the forecast ignores it; otherwise null.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>What its newest occurrences did, the newest first; five at most.</summary>
+    /// <summary>Up to five past occurrences, newest first.</summary>
     public IReadOnlyList<EventOccurrence> Past { get; init; } = [];
 }
 
-/// <summary>What an occurrence did.</summary>
-/// <param name="At">When it began, model time.</param>
-/// <param name="Expected">The factor that it was expected with; null where none was known, or nobody expected it.</param>
-/// <param name="Came">Load over what it would have been without the event.</param>
+/// <summary>A past occurrence of an event.</summary>
+/// <param name="At">Its start, in model time.</param>
+/// <param name="Expected">The expected multiplier; null if there was none.</param>
+/// <param name="Came">The observed multiplier: the load ÷ the load expected without the event.</param>
 internal sealed record EventOccurrence(DateTimeOffset At, double? Expected, double Came);
 
-/// <summary>A recurring spike that was found.</summary>
+/// <summary>A detected recurring spike.</summary>
 /// <param name="Seen">Occurrences seen.</param>
-/// <param name="Due">Occurrences that the rule would have had.</param>
+/// <param name="Due">Occurrences that the rule predicts for the same period.</param>
 /// <param name="State">"open", "accepted" or "dismissed".</param>
 internal sealed record EventProposalView(long Id, string Rule, double Minutes, string Scope, double Factor, int Seen, int Due, string State, DateTimeOffset FoundAt, string Zone = "UTC");
 

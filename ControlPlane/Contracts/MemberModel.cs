@@ -3,7 +3,7 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>Where a member stands in its life.</summary>
+/// <summary>A member's lifecycle stage.</summary>
 internal enum MemberStage
 {
     /// <summary>Gossip knows it; it waits to be taken in.</summary>
@@ -28,34 +28,34 @@ internal enum MemberStage
     Left,
 }
 
-/// <summary>How far a drain or a filling is.</summary>
+/// <summary>The progress of a drain or a fill.</summary>
 /// <param name="What">"drain" or "fill".</param>
-/// <param name="Groups">Groups that it concerns; the meta group counts as one.</param>
-/// <param name="Done">Groups that are done with.</param>
+/// <param name="Groups">Affected groups, including the meta group.</param>
+/// <param name="Done">Groups that are finished.</param>
 /// <param name="UnderWay">Groups whose replicas are being changed.</param>
-/// <param name="Waiting">What it waits for; empty where nothing is known.</param>
-/// <param name="BeganAt">Real time; null where it is not known.</param>
-/// <param name="By">Who asked; empty where it is not known.</param>
-/// <param name="ThenLeave">The member leaves by itself when it is empty.</param>
+/// <param name="Waiting">What it is waiting for; empty if unknown.</param>
+/// <param name="BeganAt">Real time; null if unknown.</param>
+/// <param name="By">Who requested it; empty if unknown.</param>
+/// <param name="ThenLeave">Whether the member is removed once it is drained.</param>
 internal sealed record MemberProgress(string What, int Groups, int Done, int UnderWay, string Waiting, DateTimeOffset? BeganAt, string By, bool ThenLeave)
 {
-    /// <summary>Share that is done, 0..1.</summary>
+    /// <summary>Progress, 0..1.</summary>
     public double Ratio => Groups == 0 ? 1 : Math.Clamp((double)Done / Groups, 0, 1);
 }
 
-/// <summary>A member, or a node that gossip knows beside them.</summary>
+/// <summary>A member, or a node that is known only through gossip.</summary>
 /// <param name="State">"alive", "suspect", "dead" or "unknown".</param>
-/// <param name="SuspectedBy">Names of nodes whose gossip holds it for suspect or dead.</param>
-/// <param name="Incarnation">How often it refuted a suspicion, counted from its start's moment; 0 while unknown.</param>
-/// <param name="RoundTripMicros">Median of the round trips to it and from it, microseconds; 0 while none is measured.</param>
-/// <param name="RoundTrips">Round trips that it measured, microseconds, by the other's name.</param>
-/// <param name="Replicas">Groups of which it has a replica; the meta group counts as one.</param>
+/// <param name="SuspectedBy">Names of nodes that consider it suspect or dead.</param>
+/// <param name="Incarnation">Its gossip incarnation number, which grows with each restart and each refuted suspicion; 0 if unknown.</param>
+/// <param name="RoundTripMicros">Median round-trip time to and from it, in microseconds; 0 if not measured.</param>
+/// <param name="RoundTrips">Round-trip times that it measured, in microseconds, by peer name.</param>
+/// <param name="Replicas">Its number of replicas, including one of the meta group.</param>
 /// <param name="Leads">Shards that it leads.</param>
-/// <param name="InMetaGroup">It has a replica of the meta group.</param>
-/// <param name="LeadsMetaGroup">It leads the meta group.</param>
-/// <param name="Share">Replicas that it would hold were they spread evenly.</param>
-/// <param name="Progress">Of its drain or its filling; null where neither is under way.</param>
-/// <param name="HeardAt">When it last answered or reported, real time; null where it never did.</param>
+/// <param name="InMetaGroup">Whether it has a replica of the meta group.</param>
+/// <param name="LeadsMetaGroup">Whether it leads the meta group.</param>
+/// <param name="Share">Its fair share of replicas.</param>
+/// <param name="Progress">Progress of its drain or fill; null if neither is running.</param>
+/// <param name="HeardAt">When it was last seen, in real time; null if never.</param>
 internal sealed record MemberRow(
     NodeId Id, string Name, string Zone, string Address, NodeHealth State, MemberStage Stage, IReadOnlyList<string> SuspectedBy, ulong Incarnation, int RoundTripMicros,
     IReadOnlyDictionary<string, int> RoundTrips, int Replicas, int Leads, bool InMetaGroup, bool LeadsMetaGroup, int Share, string Version, MemberProgress? Progress, DateTimeOffset? HeardAt)
@@ -65,42 +65,42 @@ internal sealed record MemberRow(
 }
 
 /// <summary>A replica of a group.</summary>
-/// <param name="Role">"leader", "follower", "learner" …; "unknown" while the node does not tell.</param>
-/// <param name="Lag">Entries that it lacks of what its leader has applied; -1 while unknown.</param>
+/// <param name="Role">"leader", "follower", "learner" …; "unknown" if the node does not report.</param>
+/// <param name="Lag">Log entries by which it trails its leader; -1 if unknown.</param>
 internal sealed record ReplicaRow(NodeId Node, string Name, string Zone, NodeHealth State, ReplicaRole Role, bool IsPreferredLeader, ulong Applied, long Lag);
 
-/// <summary>A change of a group's replicas, in names.</summary>
+/// <summary>A replica change, with node names.</summary>
 /// <param name="Group">"s-07", or "meta".</param>
-/// <param name="From">Names of nodes whose replica goes.</param>
-/// <param name="To">Names of nodes that get one.</param>
-/// <param name="Ratio">How far it is, by its phase, 0..1.</param>
+/// <param name="From">Names of nodes that lose a replica.</param>
+/// <param name="To">Names of nodes that get a replica.</param>
+/// <param name="Ratio">Progress by phase, 0..1.</param>
 internal sealed record ReplicaChangeRow(
     ulong Id, string Group, IReadOnlyList<string> From, IReadOnlyList<string> To, ReplicaPhase Phase, bool IsCancelled, double Ratio, string Waiting, string By, string Reason,
     DateTimeOffset BeganAt, DateTimeOffset? EndedAt, ReplicaChangeStatus Status);
 
-/// <summary>What a member would take over to carry its share: a plan of kind "membership". Its moves are replicas with their leadership, not segments.</summary>
+/// <summary>The replicas and leaders that would fill a member to its fair share. It moves no segments.</summary>
 /// <param name="Kind">"membership".</param>
-/// <param name="Bytes">That are copied.</param>
+/// <param name="Bytes">Bytes to copy.</param>
 /// <param name="Shares">Replicas and leaders of each member before and after, by name.</param>
 internal sealed record MembershipPlan(string Kind, NodeId Node, string Name, IReadOnlyList<MembershipMove> Moves, long Bytes, IReadOnlyList<MemberShare> Shares);
 
-/// <summary>One replica that goes from one member to another.</summary>
-/// <param name="TakesLead">The new one leads the shard.</param>
+/// <summary>A replica that moves from one member to another.</summary>
+/// <param name="TakesLead">Whether the new replica becomes the leader.</param>
 internal sealed record MembershipMove(ShardId Shard, string From, string To, bool TakesLead, long Bytes, string Reason);
 
 /// <summary>What a member holds before and after a plan.</summary>
 internal sealed record MemberShare(string Name, int ReplicasBefore, int ReplicasAfter, int LeadsBefore, int LeadsAfter);
 
-/// <summary>How a node is added.</summary>
-/// <param name="CanStart">The control plane can start one by itself: POST /members.</param>
-/// <param name="Command">What starts one elsewhere, for a shell; the key's file has to be brought there, unless POST /join-tokens gives a token. Empty in a simulated fleet, which no node can join.</param>
+/// <summary>How to add a node.</summary>
+/// <param name="CanStart">Whether the control plane can start a node itself, with POST /members.</param>
+/// <param name="Command">The shell command that starts a node on another machine. It needs the cluster key file there, or a token from POST /join-tokens. Empty for a simulated cluster.</param>
 internal sealed record JoinHelp(bool CanStart, string Command);
 
-/// <summary>A join token that was issued: no later answer has it.</summary>
-/// <param name="Id">As the audit and the logs of the nodes name it; no secret.</param>
+/// <summary>A new join token. It is returned only once.</summary>
+/// <param name="Id">The token's id in the audit log and the nodes' logs; not secret.</param>
 /// <param name="ExpiresAt">Real time.</param>
 /// <param name="Token">For --join-token, or SHARDCONSOLE_JOIN_TOKEN.</param>
-/// <param name="Command">What starts the new node with it, for a shell. ADDRESS in it stands for the IP address of the new node's machine.</param>
+/// <param name="Command">The shell command that starts a node with the token. Replace ADDRESS with the new node's IP address.</param>
 internal sealed record JoinTicket(string Id, DateTimeOffset ExpiresAt, string Token, string Command);
 
 /// <summary>The read side of members and replicas.</summary>

@@ -6,41 +6,41 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>What is known of access patterns.</summary>
-/// <param name="Accesses">Sampled and imported accesses, decayed.</param>
-/// <param name="HalfLifeHours">Model hours after which one counts half.</param>
-/// <param name="MemoryBytes">Memory that they take at most.</param>
-/// <param name="At">When patterns were last looked for, model time; null: not yet.</param>
-/// <param name="LocalShare">Share of accesses together with another segment that the clumps keep among themselves, 0..1.</param>
+/// <summary>A summary of the access patterns.</summary>
+/// <param name="Accesses">Sampled and imported accesses, with exponential decay.</param>
+/// <param name="HalfLifeHours">Half-life of the decay, in model hours.</param>
+/// <param name="MemoryBytes">Maximum memory for access patterns.</param>
+/// <param name="At">The last pattern detection, in model time; null before the first.</param>
+/// <param name="LocalShare">Share of co-accesses that stay within a co-access group, 0..1.</param>
 internal sealed record PatternSummary(
     double Accesses, double HalfLifeHours, long MemoryBytes, DateTimeOffset? At, int Links, int Clumps, int Chains, double LocalShare);
 
-/// <summary>Segments that are used together.</summary>
-/// <param name="PerSecond">How often two of them are, a second, estimated from the samples.</param>
-/// <param name="LocalShare">Share of the members' shared accesses that stays within the clump, 0..1.</param>
+/// <summary>A co-access group: segments that clients use together.</summary>
+/// <param name="PerSecond">Co-accesses per second, estimated from samples.</param>
+/// <param name="LocalShare">Share of the members' co-accesses that stay within the group, 0..1.</param>
 internal sealed record ClumpView(IReadOnlyList<SegmentId> Segments, double PerSecond, double LocalShare);
 
-/// <summary>Segments that are used one after the other.</summary>
-/// <param name="Count">Times seen, surely, decayed.</param>
-/// <param name="Confidence">Share of its beginnings that go on to the last segment.</param>
-/// <param name="Lift">How many times as often as chance; NaN where chance would never.</param>
+/// <summary>Segments that are accessed in sequence.</summary>
+/// <param name="Count">Lower bound of the decayed count.</param>
+/// <param name="Confidence">Completion rate: the share of started sequences that reach the last segment.</param>
+/// <param name="Lift">Frequency relative to chance; NaN if the expected frequency is zero.</param>
 internal sealed record ChainView(IReadOnlyList<SegmentId> Segments, double Count, double PerSecond, double Confidence, double Lift);
 
-/// <summary>Two segments that are used together.</summary>
+/// <summary>Two segments that are accessed together.</summary>
 internal sealed record LinkView(SegmentId One, SegmentId Other, double Count, double PerSecond, double Lift);
 
-/// <summary>What comes after a segment.</summary>
-/// <param name="Count">Times seen, surely, decayed.</param>
-/// <param name="Error">How many more it may have been.</param>
-/// <param name="Probability">Least share of what comes after <paramref name="From"/>.</param>
+/// <summary>A segment that is accessed directly after another.</summary>
+/// <param name="Count">Lower bound of the decayed count.</param>
+/// <param name="Error">Maximum undercount.</param>
+/// <param name="Probability">Lower bound of the transition's probability.</param>
 internal sealed record TransitionView(SegmentId From, SegmentId To, double Count, double Error, double Probability);
 
-/// <summary>A hot key. Counts are of samples, decayed.</summary>
-/// <param name="Key">Its text, perhaps cut; null where only its hash is known.</param>
+/// <summary>A hot key. Counts are decayed sample counts.</summary>
+/// <param name="Key">The key, possibly truncated; null if only its hash is known.</param>
 /// <param name="Hash">XXH64 of the whole key, hexadecimal.</param>
-/// <param name="Least">Seen at least so often.</param>
-/// <param name="Most">Seen at most so often.</param>
-/// <param name="Share">Least share of its segment's accesses.</param>
+/// <param name="Least">Lower bound of its count.</param>
+/// <param name="Most">Upper bound of its count.</param>
+/// <param name="Share">Lower bound of its share of the segment's accesses.</param>
 internal sealed record HotKeyView(int Segment, string? Key, string Hash, double Least, double Most, double Share)
 {
     // Half of all, and two standard deviations above what a share that was sampled so often may be off by.
@@ -55,7 +55,7 @@ internal sealed record HotKeyView(int Segment, string? Key, string Hash, double 
     /// <summary>Its slot; null for a sampled key.</summary>
     public int? Slot { get; init; }
 
-    /// <summary>More than half of its segment's accesses are of this key, and that is no chance of the samples: moving the segment moves the heat with it.</summary>
+    /// <summary>Whether the key has significantly more than half of its segment's accesses, so that moving the segment only moves the hot spot.</summary>
     public bool SetsThePace => Node is not null ? Share > Half && ShareOfNode > Half : Share > 0 && Share - (2 * Math.Sqrt(Half * Half * Share / Least)) > Half;
 
     /// <summary>As it is told.</summary>

@@ -2,18 +2,16 @@ using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>
-/// What was measured after a plan had ended, to be held against what it promised. It grows with every look until the promise's day is over or another plan has ended.
-/// Persisted as JSON, append-only fields. Times are model time.
-/// </summary>
+/// <summary>A plan's measured results, for comparison with its predictions. Updated for a day, or until another plan ends. Times are model time.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
 /// <param name="From">When the plan ended.</param>
-/// <param name="Until">The last look.</param>
-/// <param name="Peak">Highest use of a node's CPU capacity that was seen, ratio; null where none is limited.</param>
-/// <param name="Balance">That ÷ the highest mean use of all nodes; null like <paramref name="Peak"/>.</param>
-/// <param name="MinutesOver">Minutes of shards above the sharding threshold and of nodes outside the comfort zone, taken as they were at each look.</param>
+/// <param name="Until">The last measurement.</param>
+/// <param name="Peak">Highest CPU utilisation of any node, as a ratio; null if no node has a CPU limit.</param>
+/// <param name="Balance">Imbalance: the peak ÷ the highest average utilisation; null if the peak is.</param>
+/// <param name="MinutesOver">Sampled minutes of shards above the sharding threshold and of nodes outside their comfort zone.</param>
 internal sealed record PlanAftermath(DateTimeOffset From, DateTimeOffset Until, double? Peak, double? Balance, double MinutesOver)
 {
-    /// <summary>Highest mean use of all nodes that was seen; null in what was kept before there was this.</summary>
+    /// <summary>Highest average utilisation of all nodes; null in records of older versions.</summary>
     public double? Mean { get; init; }
 
     /// <summary>How long a plan is looked at: as far as its promise reached.</summary>

@@ -3,10 +3,10 @@ using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>Forecasts of one lead against what came.</summary>
+/// <summary>Forecast accuracy at one lead time.</summary>
 /// <param name="LeadHours">1 or 24.</param>
-/// <param name="ComparedHours">Time for which there was a forecast, what came, and the same time a day before.</param>
-/// <param name="Fleet">All segments together, or those of the scope that was asked for.</param>
+/// <param name="ComparedHours">Hours for which a forecast, the actual load and the previous day's load were all available.</param>
+/// <param name="Fleet">Aggregated over all segments in scope.</param>
 /// <param name="Segments">One per segment of the cluster.</param>
 internal sealed record LeadQuality(int LeadHours, double ComparedHours, QualityScores Fleet, IReadOnlyList<QualityScores> Segments);
 
@@ -14,7 +14,7 @@ internal sealed record LeadQuality(int LeadHours, double ComparedHours, QualityS
 /// <param name="From">Model time.</param>
 internal sealed record QualityReport(LoadMetric Metric, DateTimeOffset From, DateTimeOffset To, IReadOnlyList<LeadQuality> Leads)
 {
-    /// <summary>The segment that the first of each lead's segments is; above 0 on later pages.</summary>
+    /// <summary>The number of the first segment on this page.</summary>
     public int FirstSegment { get; init; }
 }
 

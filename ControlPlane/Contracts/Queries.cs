@@ -142,8 +142,8 @@ internal interface IPlanBench
     Task<Outcome> RemovePolicyAsync(string name, string? etag, Actor by, CancellationToken cancellation);
 }
 
-/// <summary>What the coming hours are like with a plan and without it.</summary>
-/// <param name="Courses">Null while they are worked out, and without a forecast.</param>
+/// <summary>Load projections with and without a plan.</summary>
+/// <param name="Courses">Null while they are being computed, and without a forecast.</param>
 internal sealed record CoursesAnswer(PlanCourses? Courses);
 
 /// <summary>Works out what the coming hours are like with a plan and without it.</summary>

@@ -2,7 +2,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>A segment in a list. Scores in mcore; NaN where nothing was measured or forecast.</summary>
+/// <summary>A segment's summary. Load scores are in millicores; NaN without a measurement or forecast.</summary>
 /// <param name="ScorePeak">Predicted maximum over the steps; NaN while planning is reactive.</param>
 /// <param name="Confidence">0..1.</param>
 internal sealed record SegmentRow(

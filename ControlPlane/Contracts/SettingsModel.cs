@@ -18,7 +18,8 @@ internal readonly record struct Actor(string Name, string Person)
     public override string ToString() => Name;
 }
 
-/// <summary>When two people have to look at a plan. Persisted as words, append-only.</summary>
+/// <summary>When a plan needs two-person approval.</summary>
+/// <remarks>Persisted as words, append-only.</remarks>
 internal enum FourEyes
 {
     /// <summary>Never.</summary>
@@ -31,11 +32,13 @@ internal enum FourEyes
     Large,
 }
 
-/// <summary>The rule of four eyes as it was before one person loosened it. Persisted as JSON, append-only.</summary>
-/// <param name="By">The person.</param>
+/// <summary>The two-person approval rule before a user relaxed it.</summary>
+/// <remarks>Persisted as JSON, append-only.</remarks>
+/// <param name="By">The user who relaxed it.</param>
 internal sealed record LoosenedFourEyes(string By, FourEyes When, int AboveMoves, long AboveBytes);
 
-/// <summary>What a window does. Persisted as words, append-only.</summary>
+/// <summary>The type of a window.</summary>
+/// <remarks>Persisted as words, append-only.</remarks>
 internal enum WindowKind
 {
     /// <summary>"Next window" schedules into it, and policies may be bound to it.</summary>
@@ -45,27 +48,28 @@ internal enum WindowKind
     Freeze,
 }
 
-/// <summary>A time that comes again on some days of the week. A window whose end is not after its start ends on the next day.</summary>
+/// <summary>A weekly recurring time window. If its end is not after its start, it ends on the next day.</summary>
 /// <param name="Name">1..64 characters, unique.</param>
-/// <param name="Days">Days on which it begins; all where empty.</param>
-/// <param name="From">Start on the zone's wall clock, "22:00".</param>
-/// <param name="To">End, exclusive; equal to <paramref name="From"/> is a whole day.</param>
+/// <param name="Days">Days on which it starts; empty: every day.</param>
+/// <param name="From">Start in local time, such as "22:00".</param>
+/// <param name="To">End, exclusive. If equal to the start, the window lasts a whole day.</param>
 /// <param name="TimeZone">IANA name, "Europe/Berlin".</param>
-/// <param name="FirstDay">It does not begin before this day; null: no bound.</param>
-/// <param name="LastDay">It does not begin after this day; null: no bound.</param>
+/// <param name="FirstDay">The first day on which it may start; null: no limit.</param>
+/// <param name="LastDay">The last day on which it may start; null: no limit.</param>
 internal sealed record WindowRule(
     string Name, WindowKind Kind, bool Enabled, IReadOnlyList<DayOfWeek> Days, TimeOnly From, TimeOnly To, string TimeZone, DateOnly? FirstDay = null, DateOnly? LastDay = null);
 
-/// <summary>What an operator forbids every plan to do.</summary>
-/// <param name="Name">1..64 characters, unique; plans name it as their reason.</param>
-/// <param name="Kind">Pin, apart and together are about segments, exclude is about nodes.</param>
-/// <param name="Enabled">Switched off it forbids nothing.</param>
-/// <param name="Segments">Of a pin at least one, of apart and together at least two, at most 1024; what the map does not know counts for nothing.</param>
-/// <param name="Nodes">Names of an exclude's nodes, at least one.</param>
-/// <param name="Why">Up to 500 characters, for those who read it later.</param>
+/// <summary>A placement rule that every plan must follow.</summary>
+/// <param name="Name">1..64 characters, unique. Plans cite it in their reasons.</param>
+/// <param name="Kind">Pin, apart and together apply to segments, and exclude applies to nodes.</param>
+/// <param name="Enabled">Whether the constraint applies.</param>
+/// <param name="Segments">At least one for pin, at least two for apart and together, and at most 1024. Unknown segments are ignored.</param>
+/// <param name="Nodes">The node names of an exclude constraint; at least one.</param>
+/// <param name="Why">The reason, up to 500 characters.</param>
 internal sealed record ConstraintRule(string Name, ConstraintKind Kind, bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "");
 
-/// <summary>Everything that an administrator may change while the control plane runs. Persisted as JSON, append-only. Times are model time.</summary>
+/// <summary>The settings that an administrator can change at runtime. Times are model time.</summary>
+/// <remarks>Persisted as JSON, append-only.</remarks>
 internal sealed record SettingsValues
 {
     public double ThresholdMillicores { get; init; }
@@ -104,7 +108,7 @@ internal sealed record SettingsValues
 
     public long FourEyesAboveBytes { get; init; }
 
-    /// <summary>Who is still bound by the rule of four eyes as it was, because that person loosened it and nobody else has set it since; null: nobody. Kept by the settings themselves: what a caller gives is not looked at.</summary>
+    /// <summary>The previous two-person approval rule, which applies to the user who relaxed it until another administrator confirms the change; otherwise null. Maintained by the server.</summary>
     public LoosenedFourEyes? LoosenedFourEyes { get; init; }
 
     public int MovesPerNode { get; init; }
@@ -120,30 +124,30 @@ internal sealed record SettingsValues
     public IReadOnlyList<ConstraintRule> Constraints { get; init; } = [];
 }
 
-/// <summary>One setting, for a form. Windows, policies and constraints are not fields.</summary>
-/// <param name="Name">Name in <see cref="SettingsValues"/>, camelCase.</param>
+/// <summary>The description of a setting. Windows, policies and constraints have none.</summary>
+/// <param name="Name">The setting's field name, in camelCase.</param>
 /// <param name="Group">"Forecast", "Planning", "Approval", "Rollout".</param>
 /// <param name="Kind">"number", "whole", "bytes", "ratio", "switch" or "word".</param>
-/// <param name="Words">What a "word" may be.</param>
-/// <param name="Default">What appsettings, environment and flags say, as text.</param>
-/// <param name="Effect">What it changes, in a sentence.</param>
-/// <param name="ChangedHere">True where a version of the settings says something else than <paramref name="Default"/>.</param>
+/// <param name="Words">The allowed values of a "word".</param>
+/// <param name="Default">The value from appsettings, environment and flags, as text.</param>
+/// <param name="Effect">What the setting does.</param>
+/// <param name="ChangedHere">Whether the saved value differs from the default.</param>
 internal sealed record SettingField(
     string Name, string Group, string Label, string Unit, string Kind, double Min, double Max, IReadOnlyList<string> Words, string Default, string Effect, bool ChangedHere);
 
-/// <summary>The settings in force.</summary>
-/// <param name="Version">0 until something was changed.</param>
-/// <param name="Etag">A change quotes it (If-Match).</param>
+/// <summary>The current settings.</summary>
+/// <param name="Version">0 until the first change.</param>
+/// <param name="Etag">Send it in If-Match to change the settings.</param>
 internal sealed record SettingsView(long Version, string Etag, DateTimeOffset? At, string By, string Reason, SettingsValues Values, IReadOnlyList<SettingField> Fields, string ForecastZone = "UTC");
 
-/// <summary>What a change would do.</summary>
-/// <param name="Problems">Per field what is wrong with it; nothing can be saved until it is empty.</param>
+/// <summary>The preview of a settings change.</summary>
+/// <param name="Problems">Validation errors by field. The settings can be saved only if it is empty.</param>
 /// <param name="Changes">"thresholdMillicores: 250 → 200".</param>
-/// <param name="Effects">What follows, in sentences with figures of the present forecast and of past plans.</param>
+/// <param name="Effects">The effects, based on the current forecast and on past plans.</param>
 internal sealed record SettingsPreview(IReadOnlyDictionary<string, string[]> Problems, IReadOnlyList<string> Changes, IReadOnlyList<string> Effects);
 
-/// <summary>One version of the settings, the newest first in lists.</summary>
-/// <param name="Undoes">The version whose change this one took back; null for an ordinary change.</param>
+/// <summary>A saved version of the settings.</summary>
+/// <param name="Undoes">The version that this one undoes; otherwise null.</param>
 internal sealed record SettingsVersion(long Version, DateTimeOffset At, string By, string Reason, IReadOnlyList<string> Changes, long? Undoes, SettingsValues Values);
 
 /// <summary>The settings and their versions.</summary>
@@ -168,5 +172,5 @@ internal interface ISettingsDesk
     Task<PolicyDryRun> DryRunAsync(AutoApplyPolicy policy, int days, CancellationToken cancellation);
 }
 
-/// <summary>A policy against the past.</summary>
+/// <summary>How a policy would have decided on past plans.</summary>
 internal sealed record PolicyDryRun(int Plans, int WouldApprove, IReadOnlyList<string> Verdicts);

@@ -1,23 +1,23 @@
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>A webhook without its secret and without the path of its address.</summary>
-/// <param name="Target">Scheme and host of its address.</param>
+/// <summary>A webhook, without its secret and its URL's path.</summary>
+/// <param name="Target">Scheme and host of its URL.</param>
 /// <param name="Form">"json" or "slack".</param>
-/// <param name="Events">Kinds of events that it is told.</param>
-/// <param name="Waiting">Deliveries that wait.</param>
-/// <param name="Last">The newest delivery that has been tried; null before the first.</param>
+/// <param name="Events">The events that it receives.</param>
+/// <param name="Waiting">Queued deliveries.</param>
+/// <param name="Last">The latest attempted delivery; null before the first.</param>
 internal sealed record WebhookView(
     long Id, string Name, string Target, string Form, IReadOnlyList<string> Events, bool Enabled, string CreatedBy, DateTimeOffset CreatedAt, int Waiting, DeliveryView? Last);
 
 /// <summary>One delivery. Times are real time.</summary>
 /// <param name="State">"waiting", "delivered" or "failed".</param>
-/// <param name="Status">HTTP status of the last attempt; 0 before the first and where no answer came.</param>
-/// <param name="Error">Why the last attempt was not taken; empty where it was.</param>
-/// <param name="NextAt">When it is tried again; null when it has ended.</param>
+/// <param name="Status">HTTP status of the last attempt; 0 before the first, or without a response.</param>
+/// <param name="Error">Why the last attempt failed; otherwise empty.</param>
+/// <param name="NextAt">Time of the next attempt; null if there is none.</param>
 internal sealed record DeliveryView(
     long Id, string Event, string Title, string State, int Attempts, int Status, string Error, DateTimeOffset CreatedAt, DateTimeOffset? TriedAt, DateTimeOffset? NextAt);
 
-/// <summary>What a webhook is to be. In a change, what is null stays.</summary>
+/// <summary>Creates or updates a webhook. In an update, null fields are unchanged.</summary>
 internal sealed record WebhookInput(string? Name = null, string? Url = null, string? Form = null, IReadOnlyList<string>? Events = null, bool? Enabled = null) : IBody;
 
 /// <summary>An answer that carries a secret for the only time.</summary>

@@ -1,14 +1,14 @@
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
-/// <summary>One kept forecast: for each step mean and quantiles per segment. Arrays are [step][segment].</summary>
+/// <summary>A forecast: the mean and quantiles for each step and segment. Arrays are [step][segment].</summary>
 /// <param name="Starts">Step k covers [Starts[k], Starts[k] + Spans[k]): 12 steps of 5 min, then 23 steps of 1 h.</param>
 /// <param name="Models">Name of the model chosen for each segment.</param>
-/// <param name="Errors">Recent error of that model, relative to seasonal naive (below 1 is better); NaN unknown.</param>
+/// <param name="Errors">Recent error of that model relative to the seasonal naive baseline (below 1 is better); NaN if unknown.</param>
 internal sealed record ForecastFrame(
     DateTimeOffset MadeAt, LoadMetric Metric, IReadOnlyList<DateTimeOffset> Starts, IReadOnlyList<TimeSpan> Spans,
     IReadOnlyList<float[]> Mean, IReadOnlyList<float[]> Q10, IReadOnlyList<float[]> Q50, IReadOnlyList<float[]> Q90, IReadOnlyList<string> Models, float[] Errors)
 {
-    /// <summary>The other quantiles, as those above; empty in a forecast that was kept before there were these.</summary>
+    /// <summary>Further quantiles; empty in forecasts of older versions.</summary>
     public IReadOnlyList<float[]> Q05 { get; init; } = [];
 
     /// <inheritdoc cref="Q05"/>

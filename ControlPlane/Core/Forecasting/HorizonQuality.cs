@@ -5,14 +5,15 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
-/// <summary>How good the forecasts that were really issued were, one horizon ahead, of late, all segments asked about together; see <see cref="JudgedErrors"/>.</summary>
-/// <param name="LeadMinutes">How far ahead.</param>
-/// <param name="MeanError">Mean absolute error of the combination, metric's unit.</param>
-/// <param name="YardstickError">The same of repeating yesterday, over the same segments.</param>
+/// <summary>Recent accuracy of the issued forecasts at one horizon, over all requested segments.</summary>
+/// <remarks>See <see cref="JudgedErrors"/>.</remarks>
+/// <param name="LeadMinutes">The horizon.</param>
+/// <param name="MeanError">Mean absolute error of the ensemble, in the metric's unit.</param>
+/// <param name="YardstickError">Mean absolute error of the previous-day baseline, over the same segments.</param>
 /// <param name="Skill">1 − MeanError ÷ YardstickError; NaN while nothing can be compared.</param>
-/// <param name="Weights">Per expert: its mean weight in the combination now, by <see cref="Experts.Names"/>; they sum to 1. Empty while nothing can be compared.</param>
-/// <param name="ExpertSkills">Per expert: its own skill over the segments where it was judged.</param>
-/// <param name="Coverage">Of the bands that promise <see cref="BandCoverage.Promised"/>; NaN unknown.</param>
+/// <param name="Weights">Each model's current mean weight in the ensemble. The weights sum to 1; empty until forecasts can be scored.</param>
+/// <param name="ExpertSkills">Each model's own skill, over the segments where it was scored.</param>
+/// <param name="Coverage">Observed coverage of the 50, 80 and 90 % intervals; NaN if unknown.</param>
 internal sealed record HorizonQuality(
     int LeadMinutes, double MeanError, double YardstickError, double Skill, IReadOnlyDictionary<string, double> Weights, IReadOnlyDictionary<string, double> ExpertSkills, IReadOnlyList<double> Coverage)
 {

@@ -1,6 +1,7 @@
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
-/// <summary>What can be measured per segment. Persisted, append-only, never renumber.</summary>
+/// <summary>A per-segment load metric.</summary>
+/// <remarks>Persisted, append-only, never renumber.</remarks>
 internal enum LoadMetric : byte
 {
     /// <summary>mcore: CPU of the leader.</summary>

@@ -2,7 +2,8 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Planning;
 
-/// <summary>What a constraint forbids. Persisted as words, append-only.</summary>
+/// <summary>The type of a constraint.</summary>
+/// <remarks>Persisted as words, append-only.</remarks>
 internal enum ConstraintKind
 {
     /// <summary>Its segments stay where they are.</summary>

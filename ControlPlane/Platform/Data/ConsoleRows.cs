@@ -39,28 +39,28 @@ internal sealed class ImportLogRow
     public DateTimeOffset CreatedAt { get; set; }
 }
 
-/// <summary>Something that was changed, by whom, and why. Append-only: the database refuses to change or delete a row.</summary>
+/// <summary>An audit log entry. The database rejects updates and deletes.</summary>
 internal sealed class AuditRow
 {
-    /// <summary>1, 2, 3 … without a gap.</summary>
+    /// <summary>Sequential, from 1.</summary>
     public long Id { get; set; }
 
     public DateTimeOffset At { get; set; }
 
     public string By { get; set; } = "";
 
-    /// <summary>One word for programs: "plan-approved", "halt", "import" …</summary>
+    /// <summary>A stable action code, such as "plan-approved".</summary>
     public string Action { get; set; } = "";
 
-    /// <summary>What it was done to.</summary>
+    /// <summary>The target of the action.</summary>
     public string Subject { get; set; } = "";
 
     public string Detail { get; set; } = "";
 
-    /// <summary>Hash of the plan that it belongs to; empty where it belongs to none.</summary>
+    /// <summary>Id of the related plan; empty without one.</summary>
     public string Plan { get; set; } = "";
 
-    /// <summary>AuditChain's hash over this row and the hash of the one before; empty in rows of versions that did not chain.</summary>
+    /// <summary>Hash of this entry and the previous entry's hash; empty in entries of versions without a hash chain.</summary>
     public string Hash { get; set; } = "";
 }
 

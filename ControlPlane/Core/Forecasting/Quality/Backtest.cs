@@ -2,16 +2,16 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Quality;
 
-/// <summary>How good forecasts of one lead would have been, over the fleet.</summary>
-/// <param name="LeadMinutes">From the moment of the forecast to the end of the step that was compared.</param>
+/// <summary>Backtest accuracy at one lead time, over the whole cluster.</summary>
+/// <param name="LeadMinutes">Time from the forecast origin to the end of the scored step.</param>
 /// <param name="Scores">Over all segments and origins.</param>
-/// <param name="BetterSegments">Segments that were forecast better than by repeating yesterday, of <paramref name="JudgedSegments"/>.</param>
+/// <param name="BetterSegments">Scored segments whose forecast beat the previous-day baseline.</param>
 internal sealed record BacktestLead(int LeadMinutes, QualityScores Scores, int BetterSegments, int JudgedSegments);
 
-/// <summary>What a backtest found.</summary>
+/// <summary>The result of a backtest.</summary>
 /// <param name="From">The first origin.</param>
 /// <param name="To">End of the history.</param>
-/// <param name="Origins">Moments from which was forecast.</param>
+/// <param name="Origins">Number of forecast origins.</param>
 /// <param name="LearntDays">Days of history before the first origin.</param>
 internal sealed record BacktestResult(LoadMetric Metric, DateTimeOffset From, DateTimeOffset To, int Origins, int Segments, double LearntDays, IReadOnlyList<BacktestLead> Leads);
 
