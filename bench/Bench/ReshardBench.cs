@@ -179,7 +179,7 @@ internal static class ReshardBench
 
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"  {name}: asked for {moves.Count} moves in {asked.TotalMilliseconds:0} ms; ms from the first to (median..last): admitted {At(e => e.Reason == "A place is free")}, copying {At(e => e.Phase == MigrationPhase.Shadowing)}, equal {At(e => e.Phase == MigrationPhase.Verifying)}, cut over {At(e => e.Phase == MigrationPhase.CuttingOver)}, committed {At(e => e.Phase == MigrationPhase.Retaining)}, cleaning {At(e => e.Phase == MigrationPhase.Cleaning)}, done {At(e => e.Phase == MigrationPhase.Done)}");
+            $"  {name}: asked for {moves.Count} moves in {asked.TotalMilliseconds:0} ms; ms from the first to (median..last): admitted {At(e => e.Reason == "A concurrency slot is free")}, copying {At(e => e.Phase == MigrationPhase.Shadowing)}, equal {At(e => e.Phase == MigrationPhase.Verifying)}, cut over {At(e => e.Phase == MigrationPhase.CuttingOver)}, committed {At(e => e.Phase == MigrationPhase.Retaining)}, cleaning {At(e => e.Phase == MigrationPhase.Cleaning)}, done {At(e => e.Phase == MigrationPhase.Done)}");
     }
 
     private static async Task<Row> RedisAsync(Load load, int pipeline)

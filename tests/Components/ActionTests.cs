@@ -362,7 +362,7 @@ public sealed class ActionTests : ConsoleContext
         Assert.Equal("session", page.Find("form").GetAttribute("action"));
         Assert.Equal(["return", "name", "password"], page.FindAll("form input").Select(i => i.GetAttribute("name")));
         Assert.Equal("/", page.Find("input[name=return]").GetAttribute("value"));
-        Assert.Contains("Too many tries", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Too many failed attempts", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class AddressTests : ConsoleContext
     [Theory]
     [InlineData("/events?month=2026-99", "2026-99 in the address is no month; today's is shown.")]
     [InlineData("/integrity?shard=s-9999", "s-9999 in the address is no shard of this cluster; all are shown.")]
-    [InlineData("/settings?tab=nope", "nope in the address is no part of the settings; Planning is shown.")]
+    [InlineData("/settings?tab=nope", "nope in the address is not a settings tab; showing Planning.")]
     [InlineData("/migrations?state=nope", "nope in the address is no state of migrations; those that run are shown.")]
     [InlineData("/plans?state=nope", "nope in the address is no state of plans; all are shown.")]
     public void A_value_that_nothing_is_known_by_is_named(string address, string words)

@@ -17,7 +17,7 @@ public sealed class CallTests : ConsoleContext
         var page = RenderAs<PlansPage>("operator");
         await page.FindAll(".head-actions button").Single(b => b.TextContent.Trim() == "Show call").ClickAsync(new());
         var choice = dialogs.WaitForElement("select");
-        Assert.Equal(["What is shown", "Make a plan now"], dialogs.FindAll("option").Select(o => o.TextContent));
+        Assert.Equal(["Current view", "Make a plan now"], dialogs.FindAll("option").Select(o => o.TextContent));
         Assert.StartsWith("curl \"$SHARDCONSOLE_URL/api/v1/plans\"", dialogs.Find("pre").TextContent, StringComparison.Ordinal);
         await choice.ChangeAsync(new() { Value = "1" });
         Assert.StartsWith("curl -X POST \"$SHARDCONSOLE_URL/api/v1/plans\"", dialogs.Find("pre").TextContent, StringComparison.Ordinal);

@@ -31,7 +31,7 @@ public sealed class TrustTests : ConsoleContext
         await Trail.AddAsync("ops-1", "plan-approved", "7c1e94d05b2a", "before the sale", Stop);
         await Trail.AddAsync("ops-2", "halt", "cluster", "incident in zone b", Stop);
         var page = RenderAs<AuditPage>("viewer");
-        Assert.Contains("2 changes today, the newest by ops-2", TextOf(page), StringComparison.Ordinal);
+        Assert.Matches("2 user actions today.*by ops-2", TextOf(page));
         Assert.Equal(["ops-2", "ops-1"], page.FindAll("table.grid tbody tr td:nth-child(2)").Select(c => c.TextContent));
         Assert.Equal("plans/7c1e", page.Find("table.grid tbody a[href^='plans']").GetAttribute("href"));
         Assert.StartsWith("./?at=20", page.Find("table.grid tbody a").GetAttribute("href"), StringComparison.Ordinal);
@@ -58,20 +58,20 @@ public sealed class TrustTests : ConsoleContext
         }
 
         Services.GetRequiredService<NavigationManager>().NavigateTo("/audit?from=2001-01-01&to=2001-01-02");
-        Assert.Contains("No entry fits", TextOf(RenderAs<AuditPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("No matching entries", TextOf(RenderAs<AuditPage>("viewer")), StringComparison.Ordinal);
     }
 
     [Fact]
     public void An_empty_audit_says_what_will_be_written_there() =>
-        Assert.Contains("Each approval, halt, limit", TextOf(RenderAs<AuditPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("The audit log is empty", TextOf(RenderAs<AuditPage>("viewer")), StringComparison.Ordinal);
 
     [Fact]
     public async Task The_chain_can_be_checked_from_the_page()
     {
         await Trail.AddAsync("ops-1", "halt", "cluster", "", Stop);
         var page = RenderAs<AuditPage>("viewer");
-        await page.FindAll(".head-actions .btn").Single(b => b.TextContent == "Check the chain").ClickAsync(new());
-        Assert.Contains("The chain is intact: 1 entry", TextOf(page), StringComparison.Ordinal);
+        await page.FindAll(".head-actions .btn").Single(b => b.TextContent == "Verify audit log").ClickAsync(new());
+        Assert.Contains("intact: 1 entry", TextOf(page), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -80,7 +80,7 @@ public sealed class TrustTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         Services.GetRequiredService<NavigationManager>().NavigateTo("/access?tab=keys");
         var page = RenderAs<AccessPage>("administrator");
-        Assert.Contains("No API key yet", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("No API keys", TextOf(page), StringComparison.Ordinal);
         var opening = page.Find(".head-actions .btn.filled").ClickAsync(new());
         dialogs.WaitForElement(".dialog input").Input("deploy");
         await dialogs.Find(".btn.filled").ClickAsync(new());
@@ -145,7 +145,7 @@ public sealed class TrustTests : ConsoleContext
         var page = RenderAs<AccessPage>("administrator");
         Assert.True(page.Find("button[aria-label='Remove root']").HasAttribute("disabled"));
         Assert.True(page.Find("button[aria-label='Disable root']").HasAttribute("disabled"));
-        Assert.Contains("root is the last administrator", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("root is the last active administrator", TextOf(page), StringComparison.Ordinal);
 
         var opening = page.Find("button[aria-label='Change the role of zoe']").ClickAsync(new());
         dialogs.WaitForElement("input[type=radio]");
@@ -154,7 +154,7 @@ public sealed class TrustTests : ConsoleContext
         await opening;
         Assert.Equal("operator", (await users.ListAsync(Stop))[1].Role);
 
-        opening = page.Find("button[aria-label='Reset link for zoe']").ClickAsync(new());
+        opening = page.Find("button[aria-label='Reset password of zoe']").ClickAsync(new());
         await dialogs.WaitForElement(".mud-dialog .btn.filled").ClickAsync(new());
         var link = dialogs.WaitForElement(".secret").TextContent;
         await dialogs.Find(".btn.filled").ClickAsync(new());

@@ -23,7 +23,7 @@ public sealed class DamageTests
         Assert.Equal(1, (await Inspection.RunAsync("verify", victim.Folder)).ExitCode);
         victim.Start();
         await Eventually.TrueAsync(
-            "the node says which replica is damaged", () => Task.FromResult(victim.Output.Contains("It is not open here", StringComparison.Ordinal)), () => cluster.Output);
+            "the node says which replica is damaged", () => Task.FromResult(victim.Output.Contains("The replica stays offline", StringComparison.Ordinal)), () => cluster.Output);
         await Eventually.TrueAsync(
             "it has been made again from the others",
             async () => await cluster.Admin.IsHealthyAsync(victim) && await cluster.Admin.MetricAsync(victim, "shardconsole_shards") == shards
@@ -51,10 +51,10 @@ public sealed class DamageTests
 
         var (wal, database) = (Path.Combine(victim.Folder, "node.db-wal"), Path.Combine(victim.Folder, "node.db"));
         await RefusesAsync(victim, database, bytes => [], "is empty");
-        await RefusesAsync(victim, wal, bytes => [], "-wal is gone");
+        await RefusesAsync(victim, wal, bytes => [], "-wal is missing");
         var last = LastFrame(Path.Combine(victim.Folder, "node.mark"));
-        await RefusesAsync(victim, wal, bytes => Flip(bytes, last + 1000), "fails its checksum", "was cut or is damaged");
-        await RefusesAsync(victim, wal, bytes => bytes[..last], "was cut or is damaged");
+        await RefusesAsync(victim, wal, bytes => Flip(bytes, last + 1000), "fails its checksum", "truncated or damaged");
+        await RefusesAsync(victim, wal, bytes => bytes[..last], "truncated or damaged");
 
         var successor = cluster.Join("n4");
         await Eventually.TrueAsync(
@@ -90,8 +90,8 @@ public sealed class DamageTests
         var health = "";
         await Eventually.TrueAsync(
             "the node says what is damaged and what to do",
-            async () => (health = await cluster.Admin.HealthAsync(node)).Contains("It is not open here", StringComparison.Ordinal), () => $"{health}\n{cluster.Output}");
-        Assert.Contains("put a copy of the folder", health, StringComparison.Ordinal);
+            async () => (health = await cluster.Admin.HealthAsync(node)).Contains("The replica stays offline", StringComparison.Ordinal), () => $"{health}\n{cluster.Output}");
+        Assert.Contains("restore a copy of the folder", health, StringComparison.Ordinal);
         using (var client = await RespConnection.OpenAsync(node.ClientPort))
         {
             Assert.StartsWith("-CLUSTERDOWN", (await client.ExecuteAsync("GET", "alone:7")).ToString(), StringComparison.Ordinal);
@@ -142,7 +142,7 @@ public sealed class DamageTests
         }
 
         victim.Start();
-        await Eventually.TrueAsync("the node knows that its folder is old", () => Task.FromResult(victim.Output.Contains("put back from a backup", StringComparison.Ordinal)), () => cluster.Output);
+        await Eventually.TrueAsync("the node knows that its folder is old", () => Task.FromResult(victim.Output.Contains("restored from a backup", StringComparison.Ordinal)), () => cluster.Output);
         await Eventually.TrueAsync(
             "its copies have been made again from the others",
             async () => await cluster.Admin.IsHealthyAsync(victim) && await cluster.MapAsync() is var map

@@ -65,7 +65,7 @@ public sealed class DiskFailureTests
         var victim = cluster.Nodes[2];
         await victim.TerminateAsync();
         victim.Start("fsync.before@120-:error");
-        await Eventually.TrueAsync("the node says that it has stopped", async () => (await cluster.Admin.HealthAsync(victim)).Contains("consensus has stopped", StringComparison.Ordinal), () => cluster.Output);
+        await Eventually.TrueAsync("the node says that it has stopped", async () => (await cluster.Admin.HealthAsync(victim)).Contains("Raft has stopped", StringComparison.Ordinal), () => cluster.Output);
         Assert.True(victim.IsRunning);
         await writer.WaitForMoreAsync(300);
         await victim.KillAsync();

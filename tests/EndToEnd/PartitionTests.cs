@@ -33,7 +33,7 @@ public sealed class PartitionTests
             var aborting = await cluster.WaitForMigrationAsync(given, "is aborted", m => m.Phase is MigrationPhase.Aborting or MigrationPhase.Aborted);
 
             // The source says so, or, where it is the meta group's leader that it does not reach, nobody says anything.
-            Assert.Matches("has not answered|Nothing was heard", aborting.Log.Last(e => e.Phase == MigrationPhase.Aborting).Reason);
+            Assert.Matches("has not responded|No progress reported", aborting.Log.Last(e => e.Phase == MigrationPhase.Aborting).Reason);
             await writer.WaitForMoreAsync(200);
         }
 

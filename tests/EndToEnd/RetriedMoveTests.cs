@@ -56,7 +56,7 @@ public sealed class RetriedMoveTests
         var first = await cluster.WaitForMigrationAsync(await move.StartAsync(), "is given up", m => m.RetriedBy != 0);
         var last = await cluster.WaitForMigrationAsync(first.RetriedBy, "ends", m => m.Phase.IsEnded());
         Assert.Equal((MigrationPhase.Aborted, 0UL), (last.Phase, last.RetriedBy));
-        Assert.Equal("The cut-over took longer than 500 ms, at attempt 2 of 2", last.Log.Last(e => e.Phase == MigrationPhase.Aborting).Reason);
+        Assert.Equal("The cut-over took longer than 500 ms (attempt 2 of 2)", last.Log.Last(e => e.Phase == MigrationPhase.Aborting).Reason);
         Assert.Equal(move.From, (await cluster.MapAsync()).OwnerOf(move.Segment));
         await move.VerifyFillAsync();
         await cluster.WaitUntilOnlyOwnersHoldAsync();

@@ -224,7 +224,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/access").ToString());
         var add = page.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Add user" });
-        var (name, password, role) = (page.GetByLabel("Name, 1 to 64 characters"), page.GetByLabel("First password"), page.Locator(".mud-dialog").GetByLabel("Operator"));
+        var (name, password, role) = (page.Locator(".mud-dialog input[autocomplete=off]"), page.Locator(".mud-dialog input[type=password]"), page.Locator(".mud-dialog").GetByLabel("Operator"));
         await add.ClickAsync();
         await name.FillAsync("ben");
         await password.FillAsync("a long password 2");

@@ -40,7 +40,7 @@ public sealed class AccessTests
         {
             await GrantAsync(cluster.C, right);
             var said = string.Join('\n', await FindingsAsync(steering));
-            Assert.Contains($"right {right}", said, StringComparison.Ordinal);
+            Assert.Contains($"permission {right}", said, StringComparison.Ordinal);
             Assert.DoesNotContain(Password, said, StringComparison.Ordinal);
             Assert.DoesNotContain(EngineServer.AdminPassword, said, StringComparison.Ordinal);
         }
@@ -49,7 +49,7 @@ public sealed class AccessTests
         var needed = engine == Engine.Valkey ? "+cluster|migrateslots" : "+cluster|countkeysinslot";
         await GrantAsync(cluster.A, needed);
         await steering.UntilAsync("moves are possible", state => state.AdviceOnly is null);
-        Assert.Contains($"{cluster.A.Name}: User console lacks the right {needed}",
+        Assert.Contains($"{cluster.A.Name}: User console lacks the permission {needed}",
             await steering.AbortedAsync(await steering.MoveAsync(0, cluster.B)), StringComparison.Ordinal);
 
         await GrantAsync(cluster.A, "");
@@ -95,7 +95,7 @@ public sealed class AccessTests
         await steering.UntilAsync("the node is named", state => state.Alerts.Any(a => a.Title == $"ShardConsole cannot poll {announced}"));
         Assert.Equal($"--redis-map {announced}=HOST:PORT", Assert.Single(await FindingsAsync(steering)).Fix);
         var move = await steering.MoveAsync(0, cluster.B);
-        await steering.WaitsAsync(move, $"{announced} does not answer");
+        await steering.WaitsAsync(move, $"{announced} does not respond");
 
         steering.Options.Map = $"{announced}={cluster.C.Name}";
         await steering.StartAsync();

@@ -70,10 +70,10 @@ public sealed class MoveControlTests
         var (steering, move) = (scene.Steering, await scene.CopyingAsync());
 
         await steering.Fleet.SetHaltAsync(new SetHalt(true, "ops", "incident"), default);
-        await steering.WaitsAsync(move, "halted by ops");
+        await steering.WaitsAsync(move, "paused by ops");
         scene.Cluster.A.KillFork();
         await steering.StartAsync();
-        await steering.WaitsAsync(move, "halted by ops");
+        await steering.WaitsAsync(move, "paused by ops");
         await scene.AssertOwnerAsync(scene.Cluster.A);
         await steering.Fleet.SetHaltAsync(new SetHalt(false, "ops", ""), default);
 

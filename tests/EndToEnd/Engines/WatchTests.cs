@@ -121,7 +121,7 @@ public sealed class WatchTests
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);
         var (steering, cluster, id) = (scene.Steering, scene.Cluster, scene.Steering.State.ClusterId);
-        static bool IsAlerted(FleetState state) => state.Alerts is [{ Title: "The cluster does not answer" }];
+        static bool IsAlerted(FleetState state) => state.Alerts is [{ Title: "The cluster does not respond" }];
 
         await Task.WhenAll(cluster.Servers.Select(s => s.KillAsync()));
         await steering.UntilAsync("the alert is raised", IsAlerted);

@@ -123,7 +123,7 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     [InlineData("migrations watch 999", ExitCodes.Failed, "There is no migration 999")]
     [InlineData("status --timeout soon", ExitCodes.Usage, "--timeout soon is not a duration")]
     [InlineData("halt", ExitCodes.Usage, "--reason")]
-    [InlineData("halt --reason test", ExitCodes.Denied, "the role \"operator\" is needed")]
+    [InlineData("halt --reason test", ExitCodes.Denied, "the role \"operator\"")]
     [InlineData("nodes --url ann:secret@host", ExitCodes.Usage, "The address \"***@host\" is invalid")]
     [InlineData("nodes --key-file no-such-file", ExitCodes.Usage, "--key-file no-such-file cannot be read")]
     public async Task An_error_is_one_line_with_its_exit_code(string arguments, int exitCode, string message)

@@ -85,7 +85,7 @@ public sealed class MissingTimeZoneTests
         await new TimeZoneCheck(world.Settings, events, world.Clock, log).StartAsync(default);
 
         Assert.Equal(
-            [$"Window \"sale\" holds all plans: {Cause}", $"Event \"mailing\" is left out of the forecast: {Cause}"], log.Sentences);
+            [$"Window \"sale\" blocks all plans: {Cause}", $"Event \"mailing\" is left out of the forecast: {Cause}"], log.Sentences);
     }
 
     private static WindowRule Window(WindowKind kind, int from, int to) => new("sale", kind, true, [], new(from, 0), new(to, 0), Zone);
