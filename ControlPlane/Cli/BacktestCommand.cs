@@ -42,17 +42,13 @@ internal static class BacktestCommand
 
         if (!Enum.TryParse<LoadMetric>(metricName, ignoreCase: true, out var metric) || !Metrics.Contains(metric))
         {
-            throw new StartupException($"--metric {metricName} is not forecast; it is one of {string.Join(", ", Metrics)}.");
+            throw new StartupException($"--metric {metricName} is not supported; use one of {string.Join(", ", Metrics)}.");
         }
 
-        if (!TimeZones.TryFind(zone, out var known))
-        {
-            throw new StartupException($"--zone {zone} {TimeZones.NotFound}");
-        }
-
+        var known = FileFlags.Zone("--zone", zone);
         if (!File.Exists(Path.Combine(data, "control-plane.db")))
         {
-            throw new StartupException($"--data {data} is no data folder of a control plane: it has no control-plane.db.");
+            throw new StartupException($"--data {data} is not a control plane's data folder: it has no control-plane.db.");
         }
 
         using var folder = DataFolder.Open(data, exclusive: false);
@@ -70,7 +66,7 @@ internal static class BacktestCommand
         }
         catch (OperationCanceledException)
         {
-            throw new StartupException("The backtest was cancelled; nothing of it was kept.");
+            throw new StartupException("The backtest was cancelled; no result was saved.");
         }
 
         if (result is null)

@@ -8,7 +8,6 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
-using ShardConsole.ControlPlane.Platform.QueryLogs;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
@@ -23,20 +22,21 @@ internal static class ImportCommand
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var file = new Argument<string>("file") { Description = "CSV of timestamp,key,op; gzip is recognised. A column client, connection, session or user tells which segments are used together" };
+        var file = FileFlags.Log();
         var data = new Option<string>("--data") { Description = "Data folder of the control plane", DefaultValueFactory = _ => "data" };
-        var shift = new Option<ImportShift>("--shift") { Description = "None keeps the log's times; EndNow makes it end now; Auto shifts it by whole days if it is outside the retained history", DefaultValueFactory = _ => ImportShift.Auto };
+        var shift = new Option<ImportShift>("--shift") { Description = "None keeps the log's times; EndNow makes it end now; Auto shifts it by whole weeks if it is outside the retained history", DefaultValueFactory = _ => ImportShift.Auto };
         var amplify = new Option<int>("--amplify") { Description = "Count each request this many times", DefaultValueFactory = _ => 1 };
         var spread = new Option<double>("--spread") { Description = "Log seconds over which an amplified request is spread" };
         var writeShare = new Option<double>("--write-share") { Description = "Share of the reads to count as writes, 0..1" };
-        var over = new Option<bool>("--over-measured") { Description = "Let the log replace measured history" };
-        var columns = new Option<string>("--columns") { Description = LogColumns.FlagHelp, DefaultValueFactory = _ => "" };
+        var over = new Option<bool>("--over-measured") { Description = "Overwrite measured history" };
+        var (columns, zone, timeFormat) = (FileFlags.LogColumns(), FileFlags.LogZone(), FileFlags.TimeFormat());
         var clock = new Option<double?>("--clock") { Description = "Model seconds per real second that rates are imported at. Default: the data folder's" };
         var segments = new Option<int>("--segments") { Description = "The cluster's segment count, if the data folder does not know it yet", DefaultValueFactory = _ => DefaultSegments };
-        var command = new Command("import", "Imports a historical query log, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, clock, segments };
+        var command = new Command("import", "Imports a historical query log, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments };
         command.SetAction((parsed, cancellation) => RunAsync(
             parsed.GetValue(file)!, parsed.GetValue(data)!, new ImportSettings(
-                parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!),
+                parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!,
+                parsed.GetValue(zone)!, parsed.GetValue(timeFormat)),
             parsed.GetValue(clock), parsed.GetValue(segments), cancellation));
         return command;
     }
@@ -59,7 +59,8 @@ internal static class ImportCommand
             throw new StartupException($"--clock {given} is outside 1..1000.");
         }
 
-        await ReplayCommand.Open(file).DisposeAsync();
+        // Held open, or the writer of a named pipe would see its reader leave.
+        await using var opened = UserFile.Open(file);
         using var folder = DataFolder.Open(data, exclusive: false);
         DataRegistration.Migrate(folder);
         var now = TimeProvider.System.GetUtcNow();
@@ -72,7 +73,7 @@ internal static class ImportCommand
         var task = new ImportTask(
             file, settings, row.Id, folder.FixSegmentCount(segments), factor ?? anchor.Factor, anchor.ToModel(now),
             (OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow));
-        task = task with { Patterns = new AccessSketch(task.Segments, new PatternOptions()), Layout = await store.LayoutAsync(cancellation) };
+        task = task with { IsCommandLine = true, Patterns = new AccessSketch(task.Segments, new PatternOptions()), Layout = await store.LayoutAsync(cancellation) };
         return await ImportAsync(task, new FrameTable(databases), store, new PatternStore(databases), cancellation);
     }
 
@@ -86,7 +87,7 @@ internal static class ImportCommand
         catch (OperationCanceledException)
         {
             await store.UpdateAsync(task.Source, ImportStore.Cancelled, last, CancellationToken.None);
-            throw new StartupException("The import was cancelled; nothing of it was kept.");
+            throw new StartupException("The import was cancelled; nothing was imported.");
         }
 
         await store.UpdateAsync(task.Source, last.Failure is null ? ImportStore.Done : ImportStore.Failed, last, CancellationToken.None);
@@ -95,6 +96,7 @@ internal static class ImportCommand
             await Console.Error.WriteLineAsync(line);
         }
 
+        UserFile.Warn(Console.Error, task.Path, last.Warnings);
         if (last.Failure is not null)
         {
             await Console.Error.WriteLineAsync($"{task.Path}: {last.Failure}");
@@ -104,6 +106,7 @@ internal static class ImportCommand
         await patterns.LeaveAsync(task.Patterns!, task.Now, cancellation);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"{last.Rows} rows imported as {last.From:u} to {last.To:u} of model time, {last.Rejected} rejected. Import {task.Source}."));
+        Console.WriteLine($"Read {last.Summary}");
         return 0;
     }
 

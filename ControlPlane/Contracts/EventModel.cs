@@ -37,6 +37,11 @@ internal sealed record EventOccurrence(DateTimeOffset At, double? Expected, doub
 /// <param name="State">"open", "accepted" or "dismissed".</param>
 internal sealed record EventProposalView(long Id, string Rule, double Minutes, string Scope, double Factor, int Seen, int Due, string State, DateTimeOffset FoundAt, string Zone = "UTC");
 
+/// <summary>The result of importing a file of events.</summary>
+/// <param name="Events">Events that were read, including those that the calendar already had.</param>
+/// <param name="Warnings">What was assumed or skipped.</param>
+internal sealed record EventImportView(string Detail, int Events, IReadOnlyList<string> Warnings);
+
 /// <summary>The calendar of events.</summary>
 internal interface IEventDesk
 {
@@ -46,6 +51,9 @@ internal interface IEventDesk
 
     /// <summary>Adds an event. Id of the outcome is the event's.</summary>
     Task<Outcome> AddAsync(EventInput input, string by, CancellationToken cancellation);
+
+    /// <summary>Adds the events of a file, all or none. Those that the calendar already has are skipped. An error names the line.</summary>
+    Task<Outcome> AddAllAsync(IReadOnlyList<(long Line, EventInput Input)> events, string by, CancellationToken cancellation);
 
     /// <summary>Replaces what an event is; what was learnt of its factor begins anew where it comes at another time or concerns other segments.</summary>
     Task<Outcome> ChangeAsync(long id, EventInput input, string by, CancellationToken cancellation);

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
@@ -8,7 +10,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 [JsonConverter(typeof(JsonStringEnumConverter<ImportShift>))]
 internal enum ImportShift
 {
-    /// <summary>As they are where the history keeps them; else by whole days, so that the log ends within the last day: the time of day stays.</summary>
+    /// <summary>As they are where the history keeps them; else by whole weeks, so that the log ends within the last week: weekday and time of day stay.</summary>
     Auto,
 
     /// <summary>As they are.</summary>
@@ -24,12 +26,21 @@ internal enum ImportShift
 /// <param name="WriteShare">Ratio of its reads that count as writes, 0..1: the same ones that a replay would send as writes.</param>
 /// <param name="SpreadSeconds">Log seconds after a request over which what it counts for is spread evenly, 0..86400: as a replay with the same figure would send it.</param>
 /// <param name="OverMeasured">The log stands also for times of which the cluster measured its own load: a new cluster's idle hours do not hide the past that it is given.</param>
-/// <param name="Columns">What the log's columns hold, as <see cref="LogColumns"/> writes it; empty: what its first line says, or timestamp,key,op.</param>
+/// <param name="Columns">See <see cref="ReadOptions.Columns"/>.</param>
+/// <param name="Zone">IANA zone of timestamps that have no offset.</param>
 internal sealed record ImportSettings(
-    ImportShift Shift = ImportShift.Auto, int Amplify = 1, double WriteShare = 0, double SpreadSeconds = 0, bool OverMeasured = false, string Columns = "")
+    ImportShift Shift = ImportShift.Auto, int Amplify = 1, double WriteShare = 0, double SpreadSeconds = 0, bool OverMeasured = false, string Columns = "",
+    string Zone = "UTC", TimeFormat TimeFormat = TimeFormat.Auto)
 {
-    /// <summary>The mapping that was given; null: none.</summary>
-    public LogColumns? Mapping() => Columns.Length == 0 ? null : LogColumns.Read(Columns, out _);
+    /// <summary>How the log is read.</summary>
+    /// <exception cref="TimeZoneNotFoundException">The host has lost the zone's data since the import was queued.</exception>
+    public ReadOptions Reading(bool isCommandLine) => new()
+    {
+        Columns = Columns,
+        Zone = TimeZones.TryFind(Zone, out var zone) ? zone : throw new TimeZoneNotFoundException(TimeZones.Missing(Zone)),
+        TimeFormat = TimeFormat,
+        IsCommandLine = isCommandLine,
+    };
 
     /// <summary>Mark of the frames of the import with this id.</summary>
     public long SourceOf(long id) => OverMeasured ? -id : id;
@@ -37,7 +48,7 @@ internal sealed record ImportSettings(
     /// <summary>What a person reads of them in the audit: where the times go, and whatever else is not as usual.</summary>
     public string InWords()
     {
-        List<string> words = [Shift switch { ImportShift.None => "times kept", ImportShift.EndNow => "moved to end now", _ => "times kept, or moved by whole days" }];
+        List<string> words = [Shift switch { ImportShift.None => "no time shift", ImportShift.EndNow => "shifted to end now", _ => "shifted by whole weeks if needed" }];
         if (Amplify > 1)
         {
             words.Add(string.Create(CultureInfo.InvariantCulture, $"each request counts {Amplify} times"));
@@ -55,12 +66,22 @@ internal sealed record ImportSettings(
 
         if (OverMeasured)
         {
-            words.Add("stands over what was measured");
+            words.Add("overwrites measured history");
         }
 
         if (Columns.Length > 0)
         {
             words.Add($"columns {Columns}");
+        }
+
+        if (Zone != "UTC")
+        {
+            words.Add($"zone {Zone}");
+        }
+
+        if (TimeFormat != TimeFormat.Auto)
+        {
+            words.Add($"time format {TimeFormat}");
         }
 
         return string.Join(", ", words);
@@ -84,9 +105,14 @@ internal sealed record ImportSettings(
             yield return $"--write-share {WriteShare} is outside 0..1.";
         }
 
-        if (Columns.Length > 0 && LogColumns.Read(Columns, out var problem) is null)
+        if (LogColumns.Problem(Columns) is { } problem)
         {
             yield return $"--columns {problem}";
+        }
+
+        if (!TimeZones.TryFind(Zone, out _))
+        {
+            yield return $"--zone {Zone} {TimeZones.NotFound}";
         }
     }
 }

@@ -18,16 +18,16 @@ public sealed class ImportTests : ConsoleContext
         Render<MudPopoverProvider>();
         var page = RenderAs<ImportPage>("operator");
 
-        await page.FindComponent<Pick>().InvokeAsync(() => page.FindComponent<Pick>().Instance.OnPick.InvokeAsync("moved to end now"));
+        await page.FindComponent<Pick>().InvokeAsync(() => page.FindComponent<Pick>().Instance.OnPick.InvokeAsync("End now"));
         await page.Find("input[type=checkbox]").ChangeAsync(new() { Value = true });
         await ChooseAsync(page, "timestamp,key,op\n2026-03-01T08:00:00Z,a,GET\n2026-03-01T09:00:00Z,b,SET\n");
         Assert.Contains("first 2 requests", TextOf(page), StringComparison.Ordinal);
-        Assert.Contains("2 keys, 50 % writes", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("2 keys, 1 read, 1 write", TextOf(page), StringComparison.Ordinal);
         Assert.Empty(Desks.Asked);
         await page.FindAll("button").Single(b => b.TextContent == "Import week.csv").ClickAsync(new());
 
         page.WaitForAssertion(() => Assert.Equal(["upload week.csv 71 EndNow over measured by ops-1"], Desks.Asked));
-        Assert.Contains("put at this moment", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("shifted to end now", TextOf(page), StringComparison.Ordinal);
         page.WaitForAssertion(() => Assert.Empty(page.FindAll(".mud-chip")));
     }
 
@@ -39,9 +39,9 @@ public sealed class ImportTests : ConsoleContext
 
         await ChooseAsync(page, "dear diary\n");
 
-        Assert.Contains("this is no CSV of requests", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("No request could be read", TextOf(page), StringComparison.Ordinal);
         Assert.DoesNotContain(page.FindAll("button"), b => b.TextContent.StartsWith("Import ", StringComparison.Ordinal));
-        await page.FindAll("button").Single(b => b.TextContent == "Not this one").ClickAsync(new());
+        await page.FindAll("button").Single(b => b.TextContent == "Discard").ClickAsync(new());
         Assert.DoesNotContain("week.csv", TextOf(page), StringComparison.Ordinal);
         Assert.Empty(Desks.Asked);
     }
@@ -54,13 +54,13 @@ public sealed class ImportTests : ConsoleContext
 
         await ChooseAsync(page, "shop;when;thing;verb\nberlin;2026-03-01T08:00:00Z;a;GET\nberlin;2026-03-01T09:00:00Z;b;SET\n");
         string[] Roles() => [.. page.FindAll(".mapping select").Select(s => s.GetAttribute("value")!)];
-        Assert.Equal(["not needed", "time", "key", "operation"], Roles());
+        Assert.Equal(["ignore", "time", "key", "operation"], Roles());
         await page.FindAll(".mapping select")[0].ChangeAsync(new() { Value = "key" });
-        Assert.Equal(["key", "time", "not needed", "operation"], Roles());
-        Assert.Contains("1 key, 50 % writes", TextOf(page), StringComparison.Ordinal);
+        Assert.Equal(["key", "time", "ignore", "operation"], Roles());
+        Assert.Contains("1 key, 1 read, 1 write", TextOf(page), StringComparison.Ordinal);
         await page.FindAll(".mapping select")[2].ChangeAsync(new() { Value = "key" });
         Assert.Contains("first 2 requests", TextOf(page), StringComparison.Ordinal);
-        Assert.Contains("2 keys, 50 % writes", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("2 keys, 1 read, 1 write", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("&columns=-%3Btimestamp%3Bkey%3Bop", page.FindComponent<PageHead>().Instance.Calls![0].Call.Path, StringComparison.Ordinal);
 
         await page.FindAll("button").Single(b => b.TextContent == "Import week.csv").ClickAsync(new());
@@ -74,11 +74,11 @@ public sealed class ImportTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<ImportPage>("operator");
 
-        var opening = page.FindAll("td.acts button").Single(b => b.TextContent == "Take back").ClickAsync(new());
+        var opening = page.FindAll("td.acts button").Single(b => b.TextContent == "Delete").ClickAsync(new());
         dialogs.WaitForElement(".mud-dialog");
-        Assert.Contains("The history of week.csv.gz is removed", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("The history of week.csv.gz is deleted", TextOf(dialogs), StringComparison.Ordinal);
         Assert.Empty(Desks.Asked);
-        await dialogs.FindAll(".mud-dialog-actions button").Single(b => b.TextContent.Trim() == "Take back").ClickAsync(new());
+        await dialogs.FindAll(".mud-dialog-actions button").Single(b => b.TextContent.Trim() == "Delete import").ClickAsync(new());
         await opening;
 
         Assert.Equal(["take import 4 back by ops-1"], Desks.Asked);
@@ -90,13 +90,47 @@ public sealed class ImportTests : ConsoleContext
         Desks.Imports.Add(new ImportRow(1, "Generated history (demo)", "done", 0, 0, 0, 0, [], Cluster.Now.AddDays(-14), Cluster.Now, null, Cluster.Now));
         var page = RenderAs<ImportPage>("operator");
 
-        Assert.Contains("generated, read from no file", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("generated data", TextOf(page), StringComparison.Ordinal);
         Assert.DoesNotContain("0 B", TextOf(page).Replace('\u00A0', ' '), StringComparison.Ordinal);
-        Assert.Contains("forecasts learn from it as from a log", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Forecasts use generated data", TextOf(page), StringComparison.Ordinal);
 
         Desks.Imports.Add(Done);
         page = RenderAs<ImportPage>("operator");
         Assert.Contains("3 requests imported from 1 log.", TextOf(page).Replace('\u00A0', ' '), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_ambiguous_date_is_settled_by_the_time_format()
+    {
+        Render<MudPopoverProvider>();
+        var page = RenderAs<ImportPage>("operator");
+
+        await ChooseAsync(page, "timestamp,key,op\n01/02/2026 08:00,a,GET\n");
+        Assert.Contains("day first or month first", TextOf(page), StringComparison.Ordinal);
+        await page.Find(".sample .field select").ChangeAsync(new() { Value = "DayFirst" });
+        await page.Find(".sample .field input").ChangeAsync(new() { Value = "Europe/Berlin" });
+
+        Assert.Contains("2026-02-01 07:00:00Z", TextOf(page), StringComparison.Ordinal);
+        Assert.EndsWith("&zone=Europe%2FBerlin&timeFormat=dayFirst", page.FindComponent<PageHead>().Instance.Calls![0].Call.Path, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Events_of_a_file_are_shown_and_then_imported()
+    {
+        var dialogs = Render<MudDialogProvider>();
+        var service = Microsoft.Extensions.DependencyInjection.ServiceProviderServiceExtensions.GetRequiredService<IDialogService>(Services);
+        var open = dialogs.InvokeAsync(() => EventImportDialog.OpenAsync(service, "UTC", Cluster.Now, "ann"));
+        dialogs.WaitForElement("input[type=file]");
+        var input = dialogs.FindComponent<InputFile>();
+        var file = new TextFile("sales.csv", "name,scope,rule,minutes,factor\nSale,all,daily 09:00,60,3\n"u8.ToArray());
+
+        await input.InvokeAsync(() => input.Instance.OnChange.InvokeAsync(new InputFileChangeEventArgs([file])));
+        Assert.Contains("daily 09:00", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Empty(Events.Asked);
+        await dialogs.Find(".mud-dialog-actions .filled").ClickAsync(new());
+        await open;
+
+        Assert.Equal(["import Sale daily 09:00 UTC 3 by ann"], Events.Asked);
     }
 
     [Fact]

@@ -3,14 +3,16 @@ using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Tables;
+using ShardConsole.ControlPlane.Prediction.Calendar;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
 /// <summary>The calendar of events and the proposals for it.</summary>
 internal static class EventEndpoints
 {
-    private const string Words = "rule: \"once 2026-03-01 18:00\", \"daily 09:00\", \"weekly friday 18:00\", \"monthly 1 00:00\" or \"monthly last 20:00\", in the zone's local time (UTC where left out). "
-        + "scope: \"all\" (where left out), \"segments 3,7-9\" or \"keys {sale}*\". factor: what the load is multiplied by, 0.01 to 100; left out, it is learnt from the occurrences.";
+    private const string Words = "rule: \"once 2026-03-01 18:00\", \"daily 09:00\", \"weekly friday 18:00\", \"monthly 1 00:00\" or \"monthly last 20:00\", in the zone's local time (default UTC). "
+        + "scope: \"all\" (default), \"segments 3,7-9\" or \"keys {sale}*\". factor: load multiplier, 0.01 to 100; if omitted, it is learnt from past occurrences.";
 
     /// <summary>Maps events and their proposals.</summary>
     public static void Map(RouteGroupBuilder api)
@@ -18,23 +20,27 @@ internal static class EventEndpoints
         var events = api.MapGroup("/events").WithTags("events");
         events.MapGet("", async (int? limit, string? cursor, HttpContext http, IEventDesk desk, IClusterQueries queries, CancellationToken cancellation) =>
                 Paging.Rows("events", await desk.ListAsync(queries.Summary().Now, cancellation), e => -e.Id, _ => "", limit, cursor, http))
-            .WithName("ListEvents").WithSummary("The calendar: all events with their next occurrences and the factor in force").WithDescription(Paging.ArrayWords)
+            .WithName("ListEvents").WithSummary("Lists events with their next occurrences and current factor").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<EventView>>().ProducesValidationProblem();
-        events.MapGet("/{id:long}", GetAsync).WithName("GetEvent").WithSummary("One event").Produces<EventView>().ProducesProblem(404);
+        events.MapGet("/{id:long}", GetAsync).WithName("GetEvent").WithSummary("Gets an event").Produces<EventView>().ProducesProblem(404);
         events.MapPost("", AddAsync).RequireAuthorization(Roles.Operator).WithName("AddEvent").WithSummary("Adds an event to the calendar").WithDescription(Words)
             .Produces<Outcome>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
-        events.MapPut("/{id:long}", ChangeAsync).RequireAuthorization(Roles.Operator).WithName("ChangeEvent").WithSummary("Replaces what an event is").WithDescription(Words)
+        events.MapPost("/import", ImportAsync).RequireAuthorization(Roles.Operator).WithName("ImportEvents").WithSummary("Imports the events of a file, all or none")
+            .WithDescription("iCalendar, or CSV with name,scope,rule,minutes,factor,zone, as a multipart file or as the whole body. zone and factor apply to events that name none. "
+                + $"Events that the calendar already has are skipped. Recurrences that no rule expresses are added as single events for {EventImport.ExpandedDays} days.")
+            .Produces<EventImportView>().ProducesValidationProblem().ProducesProblem(409);
+        events.MapPut("/{id:long}", ChangeAsync).RequireAuthorization(Roles.Operator).WithName("ChangeEvent").WithSummary("Replaces an event").WithDescription(Words)
             .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404);
         events.MapDelete("/{id:long}", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.RemoveAsync(id, Caller.Of(http), cancellation)))
-            .RequireAuthorization(Roles.Operator).WithName("RemoveEvent").WithSummary("Removes an event").Produces<Outcome>().ProducesProblem(404);
+            .RequireAuthorization(Roles.Operator).WithName("RemoveEvent").WithSummary("Deletes an event").Produces<Outcome>().ProducesProblem(404);
         events.MapGet("/proposals", async (int? limit, string? cursor, HttpContext http, IEventDesk desk, CancellationToken cancellation) =>
                 Paging.Rows("proposals", await desk.ProposalsAsync(cancellation), p => p.Id, _ => "", limit, cursor, http))
-            .WithName("ListEventProposals").WithSummary("Recurring spikes that were found, the newest first").WithDescription(Paging.ArrayWords)
+            .WithName("ListEventProposals").WithSummary("Lists detected recurring spikes, newest first").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<EventProposalView>>().ProducesValidationProblem();
         events.MapPost("/proposals/{id:long}/accept", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.AcceptAsync(id, Caller.Of(http), cancellation)))
-            .RequireAuthorization(Roles.Operator).WithName("AcceptEventProposal").WithSummary("Takes a proposal into the calendar").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
+            .RequireAuthorization(Roles.Operator).WithName("AcceptEventProposal").WithSummary("Adds a proposed event to the calendar").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
         events.MapPost("/proposals/{id:long}/dismiss", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.DismissAsync(id, Caller.Of(http), cancellation)))
-            .RequireAuthorization(Roles.Operator).WithName("DismissEventProposal").WithSummary("Dismisses a proposal; it is not made again").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
+            .RequireAuthorization(Roles.Operator).WithName("DismissEventProposal").WithSummary("Dismisses a proposed event permanently").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
     private static IResult Answer(Outcome outcome) => outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
@@ -55,6 +61,31 @@ internal static class EventEndpoints
         return outcome.Done ? Results.Created($"/api/v1/events/{outcome.Id}", outcome) : Refusals.Of(outcome);
     }
 
+    private static async Task<IResult> ImportAsync(string? zone, double? factor, HttpContext http, IEventDesk desk, IClusterQueries queries, CancellationToken cancellation)
+    {
+        if (EventImport.Problem(zone ??= "UTC", factor) is var (field, error))
+        {
+            return Refusals.Invalid(field, error);
+        }
+
+        return await FileBody.ReadAsync(http, TakeAsync, cancellation);
+
+        async Task<IResult> TakeAsync(FileBody file)
+        {
+            try
+            {
+                var found = EventImport.Read(await EventImport.ReceiveAsync(file.Content, cancellation), zone, factor, queries.Summary().Now, cancellation);
+                var outcome = await desk.AddAllAsync(found.Events, Caller.Of(http), cancellation);
+                return outcome.Done ? Results.Ok(new EventImportView(outcome.Detail, found.Events.Count, found.Warnings))
+                    : outcome.Code == "invalid" ? Refusals.Invalid("file", outcome.Detail) : Refusals.Of(outcome);
+            }
+            catch (InputException e)
+            {
+                return Refusals.Invalid("file", e.Message);
+            }
+        }
+    }
+
     private static async Task<IResult> ChangeAsync(long id, EventBody body, HttpContext http, IEventDesk desk, CancellationToken cancellation)
     {
         var (input, refusal) = Read(body);
@@ -68,7 +99,7 @@ internal static class EventEndpoints
         var rule = check.Text("rule", body.Rule, 1, 100);
         if (body.Minutes is null)
         {
-            check.Add("minutes", "It is needed.");
+            check.Add("minutes", "It is required.");
         }
 
         if (check.Refusal is { } refusal)

@@ -4,7 +4,9 @@ using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -17,17 +19,17 @@ internal static class QueryLogEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var logs = api.MapGroup("/query-logs").WithTags("query-logs");
-        logs.MapGet("", List).WithName("ListQueryLogs").WithSummary("Imports with their progress and first rejected lines; the newest first")
+        logs.MapGet("", List).WithName("ListQueryLogs").WithSummary("Lists imports with their progress, summary and rejected lines, newest first")
             .WithDescription(Paging.Words).Produces<Page<ImportRow>>().ProducesValidationProblem();
-        logs.MapGet("/{id:long}", Get).WithName("GetQueryLog").WithSummary("One import").Produces<ImportRow>().ProducesProblem(404);
-        logs.MapPost("", UploadAsync).RequireAuthorization(Roles.Operator).WithName("ImportQueryLog").WithSummary("Takes a query log and queues its import")
-            .WithDescription("CSV with timestamp,key,op (ISO 8601 or Unix time), plain or gzip: as a file of a multipart form, or as the whole body with ?fileName=. "
-                + "A column client, connection, session or user tells which segments are used together. "
-                + "shift: auto (by whole days, so that the log ends within the last day), none or endNow. amplify, writeShare, spread (seconds): as a replay with the same figures would send it. "
-                + "columns: what its columns hold, as the heading that it lacks, with what separates them in the log: timestamp,-,key,op or timestamp;key. Without op every request counts as a read. "
-                + "overMeasured: the log stands also for times of which the cluster measured its own load.")
+        logs.MapGet("/{id:long}", Get).WithName("GetQueryLog").WithSummary("Gets an import").Produces<ImportRow>().ProducesProblem(404);
+        logs.MapPost("", UploadAsync).RequireAuthorization(Roles.Operator).WithName("ImportQueryLog").WithSummary("Uploads a query log and queues its import")
+            .WithDescription("CSV with timestamp,key,op, JSON Lines, MONITOR output, a Twitter cache trace or a web server's access log; plain, gzip or zstd. "
+                + "Send it as a multipart file, or as the whole body with ?fileName=. "
+                + "shift: auto (by whole weeks, if the log is outside the retained history), none or endNow. amplify, writeShare, spread (seconds): as for a replay. "
+                + "columns: in order, such as timestamp,-,key,op, or by name, such as timestamp=when,key=url. zone: IANA zone of timestamps without an offset (default UTC). "
+                + "timeFormat: auto, dayFirst, monthFirst, unix or spreadsheet. overMeasured: overwrite measured history.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(413);
-        logs.MapDelete("/{id:long}", CancelAsync).RequireAuthorization(Roles.Operator).WithName("CancelQueryLog").WithSummary("Cancels an import that waits or runs; takes one that is done out of the history again")
+        logs.MapDelete("/{id:long}", CancelAsync).RequireAuthorization(Roles.Operator).WithName("CancelQueryLog").WithSummary("Cancels an import, or deletes a completed import's history")
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
@@ -42,11 +44,18 @@ internal static class QueryLogEndpoints
         desk.List().FirstOrDefault(i => i.Id == id) is { } row ? Results.Ok(row) : Refusals.NotFound(string.Create(CultureInfo.InvariantCulture, $"There is no import {id}."));
 
     private static async Task<IResult> UploadAsync(
-        string? fileName, string? shift, int? amplify, double? writeShare, double? spread, bool? overMeasured, string? columns, HttpContext http, IImportDesk desk, CancellationToken cancellation)
+        string? fileName, string? shift, int? amplify, double? writeShare, double? spread, bool? overMeasured, string? columns, string? zone, string? timeFormat,
+        HttpContext http, IImportDesk desk, CancellationToken cancellation)
     {
         var check = new RequestCheck();
-        var settings = new ImportSettings(check.Word("shift", shift, ImportShift.Auto), check.Number("amplify", amplify, 1, 1, 100_000), writeShare ?? 0, spread ?? 0, overMeasured ?? false, columns ?? "");
-        if (settings.Columns.Length > 0 && LogColumns.Read(settings.Columns, out var problem) is null)
+        var settings = new ImportSettings(check.Word("shift", shift, ImportShift.Auto), check.Number("amplify", amplify, 1, 1, 100_000), writeShare ?? 0, spread ?? 0, overMeasured ?? false, columns ?? "",
+            zone ?? "UTC", check.Word("timeFormat", timeFormat, TimeFormat.Auto));
+        if (!TimeZones.TryFind(settings.Zone, out _))
+        {
+            check.Add("zone", $"\"{settings.Zone}\" {TimeZones.NotFound}");
+        }
+
+        if (LogColumns.Problem(settings.Columns) is { } problem)
         {
             check.Add("columns", problem);
         }

@@ -25,7 +25,7 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
 
         if (await store.CountWaitingAsync(cancellation) >= options.MaxWaiting)
         {
-            return new Outcome("conflict", $"{options.MaxWaiting} imports wait already; cancel some, or wait.");
+            return new Outcome("conflict", $"The import queue is full ({options.MaxWaiting}). Cancel an import, or retry later.");
         }
 
         fileName = Path.GetFileName(fileName.Replace('\\', '/'));
@@ -66,10 +66,10 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
         if (await store.CancelWaitingAsync(id, cancellation) || queue.Cancel(id))
         {
             await audit.AddAsync(by, "query-log-cancelled", Subject(id), "", CancellationToken.None);
-            return new Outcome(null, $"Import {id} is cancelled.", id.ToString(CultureInfo.InvariantCulture));
+            return new Outcome(null, $"Import {id} was cancelled.", id.ToString(CultureInfo.InvariantCulture));
         }
 
-        return await RefusedAsync(id, "one that waits or runs can be cancelled", cancellation);
+        return await RefusedAsync(id, "only a waiting or running import can be cancelled", cancellation);
     }
 
     /// <inheritdoc/>
@@ -77,11 +77,11 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
     {
         if (!await queue.TakeBackAsync(id, cancellation))
         {
-            return await RefusedAsync(id, "one that is done can be taken back", cancellation);
+            return await RefusedAsync(id, "only a completed import can be deleted", cancellation);
         }
 
-        await audit.AddAsync(by, "query-log-taken-back", Subject(id), "its frames are out of the history", CancellationToken.None);
-        return new Outcome(null, $"Import {id} is taken back: its history is gone, what was measured stands.", id.ToString(CultureInfo.InvariantCulture));
+        await audit.AddAsync(by, "query-log-taken-back", Subject(id), "its history was deleted", CancellationToken.None);
+        return new Outcome(null, $"The history of import {id} was deleted. Measured history is unchanged.", id.ToString(CultureInfo.InvariantCulture));
     }
 
     private async Task<Outcome> RefusedAsync(long id, string what, CancellationToken cancellation) => await store.FindAsync(id, cancellation) is { State: var state }

@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Load.Import;
 internal static class ImportFrames
 {
     /// <summary>By how much the log's times are shifted, in whole buckets.</summary>
-    public static TimeSpan Shift(CountedLog log, ImportShift shift, DateTimeOffset now, TimeSpan kept)
+    public static TimeSpan Shift(CountedLog log, ImportShift shift, DateTimeOffset now, TimeSpan kept, TimeZoneInfo zone)
     {
         var step = TimeSpan.FromSeconds(log.Tier.Seconds());
         var toNow = TimeSpan.FromTicks((now - log.Last).Ticks / step.Ticks * step.Ticks);
@@ -19,7 +19,7 @@ internal static class ImportFrames
             ImportShift.None => TimeSpan.Zero,
             ImportShift.EndNow => toNow,
             _ when log.Last <= now && log.First > now - kept => TimeSpan.Zero,
-            _ => TimeSpan.FromDays(Math.Floor((now - log.Last).TotalDays)),
+            _ => WholeWeeks(log.Last, now, zone),
         };
     }
 
@@ -67,6 +67,20 @@ internal static class ImportFrames
     /// <summary>About how many lists <see cref="Of"/> gives: to tell how far writing them is.</summary>
     public static double Count(CountedLog log) =>
         HistoryTiers.All.Where(t => t >= log.Tier).Sum(t => ((t.StartOf(log.Buckets.Keys.Last()) - t.StartOf(log.Buckets.Keys.First())) / t.Seconds()) + 1);
+
+    // Weeks of the zone's clock, so that a winter's 09:00 is 09:00 in summer too.
+    private static TimeSpan WholeWeeks(DateTimeOffset last, DateTimeOffset now, TimeZoneInfo zone)
+    {
+        for (var weeks = Math.Floor((now - last).TotalDays / 7) + 1; ; weeks--)
+        {
+            var shift = TimeSpan.FromDays(7 * weeks);
+            shift += zone.GetUtcOffset(last) - zone.GetUtcOffset(last + shift);
+            if (last + shift <= now)
+            {
+                return shift;
+            }
+        }
+    }
 
     /// <summary>Seconds of a bucket between first and last request; at least one, so that a single request is no infinite rate.</summary>
     private static double Lasted(CountedLog log, long start, int step)

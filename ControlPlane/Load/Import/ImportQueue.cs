@@ -165,6 +165,6 @@ internal sealed partial class ImportQueue(
     [LoggerMessage(Level = LogLevel.Information, Message = "Import of {File}: {Rows} rows, {Rejected} rejected: {Outcome}")]
     private static partial void Ended(ILogger logger, string file, long rows, long rejected, string outcome);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "What is to be imported could not be read or noted ({Reason}); it is tried again in {Seconds} s")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The import queue cannot access the database ({Reason}); retrying in {Seconds} s")]
     private static partial void NotKept(ILogger logger, string reason, double seconds);
 }

@@ -1,11 +1,11 @@
 using System.Globalization;
-using System.Text;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Load.Import;
@@ -18,6 +18,12 @@ internal sealed record ImportProgress(
 {
     /// <summary>Share of its history that is written, 0..1: begins when the whole file is read.</summary>
     public double Written { get; init; }
+
+    /// <summary>What was understood of the file; null before a request was read.</summary>
+    public string? Summary { get; init; }
+
+    /// <summary>What was assumed about the file.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
 }
 
 /// <summary>What an import is made with.</summary>
@@ -37,6 +43,9 @@ internal sealed record ImportTask(
 
     /// <summary>Where the accesses are gathered, for their patterns; null: nowhere.</summary>
     public AccessSketch? Patterns { get; init; }
+
+    /// <inheritdoc cref="ReadOptions.IsCommandLine"/>
+    public bool IsCommandLine { get; init; }
 }
 
 /// <summary>Reads one log into the history.</summary>
@@ -65,7 +74,8 @@ internal static class ImportRunner
     {
         // What an earlier try of the same import may have left.
         await table.RemoveAsync(task.Frames, cancellation);
-        using var reader = new LogReader(new FileStream(task.Path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16), task.Settings.Mapping());
+        var reading = task.Settings.Reading(task.IsCommandLine);
+        using var reader = new LogReader(new FileStream(task.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16), reading, cancellation);
         var counts = new ImportCounts(task.Segments, options);
         var reported = time.GetTimestamp();
         foreach (var request in reader.Read())
@@ -86,7 +96,7 @@ internal static class ImportRunner
         }
 
         var read = WithLeftOut(At(reader), log, options);
-        var shift = ImportFrames.Shift(log, task.Settings.Shift, task.Now, options.Retention(HistoryTier.FiveMinutes));
+        var shift = ImportFrames.Shift(log, task.Settings.Shift, task.Now, options.Retention(HistoryTier.FiveMinutes), reading.Zone);
         try
         {
             var lists = ImportFrames.Count(log);
@@ -109,6 +119,15 @@ internal static class ImportRunner
             throw;
         }
 
+        if (log.Last + shift > task.Now || log.Last + shift < task.Now - options.Retention(HistoryTier.FiveMinutes))
+        {
+            var advice = $"forecasts will not use it; set {reading.Option("--shift")} to Auto";
+            var problem = log.First + shift > task.Now ? $"the log lies in the future, so {advice}."
+                : log.Last + shift > task.Now ? $"the log ends in the future; check {reading.Option("--zone")}."
+                : $"the log is older than the retained history, so {advice}.";
+            read = read with { Warnings = [.. read.Warnings, problem] };
+        }
+
         return read with { From = log.First + shift, To = log.Last + shift, Written = 1 };
     }
 
@@ -118,12 +137,12 @@ internal static class ImportRunner
         var reasons = new List<string>();
         if (log.Apart > 0)
         {
-            reasons.Add(string.Create(CultureInfo.InvariantCulture, $"{Rows(log.Apart)} left out: more than {LogDays.ApartDays} days apart from the rest of the log, so that the timestamp seems wrong"));
+            reasons.Add(string.Create(CultureInfo.InvariantCulture, $"{Rows(log.Apart)} skipped: more than {LogDays.ApartDays} days from the rest of the log, probably a wrong timestamp"));
         }
 
         if (log.TooOld > 0)
         {
-            reasons.Add(string.Create(CultureInfo.InvariantCulture, $"{Rows(log.TooOld)} left out: more than {options.FiveMinutesDays} days older than the log's end, which is as long as history is kept"));
+            reasons.Add(string.Create(CultureInfo.InvariantCulture, $"{Rows(log.TooOld)} skipped: more than {options.FiveMinutesDays} days before the log's end, the retention of history"));
         }
 
         var leftOut = log.Apart + log.TooOld;
@@ -134,10 +153,10 @@ internal static class ImportRunner
 
     private static void Count(ImportCounts counts, LoggedRequest request, long row, ImportTask task)
     {
-        var segment = (task.Layout ?? SlotLayout.Even(task.Segments)).SegmentOf(Slot.Of(Encoding.UTF8.GetBytes(request.Key))).Value;
+        var segment = (task.Layout ?? SlotLayout.Even(task.Segments)).SegmentOf(Slot.Of(RawText.Encode(request.Key))).Value;
         if (task.Patterns is { } patterns)
         {
-            PatternKeeper.Take(patterns, request.At, segment, request.Key, request.Client);
+            PatternKeeper.Take(patterns, request.At, segment, RawText.Escape(request.Key), request.Client);
         }
 
         var (amplify, spread) = (task.Settings.Amplify, task.Settings.SpreadSeconds);
@@ -177,5 +196,9 @@ internal static class ImportRunner
     }
 
     private static ImportProgress At(LogReader reader) =>
-        new(reader.BytesRead, reader.BytesTotal, reader.Rows, reader.Rejected, [.. reader.FirstRejected], null, null, reader.Failure);
+        new(reader.BytesRead, reader.BytesTotal, reader.Rows, reader.Rejected, [.. reader.FirstRejected], null, null, reader.Failure)
+        {
+            Summary = reader.Summary,
+            Warnings = reader.Warnings,
+        };
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -124,11 +125,26 @@ internal sealed class ImportStore(IDbContextFactory<ControlPlaneDb> databases)
         row.From = progress.From;
         row.To = progress.To;
         row.Error = progress.Failure;
+
+        // The report shares the settings' JSON, whose readers ignore unknown fields.
+        var json = JsonNode.Parse(row.Settings)!;
+        (json[nameof(Report.Summary)], json[nameof(Report.Warnings)]) = (progress.Summary, JsonSerializer.SerializeToNode(progress.Warnings));
+        row.Settings = json.ToJsonString();
         await db.SaveChangesAsync(cancellation);
     }
 
     /// <summary>An import as it is shown.</summary>
-    public static ImportRow ToRow(ImportLogRow row) => new(
-        row.Id, row.FileName, row.State, row.BytesRead, row.BytesTotal, row.Rows, row.Rejected,
-        row.FirstRejected.Length == 0 ? [] : row.FirstRejected.Split('\n'), row.From, row.To, row.Error, row.CreatedAt);
+    public static ImportRow ToRow(ImportLogRow row)
+    {
+        var report = JsonSerializer.Deserialize<Report>(row.Settings);
+        return new(
+            row.Id, row.FileName, row.State, row.BytesRead, row.BytesTotal, row.Rows, row.Rejected,
+            row.FirstRejected.Length == 0 ? [] : row.FirstRejected.Split('\n'), row.From, row.To, row.Error, row.CreatedAt)
+        {
+            Summary = report?.Summary,
+            Warnings = report?.Warnings is [_, ..] warnings ? warnings : [],
+        };
+    }
+
+    private sealed record Report(string? Summary, string[]? Warnings);
 }

@@ -1,41 +1,65 @@
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Load.Import;
 
-/// <summary>What the beginning of a query log holds: enough to see that it is the right file before all of it is sent.</summary>
-/// <param name="Rows">Requests that were understood.</param>
-/// <param name="FirstRejected">Lines that were not, each with its reason; the first of them.</param>
-/// <param name="From">Earliest time; null without a row.</param>
-/// <param name="WriteShare">0..1.</param>
-/// <param name="Failure">Why the file cannot be imported; null where it can, as far as was looked.</param>
-internal sealed record LogSample(long Rows, long Rejected, IReadOnlyList<string> FirstRejected, DateTimeOffset? From, DateTimeOffset? To, int Keys, double WriteShare, string? Failure)
+/// <summary>What the start of a query log holds, so that a wrong file is noticed before it is uploaded.</summary>
+/// <param name="Summary">See <see cref="LogReader.Summary"/>.</param>
+/// <param name="Failure">Why the file cannot be imported; null if its start can.</param>
+internal sealed record LogSample(
+    long Rows, long Rejected, IReadOnlyList<string> FirstRejected, string? Summary, IReadOnlyList<string> Warnings, string? Failure)
 {
-    /// <summary>Its first lines, for a mapping by hand.</summary>
-    public LogPreview Preview { get; init; } = LogPreview.Of([]);
-
     /// <summary>How much of a file is looked at.</summary>
     public const int Bytes = 256 * 1024;
 
-    /// <summary>Looks at the first bytes of a file, plain or gzip.</summary>
-    /// <param name="head">The bytes.</param>
-    /// <param name="isWhole">There is nothing behind them.</param>
-    /// <param name="columns">What the columns hold, where somebody said it.</param>
-    public static LogSample Of(byte[] head, bool isWhole, LogColumns? columns = null)
-    {
-        // The last line may be cut in the middle: it would be a wrong one.
-        var end = isWhole ? head.Length : Array.LastIndexOf(head, (byte)'\n') + 1;
-        var isGzip = head is [0x1F, 0x8B, ..];
-        var length = isGzip || end == 0 ? head.Length : end;
-        using var reader = new LogReader(new MemoryStream(head, 0, length), columns);
-        var requests = reader.Read().ToList();
+    private const int UnpackedBytes = 1 << 20;
 
-        // Cut off is what every gzip file is here that goes on.
-        var failure = isGzip && !isWhole ? null : reader.Failure;
-        return new LogSample(
-            reader.Rows, reader.Rejected, [.. reader.FirstRejected], requests.Count > 0 ? requests.Min(r => r.At) : null, requests.Count > 0 ? requests.Max(r => r.At) : null,
-            requests.Select(r => r.Key).Distinct(StringComparer.Ordinal).Count(), requests.Count > 0 ? requests.Average(r => r.IsWrite ? 1.0 : 0) : 0, failure)
+    /// <summary>Its first lines, if it is delimited text.</summary>
+    public LogPreview Preview { get; init; } = LogPreview.None;
+
+    public bool IsTable => Preview.Lines.Count > 0;
+
+    /// <param name="head">The file's first bytes.</param>
+    /// <param name="isWhole">Nothing follows them.</param>
+    public static LogSample Of(byte[] head, bool isWhole, ReadOptions? options = null)
+    {
+        var (text, failure) = Unpack(head, isWhole);
+        if (failure is not null || (text.Length == 0 && !isWhole))
         {
-            Preview = LogPreview.Of(LogReader.FirstLines(new MemoryStream(head, 0, length), LogPreview.Rows)),
+            return new LogSample(0, 0, [], null, [], failure);
+        }
+
+        using var reader = new LogReader(new MemoryStream(text), options);
+        var rows = reader.Read().Count();
+        return new LogSample(rows, reader.Rejected, reader.FirstRejected, reader.Summary, reader.Warnings, reader.Failure)
+        {
+            Preview = reader.IsTable ? LogPreview.Of(text) : LogPreview.None,
         };
+    }
+
+    // Returns whole lines only.
+    private static (byte[] Text, string? Failure) Unpack(byte[] head, bool isWhole)
+    {
+        var text = new byte[UnpackedBytes];
+        var length = 0;
+        try
+        {
+            using var file = new InputFile(new MemoryStream(head), LogReader.MaxBytes);
+            for (int read; length < text.Length && (read = file.Read(text.AsSpan(length, Math.Min(4096, text.Length - length)))) > 0;)
+            {
+                length += read;
+            }
+        }
+        catch (InputException e) when (isWhole || length == 0)
+        {
+            return ([], e.Message);
+        }
+        catch (InputException)
+        {
+            // The start of a compressed file is always cut off.
+        }
+
+        var end = isWhole && length < text.Length ? length : text.AsSpan(0, length).LastIndexOfAny((byte)'\r', (byte)'\n') + 1;
+        return (text[..end], null);
     }
 }

@@ -1,5 +1,5 @@
 using System.Globalization;
-using System.Text;
+using ShardConsole.ControlPlane.Platform.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Platform.QueryLogs;
@@ -18,7 +18,7 @@ internal static class DerivedKeys
             return key;
         }
 
-        var bytes = Encoding.UTF8.GetBytes(key);
+        var bytes = RawText.Encode(key);
         return Slot.HashTag(bytes).Length < bytes.Length
             ? string.Create(CultureInfo.InvariantCulture, $"{key}:{number}")
             : string.Create(CultureInfo.InvariantCulture, $"{{{key}}}:{number}");

@@ -1,100 +1,48 @@
-using System.Text;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Platform.QueryLogs;
 
-/// <summary>Which column of a request log holds what, counted from 0; -1: none does. Written as the heading that such a log would have: "timestamp,-,key,op".</summary>
-/// <param name="Separator">What stands between two columns.</param>
-/// <param name="Op">Without one every request counts as a read.</param>
-/// <param name="Client">Who asked.</param>
+/// <summary>The columns of a request log, from 0; -1 if absent. Written like a header: "timestamp,-,key,op".</summary>
+/// <param name="Op">Without it, every request counts as a read.</param>
 public sealed record LogColumns(char Separator, int Time, int Key, int Op, int Client)
 {
-    /// <summary>timestamp,key,op.</summary>
-    public static readonly LogColumns Default = new(',', 0, 1, 2, -1);
-
-    /// <summary>What may stand between two columns.</summary>
-    public static readonly IReadOnlyList<char> Separators = [',', ';', '\t', '|', ' '];
-
     /// <summary>Most columns that a written mapping may have.</summary>
     public const int Most = 100;
 
-    /// <summary>What the command line says of a mapping.</summary>
-    public const string FlagHelp = "Column names for a log without a header, such as timestamp,-,key,op. Use the log's separator; - skips a column";
+    /// <summary>timestamp,key,op.</summary>
+    public static readonly LogColumns Default = new(',', 0, 1, 2, -1);
 
-    private static readonly string[] TimeNames = ["timestamp", "time", "ts", "at"];
-    private static readonly string[] OpNames = ["op", "operation", "command", "cmd", "method"];
-    private static readonly string[] ClientNames = ["client", "connection", "session", "user"];
+    /// <summary>Time, key, operation and client.</summary>
+    internal static readonly ColumnRole[] Roles =
+    [
+        ColumnRole.Time,
+        new("key", "keys keyname cachekey rediskey anonymizedkey path uri requesturi url"),
+        new("op operation command cmd method", "requestmethod httpmethod verb"),
+        new("client connection session user", "clientid clientip remoteaddr"),
+    ];
 
-    /// <summary>Columns that a line needs.</summary>
+    /// <summary>Columns that a row needs.</summary>
     public int Needed => Math.Max(Time, Math.Max(Key, Op)) + 1;
 
-    /// <summary>The columns that a log's first line names; null when it names none.</summary>
-    public static LogColumns? OfHeading(string line) => Separators.Select(s => Named(line, s)).FirstOrDefault(c => c is { Time: >= 0, Key: >= 0, Op: >= 0 });
+    public bool IsComplete => Time >= 0 && Key >= 0;
 
-    /// <summary>Reads a mapping as it is written for REST and the command line. Null with the reason where it is none.</summary>
-    public static LogColumns? Read(string text, out string problem)
-    {
-        problem = "";
-        var found = Separators.Select(s => Named(text, s)).FirstOrDefault(c => c is { Time: >= 0, Key: >= 0 });
-        if (found is null || Math.Max(found.Needed, found.Client + 1) > Most)
-        {
-            problem = found is null ? $"{text} names no column timestamp and key; write the heading that the file would need, as timestamp,-,key,op." : $"A mapping has at most {Most} columns.";
-            return null;
-        }
+    /// <summary>Parses a mapping as <see cref="ToString"/> writes it; null if it lacks the timestamp or the key.</summary>
+    public static LogColumns? Parse(string text) => Table.Separators
+        .Select(separator => Named(new CsvSplitter(separator, trim: true).Split(text.ReplaceLineEndings(" ")) ?? [], separator))
+        .FirstOrDefault(columns => columns.IsComplete);
 
-        return found;
-    }
+    /// <summary>Validates <see cref="ReadOptions.Columns"/> for a log. Returns the error, or null.</summary>
+    public static string? Problem(string text) => text.Length == 0 ? null
+        : text.Contains('=', StringComparison.Ordinal) ? ColumnRole.PairsProblem(text, Roles)
+        : Parse(text) is not { } columns
+            ? $"{RawText.Excerpt(text)} lacks timestamp or key. List the columns in order, such as timestamp,-,key,op."
+        : Math.Max(columns.Needed, columns.Client + 1) > Most ? $"has more than {Most} columns." : null;
 
-    /// <summary>What a heading names, as far as it does; null when a quote is not closed.</summary>
-    public static LogColumns? Named(string line, char separator)
-    {
-        if (Split(line, separator) is not { } fields)
-        {
-            return null;
-        }
+    /// <summary>The columns that a header names.</summary>
+    /// <param name="names">See <see cref="ReadOptions.Columns"/>.</param>
+    internal static LogColumns Named(IReadOnlyList<string> header, char separator, string names = "") => new(
+        separator, Roles[0].Find(header, names), Roles[1].Find(header, names), Roles[2].Find(header, names), Roles[3].Find(header, names));
 
-        var names = fields.Select(n => n.Trim()).ToList();
-        int Of(params string[] known) => names.FindIndex(n => known.Contains(n, StringComparer.OrdinalIgnoreCase));
-        return new LogColumns(separator, Of(TimeNames), Of("key"), Of(OpNames), Of(ClientNames));
-    }
-
-    /// <summary>The fields of a line; null when a quote is not closed.</summary>
-    public static IReadOnlyList<string>? Split(string line, char separator)
-    {
-        if (!line.Contains('"', StringComparison.Ordinal))
-        {
-            return line.Split(separator);
-        }
-
-        var fields = new List<string>();
-        var field = new StringBuilder();
-        var quoted = false;
-        for (var i = 0; i < line.Length; i++)
-        {
-            if (line[i] == '"' && quoted && i + 1 < line.Length && line[i + 1] == '"')
-            {
-                field.Append('"');
-                i++;
-            }
-            else if (line[i] == '"' && (quoted || field.Length == 0))
-            {
-                quoted = !quoted;
-            }
-            else if (line[i] == separator && !quoted)
-            {
-                fields.Add(field.ToString());
-                field.Clear();
-            }
-            else
-            {
-                field.Append(line[i]);
-            }
-        }
-
-        fields.Add(field.ToString());
-        return quoted ? null : fields;
-    }
-
-    /// <summary>As <see cref="Read"/> takes it.</summary>
-    public override string ToString() => string.Join(
-        Separator, Enumerable.Range(0, Math.Max(Needed, Client + 1)).Select(i => i == Time ? "timestamp" : i == Key ? "key" : i == Op ? "op" : i == Client ? "client" : "-"));
+    public override string ToString() => string.Join(Separator, Enumerable.Range(0, Math.Max(Needed, Client + 1))
+        .Select(i => i == Time ? "timestamp" : i == Key ? "key" : i == Op ? "op" : i == Client ? "client" : "-"));
 }

@@ -1,44 +1,43 @@
-using System.IO.Compression;
-using System.Text;
+using System.Globalization;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Platform.QueryLogs;
 
 /// <summary>
-/// Reads a request log line by line: CSV of timestamp,key,op, plain or gzip, with or without a heading; columns may come in another order where a heading or the caller names them. Lines that cannot be understood are
-/// counted, the first of them kept with the reason. For one reader; the stream is disposed with it.
+/// Reads a request log in any supported format, which it detects. Lines that cannot be read are counted, and the first are kept with the
+/// reason. The stream is disposed with the reader.
 /// </summary>
-internal sealed class LogReader : IDisposable
+internal sealed class LogReader(Stream source, ReadOptions? options = null, CancellationToken cancellation = default) : IDisposable
 {
-    /// <summary>Longest line, characters.</summary>
-    public const int MaxLineLength = 65_536;
+    /// <summary>Limit of a log's unpacked size.</summary>
+    public const long MaxBytes = 1L << 40;
 
-    /// <summary>Rejected lines that are kept.</summary>
     public const int KeptRejects = 20;
 
-    /// <summary>Lines without a single good one after which the file counts as no CSV.</summary>
+    /// <summary>A file that starts with this many bad lines is no log.</summary>
     public const int PatienceLines = 1000;
 
+    private const int FormatLines = 50;
     private const int ShownCharacters = 120;
+    private const int NamedOperations = 5;
 
-    private readonly Stream source;
-    private readonly LineReader lines;
+    /// <summary>How far a row may be out of order without being taken for a change of clocks.</summary>
+    private static readonly TimeSpan Disorder = TimeSpan.FromMinutes(5);
+
+    private readonly ReadOptions options = options ?? new ReadOptions();
+    private readonly InputWarnings warnings = new();
     private readonly List<string> firstRejected = [];
-    private readonly LogColumns? given;
-    private LogLineParser parser;
+    private readonly List<string> unknownOperations = [];
+    private InputFile? file;
+    private ILogFormat? format;
+    private TimeColumn? times;
+    private DateTimeOffset? first;
+    private DateTimeOffset? previous;
 
-    /// <summary>Reads from a stream that can seek.</summary>
-    /// <param name="source">The file.</param>
-    /// <param name="columns">What the columns hold; null: what the first line says, or timestamp,key,op.</param>
-    public LogReader(Stream source, LogColumns? columns = null)
-    {
-        this.source = source;
-        given = columns;
-        parser = new LogLineParser(columns ?? LogColumns.Default);
-        lines = Lines(source);
-    }
+    /// <summary>Requests so far. A command counts once for each of its keys.</summary>
+    public long Rows => Totals.Reads + Totals.Writes;
 
-    /// <summary>Good lines so far.</summary>
-    public long Rows { get; private set; }
+    public LogTotals Totals { get; } = new();
 
     /// <summary>Bad lines so far.</summary>
     public long Rejected { get; private set; }
@@ -46,123 +45,155 @@ internal sealed class LogReader : IDisposable
     /// <summary>"line 17: reason: text" of the first bad lines.</summary>
     public IReadOnlyList<string> FirstRejected => firstRejected;
 
-    /// <summary>Bytes of the file read so far (compressed ones, where it is compressed).</summary>
-    public long BytesRead => source.Position;
+    /// <summary>Bytes read so far of the file as it is stored.</summary>
+    public long BytesRead => file?.BytesRead ?? 0;
 
-    /// <summary>Bytes of the file.</summary>
-    public long BytesTotal => source.Length;
+    /// <summary>Bytes of the file; of a pipe, those read so far.</summary>
+    public long BytesTotal => source.CanSeek ? source.Length : BytesRead;
 
-    /// <summary>Why the file as a whole cannot be used; null while it can. Set when <see cref="Read"/> has ended.</summary>
+    /// <summary>Why the file as a whole cannot be used, or null. Set when <see cref="Read"/> has ended.</summary>
     public string? Failure { get; private set; }
 
-    /// <summary>The requests in the order of the file. Ends early when the file turns out to be no CSV; see <see cref="Failure"/>.</summary>
+    /// <summary>Whether the file is delimited text, whose columns can be listed by hand.</summary>
+    public bool IsTable { get; private set; }
+
+    /// <summary>What was assumed so far.</summary>
+    public IReadOnlyList<string> Warnings => unknownOperations.Count == 0 ? warnings.ToList() :
+    [
+        .. warnings.ToList(),
+        $"unknown operations count as reads: {string.Join(", ", unknownOperations.Select(name => RawText.Excerpt(name, 20)))}."
+            + (IsTable ? $" If these are not operations, list the columns with {options.Option("--columns")}." : ""),
+    ];
+
+    /// <summary>What was understood so far: format, columns, span, zone, keys, reads and writes. Null without a request.</summary>
+    public string? Summary => Rows == 0 ? null : string.Create(
+        CultureInfo.InvariantCulture, $"{format!.Description}, {Totals.First:u} to {Totals.Last:u}, {times!.ZoneText}: {Totals}.");
+
+    /// <summary>The requests in the order of the file. Ends early on a <see cref="Failure"/>.</summary>
     public IEnumerable<LoggedRequest> Read()
     {
-        for (long number = 1; Next() is { } line; number++)
+        while (Next() is { } entry)
         {
-            if (number == 1 && IsHeading(line))
+            if (Validate(entry, out var at) is { } reason)
             {
-                continue;
-            }
-
-            if (line.Length == 0)
-            {
-                continue;
-            }
-
-            if (parser.Parse(line, out var request) is not { } reason)
-            {
-                Rows++;
-                yield return request;
-                continue;
-            }
-
-            Reject(number, line, reason);
-            if (Rows == 0 && Rejected >= PatienceLines)
-            {
-                Failure = $"None of the first {PatienceLines} lines is {Expected}: this is no CSV of requests. First: {firstRejected[0]}";
-                yield break;
-            }
-        }
-
-        Failure ??= Rows > 0 ? null
-            : Rejected == 0 ? "The file is empty."
-            : $"No line of the file is {Expected}: this is no CSV of requests. First: {firstRejected[0]}";
-    }
-
-    /// <summary>The first lines of a file that hold something, at most so many; fewer where it is damaged.</summary>
-    public static IReadOnlyList<string> FirstLines(Stream source, int count)
-    {
-        using var lines = Lines(source);
-        var found = new List<string>();
-        try
-        {
-            while (found.Count < count && lines.Read() is { } line)
-            {
-                if (line.Length > 0)
+                Reject(entry, reason);
+                if (Rows == 0 && Rejected >= PatienceLines)
                 {
-                    found.Add(line);
+                    break;
                 }
+
+                continue;
+            }
+
+            Totals.WithoutKey += entry.Keys.Length == 0 ? 1 : 0;
+            foreach (var (key, isWrite) in entry.Keys)
+            {
+                var request = new LoggedRequest(at, key, isWrite, entry.Client);
+                Totals.Add(request);
+                yield return request;
             }
         }
-        catch (InvalidDataException)
-        {
-            // Read says so of the file as a whole.
-        }
 
-        return found;
+        var advice = IsTable ? $"If the columns differ, list them with {options.Option("--columns")}. " : "";
+        Failure ??= Rows > 0 ? null
+            : Rejected > 0 ? $"No request could be read as {format!.Description}. {advice}First error: {firstRejected[0]}"
+            : Totals.WithoutKey > 0 ? "The log has no command with a key." : "The file is empty.";
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => lines.Dispose();
-
-    private static LineReader Lines(Stream source)
+    public void Dispose()
     {
-        Span<byte> magic = stackalloc byte[2];
-        var isGzip = source.ReadAtLeast(magic, 2, throwOnEndOfStream: false) == 2 && magic[0] == 0x1F && magic[1] == 0x8B;
-        source.Position = 0;
-        return new LineReader(new StreamReader(isGzip ? new GZipStream(source, CompressionMode.Decompress) : source, Encoding.UTF8, true, 1 << 16), MaxLineLength);
+        file?.Dispose();
+        source.Dispose();
     }
 
-    private string Expected => given?.ToString() ?? "timestamp,key,op";
-
-    // Where the columns are given, a first line that is no request is the heading that they stand in for.
-    private bool IsHeading(string line)
-    {
-        if (given is not null)
-        {
-            return parser.Parse(line, out _) is not null;
-        }
-
-        if (LogColumns.OfHeading(line) is not { } named)
-        {
-            return false;
-        }
-
-        parser = new LogLineParser(named);
-        return true;
-    }
-
-    private string? Next()
+    private LogEntry? Next()
     {
         try
         {
-            return lines.Read();
+            return (format ?? Open()).Read();
         }
-        catch (InvalidDataException e)
+        catch (InputException e)
         {
-            Failure = $"The gzip data are damaged or cut off after {Rows} rows, so this is not the whole log: get the file again. ({e.Message})";
+            Failure = e.Message;
             return null;
         }
     }
 
-    private void Reject(long number, string line, string reason)
+    private ILogFormat Open()
+    {
+        file = new InputFile(source, MaxBytes, cancellation);
+        var lines = new InputLines(file);
+        var sample = lines.Ahead().Take(FormatLines).Select(line => line.Text).ToList();
+        bool Is(Func<string, bool> matches) => sample.Count > 0 && 2 * sample.Count(matches) >= sample.Count;
+
+        // A list of columns overrides the detection, except for MONITOR, whose keys no list can describe.
+        if (Is(MonitorLine.Matches))
+        {
+            format = new LineLog(lines, MonitorLine.Description, MonitorLine.Parse);
+        }
+        else if (!options.HasColumnList && (Is(JsonLog.Matches) || (sample is ["[" or "{", ..] && sample.Exists(JsonLog.Matches))))
+        {
+            format = JsonLog.Open(lines, options, warnings);
+        }
+        else if (!options.HasColumnList && Is(AccessLogLine.Matches))
+        {
+            format = new LineLog(lines, AccessLogLine.Description, AccessLogLine.Parse);
+        }
+        else
+        {
+            IsTable = true;
+            format = new TableLog(lines, options, warnings);
+        }
+
+        times = TimeColumn.Detect(format.Ahead().Select(entry => (entry.Line, entry.Time)), options, hasDailyRows: false, warnings);
+        return format;
+    }
+
+    // Returns why the entry is rejected, or null.
+    private string? Validate(in LogEntry entry, out DateTimeOffset at)
+    {
+        at = default;
+        if (entry.Problem is not null)
+        {
+            return entry.Problem;
+        }
+
+        if (!times!.TryParse(entry.Time, out var time) || time.At.Year is < 1970 or > 2100)
+        {
+            return "the timestamp is not a date of the years 1970 to 2100";
+        }
+
+        if (entry.Keys is [{ Key: "" }] || entry.Operation.Length == 0)
+        {
+            return entry.Operation.Length == 0 ? "the operation is empty" : "the key is empty";
+        }
+
+        if (time.IsSkipped || time.Repeat > TimeSpan.Zero)
+        {
+            warnings.Add(entry.Line, time.IsSkipped
+                ? $"this time does not exist in {options.Zone.Id}, where clocks go forward; check {options.Option("--zone")}"
+                : $"this time occurs twice in {options.Zone.Id}, where clocks go back; the order of the rows decided");
+        }
+
+        if (unknownOperations.Count < NamedOperations && !Operations.IsKnown(entry.Operation)
+            && !unknownOperations.Contains(entry.Operation))
+        {
+            unknownOperations.Add(entry.Operation);
+        }
+
+        // Of two instants, take the one that continues the log's direction.
+        var isLater = previous < first ? time.At + time.Repeat <= previous + Disorder : time.At < previous - Disorder;
+        previous = at = isLater ? time.At + time.Repeat : time.At;
+        first ??= at;
+        return null;
+    }
+
+    private void Reject(in LogEntry entry, string reason)
     {
         Rejected++;
         if (firstRejected.Count < KeptRejects)
         {
-            var shown = new string([.. line.Take(ShownCharacters).Select(c => char.IsControl(c) ? '?' : c)]);
-            firstRejected.Add(string.Create(System.Globalization.CultureInfo.InvariantCulture, $"line {number}: {reason}: {shown}"));
+            firstRejected.Add($"line {entry.Line}: {reason}: {RawText.Excerpt(entry.Text, ShownCharacters)}");
         }
     }
 }

@@ -43,7 +43,7 @@ internal sealed class ReplayRunner(ReplayOptions options, TimeProvider time)
         catch (OperationCanceledException) when (silence.IsOver.IsCancellationRequested)
         {
             throw new ClusterSilentException(string.Create(
-                CultureInfo.InvariantCulture, $"No node answered anything for {options.RetrySeconds} s: the replay was given up. See whether the nodes at {string.Join(", ", options.Endpoints)} run, and start it again."));
+                CultureInfo.InvariantCulture, $"Replay stopped: no node responded for {options.RetrySeconds} s. Check the nodes at {string.Join(", ", options.Endpoints)}."));
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Threading.Channels;
+using ShardConsole.ControlPlane.Platform.Tables;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Platform.QueryLogs;
@@ -55,18 +56,18 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
                 continue;
             }
 
-            var found = await TryAsync(() => database.StringGetAsync(key), cancellation);
+            var found = await TryAsync(() => database.StringGetAsync(RawText.Encode(key)), cancellation);
             VerifiedKeys++;
             if (found is not { } value)
             {
-                Lost.Add($"{key}: could not be read");
+                Lost.Add($"{RawText.Excerpt(key, 200)}: could not be read");
                 continue;
             }
 
             var sequence = Sequence(value);
             if (sequence < expected.Acknowledged && !(expected.Uncertain?.Contains(sequence) ?? false))
             {
-                Lost.Add($"{key}: acknowledged {expected.Acknowledged}, found {(value.IsNull ? "nothing" : sequence.ToString(CultureInfo.InvariantCulture))}");
+                Lost.Add($"{RawText.Excerpt(key, 200)}: acknowledged {expected.Acknowledged}, found {(value.IsNull ? "nothing" : sequence.ToString(CultureInfo.InvariantCulture))}");
             }
         }
     }
@@ -76,7 +77,7 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
         var started = time.GetTimestamp();
         if (request.Sequence == 0)
         {
-            _ = await TryAsync(() => database.StringGetAsync(request.Key), cancellation);
+            _ = await TryAsync(() => database.StringGetAsync(RawText.Encode(request.Key)), cancellation);
         }
         else
         {
@@ -85,7 +86,7 @@ internal sealed class ReplayWorker(ReplayOptions options, IDatabase database, Cl
             entry ??= new Written();
             var target = entry;
             var done = await TryAsync(
-                async () => await database.StringSetAsync(request.Key, value),
+                async () => await database.StringSetAsync(RawText.Encode(request.Key), value),
                 cancellation,
                 onUnknown: () => (target.Uncertain ??= []).Add(request.Sequence));
             if (done is true)

@@ -16,25 +16,25 @@ internal sealed record ScopedEvent(long Id, CalendarEvent Event, EventScope Scop
 /// <summary>Reads events from words, with what is wrong with them.</summary>
 internal static class EventCheck
 {
-    private const int MaxName = 100;
+    public const int MaxName = 100;
 
     /// <summary>The first problem as "field: what is wrong"; null when there is none.</summary>
     public static string? Problem(EventInput input, int segmentCount)
     {
         if (input.Name.Length is 0 or > MaxName)
         {
-            return $"name: 1 to {MaxName} characters are needed.";
+            return $"name: must have 1 to {MaxName} characters.";
         }
 
         if (!EventRule.TryParse(input.Rule, out var rule))
         {
-            return $"rule: \"{input.Rule}\" is none; it is {EventRule.Forms}.";
+            return $"rule: \"{input.Rule}\" is not valid; write {EventRule.Forms}.";
         }
 
         var longest = CalendarEvent.MaxLengthOf(rule).TotalMinutes;
         if (!(input.Minutes > 0 && input.Minutes <= longest))
         {
-            return string.Create(CultureInfo.InvariantCulture, $"minutes: {input.Minutes} is outside (0, {longest}]{(rule.Repeat == EventRepeat.Daily ? " for what comes daily" : "")}.");
+            return string.Create(CultureInfo.InvariantCulture, $"minutes: {input.Minutes} is outside (0, {longest}]{(rule.Repeat == EventRepeat.Daily ? " for a daily event" : "")}.");
         }
 
         if (!TimeZones.TryFind(input.Zone, out _))
@@ -44,7 +44,7 @@ internal static class EventCheck
 
         if (input.Factor is { } factor && !(factor >= 1 / CalendarEvent.MaxFactor && factor <= CalendarEvent.MaxFactor))
         {
-            return string.Create(CultureInfo.InvariantCulture, $"factor: {factor} is outside {1 / CalendarEvent.MaxFactor}..{CalendarEvent.MaxFactor}; leave it out to learn it.");
+            return string.Create(CultureInfo.InvariantCulture, $"factor: {factor} is outside {1 / CalendarEvent.MaxFactor}..{CalendarEvent.MaxFactor}; omit it to have it learnt.");
         }
 
         var (scope, problem) = EventScope.Parse(input.Scope, segmentCount);

@@ -59,12 +59,47 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         if (await db.Events.CountAsync(cancellation) >= MaxEvents)
         {
-            return new Outcome("conflict", $"The calendar holds {MaxEvents} events, which is its limit. Remove one that is past.");
+            return new Outcome("conflict", $"The calendar is full ({MaxEvents} events). Delete a past event first.");
         }
 
         var row = new EventRow();
         Set(row, input, by);
         return await SaveNewAsync(db, row, "event-added", cancellation);
+    }
+
+    /// <inheritdoc/>
+    public async Task<Outcome> AddAllAsync(IReadOnlyList<(long Line, EventInput Input)> events, string by, CancellationToken cancellation)
+    {
+        static object Identity(EventRow row) => (row.Name, row.Rule, row.LengthSeconds, row.Zone, row.Scope);
+
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var present = await db.Events.AsNoTracking().ToListAsync(cancellation);
+        var (known, lastId) = (present.Select(Identity).ToHashSet(), present.Max(row => (long?)row.Id) ?? 0);
+        var added = new List<EventRow>();
+        foreach (var (line, input) in events)
+        {
+            if (EventCheck.Problem(input, SegmentCount) is { } problem)
+            {
+                return new Outcome("invalid", $"line {Text(line)}: {problem}");
+            }
+
+            var row = new EventRow { Id = lastId + added.Count + 1 };
+            Set(row, input, by);
+            if (known.Add(Identity(row)))
+            {
+                added.Add(row);
+            }
+        }
+
+        if (present.Count + added.Count > MaxEvents)
+        {
+            return new Outcome("conflict", $"The file has {added.Count} new events, but the calendar has room for {MaxEvents - present.Count}. Delete past events, or split the file.");
+        }
+
+        db.Events.AddRange(added);
+        await audit.SaveWithAsync(db, [.. added.Select(row => new AuditEntry(by, "event-added", $"event {Text(row.Id)}", Words(row)))], cancellation);
+        var skipped = events.Count > added.Count ? $"; {events.Count - added.Count} already in the calendar" : "";
+        return new Outcome(null, $"Imported {Show.Of(added.Count, "event")}{skipped}.");
     }
 
     /// <inheritdoc/>
@@ -91,7 +126,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         }
 
         await audit.SaveWithAsync(db, [new AuditEntry(by, "event-changed", $"event {Text(id)}", Words(row))], cancellation);
-        return new Outcome(null, $"Event \"{row.Name}\" is changed.", Text(id));
+        return new Outcome(null, $"Event \"{row.Name}\" was updated.", Text(id));
     }
 
     /// <inheritdoc/>
@@ -105,7 +140,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
 
         db.Events.Remove(row);
         await audit.SaveWithAsync(db, [new AuditEntry(by, "event-removed", $"event {Text(id)}", Words(row))], cancellation);
-        return new Outcome(null, $"Event \"{row.Name}\" is removed.", Text(id));
+        return new Outcome(null, $"Event \"{row.Name}\" was deleted.", Text(id));
     }
 
     /// <inheritdoc/>
@@ -145,7 +180,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
 
         proposal.State = "dismissed";
         await audit.SaveWithAsync(db, [new AuditEntry(by, "event-proposal-dismissed", $"proposal {Text(id)}", $"{proposal.Rule}, {proposal.Scope}")], cancellation);
-        return new Outcome(null, $"The proposal \"{proposal.Rule}\" is dismissed; it is not made again.", Text(id));
+        return new Outcome(null, $"The proposal \"{proposal.Rule}\" was dismissed and will not be proposed again.", Text(id));
     }
 
     /// <summary>Keeps what an event multiplies the load by, as its occurrences say, and what they did.</summary>
@@ -201,7 +236,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
     {
         var row = await db.EventProposals.FirstOrDefaultAsync(p => p.Id == id, cancellation);
         return row is null ? (null, new Outcome("not-found", $"There is no proposal {Text(id)}."))
-            : row.State != Open ? (null, new Outcome("conflict", $"Proposal {Text(id)} is {row.State} already."))
+            : row.State != Open ? (null, new Outcome("conflict", $"Proposal {Text(id)} is already {row.State}."))
             : (row, null);
     }
 
@@ -220,7 +255,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         row.Id = (await db.Events.MaxAsync(e => (long?)e.Id, cancellation) ?? 0) + 1;
         db.Events.Add(row);
         await audit.SaveWithAsync(db, [new AuditEntry(row.By, action, $"event {Text(row.Id)}", Words(row))], cancellation);
-        return new Outcome(null, $"Event \"{row.Name}\" is in the calendar.", Text(row.Id));
+        return new Outcome(null, $"Event \"{row.Name}\" was added.", Text(row.Id));
     }
 
     private void Set(EventRow row, EventInput input, string by)

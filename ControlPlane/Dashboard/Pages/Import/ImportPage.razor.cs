@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Import;
 
@@ -17,7 +18,13 @@ public sealed partial class ImportPage
     private const long MaxBytes = 4_000_000_000;
 
     // In the order of ImportShift.
-    private static readonly string[] ShiftItems = ["kept, or moved by whole days", "kept as they are", "moved to end now"];
+    private static readonly string[] ShiftItems = ["Auto", "None", "End now"];
+
+    private static readonly (TimeFormat Format, string Label)[] TimeFormats =
+    [
+        (TimeFormat.Auto, "Detect"), (TimeFormat.DayFirst, "Day first (31/12)"), (TimeFormat.MonthFirst, "Month first (12/31)"),
+        (TimeFormat.Unix, "Unix time"), (TimeFormat.Spreadsheet, "Spreadsheet date"),
+    ];
 
     private IReadOnlyList<ImportRow> rows = [];
     private MudFileUpload<IBrowserFile>? upload;
@@ -30,6 +37,9 @@ public sealed partial class ImportPage
     private string? failure;
     private bool overMeasured;
     private ImportShift shift;
+    private string zone = "UTC";
+    private string names = "";
+    private TimeFormat timeFormat;
 
     [Inject]
     private IImportDesk Imports { get; set; } = null!;
@@ -42,19 +52,25 @@ public sealed partial class ImportPage
 
     private string ShiftText => shift switch
     {
-        ImportShift.Auto => "A log that is older than the history kept is moved by whole days, so that it ends within the last day.",
-        ImportShift.None => "The log's times stay as they are, however old.",
-        _ => "The log's last request is put at this moment; times of day move with it.",
+        ImportShift.Auto => "A log outside the retained history is shifted by whole weeks, which preserves weekdays.",
+        ImportShift.None => "Timestamps are not changed.",
+        _ => "The log is shifted to end now. Weekdays and times of day change.",
     };
 
     private List<NamedCall> Calls => !CanOperate ? [] :
     [
-        new("Import a file", new ApiCall("POST", $"/api/v1/query-logs?fileName=orders.csv&shift={ShiftWord}&overMeasured={(overMeasured ? "true" : "false")}{(Columns.Length > 0 ? "&columns=" + Uri.EscapeDataString(Columns) : "")}") { File = "orders.csv" }),
+        new("Import a file", new ApiCall("POST", $"/api/v1/query-logs?fileName=orders.csv&shift={ShiftWord}&overMeasured={(overMeasured ? "true" : "false")}{ReadingQuery}") { File = "orders.csv" }),
         .. rows.Where(r => r.State is "waiting" or "running").Select(r => new NamedCall($"Cancel the import of {r.FileName}", new ApiCall("DELETE", $"/api/v1/query-logs/{r.Id}"))),
     ];
 
     // As REST takes it; empty: as the file says.
-    private string Columns => columns is { Time: >= 0, Key: >= 0 } ? columns.ToString() : "";
+    private string Columns => columns is { IsComplete: true } ? columns.ToString() : names.Trim();
+
+    private ImportSettings Settings => new(shift, OverMeasured: overMeasured, Columns: Columns, Zone: zone.Trim(), TimeFormat: timeFormat);
+
+    private string ReadingQuery => (Columns.Length > 0 ? "&columns=" + Uri.EscapeDataString(Columns) : "")
+        + (zone != "UTC" ? "&zone=" + Uri.EscapeDataString(zone) : "")
+        + (timeFormat != TimeFormat.Auto ? "&timeFormat=" + System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName(timeFormat.ToString()) : "");
 
     // As REST writes it.
     private string ShiftWord => System.Text.Json.JsonNamingPolicy.CamelCase.ConvertName(shift.ToString());
@@ -67,9 +83,9 @@ public sealed partial class ImportPage
             var generated = rows.Where(r => r is { State: "done", IsGenerated: true }).ToArray();
             var done = rows.Where(r => r is { State: "done", IsGenerated: false }).ToArray();
             return running.Length > 0
-                ? $"Importing {running[0].FileName}: {Show.Percent(running[0].Progress)}, {Show.Count(running[0].Rows)} rows. It goes on when you leave this page."
-                : rows.Count == 0 ? "Nothing imported yet. A log of the past lets a new cluster forecast on its first day."
-                : done.Length == 0 && generated.Length > 0 ? $"{string.Join(", ", generated.Select(r => r.FileName))}: forecasts learn from it as from a log."
+                ? $"Importing {running[0].FileName}: {Show.Percent(running[0].Progress)}, {Show.Count(running[0].Rows)} rows. You can leave this page."
+                : rows.Count == 0 ? "Import a query log so that forecasts have history from the first day."
+                : done.Length == 0 && generated.Length > 0 ? "Forecasts use generated data. Import a query log to use your own."
                 : $"{Show.Of(done.Sum(r => r.Rows), "request")} imported from {Show.Of(done.Length, "log")}.";
         }
     }
@@ -80,13 +96,13 @@ public sealed partial class ImportPage
         return Task.CompletedTask;
     }
 
-    private string SampleText(LogSample s) => s.Rows == 0 ? "Nothing of it can be read before all of it is here."
-        : $"Its first {Show.Of((int)s.Rows, "request")}, from {Zone.Full(s.From!.Value)} to {Zone.Full(s.To!.Value)}: {Show.Of(s.Keys, "key")}, {Show.Percent(s.WriteShare)} writes.";
+    private static string SampleText(LogSample s) =>
+        s.Rows == 0 ? "No preview is available." : $"Preview of the first {Show.Of(s.Rows, "request")}: {s.Summary}";
 
     /// <summary>Reads the beginning of the chosen file, so that a wrong one is seen before it is sent.</summary>
     private async Task LookAsync(IBrowserFile? file)
     {
-        (chosen, sample, columns, failure) = (null, null, null, null);
+        (chosen, sample, columns, failure, names) = (null, null, null, null, "");
         if (file is null)
         {
             return;
@@ -94,7 +110,7 @@ public sealed partial class ImportPage
 
         if (file.Size > MaxBytes)
         {
-            failure = $"{file.Name} has {Show.Bytes(file.Size)}; the console takes at most {Show.Bytes(MaxBytes)}. Import it from the command line of the control plane.";
+            failure = $"{file.Name} is {Show.Bytes(file.Size)}, above the upload limit of {Show.Bytes(MaxBytes)}. Use \"shardconsole import\" instead.";
             return;
         }
 
@@ -103,7 +119,8 @@ public sealed partial class ImportPage
             await using var content = file.OpenReadStream(MaxBytes, Gone);
             var bytes = new byte[Math.Min(file.Size, LogSample.Bytes)];
             head = bytes[..await content.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, Gone)];
-            (chosen, sample) = (file, LogSample.Of(head, head.Length == file.Size));
+            chosen = file;
+            Preview();
             if (sample is { Failure: not null, Preview.Lines.Count: > 0 })
             {
                 // Not written as expected: whoever knows the file says what it holds.
@@ -119,8 +136,12 @@ public sealed partial class ImportPage
     private void Map(LogColumns mapping)
     {
         columns = mapping;
-        sample = LogSample.Of(head, head.Length == chosen!.Size, mapping is { Time: >= 0, Key: >= 0 } ? mapping : null);
+        Preview();
     }
+
+    private void Preview() => sample = chosen is null ? null
+        : Settings.Problems().FirstOrDefault() is { } problem && sample is not null ? sample with { Failure = Show.Sentence(problem.TrimStart('-')) }
+        : LogSample.Of(head, head.Length == chosen.Size, (Settings.Problems().Any() ? new ImportSettings() : Settings).Reading(isCommandLine: false));
 
     private async Task ForgetAsync()
     {
@@ -130,7 +151,7 @@ public sealed partial class ImportPage
 
     private async Task UploadAsync(IBrowserFile file)
     {
-        var settings = new ImportSettings(shift, OverMeasured: overMeasured, Columns: Columns);
+        var settings = Settings;
         (sending, sent, failure, chosen, sample, columns) = (file, 0, null, null, null, null);
         try
         {
@@ -139,12 +160,12 @@ public sealed partial class ImportPage
             failure = outcome.Done ? null : outcome.Detail;
             if (outcome.Done)
             {
-                Snackbar.Tell($"Sent {file.Name}; the import runs");
+                Snackbar.Tell($"Uploaded {file.Name}; import queued");
             }
         }
         catch (IOException e)
         {
-            failure = $"Sending {file.Name} ended after {Show.Bytes(sent)}: {e.Message}";
+            failure = $"The upload of {file.Name} failed after {Show.Bytes(sent)}: {e.Message}";
         }
         finally
         {
@@ -177,13 +198,13 @@ public sealed partial class ImportPage
     {
         var parameters = new DialogParameters<ReasonDialog>
         {
-            { x => x.Verb, "Take back" },
-            { x => x.Happens, [$"The history of {row.FileName} is removed, {Zone.When(row.From, Queries.Summary().Now)} to {Zone.When(row.To, Queries.Summary().Now)}.", "Where the cluster measured its own load, that stands again.", "A new forecast follows at once. Patterns that the log added fade by themselves."] },
-            { x => x.Clients, "Nothing: only history changes." }, { x => x.Undo, row.IsGenerated ? "Not at all: it came from no file." : "Import the file again." }, { x => x.Call, new ApiCall("DELETE", $"/api/v1/query-logs/{row.Id}") },
+            { x => x.Verb, "Delete import" },
+            { x => x.Happens, [$"The history of {row.FileName} is deleted, {Zone.When(row.From, Queries.Summary().Now)} to {Zone.When(row.To, Queries.Summary().Now)}.", "Measured history applies again where the log overwrote it.", "The forecast is recomputed. Access patterns from the log decay over time."] },
+            { x => x.Clients, "No effect on clients." }, { x => x.Undo, row.IsGenerated ? "Generated history cannot be restored." : "Import the file again." }, { x => x.Call, new ApiCall("DELETE", $"/api/v1/query-logs/{row.Id}") },
             { x => x.AsksReason, false }, { x => x.IsDestructive, true },
             { x => x.Do, async _ => await Imports.TakeBackAsync(row.Id, UserName, Gone) is { Done: false } refused ? refused.Detail : null },
         };
-        var dialog = await Dialogs.ShowAsync<ReasonDialog>("Take back", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<ReasonDialog>("Delete import", parameters, DialogLook.Form);
         await dialog.Result;
         await ReloadAsync();
     }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Components;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Import;
 
@@ -8,9 +9,9 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Import;
 public sealed partial class LogColumnsForm
 {
     private const int ShownCharacters = 24;
-    private static readonly List<char> Separators = [.. LogColumns.Separators];
-    private static readonly string[] SeparatorNames = ["comma", "semicolon", "tab", "bar", "blank"];
-    private static readonly string[] Roles = ["not needed", "time", "key", "operation", "client"];
+    private static readonly List<char> Separators = [.. Table.Separators];
+    private static readonly string[] SeparatorNames = ["comma", "semicolon", "tab", "pipe", "space"];
+    private static readonly string[] Roles = ["ignore", "time", "key", "operation", "client"];
 
     private IReadOnlyList<IReadOnlyList<string>> fields = [];
 
@@ -28,7 +29,7 @@ public sealed partial class LogColumnsForm
     [Parameter]
     public EventCallback<LogColumns> ColumnsChanged { get; set; }
 
-    private bool IsComplete => Columns is { Time: >= 0, Key: >= 0 };
+    private bool IsComplete => Columns.IsComplete;
 
     private int Width => fields.Count == 0 ? 0 : fields[0].Count;
 

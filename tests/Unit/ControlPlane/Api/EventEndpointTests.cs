@@ -38,6 +38,28 @@ public sealed class EventEndpointTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_file_is_imported_whole_or_not_at_all_and_only_once()
+    {
+        const string Good = "Name;Scope;Rule;Minutes;Factor\r\nSale;segments 3,7;daily 9:00;60;1,5\r\nBatch;;weekly fri 18:00;30;\r\n";
+        Task<Answer> ImportAsync(string text, string query = "?zone=Europe/Berlin&factor=2", string role = Roles.Operator) => server.SendAsync(
+            new HttpRequestMessage(HttpMethod.Post, $"/api/v1/events/import{query}") { Content = new StringContent(text) }, role);
+        async Task<IEnumerable<string>> ListAsync() => (await server.SendAsync("GET", "/api/v1/events")).Body.EnumerateArray()
+            .Select(e => $"{e.GetProperty("rule")} {e.GetProperty("zone")} {e.GetProperty("scope")} {e.GetProperty("factor")}").Order();
+
+        var refused = await ImportAsync(Good + "Bad;orders;daily 10:00;60;2\r\n");
+        Assert.Equal(400, refused.Status);
+        Assert.Contains("line 4: scope", refused.Body.GetRawText(), StringComparison.Ordinal);
+        Assert.Equal(["zone"], (await ImportAsync(Good, "?zone=Mars")).Fields);
+        Assert.Equal(["file"], (await ImportAsync("dear diary")).Fields);
+        Assert.Equal(403, (await ImportAsync(Good, role: Roles.Viewer)).Status);
+        Assert.Empty(await ListAsync());
+
+        Assert.Equal(200, (await ImportAsync(Good)).Status);
+        Assert.Contains("2 already", (await ImportAsync(Good)).Detail, StringComparison.Ordinal);
+        Assert.Equal(["daily 09:00 Europe/Berlin segments 3,7 1.5", "weekly friday 18:00 Europe/Berlin all 2"], await ListAsync());
+    }
+
+    [Fact]
     public async Task A_proposal_is_accepted_or_dismissed_once_and_never_made_again()
     {
         Assert.True(EventRule.TryParse("daily 09:00", out var nine));

@@ -34,18 +34,16 @@ public sealed class ForecastCommandTests : IDisposable
 
     [Theory]
     [InlineData("", "line 1: the file is empty")]
-    [InlineData(Header, "line 2: there is no row behind the header")]
-    [InlineData("id,when,what\na,2026-03-01T00:00:00Z,1\n", "line 1: the header is 'id,when,what'")]
+    [InlineData(Header, "The file has no rows of data")]
+    [InlineData("a,2026-03-01T00:00:00Z,1\na,2026-03-01T00:05:00Z,1\n", "line 1: 'a,2026-03-01T00:00:00Z,1' is no header")]
     [InlineData(Header + "a,2026-03-01T00:00:00Z,1\na,2026-03-01T00:05:00Z,x\n", "line 3: 'x' is not a number")]
-    [InlineData(Header + "a,2026-03-01T00:00:00Z,1\nfoo\n", "line 3: 'foo' is not series_id")]
-    [InlineData(Header + "a,2026-03-01T00:00:00Z,1,5\n", "line 2: 'a,2026-03-01T00:00:00Z,1,5' is not series_id")]
-    [InlineData(Header + "a,2026-03-01T25:00:00Z,1\n", "line 2: '2026-03-01T25:00:00Z' is not a UTC time")]
+    [InlineData(Header + "a,2026-03-01T00:00:00Z,1\nfoo\n", "line 3: 'foo' has no timestamp")]
+    [InlineData(Header + "a,2026-03-01T00:00:00Z,1,5\n", "line 2: 'a,2026-03-01T00:00:00Z,1,5' has more fields")]
+    [InlineData(Header + "a,2026-03-01T25:00:00Z,1\n", "line 2: '2026-03-01T25:00:00Z' is not a timestamp")]
     [InlineData(Header + "a,2026-03-01T00:00:00Z,1\na,2026-03-01T00:05:00Z,1\na,2026-03-01T00:11:00Z,1\n", "line 4: series 'a' goes from")]
-    [InlineData(Header + "a,2026-03-01T00:00:00Z,1\nb,2026-03-01T00:00:00Z,1\na,2026-03-01T00:05:00Z,1\n", "line 4: series 'a' appears again")]
-    [InlineData(Header + "a,2026-03-01T00:05:00Z,1\na,2026-03-01T00:00:00Z,1\n", "line 3: the step from")]
-    [InlineData(Header + "a,01/03/2026 00:05,1\n", "line 2: '01/03/2026 00:05' is not a UTC time like")]
-    [InlineData(Header + "a,2026-03-01T00:00:00Z,\"1,234\"\n", "line 2: '1,234' is not a number like")]
-    [InlineData(Header + "a,2026-03-01T00:00:00Z,NaN\na,2026-03-01T00:05:00Z,-1\n", "line 4: series 'a' ends before this line without any value")]
+    [InlineData(Header + "a,01/03/2026 00:05,1\n", "line 2: '01/03/2026 00:05' can be read day first or month first; set --time-format")]
+    [InlineData(Header + "a,2026-03-01T00:00:00Z,\"1,234\"\n", "line 2: '1,234' can be read in two ways; add --decimal")]
+    [InlineData(Header + "a,2026-03-01T00:00:00Z,NaN\na,2026-03-01T00:05:00Z,-1\n", "No series has a value")]
     public async Task What_is_wrong_with_the_input_is_one_line_with_its_number_and_exit_code_2(string content, string expected)
     {
         var (code, error) = await RunAsync(content, "--horizon", "5");
@@ -68,16 +66,38 @@ public sealed class ForecastCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task A_file_of_another_encoding_is_refused_instead_of_read_with_spoilt_names()
+    public async Task Names_in_windows_1252_are_read_with_a_warning()
     {
         var (code, error) = await RunAsync(Encoding.Latin1.GetBytes(Header + "K\u00f6ln,2026-03-01T00:00:00Z,1\n"), "--horizon", "1");
 
-        Assert.Equal(2, code);
-        Assert.Contains("bytes that are not UTF-8", error, StringComparison.Ordinal);
+        Assert.Equal(0, code);
+        Assert.Contains("line 2: the text is not UTF-8", error, StringComparison.Ordinal);
+        Assert.StartsWith("K\u00f6ln,1,", File.ReadAllLines(Output)[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_name_stays_text_in_a_spreadsheet()
+    {
+        Assert.Equal((0, ""), await RunAsync(Header + Rows("=1+1", 3), "--horizon", "1"));
+        Assert.StartsWith("'=1+1,1,", File.ReadAllLines(Output)[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Local_times_meet_their_event_and_an_event_without_a_series_is_reported()
+    {
+        var events = Path.Combine(folder, "events.csv");
+        File.WriteAllText(events, "name,series,rule,minutes,factor,zone\nx,a,once 2026-03-02 12:00,60,3,Europe/Berlin\ny,A,daily 11:00,60,2,UTC\n");
+
+        var (code, error) = await RunAsync(
+            "time,a\n2026-03-02 09:00,10\n2026-03-02 10:00,10\n", "--horizon", "3", "--events", events, "--zone", "Europe/Berlin");
+
+        Assert.Equal(0, code);
+        Assert.Equal(["10", "30", "10"], File.ReadAllLines(Output).Skip(1).Select(line => line.Split(',')[2]));
+        Assert.Contains("line 3: no series matches 'A'", Assert.Single(error.TrimEnd().Split('\n')), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("--horizon 5 --model holt", "--model holt is not known; it is auto,")]
+    [InlineData("--horizon 5 --model holt", "--model holt is unknown; use auto,")]
     [InlineData("--horizon 0", "--horizon 0 is outside 1..10000")]
     [InlineData("--horizon many", "Cannot parse argument 'many'")]
     [InlineData("", "Option '--horizon' is required")]
@@ -106,10 +126,10 @@ public sealed class ForecastCommandTests : IDisposable
 
     [Theory]
     [InlineData("", "line 1: the header must be")]
-    [InlineData("name,series,rule,minutes,factor\nx,*,hourly,10,2\n", "line 2: the rule 'hourly' is none")]
+    [InlineData("name,series,rule,minutes,factor\nx,*,hourly,10,2\n", "line 2: the rule 'hourly' is not valid")]
     [InlineData("name,series,rule,minutes,factor\nx,*,daily 09:00,10,2\nx,*,daily 09:00,0,2\n", "line 3: '0' minutes are outside")]
     [InlineData("name,series,rule,minutes,factor\nx,*,daily 09:00,10,many\n", "line 2: the factor 'many' is neither")]
-    [InlineData("name,series,rule,minutes,factor,zone\nx,*,daily 09:00,10,2,Moon/Crater\n", "line 2: the zone 'Moon/Crater' is not known")]
+    [InlineData("name,series,rule,minutes,factor,zone\nx,*,daily 09:00,10,2,Moon/Crater\n", "line 2: the zone 'Moon/Crater' is")]
     [InlineData("name,series,rule,minutes,factor\nx,*,daily 09:00\n", "line 2: 'x,*,daily 09:00' is not name,series")]
     public async Task What_is_wrong_with_the_events_is_one_line_with_its_number_and_exit_code_2(string content, string expected)
     {
@@ -143,7 +163,7 @@ public sealed class ForecastCommandTests : IDisposable
         var (code, error) = await RunAsync(Header + Rows("a", 40) + "b,2026-03-01T00:00:00Z,3\nb,2026-03-01T00:05:00Z,-1\nb,2026-03-01T00:10:00Z,NaN\n", "--horizon", "1");
 
         Assert.Equal(0, code);
-        Assert.Contains("2 values were negative or not a finite number (the first in line 43)", error, StringComparison.Ordinal);
+        Assert.Contains("line 43 and 1 more: the value is missing, negative or infinite", error, StringComparison.Ordinal);
         Assert.Equal(3, (await File.ReadAllLinesAsync(Output, TestContext.Current.CancellationToken)).Length);
     }
 

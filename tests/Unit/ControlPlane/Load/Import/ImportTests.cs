@@ -114,8 +114,8 @@ public sealed class ImportTests : IDisposable
         var outcome = await ImportAsync(["0,a,GET", .. good, "4000000000,a,GET", "9999-12-31T23:59:59Z,a,GET"], new ImportSettings(), 1);
 
         Assert.Equal((10L, 3L, Now.AddDays(-1), Now.AddDays(-1).AddSeconds(9)), (outcome.Rows, outcome.Rejected, outcome.From!.Value, outcome.To!.Value));
-        Assert.Equal("2 rows left out: more than 7 days apart from the rest of the log, so that the timestamp seems wrong", outcome.FirstRejected[0]);
-        Assert.Equal("line 13: the timestamp is neither ISO 8601 nor Unix time of the years 1970 to 2100: 9999-12-31T23:59:59Z,a,GET", outcome.FirstRejected[1]);
+        Assert.Equal("2 rows skipped: more than 7 days from the rest of the log, probably a wrong timestamp", outcome.FirstRejected[0]);
+        Assert.Equal("line 13: the timestamp is not a date of the years 1970 to 2100: 9999-12-31T23:59:59Z,a,GET", outcome.FirstRejected[1]);
         var wild = FramesOf(1);
         await ImportAsync(good, new ImportSettings(), 1);
         Assert.Equal(FramesOf(1), wild);
@@ -145,7 +145,7 @@ public sealed class ImportTests : IDisposable
             [.. Enumerable.Range(0, 8).Select(i => string.Create(CultureInfo.InvariantCulture, $"{Now.AddDays(-63 + (9 * i)).ToUnixTimeSeconds()},k,GET"))], new ImportSettings(), 1);
 
         Assert.Equal((5L, 3L, Now.AddDays(-36)), (outcome.Rows, outcome.Rejected, outcome.From!.Value));
-        Assert.Equal("3 rows left out: more than 42 days older than the log's end, which is as long as history is kept", outcome.FirstRejected.Single());
+        Assert.Equal("3 rows skipped: more than 42 days before the log's end, the retention of history", outcome.FirstRejected.Single());
     }
 
     [Fact]
@@ -175,9 +175,9 @@ public sealed class ImportTests : IDisposable
     [Fact]
     public void Settings_of_an_import_are_told_in_words()
     {
-        Assert.Equal("times kept, or moved by whole days", new ImportSettings().InWords());
+        Assert.Equal("shifted by whole weeks if needed", new ImportSettings().InWords());
         Assert.Equal(
-            "moved to end now, each request counts 50 times, spread over 300 s, 10 % of the reads count as writes, stands over what was measured, columns timestamp,-,key,op",
+            "shifted to end now, each request counts 50 times, spread over 300 s, 10 % of the reads count as writes, overwrites measured history, columns timestamp,-,key,op",
             new ImportSettings(ImportShift.EndNow, 50, 0.1, 300, OverMeasured: true, "timestamp,-,key,op").InWords());
     }
 
@@ -195,7 +195,7 @@ public sealed class ImportTests : IDisposable
 
         var outcome = await RunAsync(path, new ImportSettings(), 1);
 
-        Assert.StartsWith("The gzip data are damaged or cut off after ", outcome.Failure, StringComparison.Ordinal);
+        Assert.StartsWith("The gzip data are damaged or cut off", outcome.Failure, StringComparison.Ordinal);
         Assert.Null(outcome.From);
         Assert.Empty(FramesOf(1));
     }
@@ -216,7 +216,9 @@ public sealed class ImportTests : IDisposable
     [Theory]
     [InlineData(nameof(ImportShift.None), -400, 0, 0)]
     [InlineData(nameof(ImportShift.Auto), -3, 0, 0)]
-    [InlineData(nameof(ImportShift.Auto), -400, 400, 0)]
+    [InlineData(nameof(ImportShift.Auto), -400, 399, 0)]
+    [InlineData(nameof(ImportShift.Auto), -30, 0, 0)]
+    [InlineData(nameof(ImportShift.Auto), 2, -7, 0)]
     [InlineData(nameof(ImportShift.EndNow), -3, 3, 0)]
     public void Times_of_a_log_are_put_where_they_are_of_use(string shift, int daysAgo, int days, int seconds)
     {
@@ -224,12 +226,54 @@ public sealed class ImportTests : IDisposable
         counts.Add(Now.AddDays(daysAgo).AddHours(-1), 0, 1, 0);
         counts.Add(Now.AddDays(daysAgo), 0, 1, 0);
 
-        Assert.Equal(new TimeSpan(days, 0, 0, seconds), ImportFrames.Shift(counts.Close()!, Enum.Parse<ImportShift>(shift), Now, TimeSpan.FromDays(42)));
+        Assert.Equal(new TimeSpan(days, 0, 0, seconds), ImportFrames.Shift(counts.Close()!, Enum.Parse<ImportShift>(shift), Now, TimeSpan.FromDays(42), TimeZoneInfo.Utc));
+    }
+
+    [Theory]
+    [InlineData("UTC", "2020-01-05")]
+    [InlineData("Europe/Berlin", "2020-01-05")]
+    [InlineData("Europe/Berlin", "2020-07-05")]
+    public async Task An_old_log_keeps_its_weekday_and_local_time_of_day(string zone, string sunday)
+    {
+        var outcome = await ImportAsync([$"{sunday} 12:00:00,k,GET"], new ImportSettings(Zone: zone), 1);
+
+        var local = TimeZoneInfo.ConvertTimeBySystemTimeZoneId(outcome.To!.Value, zone);
+        Assert.Equal((DayOfWeek.Sunday, 12), (local.DayOfWeek, local.Hour));
+        Assert.InRange(outcome.To.Value, Now.AddDays(-7), Now);
+    }
+
+    [Fact]
+    public async Task A_key_that_is_not_utf8_counts_for_the_segment_of_its_bytes()
+    {
+        var path = Path.Combine(database.Folder.Path, "log.csv");
+        await File.WriteAllTextAsync(path, string.Concat(Enumerable.Repeat("1704164645,caf\u00e9,GET\n", 5)), Encoding.Latin1);
+        var sketch = new AccessSketch(Segments, new());
+
+        await ImportRunner.RunAsync(
+            new ImportTask(path, new ImportSettings(), 1, Segments, 1, Now, (20, 60, 30)) { Patterns = sketch }, new FrameTable(database), new HistoryOptions(), _ => { }, TimeProvider.System, default);
+
+        var hot = Assert.Single(sketch.HotKeys.Top(5));
+        Assert.Equal(SegmentId.OfSlot(Slot.Of(Encoding.Latin1.GetBytes("caf\u00e9")), Segments).Value, (int)hot.Segment);
+    }
+
+    [Fact]
+    public async Task The_summary_and_warnings_are_stored_beside_the_settings()
+    {
+        var (store, settings) = (new ImportStore(database), new ImportSettings(OverMeasured: true));
+        var row = await store.AddAsync("a.csv", ImportStore.Running, settings, 9, "ann", Now, default);
+        var outcome = await ImportAsync(["1704164645,k,SET", "1704164646,k,FETCH"], settings, 1);
+
+        await store.UpdateAsync(row.Id, ImportStore.Done, outcome, default);
+
+        var kept = store.List(1).Single();
+        Assert.EndsWith("1 key, 1 read, 1 write.", kept.Summary, StringComparison.Ordinal);
+        Assert.Contains("FETCH", Assert.Single(kept.Warnings), StringComparison.Ordinal);
+        Assert.Equal(settings, System.Text.Json.JsonSerializer.Deserialize<ImportSettings>((await store.FindAsync(row.Id, default))!.Settings));
     }
 
     [Theory]
     [InlineData("", "The file is empty.")]
-    [InlineData("<html>\n</html>\n", "No line of the file is timestamp,key,op")]
+    [InlineData("<html>\n</html>\n", "No request could be read")]
     public async Task A_file_that_is_no_log_leaves_nothing_behind(string text, string failure)
     {
         var path = Path.Combine(database.Folder.Path, "log.csv");

@@ -16,7 +16,7 @@ public sealed class LogSampleTests
 
         Assert.Equal((0, null), (sample.Rejected, sample.Failure));
         Assert.InRange(sample.Rows, 200, 300);
-        Assert.Equal(DateTimeOffset.FromUnixTimeSeconds(1_770_000_000), sample.From);
+        Assert.Contains("2026-02-02 02:40:00Z to", sample.Summary, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -33,10 +33,10 @@ public sealed class LogSampleTests
 
         Assert.Null(half.Failure);
         Assert.Equal(0, half.Rejected);
-        Assert.Equal((5000, 300, 0.25), (LogSample.Of(whole, isWhole: true).Rows, LogSample.Of(whole, isWhole: true).Keys, LogSample.Of(whole, isWhole: true).WriteShare));
+        Assert.EndsWith("300 keys, 3750 reads, 1250 writes.", LogSample.Of(whole, isWhole: true).Summary, StringComparison.Ordinal);
         Assert.Contains("damaged", LogSample.Of(whole[..^100], isWhole: true).Failure, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void What_is_no_log_says_so() => Assert.Contains("no CSV of requests", LogSample.Of(Encoding.UTF8.GetBytes("dear diary\n"), isWhole: true).Failure, StringComparison.Ordinal);
+    public void What_is_no_log_says_so() => Assert.Contains("No request could be read", LogSample.Of(Encoding.UTF8.GetBytes("dear diary\n"), isWhole: true).Failure, StringComparison.Ordinal);
 }

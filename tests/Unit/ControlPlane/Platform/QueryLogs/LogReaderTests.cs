@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.Unit.ControlPlane.Platform.QueryLogs;
 
@@ -48,25 +49,24 @@ public sealed class LogReaderTests
     [Theory]
     [InlineData("-,timestamp,key,op", "x,2024-01-02T03:04:05Z,k,SET", true)]
     [InlineData("key|time", "k|1704164645|SET", false)]
-    [InlineData("timestamp - client op key", "1704164645 [0 c7] \"SET\" \"k\" \"value\"", true)]
+    [InlineData("timestamp - client op key", "1704164645 - c7 \"SET\" \"k\" \"value\"", true)]
+    [InlineData("-,timestamp,key,op", "x;2024-01-02T03:04:05Z;k;SET", true)]
     public void Columns_may_be_named_by_the_caller(string columns, string line, bool isWrite)
     {
-        var mapping = LogColumns.Read(columns, out _);
+        var mapping = LogColumns.Parse(columns);
         Assert.NotNull(mapping);
-        using var reader = new LogReader(new MemoryStream(Encoding.UTF8.GetBytes($"what,this,log,calls,them\n{line}\n{line}\nnonsense\n")), mapping);
+        using var reader = new LogReader(new MemoryStream(Encoding.UTF8.GetBytes($"what,this,log,calls,them\n{line}\n{line}\nnonsense\n")), new ReadOptions { Columns = columns });
         Assert.Equal([new(At, "k", isWrite), new(At, "k", isWrite)], reader.Read().Select(r => r with { Client = null }));
         Assert.Equal((1L, null), (reader.Rejected, reader.Failure));
-        Assert.Equal(mapping, LogColumns.Read(mapping.ToString(), out _));
+        Assert.Equal(mapping, LogColumns.Parse(mapping.ToString()));
     }
 
     [Theory]
-    [InlineData("key,op", "key,op names no column timestamp and key")]
-    [InlineData("a,b,c", "a,b,c names no column timestamp and key")]
-    public void A_mapping_without_time_or_key_is_refused(string columns, string problem)
-    {
-        Assert.Null(LogColumns.Read(columns, out var said));
-        Assert.StartsWith(problem, said, StringComparison.Ordinal);
-    }
+    [InlineData("key,op", "key,op lacks timestamp or key")]
+    [InlineData("a,b,c", "a,b,c lacks timestamp or key")]
+    [InlineData("colour=red", "'colour=red' is not role=name")]
+    public void A_mapping_without_time_or_key_is_refused(string columns, string problem) =>
+        Assert.StartsWith(problem, LogColumns.Problem(columns), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("session")]
@@ -124,16 +124,14 @@ public sealed class LogReaderTests
     }
 
     [Theory]
-    [InlineData("12/13/2024")]
-    [InlineData("10/11/2024 5:00")]
-    [InlineData("15 Nov 2024 16:57:50")]
-    [InlineData("2024-11-15T16:57:50 GMT")]
+    [InlineData("13/13/2024")]
+    [InlineData("15 Nox 2024 16:57:50")]
+    [InlineData("2024-11-15T16:57:50 CST")]
     [InlineData("2024-11-15T165750")]
     [InlineData("2024-11-15T24:01:00Z")]
     [InlineData("2024-02-30")]
     [InlineData("2024-11-15T16:57:50.Z")]
     [InlineData("2024-11-15T16:57:50+15:00")]
-    [InlineData("2024-1-5")]
     [InlineData("20241115T1657505")]
     [InlineData("2024-11-15T")]
     [InlineData("1969-12-31T23:59:59Z")]
@@ -142,7 +140,7 @@ public sealed class LogReaderTests
         var (rows, reader) = Read($"{time},k,GET");
 
         Assert.Empty(rows);
-        Assert.Equal($"line 1: the timestamp is neither ISO 8601 nor Unix time of the years 1970 to 2100: {time},k,GET", Assert.Single(reader.FirstRejected));
+        Assert.Equal($"line 1: the timestamp is not a date of the years 1970 to 2100: {time},k,GET", Assert.Single(reader.FirstRejected));
     }
 
     [Theory]
@@ -155,8 +153,8 @@ public sealed class LogReaderTests
     [InlineData("2024-02-29T23:59:59,5Z", "2024-02-29T23:59:59.5000000")]
     public void Iso_times_are_read_exactly(string text, string expected)
     {
-        Assert.True(LogLineParser.TryTime(text, out var at));
-        Assert.Equal(expected, at.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.fffffff", System.Globalization.CultureInfo.InvariantCulture));
+        Assert.True(TimeText.TryParse(text, TimeFormat.Auto, out var at));
+        Assert.Equal(expected, at.ToString("yyyy-MM-ddTHH:mm:ss.fffffff", System.Globalization.CultureInfo.InvariantCulture));
     }
 
     [Fact]
@@ -168,12 +166,12 @@ public sealed class LogReaderTests
         Assert.Equal((2L, 6L), (reader.Rows, reader.Rejected));
         Assert.Equal(
             [
-                "line 2: the timestamp is neither ISO 8601 nor Unix time of the years 1970 to 2100: x,k,GET",
+                "line 2: the timestamp is not a date of the years 1970 to 2100: x,k,GET",
                 "line 3: the key is empty: 1704164645,,GET",
                 "line 4: the operation is empty: 1704164645,k,",
                 "line 5: 2 fields instead of 3: 1704164645,k",
                 "line 7: a quote is not closed: 1704164645,\"k,GET",
-                $"line 8: longer than 65536 characters: 1704164645,{new string('k', 109)}",
+                $"line 8: longer than 65536 characters: 1704164645,{new string('k', 109)}...",
             ],
             reader.FirstRejected);
         Assert.Null(reader.Failure);
@@ -189,14 +187,14 @@ public sealed class LogReaderTests
     [Theory]
     [InlineData("", "The file is empty.")]
     [InlineData("timestamp,key,op\n", "The file is empty.")]
-    [InlineData("hello\nworld\n", "No line of the file is timestamp,key,op: this is no CSV of requests. First: line 1: 1 field instead of 3: hello")]
+    [InlineData("hello\nworld\n", "No request could be read as CSV (columns timestamp,key,op). If the columns differ, list them with --columns. First error: line 1: 1 field instead of 3: hello")]
     public void A_file_without_any_request_fails_clearly(string text, string failure) => Assert.Equal(failure, Read(text).Reader.Failure);
 
     [Fact]
     public void A_long_file_that_is_no_csv_is_given_up_early()
     {
         var (_, reader) = Read(string.Concat(Enumerable.Repeat("no csv\n", 5000)));
-        Assert.StartsWith("None of the first 1000 lines", reader.Failure, StringComparison.Ordinal);
+        Assert.StartsWith("No request could be read", reader.Failure, StringComparison.Ordinal);
         Assert.Equal(1000, reader.Rejected);
     }
 

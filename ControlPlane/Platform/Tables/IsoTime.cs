@@ -1,17 +1,25 @@
-namespace ShardConsole.ControlPlane.Platform.QueryLogs;
+namespace ShardConsole.ControlPlane.Platform.Tables;
 
 /// <summary>
-/// Reads moments of ISO 8601, and nothing else: 2024-11-15, 2024-11-15T16:57, 2024-11-15T16:57:50.250+01:00 and the basic form 20241115T165750Z. A space may stand for
-/// the T. Written out because it reads each line of a log: a general parser is slower and takes 12/13/2024 for a date.
+/// The fast path for ISO 8601: 2024-11-15, 2024-11-15T16:57, 2024-11-15 16:57:50.250+01:00 and the basic form 20241115T165750Z.
 /// </summary>
 internal static class IsoTime
 {
     private const int MaxOffsetMinutes = 14 * 60;
 
-    /// <summary>Reads a moment of the years 1 to 9999; UTC where it names no zone.</summary>
+    /// <summary>Reads an instant; UTC if the text has no offset.</summary>
     public static bool TryParse(ReadOnlySpan<char> text, out DateTimeOffset at)
     {
+        var isTime = TryParseClock(text, out var time);
+        at = new DateTimeOffset(time.Ticks, TimeSpan.Zero);
+        return isTime;
+    }
+
+    /// <summary>Reads a time of the years 1 to 9999. Its kind is UTC if the text has an offset, and unspecified otherwise.</summary>
+    public static bool TryParseClock(ReadOnlySpan<char> text, out DateTime at)
+    {
         at = default;
+        var kind = DateTimeKind.Unspecified;
         var rest = text;
         var isExtended = text.Length > 4 && text[4] == '-';
         if (!Number(ref rest, 4, out var year) || !Separator(ref rest, '-', isExtended) || !Number(ref rest, 2, out var month)
@@ -36,6 +44,7 @@ internal static class IsoTime
             }
 
             ticks += time - (minutes * TimeSpan.TicksPerMinute);
+            kind = rest.IsEmpty ? kind : DateTimeKind.Utc;
         }
 
         if (ticks < 0 || ticks > DateTime.MaxValue.Ticks)
@@ -43,14 +52,15 @@ internal static class IsoTime
             return false;
         }
 
-        at = new DateTimeOffset(ticks, TimeSpan.Zero);
+        at = new DateTime(ticks, kind);
         return true;
     }
 
     private static bool TimeOfDay(ref ReadOnlySpan<char> rest, bool isExtended, out long ticks)
     {
         ticks = 0;
-        if (!Number(ref rest, 2, out var hour) || !Separator(ref rest, ':', isExtended) || !Number(ref rest, 2, out var minute) || hour > 23 || minute > 59)
+        if (!Number(ref rest, 2, out var hour) || !Separator(ref rest, ':', isExtended) || !Number(ref rest, 2, out var minute)
+            || hour > 23 || minute > 59)
         {
             return false;
         }
@@ -100,7 +110,8 @@ internal static class IsoTime
         }
 
         var more = 0;
-        if (rest.Length > 0 && (!Separator(ref rest, ':', rest[0] == ':') || !Number(ref rest, 2, out more) || rest.Length > 0 || more > 59))
+        if (rest.Length > 0 && (!Separator(ref rest, ':', rest[0] == ':') || !Number(ref rest, 2, out more)
+            || rest.Length > 0 || more > 59))
         {
             return false;
         }

@@ -1,0 +1,52 @@
+using System.Globalization;
+using ShardConsole.ControlPlane.Platform.Tables;
+
+namespace ShardConsole.ControlPlane.Cli.Series;
+
+/// <summary>Settles numbers like 1,200 from the file's other numbers, or else from its separator.</summary>
+internal sealed class DecimalMarks(char separator, InputWarnings warnings)
+{
+    private bool hasPoint;
+    private bool hasComma;
+    private bool hasWarned;
+
+    public void Note(ParsedNumber number)
+    {
+        hasPoint |= number is { IsAmbiguous: false, Mark: DecimalMark.Point };
+        hasComma |= number is { IsAmbiguous: false, Mark: DecimalMark.Comma };
+    }
+
+    /// <exception cref="InputException">Nothing in the file settles the number.</exception>
+    public float ValueOf(SeriesPoint point)
+    {
+        if (point.AmbiguousMark == 0)
+        {
+            return point.Value;
+        }
+
+        var isPoint = (DecimalMark)point.AmbiguousMark == DecimalMark.Point;
+        var asDecimal = (float)(point.Value / 1000.0);
+        if (hasPoint != hasComma)
+        {
+            return isPoint == hasPoint ? asDecimal : point.Value;
+        }
+
+        if ((isPoint && separator == ',') || (hasWarned && (isPoint || separator == ';')))
+        {
+            return asDecimal;
+        }
+
+        var text = asDecimal.ToString("0.000", CultureInfo.InvariantCulture).Replace('.', isPoint ? '.' : ',');
+        var (own, other) = isPoint ? (DecimalMark.Point, DecimalMark.Comma) : (DecimalMark.Comma, DecimalMark.Point);
+        if (!isPoint && separator != ';')
+        {
+            throw new InputException(
+                point.Line,
+                $"'{text}' can be read in two ways; add --decimal {other} for {point.Value}, or --decimal {own} for {asDecimal}");
+        }
+
+        hasWarned = true;
+        warnings.Add(point.Line, $"'{text}' was read as {asDecimal}, and others like it; if it is {point.Value}, add --decimal {other}");
+        return asDecimal;
+    }
+}
