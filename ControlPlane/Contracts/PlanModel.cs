@@ -173,6 +173,12 @@ internal sealed record ImportRow(
     [JsonIgnore]
     public double Written { get; init; }
 
+    /// <summary>What was understood of the file: format, columns, time span, zone, keys, reads and writes. Null until it ends.</summary>
+    public string? Summary { get; init; }
+
+    /// <summary>What was assumed about the file.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>How far it is, 0..1: one half is reading the file, the other writing its history.</summary>
     public double Progress => State is "done" or "taken back" ? 1 : ((BytesTotal > 0 ? Math.Min(1, BytesRead / (double)BytesTotal) : 0) + Written) / 2;
 

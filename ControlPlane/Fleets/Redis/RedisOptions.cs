@@ -14,7 +14,7 @@ internal sealed class RedisOptions
     /// <summary>The password. Set it in the environment; it has no flag, since other users can read a command line.</summary>
     public string Password { get; set; } = "";
 
-    /// <summary>File with the password in its first line.</summary>
+    /// <summary>File that holds only the password.</summary>
     public string PasswordFile { get; set; } = "";
 
     /// <summary>

@@ -17,6 +17,9 @@ internal sealed class FakeEvents : IEventDesk
 
     public Task<Outcome> AddAsync(EventInput input, string by, CancellationToken cancellation) => Ask($"add {input.Name} {input.Rule} {input.Minutes} {input.Zone} {input.Scope} {input.Factor} by {by}");
 
+    public Task<Outcome> AddAllAsync(IReadOnlyList<(long Line, EventInput Input)> events, string by, CancellationToken cancellation) =>
+        Ask($"import {string.Join(", ", events.Select(e => $"{e.Input.Name} {e.Input.Rule} {e.Input.Zone} {e.Input.Factor}"))} by {by}");
+
     public Task<Outcome> ChangeAsync(long id, EventInput input, string by, CancellationToken cancellation) => Ask($"change {id} {input.Name} {input.Rule} by {by}");
 
     public Task<Outcome> RemoveAsync(long id, string by, CancellationToken cancellation) => Ask($"remove {id} by {by}");

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using ShardConsole.ControlPlane.Core.Forecasting;
-using ShardConsole.ControlPlane.Platform.QueryLogs;
+using ShardConsole.ControlPlane.Platform.Tables;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 

@@ -116,18 +116,7 @@ internal sealed class RedisAccess
         return map;
     }
 
-    private static string ReadPassword(string path)
-    {
-        try
-        {
-            return File.ReadLines(path).FirstOrDefault() is { Length: > 0 } password
-                ? password : throw new StartupException($"--redis-password-file {path} has no password in its first line. Put it there.");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new StartupException($"--redis-password-file {path} cannot be read ({e.Message}). Name a file that this user may read.");
-        }
-    }
+    private static string ReadPassword(string path) => SecretFile.Read("--redis-password-file", path);
 
     private static SslStreamCertificateContext LoadIdentity(RedisOptions options, DateTimeOffset now)
     {

@@ -24,7 +24,7 @@ public sealed class OpenApiTests(ApiServer server) : IClassFixture<ApiServer>
                 "GET /policies/{name}/dry-run", "GET /query-logs", "GET /query-logs/{id}", "GET /replicas", "GET /replicas/{id}", "GET /search", "GET /segments",
                 "GET /segments/{id}", "GET /segments/{id}/score", "GET /sessions", "GET /settings", "GET /settings/versions", "GET /shards", "GET /shards/{id}/replicas",
                 "GET /tokens", "GET /users", "GET /webhooks", "GET /webhooks/{id}", "GET /webhooks/{id}/deliveries", "GET /what-if", "GET /what-if/{id}",
-                "PATCH /limits", "PATCH /users/{id}", "PATCH /webhooks/{id}", "POST /backups", "POST /events", "POST /events/proposals/{id}/accept",
+                "PATCH /limits", "PATCH /users/{id}", "PATCH /webhooks/{id}", "POST /backups", "POST /events", "POST /events/import", "POST /events/proposals/{id}/accept",
                 "POST /events/proposals/{id}/dismiss", "POST /forecasts", "POST /forecasts/backtest", "POST /halt", "POST /integrity/comparisons", "POST /integrity/orphans/{id}/drop", "POST /join-tokens",
                 "POST /members", "POST /members/{id}/drain", "POST /members/{id}/fill", "POST /members/{id}/leave", "POST /members/{id}/plan", "POST /members/{id}/remove",
                 "POST /migrations/{id}/cancel", "POST /migrations/{id}/finish", "POST /migrations/{id}/pause", "POST /migrations/{id}/resume",
