@@ -5,4 +5,10 @@ internal static class PlanKinds
 {
     /// <summary>The plan fills or empties a member.</summary>
     public const string Membership = "membership";
+
+    /// <summary>Purpose of a membership plan that reverts another plan.</summary>
+    public const string Revert = "revert";
+
+    /// <summary>Purpose of a membership plan that brings segments into one shard.</summary>
+    public const string CoLocate = "co-locate";
 }

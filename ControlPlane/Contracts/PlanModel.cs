@@ -35,7 +35,7 @@ internal sealed record PlanLogEntry(DateTimeOffset At, PlanState State, string B
 /// <param name="StartAt">When it starts (scheduled) or should start (suggested); model time.</param>
 /// <param name="UsefulUntil">When the predicted crossing comes; null where there is none.</param>
 /// <param name="MovesDone">Moves, transfers of leadership and replacements of replicas that ended as planned.</param>
-/// <param name="PolicyVerdict">"no policy", "night moves: would approve", "night moves: no, 12 > 5 moves".</param>
+/// <param name="PolicyVerdict">Why a policy does or does not approve it, for people.</param>
 internal sealed record PlanSummary(
     string Id, PlanState State, DateTimeOffset MadeAt, string Reason, int Moves, long Bytes, double Seconds,
     double BalanceBefore, double BalanceAfter, double MinutesOverBefore, double MinutesOverAfter, double Confidence,
@@ -76,6 +76,30 @@ internal sealed record PlanSummary(
 
     /// <summary>What was measured within a day after it had ended, until the next plan did; null before. To be held against BalanceAfter, PeakAfter and MinutesOverAfter.</summary>
     public PlanAftermath? Came { get; init; }
+
+    /// <summary>Its moves that were committed and then rolled back. They count neither as done nor as failed.</summary>
+    public int MovesRolledBack { get; init; }
+
+    /// <summary>The overload that it was made for was due before the plan started, or is due and the plan has not started.</summary>
+    public bool Overdue { get; init; }
+
+    /// <summary>When MinutesOverBefore and MinutesOverAfter of an overdue plan were last recomputed; null if they are the original ones.</summary>
+    public DateTimeOffset? ReassessedAt { get; init; }
+
+    /// <summary>Hash of the plan that this one reverts; otherwise null.</summary>
+    public string? Reverts { get; init; }
+
+    /// <summary>As <see cref="Kind"/>, but tells "revert" and "co-locate" from other plans of kind "membership".</summary>
+    public string Purpose { get => field ?? Kind; init; }
+
+    /// <summary>The worst shards and nodes over their limits, without the plan or with it. The first is the plan's main reason.</summary>
+    public IReadOnlyList<PlanHotSpot> HotSpots { get; init; } = [];
+
+    /// <summary>Imbalance and time over the limits were predicted for it.</summary>
+    internal bool HasPrediction => IsForLoad || (Reverts is not null && (HotSpots.Count > 0 || double.IsFinite(BalanceBefore)));
+
+    /// <summary>Moves, leader transfers and replica replacements.</summary>
+    internal int ActionCount => Moves + Transfers + Replacements;
 
     /// <summary>It promises to bring down what is predicted.</summary>
     internal bool IsForLoad => Kind is not (PlanKinds.Membership or SteeringPlanner.Kind);
@@ -146,6 +170,17 @@ internal sealed record PlanDetail(
 internal sealed record MigrationRow(
     MigrationStatus Status, string PlanId, NodeId FromNode, NodeId ToNode, double EtaSeconds, double EtaSpreadSeconds, string WhatIsNext, DateTimeOffset StartedAt, DateTimeOffset? EndedAt)
 {
+    /// <summary>Whether it is "running", "finished", "cancelled", "rolled-back", or "failed" (either of the last two). Anything else matches all.</summary>
+    public bool IsIn(string? state) => state switch
+    {
+        "running" => !Status.Phase.IsEnded(),
+        "finished" => Status.Phase == MigrationPhase.Done,
+        "cancelled" => Status.Phase == MigrationPhase.Aborted,
+        "rolled-back" => Status.Phase == MigrationPhase.RolledBack,
+        "failed" => IsIn("cancelled") || IsIn("rolled-back"),
+        _ => true,
+    };
+
     /// <summary>Whether it is of a segment, a shard or a node whose name holds a text; true where there is no text.</summary>
     public bool IsOf(string? find, Func<NodeId, string> nameOf) => string.IsNullOrWhiteSpace(find)
         || new[] { Status.Segment.ToString(), Status.From.ToString(), Status.To.ToString(), nameOf(FromNode), nameOf(ToNode) }.Any(n => n.Contains(find.Trim(), StringComparison.OrdinalIgnoreCase));

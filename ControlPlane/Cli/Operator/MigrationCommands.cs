@@ -14,7 +14,7 @@ internal sealed class MigrationCommands
 
     private readonly Argument<ulong> id = new("migration") { Description = "The migration's number" };
     private readonly Argument<ulong?> watched = new("migration") { Description = "Default: all", Arity = ArgumentArity.ZeroOrOne };
-    private readonly Option<string> state = new("--state") { Description = "running, finished or failed. Default: all" };
+    private readonly Option<string> state = new("--state") { Description = "running, finished, cancelled or rolled-back. Default: all" };
     private readonly Option<string> plan = new("--plan") { Description = "Only the migrations of this plan" };
     private readonly Option<int> limit = Verb.Limit(DefaultRows);
     private readonly Option<string> reason = Verb.Reason(required: true);

@@ -16,7 +16,7 @@ internal static class PlanViews
         ["PLAN", "STATE", "CREATED", "DONE", "SIZE", "REASON"],
         plans.Select(plan => new Cell[]
         {
-            ShortId(plan.Id), State(plan.State), plan.MadeAt, $"{plan.MovesDone}/{Actions(plan)}", Show.Bytes(plan.Bytes),
+            ShortId(plan.Id), State(plan.State), plan.MadeAt, $"{plan.MovesDone}/{plan.ActionCount}", Show.Bytes(plan.Bytes),
             Labels.Headline(plan.Reason),
         }));
 
@@ -26,9 +26,11 @@ internal static class PlanViews
         var benefit = $"{Show.Seconds(60 * plan.MinutesOverBefore)} -> {Show.Seconds(60 * plan.MinutesOverAfter)}";
         print.Fields(
         [
-            ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Reason", plan.Reason), ("Kind", plan.Kind),
-            ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.IsForLoad ? benefit : null),
-            ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Drift", plan.Drift),
+            ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Reason", plan.Reason), ("Kind", plan.Purpose),
+            ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
+            ("Overdue", plan.Overdue ? "yes: the overload was due before the plan started" : null),
+            ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
+            ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
         ]);
         print.Table(
             ["#", "ACTION", "FROM", "TO", "SIZE", "STATE", "REASON"],
@@ -47,12 +49,11 @@ internal static class PlanViews
             _ => Show.Word(plan.State),
         };
         var failed = plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "";
+        var undone = plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "";
         return new WaitItem(
-            $"Plan {ShortId(plan.Id)}", $"{plan.MovesDone} of {Actions(plan)} done{failed}, {state}",
-            (double)plan.MovesDone / Math.Max(1, Actions(plan)));
+            $"Plan {ShortId(plan.Id)}", $"{plan.MovesDone} of {plan.ActionCount} done{failed}{undone}, {state}",
+            (double)plan.MovesDone / Math.Max(1, plan.ActionCount));
     }
-
-    private static int Actions(PlanSummary plan) => plan.Moves + plan.Transfers + plan.Replacements;
 
     private static Cell State(PlanState state) => new(state.Label().ToLowerInvariant(), state switch
     {

@@ -14,5 +14,5 @@ internal static class ApprovalRegistration
         .AddSingleton(options).AddSingleton(planning).AddSingleton<PlanStore>().AddSingleton<PlanMaker>().AddSingleton<ReplacementPlans>().AddSingleton<MembershipPlans>().AddSingleton<PlanCheck>().AddSingleton<ICourseDesk, CourseDesk>()
         .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
         .AddSingleton<ISettingsDesk, SettingsDesk>().AddSingleton<Func<PlanRow, Plan>>(row => PlanRecord.Contents(row).Plan)
-        .AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
+        .AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
 }

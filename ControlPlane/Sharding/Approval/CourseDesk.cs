@@ -75,6 +75,6 @@ internal sealed partial class CourseDesk(PlanMaker maker, SettingsStore settings
 
     private sealed record Kept(string Plan, PlanCourses? Courses, long At, TimeSpan Took);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "What would be without plan {Plan} could not be worked out; its page shows the rest")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not compute the projections of plan {Plan}")]
     private static partial void Failed(ILogger logger, string plan, Exception exception);
 }

@@ -32,6 +32,6 @@ internal sealed partial class MembershipJob(MembershipPlans membership, IFleet f
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A membership plan could not be kept ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not store a membership plan ({Reason}); retrying")]
     private static partial void NotKept(ILogger logger, string reason);
 }

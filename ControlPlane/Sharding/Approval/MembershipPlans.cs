@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -49,7 +50,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         if (fleet.Capabilities.HasPrimaries && (replicas || state.Find(node) is not { IsServing: true } || scores.Newest is null))
         {
             return replicas ? new Outcome("unsupported", "ShardConsole does not move replicas in this cluster. Use the cluster's own tools.")
-                : new Outcome("unavailable", "The primary does not answer, or its load has not been measured yet. Try again when it has.");
+                : new Outcome("unavailable", "The primary is not responding, or its load has not been measured yet. Try again later.");
         }
 
         if (replicas || state.Find(node) is not { IsServing: true })
@@ -62,20 +63,20 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             : empties ? RingPlanner.Empty(state, node, left) : RingPlanner.Fill(state, node, left);
         var ring = Ring(Memory());
         var (moves, whyNot) = Allowed(state, ring, empties);
-        var full = Ring(null).Count - ring.Count is > 0 and var stay ? $"no node has memory left for {stay} {(stay == 1 ? "segment" : "segments")}" : null;
+        var full = Ring(null).Count - ring.Count is > 0 and var stay ? $"no node has enough memory for {stay} {(stay == 1 ? "segment" : "segments")}" : null;
         if (moves.Count == 0)
         {
-            return new Outcome("nothing-to-do", $"No segment is to go to {name} or from it: {whyNot ?? full ?? "its shards have their share, or none of them is to go"}.", name);
+            return new Outcome("nothing-to-do", $"No segment needs to move to or from {name}: {whyNot ?? full ?? "its shards already have their share, or none of them is being removed"}.", name);
         }
 
-        var kept = (whyNot is null ? "" : $", as far as constraints let it ({whyNot})") + (full is null ? "" : $", but {full}");
+        var kept = (whyNot is null ? "" : $", as far as constraints allow ({whyNot})") + (full is null ? "" : $", but {full}");
         var plan = fleet.Capabilities.HasPrimaries
             ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
-            : empties ? PlanOf(state, moves, $"Empties the shards that go with {name}{kept}", emptied: node)
-            : PlanOf(state, moves, $"Fills the shards that came with {name}{kept}");
+            : empties ? PlanOf(state, moves, $"Empties the shards that are removed with {name}{kept}", emptied: node)
+            : PlanOf(state, moves, $"Fills the shards of new node {name}{kept}");
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
-            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+            return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
         await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], ""), by, cancellation);
@@ -119,22 +120,30 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
     }
 
-    /// <summary>The segments and replicas that a plan moved go back to where they came from, as a plan of its own. Id of the outcome is that plan's.</summary>
+    /// <summary>The segments, leaders and replicas that a plan moved go back to where they came from, as a plan of its own. Id of the outcome is that plan's.</summary>
     public async Task<Outcome> UndoAsync(StoredPlan done, Actor by, CancellationToken cancellation)
     {
         var state = fleet.State;
-        var ended = done.Moves.Where(m => m.Outcome == "done" || m.Outcome?.StartsWith(MoveOutcome.Unconfirmed, StringComparison.Ordinal) == true).Select(m => m.Number).ToHashSet();
+        var ended = done.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome)).Select(m => m.Number).ToHashSet();
         var back = done.Plan.Moves.Where(m => ended.Contains(m.Number) && state.Map.OwnerOf(m.Segment) == m.To && state.Map.Find(m.From) is not null)
-            .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved it from {m.From}; that is taken back.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
+            .Select(m => new RingMove(m.Segment, m.To, m.From, $"Plan {done.Id[..4]} moved this segment from {m.From}.")).OrderBy(m => m.From).ThenBy(m => m.To).ThenBy(m => m.Segment).ToList();
         var replicas = replacements.Back(state, done);
-        if (done.State is not (PlanState.Done or PlanState.Failed or PlanState.Halted) || back.Count + replicas.Count == 0)
+        var leaders = done.Plan.Transfers
+            .Where(t => ended.Contains(t.Number) && state.Map.Find(t.Shard) is { } shard && shard.PreferredLeader == t.To && shard.Replicas.Contains(t.From)
+                && state.Find(t.From) is { IsServing: true } && !state.Draining.Contains(t.From))
+            .Select(t => new LeaderTransfer(0, t.Shard, t.To, t.From, t.PeakMillicores, $"Plan {done.Id[..4]} transferred this shard's leadership.")).ToList();
+        if (done.State is not (PlanState.Done or PlanState.Failed or PlanState.Halted))
         {
-            return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}, and {back.Count + replicas.Count} of its segments and replicas are where it moved them: only what an ended plan has moved can be taken back, replicas only to members that serve.", done.Id);
+            return new Outcome("conflict", $"Plan {done.Id[..4]} is {done.State}; only a plan that has run can be reverted.", done.Id);
         }
 
-        var plan = PlanOf(state, back, $"Takes back plan {done.Id[..4]}", replicas);
-        var bytes = plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes);
-        await plans.ProposeAsync(plan, new PlanFindings(bytes, null, null, 0, 0, 1, null, null, [], [], "") { MadeFrom = done.Id }, by, cancellation);
+        if (back.Count + leaders.Count + replicas.Count == 0)
+        {
+            return new Outcome("conflict", $"Plan {done.Id[..4]} has nothing to revert: it moved nothing, what it moved has moved again, or the former nodes are down.", done.Id);
+        }
+
+        var plan = PlanOf(state, back, $"Reverts plan {done.Id[..4]}", replicas, transfers: leaders);
+        await plans.ProposeAsync(plan, RevertFindings(plan, done.Id), by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
@@ -146,11 +155,11 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return new Outcome("nothing-to-do", found.Why);
         }
 
-        var plan = PlanOf(fleet.State, [.. found.Moves.Select(m => new RingMove(m.Segment, m.From, found.To, $"It is to be in one shard with the others of segments {string.Join(", ", segments.Order())}; {found.To} takes all of them."))],
+        var plan = PlanOf(fleet.State, [.. found.Moves.Select(m => new RingMove(m.Segment, m.From, found.To, $"Segments {string.Join(", ", segments.Order())} are to share one shard, {found.To}."))],
             $"Brings segments {string.Join(", ", segments.Order())} together in {found.To}");
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
-            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+            return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
         await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], "") { Only = [.. segments.Select(s => (int)s.Value)] }, by, cancellation);
@@ -158,12 +167,13 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     }
 
     /// <summary>The plan without some of its moves and replacements, in its place. Id of the outcome is the new plan's.</summary>
-    public async Task<Outcome> EditAsync(StoredPlan from, IReadOnlyList<Move> kept, IReadOnlyList<ReplicaReplacement> replicas, string reason, Actor by, CancellationToken cancellation)
+    public async Task<Outcome> EditAsync(StoredPlan from, IReadOnlyList<Move> kept, IReadOnlyList<LeaderTransfer> transfers, IReadOnlyList<ReplicaReplacement> replicas, string reason, Actor by, CancellationToken cancellation)
     {
         var plan = new Plan(
             PlanKinds.Membership, clock.GetUtcNow(), fleet.State.Map.Epoch, reason, [.. kept.Select((m, i) => m with { Number = i + 1 })], from.Plan.Preconditions,
-            Replacements: [.. replicas.Select((r, i) => r with { Number = kept.Count + i + 1 })]);
-        await plans.ProposeAsync(plan, from.Findings with { Bytes = plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes), MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
+            [.. transfers.Select((t, i) => t with { Number = kept.Count + i + 1 })], [.. replicas.Select((r, i) => r with { Number = kept.Count + transfers.Count + i + 1 })]);
+        var findings = from.Reverts is { } reverted ? RevertFindings(plan, reverted) : from.Findings with { Bytes = BytesOf(plan) };
+        await plans.ProposeAsync(plan, findings with { MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
@@ -190,11 +200,11 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             .Where(m => plan.State != PlanState.Running || state.Map.OwnerOf(m.Segment) != m.To).ToList();
         var (node, open) = (plan.Plan.Preconditions.Emptied, left.Select(m => m.From).ToHashSet());
         return left.Count == 0 ? null
-            : left.TrueForAll(m => state.Map.Find(m.To) is null || state.Retiring.Contains(m.To)) ? "the shards that it fills go with their member"
+            : left.TrueForAll(m => state.Map.Find(m.To) is null || state.Retiring.Contains(m.To)) ? "its target shards are being removed with their node"
             : node.IsNone ? null
-            : state.Find(node) is not { Member.Name: var name } ? "the member has left"
+            : state.Find(node) is not { Member.Name: var name } ? "the node has left the cluster"
             : !state.Draining.Contains(node) ? $"the drain of {name} has ended"
-            : open.Overlaps(state.Retiring) ? null : $"the shards of {name} stay: others hold their replicas now";
+            : open.Overlaps(state.Retiring) ? null : $"the shards of {name} stay, because other nodes now hold their replicas";
     }
 
     private async Task<Outcome> ReplaceAsync(FleetState state, NodeId node, Actor by, CancellationToken cancellation)
@@ -203,16 +213,17 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         var found = replacements.Search(state, node);
         if (found.Replacements.Count == 0)
         {
-            var why = found.Refusals.Count > 0 ? $": {found.Refusals[0].Shard}: {found.Refusals[0].Reason}" : ": it holds none";
-            return new Outcome("nothing-to-do", $"No replica of {name} can go to another member{why}.", name);
+            var why = found.Refusals.Count > 0 ? $": {found.Refusals[0].Shard}: {found.Refusals[0].Reason}" : ": the node holds none";
+            return new Outcome("nothing-to-do", $"No replica of {name} can move to another node{why}.", name);
         }
 
+        var targets = found.Replacements.Select(r => r.To).Distinct().Count();
         var plan = new Plan(
-            PlanKinds.Membership, clock.GetUtcNow(), state.Map.Epoch, $"{(found.Replacements[0].Cause == ReplacementCause.Dead ? "Replaces the replicas of" : "Empties")} {name}: {Words.Actions(0, 0, found.Replacements.Count)} on {found.Replacements.Select(r => r.To).Distinct().Count()} others.",
+            PlanKinds.Membership, clock.GetUtcNow(), state.Map.Epoch, $"{(found.Replacements[0].Cause == ReplacementCause.Dead ? "Replaces the replicas of" : "Empties")} {name}: {Words.Actions(0, 0, found.Replacements.Count)} on {targets} other {(targets == 1 ? "node" : "nodes")}.",
             [], ReplacementPlans.Preconditions(state, found.Replacements), Replacements: [.. found.Replacements]);
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
-            return new Outcome(null, $"Plan {same.Id[..4]} says the same and is {same.State}.", same.Id);
+            return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
         await plans.ProposeAsync(plan, PlanFindings.Of(found), by, cancellation);
@@ -234,24 +245,35 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         return ([.. moves.Where(m => allowed.ContainsKey(m.Segment)).Select(m => m with { To = allowed[m.Segment] })], whyNot);
     }
 
-    private Plan PlanOf(FleetState state, IReadOnlyList<RingMove> moves, string reason, IReadOnlyList<ReplicaReplacement>? replicas = null, NodeId emptied = default)
+    private Plan PlanOf(FleetState state, IReadOnlyList<RingMove> moves, string reason, IReadOnlyList<ReplicaReplacement>? replicas = null, NodeId emptied = default, IReadOnlyList<LeaderTransfer>? transfers = null)
     {
-        var back = replicas ?? [];
+        var (back, leaders) = (replicas ?? [], transfers ?? []);
         var peaks = (scores.Newest?.Segments ?? []).ToDictionary(s => s.Segment, s => s.Peak);
         var bytes = intake.Live?.Now(LoadMetric.DataBytes);
-        var shards = moves.SelectMany(m => new[] { m.From, m.To }).Distinct().Order().ToImmutableArray();
-        ImmutableArray<NodeId> members = [.. shards.Select(s => state.Map.Find(s)!.PreferredLeader).Distinct().Order()];
+        var shards = moves.SelectMany(m => new[] { m.From, m.To }).Concat(leaders.Select(t => t.Shard)).Distinct().Order().ToImmutableArray();
+        ImmutableArray<NodeId> members = [.. shards.Select(s => state.Map.Find(s)!.PreferredLeader).Concat(leaders.Select(t => t.To)).Distinct().Order()];
 
         // What a member brings or takes away does not hang on a forecast: no peak is a precondition.
-        var givers = moves.Select(m => m.From).Distinct().Count();
-        var segments = $"{moves.Count} {(moves.Count == 1 ? "segment" : "segments")} from {givers} {(givers == 1 ? "shard" : "shards")} to {moves.Select(m => m.To).Distinct().Count()}";
-        string[] parts = [.. moves.Count > 0 || back.Count == 0 ? new[] { segments } : [], .. back.Count > 0 ? new[] { Words.Actions(0, 0, back.Count) } : []];
+        var (givers, takers) = (moves.Select(m => m.From).Distinct().Count(), moves.Select(m => m.To).Distinct().Count());
+        var segments = $"{moves.Count} {(moves.Count == 1 ? "segment" : "segments")} from {givers} {(givers == 1 ? "shard" : "shards")} to {takers} {(takers == 1 ? "shard" : "shards")}";
+        string[] parts = [.. moves.Count > 0 ? new[] { segments } : [], .. back.Count + leaders.Count > 0 ? new[] { Words.Actions(0, leaders.Count, back.Count) } : []];
         return new Plan(
             PlanKinds.Membership, clock.GetUtcNow(), state.Map.Epoch, $"{reason}: {string.Join("; ", parts)}.",
             [.. moves.Select((m, i) => new Move(i + 1, m.Segment, m.From, m.To, Known(peaks.GetValueOrDefault(m.Segment)), BytesOf(bytes, m.Segment), m.Reason))],
             ReplacementPlans.Preconditions(state, back, new PlanPreconditions(shards, members, 1, [])) with { Emptied = emptied },
-            Replacements: [.. back.Select((r, i) => r with { Number = moves.Count + i + 1 })]);
+            [.. leaders.Select((t, i) => t with { Number = moves.Count + i + 1 })], [.. back.Select((r, i) => r with { Number = moves.Count + leaders.Count + i + 1 })]);
     }
+
+    // A revert is not planned for load, but the operator has to see the hot spot that it brings back.
+    private PlanFindings RevertFindings(Plan plan, string reverted)
+    {
+        var findings = scores.Score() is { } board && plan.Moves.Length + plan.Transfers.Length > 0
+            ? PlanEffects.Of(plan, board, new PlanningOptions(), [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
+            : new PlanFindings(0, null, null, 0, 0, 1, null, null, [], [], "");
+        return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null, Reverts = reverted, MadeFrom = reverted };
+    }
+
+    private static long BytesOf(Plan plan) => plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes);
 
     private IReadOnlyList<RingMove> ByLoad(FleetState state, NodeId node, bool empties, MemoryLeft? left)
     {

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -32,7 +33,8 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         var board = scores.Current;
 
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
-        var peaks = board is not null ? Planner.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
+        // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
+        var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? Planner.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
         return
         [
@@ -41,6 +43,20 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
             .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
+    }
+
+    /// <summary>A plan's findings with the time over the limits that it would still save; null before the cluster was measured.</summary>
+    public async Task<PlanFindings?> ReassessAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (scores.Current is not { } board)
+        {
+            return null;
+        }
+
+        var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
+        var until = plan.Findings.PlannedUntil > now ? plan.Findings.PlannedUntil : null;
+        var found = await ComputeThreads.RunAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
+        return plan.Findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, ReassessedAt = now };
     }
 
     /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>

@@ -51,7 +51,7 @@ internal sealed class PlanDesk(
 
         if (fleet.State is not { AnsweredAt: not null, Map.SegmentCount: > 0 })
         {
-            return new Outcome("unavailable", "The cluster has not answered yet, so the plan's preconditions cannot be checked. Try again in some seconds.", plan.Id);
+            return new Outcome("unavailable", "The cluster has not responded yet, so the plan cannot be checked. Try again in a few seconds.", plan.Id);
         }
 
         var now = clock.GetUtcNow();
@@ -60,7 +60,7 @@ internal sealed class PlanDesk(
         {
             var drift = string.Join("; ", failures);
             await plans.ChangeAsync(plan, PlanState.Stale, now, "precondition check", drift, null, cancellation);
-            return new Outcome("stale", $"Plan {plan.Id[..4]} no longer holds: {drift}. Refresh it, or make a new plan.", plan.Id);
+            return new Outcome("stale", $"Plan {plan.Id[..4]} is no longer valid: {drift}. Recompute it, or make a new plan.", plan.Id);
         }
 
         if (plan.State == PlanState.Proposed && AutoApply.WhyFourEyes(FourEyesRules.For(settings.Now.Values, by.Person), plan.Facts) is { } why)
@@ -68,20 +68,21 @@ internal sealed class PlanDesk(
             if (plan.RequestedBy is null)
             {
                 return await plans.RequestAsync(plan, by, reason, now, cancellation)
-                    ? new Outcome(null, $"Asked for a second person's approval of plan {plan.Id[..4]} ({why}).", plan.Id)
-                    : new Outcome("changed", $"Plan {plan.Id[..4]} has changed meanwhile. Look at it again.", plan.Id);
+                    ? new Outcome(null, $"Requested approval of plan {plan.Id[..4]} by a second person ({why}).", plan.Id)
+                    : new Outcome("changed", $"Plan {plan.Id[..4]} has changed. Reload it and try again.", plan.Id);
             }
 
             if (plan.RequestedBy == by.Person)
             {
-                return new Outcome("second-person", $"Plan {plan.Id[..4]} needs two people ({why}); {by.Person} asked for it, so another person has to approve.", plan.Id);
+                return new Outcome("second-person", $"Plan {plan.Id[..4]} needs two-person approval ({why}). {by.Person} requested it, so another person must approve it.", plan.Id);
             }
         }
 
         startAt = inItsTime && startAt < now ? now : startAt;
         var to = startAt > now || (inItsTime && (plan.Plan.Moves.Any(m => m.StartAt > now) || plan.Plan.Transfers.Any(t => t.StartAt > now))) ? PlanState.Scheduled : PlanState.Approved;
+        var late = plan.IsOverdue(startAt ?? now) ? $" The plan is overdue at its start: the overload was predicted for {plan.Findings.CrossesAt:u}." : "";
         return !await plans.ChangeAsync(plan, to, now, by.Name, reason, startAt ?? now, cancellation) ? await ConflictAsync(plan, to, cancellation)
-            : new Outcome(null, to == PlanState.Scheduled ? $"Scheduled plan {plan.Id[..4]} for {startAt:u}." : $"Approved plan {plan.Id[..4]}.", plan.Id);
+            : new Outcome(null, to == PlanState.Scheduled ? $"Scheduled plan {plan.Id[..4]} for {startAt:u}.{late}" : $"Approved plan {plan.Id[..4]}.{late}", plan.Id);
     }
 
     /// <inheritdoc/>
@@ -102,7 +103,7 @@ internal sealed class PlanDesk(
 
             if (WindowCalendar.Next(settings.Now.Values.Windows, now) is not { } next)
             {
-                return new Outcome("no-window", $"No maintenance window comes within {WindowCalendar.HorizonDays} days. Add one to the settings, or name a moment.");
+                return new Outcome("no-window", $"No maintenance window opens within {WindowCalendar.HorizonDays} days. Add one in the settings, or give a start time.");
             }
 
             // Also where it is open already: the plan is that window's, and keeps to it.
@@ -132,7 +133,7 @@ internal sealed class PlanDesk(
 
         if (drop.Concat(keep).FirstOrDefault(n => n < 1 || n > plan.Plan.ActionCount) is not 0 and var wrong)
         {
-            return new Outcome("invalid", $"{(drop.Contains(wrong) ? "drop" : "keep")}: the plan has no move {wrong}; it has 1..{plan.Plan.ActionCount}.");
+            return new Outcome("invalid", $"{(drop.Contains(wrong) ? "drop" : "keep")}: the plan has no move {wrong}; its moves are 1..{plan.Plan.ActionCount}.");
         }
 
         bool Stays(int number) => !drop.Contains(number) && (keep.Count == 0 || keep.Contains(number));
@@ -141,10 +142,10 @@ internal sealed class PlanDesk(
         var replacements = plan.Plan.Replacements.Where(r => Stays(r.Number)).ToList();
         var left = Enumerable.Range(1, plan.Plan.ActionCount).Where(n => !Stays(n)).ToList();
         var why = $"Plan {plan.Id[..4]} without move {string.Join(", ", left)}{(reason.Length > 0 ? $": {reason}" : "")}";
-        return left.Count == 0 ? new Outcome("invalid", "drop: name at least one move that is left out.")
+        return left.Count == 0 ? new Outcome("invalid", "drop: name at least one move to remove.")
             : plan.Plan.Kind != PlanKinds.Membership ? await maker.MakeFromAsync(by, plan, moves, transfers, why, cancellation)
-            : moves.Count + replacements.Count > 0 ? await membership.EditAsync(plan, moves, replacements, why, by, cancellation)
-            : new Outcome("invalid", "drop: nothing is left to move. Reject the plan instead.");
+            : moves.Count + transfers.Count + replacements.Count > 0 ? await membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation)
+            : new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
     }
 
     /// <inheritdoc/>
@@ -152,11 +153,12 @@ internal sealed class PlanDesk(
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
         return plan is null ? refusal!
+            : plan.Reverts is { } reverted ? await UndoAsync(reverted, by, cancellation)
             : plan.Plan.Kind == PlanKinds.Membership && plan.Findings.Only is { } gathered ? await GatherAsync(by, [.. gathered.Select(s => new SegmentId((ushort)s))], cancellation)
             : plan.Plan.Kind == PlanKinds.Membership ? await membership.RefreshAsync(plan, by, cancellation)
             : plan.State is PlanState.Proposed or PlanState.Stale or PlanState.Expired or PlanState.Rejected or PlanState.Failed or PlanState.Halted
                 ? await maker.MakeAsync(by, plan.Findings.Only?.Select(s => new SegmentId((ushort)s)).ToList(), cancellation, plan.Id)
-                : new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State}; a plan that waits or goes cannot be refreshed.", plan.Id);
+                : new Outcome("conflict", $"Plan {plan.Id[..4]} is {plan.State} and cannot be recomputed. Make a new plan instead.", plan.Id);
     }
 
     /// <inheritdoc/>
@@ -189,7 +191,7 @@ internal sealed class PlanDesk(
     public async Task<Outcome> UnscheduleAsync(string id, string by, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
-        return plan is null ? refusal! : await ChangeAsync(plan, PlanState.Proposed, "Unscheduled", by, "taken off the schedule", cancellation);
+        return plan is null ? refusal! : await ChangeAsync(plan, PlanState.Proposed, "Unscheduled", by, "unscheduled", cancellation);
     }
 
     /// <inheritdoc/>
@@ -215,8 +217,8 @@ internal sealed class PlanDesk(
     private async Task<(StoredPlan? Plan, Outcome? Refusal)> OpenAsync(string id, string? etag, CancellationToken cancellation)
     {
         var plan = await plans.FindAsync(id, cancellation);
-        return plan is null ? (null, new Outcome("not-found", $"There is no plan {id}, or more than one begins so."))
-            : etag is not null && etag != "*" && etag != plan.Etag ? (null, new Outcome("changed", $"Plan {plan.Id[..4]} has changed since it was looked at ({plan.State}). Look at it again."))
+        return plan is null ? (null, new Outcome("not-found", $"No plan has the id {id}, or the prefix is ambiguous."))
+            : etag is not null && etag != "*" && etag != plan.Etag ? (null, new Outcome("changed", $"Plan {plan.Id[..4]} has changed since you read it, and is now {plan.State}. Reload it and try again."))
             : (plan, null);
     }
 
@@ -234,7 +236,7 @@ internal sealed class PlanDesk(
     private async Task<Outcome> ConflictAsync(StoredPlan seen, PlanState to, CancellationToken cancellation)
     {
         var plan = await plans.FindAsync(seen.Id, cancellation) ?? seen;
-        return plan.State == PlanState.Stale ? new Outcome("stale", $"Plan {plan.Id[..4]} is Stale: {plan.Log[^1].Reason}. Refresh it, or make a new plan.", plan.Id)
-            : new Outcome("conflict", $"Plan {plan.Id[..4]} {(plan.State == to ? $"is {to} already" : PlanStates.MayFollow(plan.State, to) ? "has changed meanwhile; look at it again" : $"is {plan.State}; it cannot become {to}")}.", plan.Id);
+        return plan.State == PlanState.Stale ? new Outcome("stale", $"Plan {plan.Id[..4]} is Stale: {plan.Log[^1].Reason}. Recompute it, or make a new plan.", plan.Id)
+            : new Outcome("conflict", $"Plan {plan.Id[..4]} {(plan.State == to ? $"is already {to}" : PlanStates.MayFollow(plan.State, to) ? "has changed; reload it and try again" : $"is {plan.State} and cannot become {to}")}.", plan.Id);
     }
 }

@@ -41,6 +41,18 @@ internal sealed record PlanFindings(
     /// <inheritdoc cref="PolicyFacts.CutFrom"/>
     public PlanSize CutFrom { get; init; }
 
+    /// <summary>The worst shards over the sharding threshold, without the plan or with it; null in plans of versions that did not store them.</summary>
+    public IReadOnlyList<ShardFinding>? Shards { get; init; }
+
+    /// <summary>The planner had no usable forecast.</summary>
+    public bool WithoutForecast { get; init; }
+
+    /// <summary>When the minutes over the limits were last recomputed because the plan was overdue.</summary>
+    public DateTimeOffset? ReassessedAt { get; init; }
+
+    /// <summary>Hash of the plan that this one reverts.</summary>
+    public string? Reverts { get; init; }
+
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict)
     {
@@ -54,6 +66,8 @@ internal sealed record PlanFindings(
             PlannedUntil = result is { PlannedFor: not null, Plan: { } plan } ? plan.MadeAt + result.Basis.Ahead : null,
             Basis = result.Basis,
             RefusedTransfers = result.TransferRefusals,
+            Shards = result.Plan is { } made ? PlanHotSpots.Shards(result.Shards, made.Preconditions.ThresholdMillicores) : [],
+            WithoutForecast = result.Reactive is not null,
         };
     }
 
@@ -72,6 +86,9 @@ internal sealed record PlanFindings(
 
     private static double? Known(double value) => double.IsFinite(value) ? value : null;
 }
+
+/// <summary>Predicted peak of a shard, and the sharding threshold at that time, in millicores.</summary>
+internal sealed record ShardFinding(ShardId Shard, double Before, double? After, double Threshold);
 
 /// <summary>Predicted CPU peak of a node, ratio of capacity; null where unknown.</summary>
 internal sealed record NodeFinding(string Node, double? Before, double? After);

@@ -35,12 +35,12 @@ internal static class PlanRecord
     {
         try
         {
-            var plan = JsonSerializer.Deserialize<Plan>(row.Body, Json) ?? throw new JsonException("there is no plan in it");
-            var findings = JsonSerializer.Deserialize<PlanFindings>(row.Findings, Json) ?? throw new JsonException("there are no findings in it");
+            var plan = JsonSerializer.Deserialize<Plan>(row.Body, Json) ?? throw new JsonException("the plan is missing");
+            var findings = JsonSerializer.Deserialize<PlanFindings>(row.Findings, Json) ?? throw new JsonException("the findings are missing");
 
             // What is approved is the hash. Of what is over, what can be read is shown.
             return plan.Hash == row.Hash || ((PlanState)row.State).IsEnded() ? (plan, findings, null)
-                : StandIn(row, $"it is not what was made: its content has the hash {plan.Hash[..8]}");
+                : StandIn(row, $"its content was altered and now has the hash {plan.Hash[..8]}");
         }
         catch (Exception e) when (OwnFault.Is(e, CancellationToken.None))
         {
@@ -50,7 +50,7 @@ internal static class PlanRecord
 
     private static (Plan Plan, PlanFindings Findings, string Damage) StandIn(PlanRow row, string fault)
     {
-        var damage = $"its record in the database cannot be read ({fault}); make a new plan";
+        var damage = $"its database record cannot be read ({fault}); make a new plan";
         return (
             new Plan(Unreadable, row.MadeAt, 0, $"Plan {row.Hash[..4]}: {damage}", [], new PlanPreconditions([], [], 0, [])),
             new PlanFindings(0, null, null, 0, 0, 0, null, null, [], [], ""), damage);

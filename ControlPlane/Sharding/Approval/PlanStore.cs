@@ -13,45 +13,6 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
-/// <summary>A plan as it is kept.</summary>
-internal sealed record StoredPlan(
-    string Id, PlanState State, long Version, Plan Plan, PlanFindings Findings, DateTimeOffset? StartAt, IReadOnlyList<PlanLogEntry> Log, IReadOnlyList<PlanMoveRow> Moves,
-    string? RequestedBy = null, string? Held = null, PlanAftermath? Aftermath = null)
-{
-    /// <summary>What policies decide by.</summary>
-    public PolicyFacts Facts => PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter) with { CutFrom = Findings.CutFrom };
-
-    /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
-    public PlanSize Largest => new(Math.Max(Plan.ActionCount, Findings.CutFrom.Actions), Math.Max(Findings.Bytes, Findings.CutFrom.Bytes));
-
-    /// <summary>Why what was planned cannot be read, in words; null where it can. Such a plan has no actions and is never carried out.</summary>
-    public string? Damage { get; init; }
-
-    /// <summary>Changes with every change of state.</summary>
-    public string Etag => $"\"{Id[..8]}-{Version}\"";
-
-    /// <summary>
-    /// When an action that was planned for a time begins by itself; null: with the plan. Actions keep their starts while nobody has decided, and where the plan was scheduled for its own time; where a
-    /// person named the time, or a window did, they begin with the plan.
-    /// </summary>
-    /// <param name="planned">Start of a move or of a transfer of leadership, as planned.</param>
-    public DateTimeOffset? OwnStartOf(DateTimeOffset? planned)
-    {
-        if (State == PlanState.Proposed || planned is null)
-        {
-            return planned;
-        }
-
-        if (Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled) is not { State: PlanState.Scheduled } scheduled)
-        {
-            return null;
-        }
-
-        var own = Findings.SuggestedStart is { } suggested && suggested > scheduled.At ? suggested : scheduled.At;
-        return StartAt is { } at && (at - own).Duration() <= TimeSpan.FromSeconds(1) ? planned : null;
-    }
-}
-
 /// <summary>
 /// Plans and their lives. A change of state is refused where the plan has changed meanwhile. Each change is kept together with its row of the audit, in one
 /// transaction: after a crash there is neither a change that nobody made nor an entry of something that did not happen. Times are model time.
@@ -73,9 +34,9 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         var entries = new List<AuditEntry>();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed && p.Hash != plan.Hash).ToListAsync(cancellation);
-        foreach (var row in older.Where(p => TakesPlaceOf(plan, PlanRecord.Contents(p).Plan)))
+        foreach (var row in older.Where(p => TakesPlaceOf(plan, findings, p)))
         {
-            entries.Add(Change(db, row, PlanState.Expired, plan.MadeAt, PlanJob.By, $"plan {plan.Hash[..4]} took its place"));
+            entries.Add(Change(db, row, PlanState.Expired, plan.MadeAt, PlanJob.By, $"plan {plan.Hash[..4]} replaced it"));
         }
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
@@ -101,13 +62,13 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Tell();
     }
 
-    /// <summary>Keeps that there was nothing to do, and why; a repetition of the newest entry is not kept again. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at.</summary>
+    /// <summary>Keeps that there was nothing to do, and why; a repetition of the newest entry is not kept again. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at, nor plans for a forecast while there is none.</summary>
     public async Task<string> NothingToDoAsync(DateTimeOffset at, ulong epoch, string reason, PlanFindings findings, string by, CancellationToken cancellation)
     {
         var entries = new List<AuditEntry>();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).ToListAsync(cancellation);
-        foreach (var row in older.Where(p => findings.Only is null && !IsOfMembers(p)))
+        foreach (var row in older.Where(p => findings.Only is null && !IsOfMembers(p) && !(findings.WithoutForecast && LooksAhead(p, at))))
         {
             entries.Add(Change(db, row, PlanState.Expired, at, PlanJob.By, $"no longer needed: {reason}"));
         }
@@ -213,7 +174,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         }
 
         row.Held = null;
-        await audit.SaveWithAsync(db, [Change(db, row, PlanState.Done, at, by, "all its slots were moved outside ShardConsole")], cancellation);
+        await audit.SaveWithAsync(db, [Change(db, row, PlanState.Done, at, by, "all slots were moved outside ShardConsole")], cancellation);
         Tell();
         return true;
     }
@@ -224,6 +185,32 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         db.PlanMoves.Update(move);
         await audit.SaveWithAsync(db, entry is null ? [] : [entry], cancellation);
+        Tell();
+    }
+
+    /// <summary>Records that a committed move was rolled back. A plan that has ended also gets its new tally in the log.</summary>
+    public async Task RollBackAsync(string id, int number, DateTimeOffset at, AuditEntry entry, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var row = await db.Plans.Include(p => p.Moves).FirstAsync(p => p.Hash == id, cancellation);
+        var stored = row.Moves.Single(m => m.Number == number);
+        (stored.Outcome, stored.Phase, stored.EndedAt) = (MoveOutcome.RolledBack, (byte)MigrationPhase.RolledBack, at);
+        if (((PlanState)row.State).IsEnded())
+        {
+            var tally = MoveOutcome.Tally(row.Moves.OrderBy(m => m.Number).Select(m => m.Outcome));
+            _ = Change(db, row, (PlanState)row.State, at, entry.By, $"{tally}: move {number} was rolled back");
+        }
+
+        await audit.SaveWithAsync(db, [entry], cancellation);
+        Tell();
+    }
+
+    /// <summary>Replaces a plan's findings, which its hash does not cover.</summary>
+    public async Task SaveFindingsAsync(string id, PlanFindings findings, CancellationToken cancellation)
+    {
+        var json = JsonSerializer.Serialize(findings, PlanRecord.Json);
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        await db.Plans.Where(p => p.Hash == id).ExecuteUpdateAsync(set => set.SetProperty(p => p.Findings, json), cancellation);
         Tell();
     }
 
@@ -238,7 +225,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         }
 
         row.Held = held;
-        var entry = Change(db, row, (PlanState)row.State, at, by, held is null ? "goes on" : $"waits: {held}");
+        var entry = Change(db, row, (PlanState)row.State, at, by, held is null ? "resumed" : $"on hold: {held}");
         await audit.SaveWithAsync(db, [entry with { Action = held is null ? "rollout-resumed" : "rollout-held" }], cancellation);
         Tell();
     }
@@ -271,7 +258,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         }
 
         row.RequestedBy = by.Person;
-        var entry = Change(db, row, (PlanState)row.State, at, by.Name, $"asks for a second person's approval{(reason.Length > 0 ? $": {reason}" : "")}");
+        var entry = Change(db, row, (PlanState)row.State, at, by.Name, $"requested approval by a second person{(reason.Length > 0 ? $": {reason}" : "")}");
         try
         {
             await audit.SaveWithAsync(db, [entry with { Action = "approval-requested" }], cancellation);
@@ -285,7 +272,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         return true;
     }
 
-    /// <summary>Moves and transfers that ended at or after a moment as planned, and moves that were begun and cancelled.</summary>
+    /// <summary>Moves and transfers that ended at or after a moment as planned, and moves that were begun and cancelled or rolled back.</summary>
     public async Task<(IReadOnlyList<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(DateTimeOffset since, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
@@ -301,7 +288,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
             }
         }
 
-        var known = ended.Where(m => bodies.ContainsKey(m.PlanHash) && (m.Outcome is "done" or "cancelled")).Select(m => (Plan: bodies[m.PlanHash], m.Number, EndedAt: m.EndedAt!.Value, IsDone: m.Outcome == "done")).ToList();
+        var known = ended.Where(m => bodies.ContainsKey(m.PlanHash) && (m.Outcome is "done" or "cancelled" or MoveOutcome.RolledBack)).Select(m => (Plan: bodies[m.PlanHash], m.Number, EndedAt: m.EndedAt!.Value, IsDone: m.Outcome == "done")).ToList();
         return (
             [.. known.Where(m => m.Number <= m.Plan.Moves.Length).Select(m => (Move: m.Plan.Moves[m.Number - 1], m.EndedAt, m.IsDone))
                 .Select(m => new PastMove(m.Move.Segment, m.Move.From, m.Move.To, m.EndedAt) { WasCancelled = !m.IsDone })],
@@ -309,7 +296,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
                 .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, causes[m.Hash]))]);
     }
 
-    private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.Last(l => l.State == PlanState.Done).At;
+    private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.First(l => l.State == PlanState.Done).At;
 
     private void Tell()
     {
@@ -319,9 +306,22 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
 
     private static bool IsOfMembers(PlanRow row) => PlanRecord.Contents(row).Plan.Kind == PlanKinds.Membership;
 
+    // A plan for a forecast whose time has not passed. A planner without a forecast cannot tell whether it is needed.
+    private static bool LooksAhead(PlanRow row, DateTimeOffset now) => PlanRecord.Contents(row) is ({ Kind: Planner.Predictive } plan, var findings, _)
+        && (now < findings.CrossesAt || now < (findings.PlannedUntil ?? plan.MadeAt.AddDays(1)));
+
+    private static bool TakesPlaceOf(Plan newer, PlanFindings findings, PlanRow row)
+    {
+        var older = PlanRecord.Contents(row).Plan;
+        return TakesPlaceOf(newer, older) && (!findings.WithoutForecast || findings.MadeFrom == row.Hash || !LooksAhead(row, newer.MadeAt)
+            || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
+            || newer.Transfers.Select(t => t.Shard).Intersect(older.Transfers.Select(t => t.Shard)).Any());
+    }
+
     // Two members that wait at once each have their own plan.
     private static bool TakesPlaceOf(Plan newer, Plan older) => (newer.Kind == PlanKinds.Membership) == (older.Kind == PlanKinds.Membership)
         && (newer.Kind != PlanKinds.Membership || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
+            || newer.Transfers.Select(t => t.Shard).Intersect(older.Transfers.Select(t => t.Shard)).Any()
             || newer.Replacements.Select(r => (r.Shard, r.From)).Intersect(older.Replacements.Select(r => (r.Shard, r.From))).Any());
 
     private static PlanRow NewRow(string hash, PlanState state, Plan plan, PlanFindings findings, string by, string reason) => new()

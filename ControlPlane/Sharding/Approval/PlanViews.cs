@@ -15,7 +15,7 @@ internal static class PlanViews
     public static PlanSummary Summary(StoredPlan plan, FleetState fleet, SettingsSnapshot settings, DateTimeOffset now)
     {
         var f = plan.Findings;
-        var last = plan.Log.Count > 0 ? plan.Log[^1] : null;
+        var last = plan.Log.FirstOrDefault(l => l.State == plan.State);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), f.BalanceBefore ?? double.NaN,
@@ -36,6 +36,12 @@ internal static class PlanViews
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
             FourEyes = plan.State == PlanState.Proposed ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
+            MovesRolledBack = plan.Moves.Count(m => m.Outcome == MoveOutcome.RolledBack),
+            Overdue = plan.IsOverdue(now),
+            ReassessedAt = f.ReassessedAt,
+            Reverts = plan.Reverts,
+            Purpose = plan.Reverts is not null ? PlanKinds.Revert : plan.Plan.Kind == PlanKinds.Membership && f.Only is not null ? PlanKinds.CoLocate : plan.Plan.Kind,
+            HotSpots = PlanHotSpots.Of(plan, Nodes(f.Nodes.Where(n => n.Before > settings.Scoring.ComfortZone || n.After > settings.Scoring.ComfortZone), fleet), settings.Scoring.ComfortZone),
         };
     }
 
@@ -49,22 +55,23 @@ internal static class PlanViews
             var attempts = running[move.Number].OrderBy(m => m.Id).Select(m => new PlanAttempt(m.Id, m.Phase, ClusterMoves.WhyCancelled(m))).ToList();
             var slots = plan.Findings.Slots?[move.Number - 1] ?? (move.Segment.Value < fleet.Map.SegmentCount ? fleet.Layout.SlotsOf(move.Segment) : null);
             var phase = attempts.Count > 0 ? attempts[^1].Phase : (MigrationPhase?)row?.Phase;
-            return new PlanMove(move, fleet.LeaderOf(move.From), fleet.LeaderOf(move.To), (ulong)(row?.MigrationId ?? 0), phase, row?.Outcome) { Attempts = attempts, BeginsAt = row?.StartedAt ?? plan.OwnStartOf(move.StartAt), Slots = slots?.ToString() ?? "" };
-        });
-        var nodes = plan.Findings.Nodes.Select(n =>
-        {
-            _ = NodeId.TryParse(n.Node, out var id);
-            return new NodeEffect(id, fleet.Find(id)?.Member.Name ?? n.Node, n.Before ?? double.NaN, n.After ?? double.NaN);
+            return new PlanMove(move, fleet.LeaderOf(move.From), fleet.LeaderOf(move.To), (ulong)(row?.MigrationId ?? 0), phase, row?.Outcome) { Attempts = attempts, BeginsAt = row?.StartedAt ?? plan.DueOf(move.StartAt), Slots = slots?.ToString() ?? "" };
         });
         string NameOf(NodeId node) => fleet.Find(node)?.Member.Name ?? node.ToString();
-        return new PlanDetail(Summary(plan, fleet, settings, now), plan.Plan, plan.Etag, [.. moves], [.. nodes], plan.Findings.Refused, plan.Log)
+        return new PlanDetail(Summary(plan, fleet, settings, now), plan.Plan, plan.Etag, [.. moves], [.. Nodes(plan.Findings.Nodes, fleet)], plan.Findings.Refused, plan.Log)
         {
             Transfers = [.. plan.Plan.Transfers.Select(t => (Transfer: t, Row: plan.Moves.FirstOrDefault(m => m.Number == t.Number)))
-                .Select(t => new PlanTransfer(t.Transfer, NameOf(t.Transfer.From), NameOf(t.Transfer.To), t.Row?.StartedAt is not null, t.Row?.Outcome) { BeginsAt = t.Row?.StartedAt ?? plan.OwnStartOf(t.Transfer.StartAt) })],
+                .Select(t => new PlanTransfer(t.Transfer, NameOf(t.Transfer.From), NameOf(t.Transfer.To), t.Row?.StartedAt is not null, t.Row?.Outcome) { BeginsAt = t.Row?.StartedAt ?? plan.DueOf(t.Transfer.StartAt) })],
             Replacements = [.. plan.Plan.Replacements.Select(r => (Replacement: r, Row: plan.Moves.FirstOrDefault(m => m.Number == r.Number)))
                 .Select(r => new PlanReplacement(r.Replacement, NameOf(r.Replacement.From), NameOf(r.Replacement.To), r.Row?.StartedAt is not null, r.Row?.Outcome))],
             RefusedReplacements = [.. plan.Findings.RefusedReplacements.Select(r => new RefusedReplacement(r.Shard, NameOf(r.From), r.To is { } to ? NameOf(to) : null, r.Reason))],
             RefusedTransfers = [.. plan.Findings.RefusedTransfers.Select(r => new RefusedTransfer(r.Shard, NameOf(r.From), NameOf(r.To), r.Reason))],
         };
     }
+
+    private static IEnumerable<NodeEffect> Nodes(IEnumerable<NodeFinding> nodes, FleetState fleet) => nodes.Select(n =>
+    {
+        _ = NodeId.TryParse(n.Node, out var id);
+        return new NodeEffect(id, fleet.Find(id)?.Member.Name ?? n.Node, n.Before ?? double.NaN, n.After ?? double.NaN);
+    });
 }

@@ -37,11 +37,11 @@ internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, Pl
         var found = state.Find(node);
         var (name, isDead) = (found?.Member.Name ?? node.ToString(), found is not { IsServing: true });
         var since = isDead && found is not null && DeadFor(state, found) is { } time
-            ? string.Create(CultureInfo.InvariantCulture, $"{name} has been dead for {(time.TotalSeconds < 120 ? $"{time.TotalSeconds:0} s" : $"{time.TotalMinutes:0} min")}")
-            : $"{name} is dead";
+            ? string.Create(CultureInfo.InvariantCulture, $"{name} has been down for {(time.TotalSeconds < 120 ? $"{time.TotalSeconds:0} s" : $"{time.TotalMinutes:0} min")}")
+            : $"{name} is down";
         return ReplacementSearch.Run(new ReplacementInput(
             state.Map, [.. state.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, intake.Live?.UseOf(n.Id)))], node,
-            isDead ? ReplacementCause.Dead : ReplacementCause.Drain, isDead ? since : $"{name} is to be empty")
+            isDead ? ReplacementCause.Dead : ReplacementCause.Drain, isDead ? since : $"{name} is being drained")
         {
             Scores = scores.Newest,
             Draining = state.Draining.ToHashSet(),
@@ -58,7 +58,7 @@ internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, Pl
                 && state.Find(r.From) is { IsServing: true } && !state.Draining.Contains(r.From))
             .Select(r => new ReplicaReplacement(
                 0, r.Shard, r.To, r.From, state.Map.Find(r.Shard)!.PreferredLeader == r.To, BytesOf(state)(r.Shard), ReplacementCause.Undo,
-                $"Plan {done.Id[..4]} put it on {Name(state, r.To)} in the place of {Name(state, r.From)}; that is taken back.")),
+                $"Plan {done.Id[..4]} moved this replica from {Name(state, r.From)} to {Name(state, r.To)}.")),
     ];
 
     /// <summary>What must hold for replacements and, where there are some, the moves beside them: what a member brings or takes away does not hang on a forecast.</summary>

@@ -21,29 +21,29 @@ internal static class MigrationRows
         DateTimeOffset At(PhaseEntry entry) => clock.ToModel(DateTimeOffset.FromUnixTimeMilliseconds(entry.UnixMs));
     }
 
-    private static string AtomicNext(MigrationStatus status) => status.Paused ? "It stays queued until it is resumed" : status.Phase switch
+    private static string AtomicNext(MigrationStatus status) => status.Paused ? "Stays queued until it is resumed" : status.Phase switch
     {
-        MigrationPhase.Preparing => "The copy begins when the checks of source, target and replicas pass",
+        MigrationPhase.Preparing => "Copying starts when the checks of source, target and replicas pass",
         MigrationPhase.Shadowing => "The servers hand the slots over when the copy is complete",
         MigrationPhase.CuttingOver => "The target serves the slots, or they stay with the source",
-        MigrationPhase.Cleaning => "It is done when all primaries name the target and its replicas have caught up",
-        MigrationPhase.Aborting or MigrationPhase.Aborted when status.RetriedBy != 0 => $"Migration {status.RetriedBy} tries it again",
+        MigrationPhase.Cleaning => "Done when all primaries report the new owner and its replicas have caught up",
+        MigrationPhase.Aborting or MigrationPhase.Aborted when status.RetriedBy != 0 => $"Migration {status.RetriedBy} retries the move",
         MigrationPhase.Aborting => "The slots stay with the source, unless the servers have already handed them over",
         _ => "",
     };
 
-    private static string WhatIsNext(MigrationStatus status) => status.Paused ? "Goes on when it is resumed" : status.Phase switch
+    private static string WhatIsNext(MigrationStatus status) => status.Paused ? "Continues when it is resumed" : status.Phase switch
     {
-        MigrationPhase.Preparing when status.NotBeforeUnixMs > 0 => "It is tried again after a while; a cut-over took too long",
-        MigrationPhase.Preparing => "The target makes room for the segment",
-        MigrationPhase.Shadowing => "Both sides are compared when the copy is complete",
-        MigrationPhase.Verifying => "The segment is closed for some milliseconds and changes its owner",
-        MigrationPhase.CuttingOver => "The new owner serves, or the move is taken back",
-        MigrationPhase.Retaining => "The old copy is dropped when its time is over",
-        MigrationPhase.Cleaning => "The old copy is dropped",
-        MigrationPhase.Aborting or MigrationPhase.Aborted when status.RetriedBy != 0 => $"Migration {status.RetriedBy} tries it again",
-        MigrationPhase.Aborting => "The incoming copy is dropped",
-        MigrationPhase.RollingBack => "The former owner serves again when it has caught up",
+        MigrationPhase.Preparing when status.NotBeforeUnixMs > 0 => "Retries after a delay, because the last cut-over took too long",
+        MigrationPhase.Preparing => "The target prepares to receive the segment",
+        MigrationPhase.Shadowing => "Source and target are compared when the copy is complete",
+        MigrationPhase.Verifying => "Cut-over: commands wait a few milliseconds while ownership passes to the target",
+        MigrationPhase.CuttingOver => "The target serves the segment, or the migration is cancelled",
+        MigrationPhase.Retaining => "The source's copy is deleted when the rollback window ends",
+        MigrationPhase.Cleaning => "The source's copy is deleted",
+        MigrationPhase.Aborting or MigrationPhase.Aborted when status.RetriedBy != 0 => $"Migration {status.RetriedBy} retries the move",
+        MigrationPhase.Aborting => "The target's partial copy is deleted",
+        MigrationPhase.RollingBack => "The source serves the segment again once it has caught up",
         _ => "",
     };
 }

@@ -18,8 +18,8 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         {
             MoveChange.Pause => ("migration-paused", $"Paused migration {migration}."),
             MoveChange.Resume => ("migration-resumed", $"Resumed migration {migration}."),
-            MoveChange.Rollback => ("migration-rolled-back", $"Rolls back migration {migration}."),
-            MoveChange.Finish => ("retention-ended", $"Ended the retention of migration {migration}."),
+            MoveChange.Rollback => ("migration-rolled-back", $"Rolling back migration {migration}."),
+            MoveChange.Finish => ("retention-ended", $"Ended the rollback window of migration {migration}."),
             _ => ("migration-cancelled", $"Cancelled migration {migration}."),
         };
         var answer = await fleet.ChangeMoveAsync(migration, change, by, reason, cancellation);
@@ -31,14 +31,14 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
     public async Task<Outcome> LeadAsync(ShardId shard, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation));
-        return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is to lead {shard}.", cancellation);
+        return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is taking over as leader of {shard}.", cancellation);
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> SetHaltAsync(bool halted, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.SetHaltAsync(new SetHalt(halted, by, reason), cancellation);
-        return await DoneAsync(answer, by, halted ? "halted" : "resumed", "cluster", reason, halted ? "Halted all moves." : "Resumed; the former settings are in force.", cancellation);
+        return await DoneAsync(answer, by, halted ? "halted" : "resumed", "cluster", reason, halted ? "Paused rebalancing." : "Resumed rebalancing.", cancellation);
     }
 
     /// <inheritdoc/>
@@ -49,7 +49,7 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         {
             if (change(fleet.State.Limits) is not { } limits)
             {
-                return new Outcome("changed", "The limits have changed since they were looked at. Look at them again.");
+                return new Outcome("changed", "The limits have changed since you read them. Reload them and try again.");
             }
 
             if (Problem(limits) is { } problem)
@@ -85,6 +85,6 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
         await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
-        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused it.", subject);
+        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused the request.", subject);
     }
 }

@@ -26,7 +26,7 @@ internal sealed partial class RolloutDriver
                 {
                     row.Phase = (byte)MigrationPhase.Done;
                     await plans.SaveMoveAsync(
-                        row, new AuditEntry(By, "copy-dropped", $"move {row.Number}", $"{migration.From} has dropped its copy of segment {migration.Segment}, which {migration.To} serves; migration {migration.Id}", ended.Key), cancellation);
+                        row, new AuditEntry(By, "copy-dropped", $"move {row.Number}", $"{migration.From} deleted its copy of segment {migration.Segment}, now on {migration.To}; migration {migration.Id}", ended.Key), cancellation);
                 }
 
                 if (row is not { Outcome: null })

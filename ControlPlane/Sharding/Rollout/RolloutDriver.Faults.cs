@@ -49,7 +49,7 @@ internal sealed partial class RolloutDriver
         if (!plan.State.IsEnded())
         {
             // What is under way is taken back by the next turns, as where a person stops the plan.
-            await plans.ChangeAsync(plan, PlanState.Failed, clock.GetUtcNow(), By, $"it could not be carried out: {fault}. The control plane's log has the details", null, cancellation);
+            await plans.ChangeAsync(plan, PlanState.Failed, clock.GetUtcNow(), By, $"the rollout failed: {fault}. See the control plane's log", null, cancellation);
             return;
         }
 
@@ -60,6 +60,6 @@ internal sealed partial class RolloutDriver
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Carrying out plan {Plan} went wrong; the other plans go on, and this one is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The rollout of plan {Plan} failed and will be retried; other plans continue")]
     private static partial void Faulted(ILogger logger, string plan, Exception exception);
 }

@@ -17,17 +17,17 @@ internal sealed partial class RolloutDriver
         var values = settings.Now.Values;
         if (state.AdviceOnly is { } why)
         {
-            return $"the plan is advice. {why}";
+            return $"the plan is advice only. {why}";
         }
 
         if (state.Halted)
         {
-            return $"all moves are halted by {state.HaltedBy}";
+            return $"rebalancing is paused by {state.HaltedBy}";
         }
 
         if (WindowCalendar.Open(values.Windows, WindowKind.Freeze, clock.GetUtcNow()) is { } freeze)
         {
-            return $"frozen by {freeze.Rule.Name} {freeze.Lasts}";
+            return $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}";
         }
 
         // Without the zone it is unknown whether the plan was scheduled for that window.
@@ -40,25 +40,25 @@ internal sealed partial class RolloutDriver
             && WindowCalendar.Open(values.Windows, WindowKind.Maintenance, clock.GetUtcNow()) is null)
         {
             var next = WindowCalendar.Next(values.Windows, clock.GetUtcNow());
-            return $"the window {own.Rule.Name} has closed; {(next is { } later ? $"it goes on at {later.Start:u}" : "no other comes: stop the plan, or add a window")}";
+            return $"maintenance window {own.Rule.Name} has closed; {(next is { } later ? $"the plan resumes at {later.Start:u}" : "no further window is scheduled: stop the plan, or add a window")}";
         }
 
         // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
         if (plan.State == PlanState.Running && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
         {
-            return $"node {lost.Member.Name} is lost";
+            return $"node {lost.Member.Name} is down";
         }
 
         // Steering copies nothing, and is what helps slow clients soonest.
         var p99 = plan.Plan.Kind == SteeringPlanner.Kind ? 0 : clientP99Ms();
         return values.BackOffP99Ms > 0 && p99 > values.BackOffP99Ms
-            ? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"clients' 99th percentile is above {values.BackOffP99Ms:0.#} ms")
+            ? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"client p99 latency exceeds {values.BackOffP99Ms:0.#} ms")
             : null;
     }
 
     /// <summary>Why nothing more of a plan of steering begins, whatever has held it up; null while its time lasts, and of other plans.</summary>
     private string? WhyOutdated(StoredPlan plan) =>
-        plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the minutes that it was for are over" : null;
+        plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the period that it was planned for has passed" : null;
 
     private bool HasCome(StoredPlan plan, PlanMoveRow row)
     {

@@ -10,21 +10,19 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 /// <summary>Plans that were stopped, or failed as a whole: nothing of them begins any more, and what is under way goes back where it still can.</summary>
 internal sealed partial class RolloutDriver
 {
-    private const string NotBegun = "not begun";
-
     /// <summary>One turn for a stopped plan; a move that is past its commit ends as it would have, and counts as done.</summary>
     private async Task WindDownAsync(StoredPlan plan, CancellationToken cancellation)
     {
         var state = fleet.State;
         var known = ClusterMoves.OfPlan(state.Migrations, plan.Id);
-        var (by, reason) = plan.Log.LastOrDefault(l => l.State == plan.State) is { } stop
+        var (by, reason) = plan.Log.FirstOrDefault(l => l.State == plan.State) is { } stop
             ? (stop.By, $"Plan {plan.Id[..4]} {(plan.State == PlanState.Failed ? "failed" : "was stopped")}: {stop.Reason}") : (By, "The plan was stopped");
         foreach (var row in plan.Moves.Where(m => m.Outcome is null))
         {
             if (row.MigrationId == 0 && row.StartedAt is null && !known.ContainsKey(row.Number))
             {
                 // That the plan was stopped is in the audit; a row for each move that never was would say nothing more, and webhooks would tell each as a failure.
-                (row.Outcome, row.EndedAt) = (NotBegun, clock.GetUtcNow());
+                (row.Outcome, row.EndedAt) = (MoveOutcome.NotBegun, clock.GetUtcNow());
                 await plans.SaveMoveAsync(row, null, cancellation);
             }
             else if (plan.Plan.TransferOf(row.Number) is { } transfer)

@@ -24,6 +24,8 @@ internal sealed partial class RolloutDriver(
     public const string By = "rollout";
 
     private readonly AdviceTracker advice = new(plans);
+    private readonly RollbackTracker rollbacks = new(plans);
+    private readonly OverduePlans overdue = new(plans, check, log);
     private readonly Dictionary<MoveId, int> tries = [];
     private readonly Dictionary<MoveId, int> missing = [];
 
@@ -58,6 +60,7 @@ internal sealed partial class RolloutDriver(
         }
 
         await advice.TurnAsync(fleet.State, clock.GetUtcNow(), cancellation);
+        await rollbacks.PollAsync(fleet.State.Migrations, clock.GetUtcNow(), cancellation);
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
         {
             await ApartAsync(plan, plan.Damage is not null ? FailDamagedAsync : plan.State == PlanState.Running ? RunAsync : MaybeBeginAsync, cancellation);
@@ -69,6 +72,7 @@ internal sealed partial class RolloutDriver(
         }
 
         await NoteDropsAsync(cancellation);
+        await overdue.PollAsync(clock.GetUtcNow(), cancellation);
     }
 
     private async Task MaybeBeginAsync(StoredPlan plan, CancellationToken cancellation)
@@ -83,7 +87,7 @@ internal sealed partial class RolloutDriver(
         if (plan.State == PlanState.Scheduled && plan.StartAt is { } due && WindowCalendar.Open(values.Windows, WindowKind.Freeze, now) is null
             && now - WindowCalendar.AfterFreeze(values.Windows, due) > TimeSpan.FromMinutes(values.ExpireMinutes))
         {
-            await plans.ChangeAsync(plan, PlanState.Expired, now, By, $"could not begin within {values.ExpireMinutes:0} min of its time", null, cancellation);
+            await plans.ChangeAsync(plan, PlanState.Expired, now, By, $"could not start within {values.ExpireMinutes:0} min of the scheduled time", null, cancellation);
             return;
         }
 
@@ -105,6 +109,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        await overdue.MaybeReassessAsync(plan, now, cancellation);
         await plans.ChangeAsync(plan, PlanState.Running, now, By, Words.Actions(plan.Plan), null, cancellation);
     }
 
@@ -211,7 +216,7 @@ internal sealed partial class RolloutDriver(
 
         // That the former copy is dropped is noted by itself.
         row.Phase = (byte)(migration.Phase.IsCommitted() && fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : migration.Phase);
-        var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? "rolled back"
+        var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? MoveOutcome.RolledBack
             : !fleet.Capabilities.RetainsCopies && migration.Log.Any(e => e.Phase == MigrationPhase.Cleaning) ? $"{MoveOutcome.Unconfirmed}: {migration.Log[^1].Reason}" : MoveOutcome.Cancelled;
         await EndAsync(plan, row, outcome, cancellation);
         return false;
@@ -233,7 +238,7 @@ internal sealed partial class RolloutDriver(
         missing.Remove(id);
         if (row.Number > plan.Plan.Moves.Length)
         {
-            await EndAsync(plan, row, $"no longer followed: {plan.Damage ?? "the plan does not have it"}", cancellation);
+            await EndAsync(plan, row, $"no longer followed: {plan.Damage ?? "the plan has no such move"}", cancellation);
             return false;
         }
 
@@ -285,7 +290,7 @@ internal sealed partial class RolloutDriver(
         row.Outcome = outcome;
         row.EndedAt = clock.GetUtcNow();
         started.RemoveAll(s => s.Plan == plan.Id && s.Move.Number == row.Number);
-        var action = outcome == MoveOutcome.Done || MoveOutcome.IsFailure(outcome) ? "move-ended" : "move-spared";
+        var action = outcome == MoveOutcome.Done || MoveOutcome.IsFailure(outcome) ? "move-ended" : outcome == MoveOutcome.RolledBack ? "move-rolled-back" : "move-spared";
         var what = plan.Plan.TransferOf(row.Number) is { } t ? $"leadership of {t.Shard}" : plan.Plan.ReplacementOf(row.Number) is { } r ? $"replica of {r.Shard}" : $"migration {row.MigrationId}";
         var why = WhyCancelled(plan, row) is { } words ? $" ({words})" : "";
         await plans.SaveMoveAsync(row, new AuditEntry(By, action, $"move {row.Number}", $"{what}: {outcome}{why}", plan.Id), cancellation);
@@ -304,12 +309,13 @@ internal sealed partial class RolloutDriver(
         var bad = ended.Moves.Where(m => MoveOutcome.IsFailure(m.Outcome)).ToList();
         var spared = ended.Moves.Where(m => m.Outcome != MoveOutcome.Done).Except(bad).ToList();
         var why = bad.Count > 0 && WhyCancelled(ended, bad[0]) is { } words ? $": {words}" : "";
-        var reason = bad.Count > 0 ? $"{bad.Count} of {ended.Moves.Count} moves did not end as planned: move {bad[0].Number} {bad[0].Outcome}{why}"
-            : spared.Count > 0 ? $"{ended.Moves.Count - spared.Count} of {ended.Moves.Count} moves done; move {spared[0].Number} {spared[0].Outcome}"
+        var tally = MoveOutcome.Tally(ended.Moves.Select(m => m.Outcome));
+        var reason = bad.Count > 0 ? $"{tally}: move {bad[0].Number} {bad[0].Outcome}{why}"
+            : spared.Count > 0 ? $"{tally}: move {spared[0].Number} {spared[0].Outcome}"
             : ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
         await plans.ChangeAsync(ended, bad.Count == 0 ? PlanState.Done : PlanState.Failed, clock.GetUtcNow(), By, reason, null, cancellation);
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The rollout could not keep its state; it tries again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not store the state of the rollout; retrying")]
     private static partial void Failed(ILogger logger, Exception exception);
 }

@@ -28,7 +28,7 @@ internal static class WhatIfCheck
 
         if (change.Quantile is { } quantile && quantile is not (>= 0.5 and <= 0.99))
         {
-            return string.Create(c, $"quantile: {quantile} is outside 0.5..0.99 (0.9 plans for load that comes one time in ten).");
+            return string.Create(c, $"quantile: {quantile} is outside 0.5..0.99 (0.9 is p90).");
         }
 
         if (change.HorizonHours is { } hours && hours is not (>= 1 and <= 48))
@@ -63,13 +63,13 @@ internal static class WhatIfCheck
 
         if (change.Without.Distinct().Count() >= state.Nodes.Count + change.Added)
         {
-            return "without: At least one node has to stay.";
+            return "without: At least one node must remain.";
         }
 
-        return change.Pinned.Where(s => s < 0 || s >= state.Map.SegmentCount).Select(s => $"pinned: {s} is no segment; they are 0..{state.Map.SegmentCount - 1}.").FirstOrDefault();
+        return change.Pinned.Where(s => s < 0 || s >= state.Map.SegmentCount).Select(s => $"pinned: {s} is not a segment; segments are 0..{state.Map.SegmentCount - 1}.").FirstOrDefault();
     }
 
-    /// <summary>What is other than it was: "Without n6, traffic × 1.5"; "As it is" where nothing is.</summary>
+    /// <summary>What is other than it was: "Without n6, traffic × 1.5"; "Current settings" where nothing is.</summary>
     public static string Title(WhatIfChange change)
     {
         var c = CultureInfo.InvariantCulture;
@@ -83,16 +83,16 @@ internal static class WhatIfCheck
         }
 
         Add(change.Without.Count > 0, $"without {string.Join(", ", change.Without)}");
-        Add(change.Added > 0, change.Added == 1 ? "one node more" : $"{change.Added} nodes more");
+        Add(change.Added > 0, change.Added == 1 ? "1 more node" : $"{change.Added} more nodes");
         Add(change.Traffic != 1, string.Create(c, $"traffic × {change.Traffic:0.##}"));
-        Add(change.ThresholdMillicores is not null, string.Create(c, $"threshold {change.ThresholdMillicores:0} mcore"));
+        Add(change.ThresholdMillicores is not null, string.Create(c, $"threshold {change.ThresholdMillicores:0} millicores"));
         Add(change.ComfortZone is not null, string.Create(c, $"comfort zone {100 * change.ComfortZone:0} %"));
-        Add(change.Quantile is not null, string.Create(c, $"quantile {100 * change.Quantile:0} %"));
+        Add(change.Quantile is not null, string.Create(c, $"forecast percentile p{100 * change.Quantile:0}"));
         Add(change.HorizonHours is not null, string.Create(c, $"horizon {change.HorizonHours:0.##} h"));
-        Add(change.MovesAtOnce is not null, $"{change.MovesAtOnce} moves at once");
+        Add(change.MovesAtOnce is not null, $"{change.MovesAtOnce} concurrent migrations");
         Add(change.ClusterBytesPerSecond is not null, string.Create(c, $"{change.ClusterBytesPerSecond / 1e6:0.##} MB/s"));
         Add(change.Pinned.Count > 0, change.Pinned.Count == 1 ? $"segment {change.Pinned[0]} pinned" : $"{change.Pinned.Count} segments pinned");
-        var text = parts.Count == 0 ? "as it is" : string.Join(", ", parts);
+        var text = parts.Count == 0 ? "current settings" : string.Join(", ", parts);
         return char.ToUpperInvariant(text[0]) + text[1..];
     }
 }

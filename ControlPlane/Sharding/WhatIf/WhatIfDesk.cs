@@ -52,7 +52,7 @@ internal sealed partial class WhatIfDesk(
         {
             if (kept.Count(k => k.Run.State == WhatIfState.Waiting) >= options.MaxWaiting)
             {
-                return new Outcome("conflict", $"{options.MaxWaiting} replays wait already, the limit WhatIf:MaxWaiting; cancel some, or wait.");
+                return new Outcome("conflict", $"{options.MaxWaiting} replays are already queued (WhatIf:MaxWaiting). Cancel one, or try again later.");
             }
 
             var scoring = settings.Now.Scoring;
@@ -79,26 +79,26 @@ internal sealed partial class WhatIfDesk(
         {
             if (kept.Find(k => k.Run.Id == id) is not { } found)
             {
-                return new Outcome("not-found", $"There is no replay {id}; the newest {options.MaxKept} are kept.");
+                return new Outcome("not-found", $"There is no replay {id}; only the latest {options.MaxKept} are retained.");
             }
 
             if (found.Run.State > WhatIfState.Running)
             {
-                return new Outcome("conflict", $"Replay {id} is {found.Run.State.ToString().ToLowerInvariant()}; only one that waits or runs can be cancelled.");
+                return new Outcome("conflict", $"Replay {id} is {found.Run.State.ToString().ToLowerInvariant()}; only a queued or running replay can be cancelled.");
             }
 
             found.Cancel.Cancel();
             if (found.Run.State == WhatIfState.Running)
             {
                 // It says so itself when it has stopped.
-                return new Outcome(null, $"Replay {id} stops.", id);
+                return new Outcome(null, $"Cancelling replay {id}.", id);
             }
 
             found.Run = found.Run with { State = WhatIfState.Cancelled };
         }
 
         Changed?.Invoke();
-        return new Outcome(null, $"Replay {id} is cancelled.", id);
+        return new Outcome(null, $"Cancelled replay {id}.", id);
     }
 
     /// <inheritdoc/>

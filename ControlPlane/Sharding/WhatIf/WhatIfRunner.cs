@@ -28,14 +28,14 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var state = fleet.State;
         if (state.Map.SegmentCount == 0 || history.Oldest is not { } oldest)
         {
-            throw new WhatIfException("There is no history yet: replay when the cluster has served for some time, or import a query log.");
+            throw new WhatIfException("There is no load history yet. Try again after an hour of traffic, or import a query log.");
         }
 
         var to = Floor(clock.GetUtcNow());
         var from = Later(to.AddDays(-change.Days), Floor(oldest) + ForecastInput.Bucket);
         if (to - from < TimeSpan.FromHours(1))
         {
-            throw new WhatIfException("There is less than an hour of history yet: replay later, or import a query log.");
+            throw new WhatIfException("There is less than an hour of load history. Try again later, or import a query log.");
         }
 
         var loads = await LoadsAsync(Later(to.AddDays(-28), Floor(oldest)), to, change.Traffic, cancellation);
@@ -94,7 +94,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         ];
         if (!string.IsNullOrEmpty(change.Plan))
         {
-            var plan = await plans.FindAsync(change.Plan, cancellation) ?? throw new WhatIfException($"There is no plan {change.Plan}, or more than one begins so.");
+            var plan = await plans.FindAsync(change.Plan, cancellation) ?? throw new WhatIfException($"No plan has the id {change.Plan}, or the prefix is ambiguous.");
             var moves = plan.Plan.Moves.Where(m => !pinned.Contains(m.Segment)).Select(m => new WantedMove(m.Segment, fleet.State.Map.OwnerOf(m.Segment), m.To)).ToArray();
             var orders = new PaperOrders(moves, [.. plan.Plan.Transfers.Select(t => new WantedTransfer(t.Shard, t.To))]);
             all.Add(("thisPlan", () => Plain(new GivenPolicy(from, orders))));

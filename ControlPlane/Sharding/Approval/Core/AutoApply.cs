@@ -10,7 +10,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 /// <summary>Whether a policy approves a plan, and why.</summary>
 /// <param name="Approves">True only when the policy is enabled, every limit holds, and nothing forbids policies now.</param>
-/// <param name="Verdict">"night moves: would approve", "night moves: no, 12 &gt; 5 moves", "no policy".</param>
+/// <param name="Verdict">Why, for people.</param>
 /// <param name="Policy">Name of the policy that the verdict is of; empty without one.</param>
 internal sealed record AutoApplyVerdict(bool Approves, string Verdict, string Policy = "");
 
@@ -50,31 +50,31 @@ internal static class AutoApply
     {
         if (!settings.AutoApply && (settings.Policies.Count > 0 || settings.Steering))
         {
-            return new AutoApplyVerdict(false, "policies are off");
+            return new AutoApplyVerdict(false, "automatic approval is off");
         }
 
         if (WindowCalendar.Open(settings.Windows, WindowKind.Freeze, now) is { } freeze)
         {
-            return new AutoApplyVerdict(false, $"no, frozen by {freeze.Rule.Name} {freeze.Lasts}");
+            return new AutoApplyVerdict(false, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}");
         }
 
         foreach (var (number, start) in facts.Starts.Where(s => s.At > now))
         {
             if (WindowCalendar.Open(settings.Windows, WindowKind.Freeze, start!.Value) is { } later)
             {
-                return new AutoApplyVerdict(false, $"no, move {number} would begin at {start:u}, frozen by {later.Rule.Name}");
+                return new AutoApplyVerdict(false, $"move {number} would start at {start:u}, in freeze window {later.Rule.Name}");
             }
         }
 
         if (WhyFourEyes(FourEyesRules.For(settings, person: null), facts) is { } why)
         {
-            return new AutoApplyVerdict(false, $"no, two people are needed: {why}");
+            return new AutoApplyVerdict(false, $"two-person approval is required ({why})");
         }
 
         // Steering has a switch of its own: what policies ask for, a least gain above all, does not fit a plan for some minutes.
         if (facts.Kind == SteeringPlanner.Kind)
         {
-            return new AutoApplyVerdict(settings.Steering, settings.Steering ? "steering: approves" : "steering is off", SteeringPlanner.Kind);
+            return new AutoApplyVerdict(settings.Steering, settings.Steering ? "leader balancing is on" : "leader balancing is off", SteeringPlanner.Kind);
         }
 
         var verdicts = settings.Policies.Select(p => (Policy: p, Verdict: Decide(p, settings.Windows, facts, now))).ToList();
@@ -84,18 +84,18 @@ internal static class AutoApply
 
     /// <summary>The verdict of one policy.</summary>
     public static AutoApplyVerdict Decide(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now) =>
-        WhyNot(policy, windows, facts, now) is { } no ? new AutoApplyVerdict(false, $"{policy.Name}: no, {no}", policy.Name)
-        : policy.Enabled ? new AutoApplyVerdict(true, $"{policy.Name}: approves", policy.Name)
-        : new AutoApplyVerdict(false, $"{policy.Name}: would approve, but is off", policy.Name);
+        WhyNot(policy, windows, facts, now) is { } no ? new AutoApplyVerdict(false, no, policy.Name)
+        : policy.Enabled ? new AutoApplyVerdict(true, $"{Named(policy)} approves the plan", policy.Name)
+        : new AutoApplyVerdict(false, $"{Named(policy)} would approve the plan, but is disabled", policy.Name);
 
     /// <summary>Why a plan needs two people; null where one is enough.</summary>
     public static string? WhyFourEyes(SettingsValues settings, PolicyFacts facts) => settings.FourEyes switch
     {
-        FourEyes.Always => "every plan",
-        FourEyes.Large when facts.Moves > settings.FourEyesAboveMoves => $"{facts.Moves} > {settings.FourEyesAboveMoves} moves",
-        FourEyes.Large when facts.Bytes > settings.FourEyesAboveBytes => Beside(facts.Bytes, '>', settings.FourEyesAboveBytes),
-        FourEyes.Large when facts.CutFrom.Actions > settings.FourEyesAboveMoves => $"{facts.CutFrom.Actions} > {settings.FourEyesAboveMoves} moves in the plan that it is a part of",
-        FourEyes.Large when facts.CutFrom.Bytes > settings.FourEyesAboveBytes => $"{Beside(facts.CutFrom.Bytes, '>', settings.FourEyesAboveBytes)} in the plan that it is a part of",
+        FourEyes.Always => "applies to all plans",
+        FourEyes.Large when facts.Moves > settings.FourEyesAboveMoves => $"{facts.Moves} moves, max {settings.FourEyesAboveMoves} for one person",
+        FourEyes.Large when facts.Bytes > settings.FourEyesAboveBytes => $"{Beside(facts.Bytes, settings.FourEyesAboveBytes)} for one person",
+        FourEyes.Large when facts.CutFrom.Actions > settings.FourEyesAboveMoves => $"part of a plan of {facts.CutFrom.Actions} moves, max {settings.FourEyesAboveMoves} for one person",
+        FourEyes.Large when facts.CutFrom.Bytes > settings.FourEyesAboveBytes => $"part of a plan of {Beside(facts.CutFrom.Bytes, settings.FourEyesAboveBytes)} for one person",
         _ => null,
     };
 
@@ -103,47 +103,49 @@ internal static class AutoApply
     {
         if (facts.Moves == 0)
         {
-            return "nothing moves";
+            return "the plan has no moves";
         }
 
         if (policy.Kinds is { Count: > 0 } kinds && !kinds.Contains(facts.Kind))
         {
-            return $"kind {facts.Kind} is not {string.Join(" or ", kinds)}";
+            return $"{Named(policy)} does not cover {facts.Kind} plans";
         }
 
         if (policy.Actions is { Count: > 0 } actions && facts.Actions.FirstOrDefault(a => !actions.Contains(a)) is { } other)
         {
-            return $"a {other} is no {string.Join(" or ", actions)}";
+            return $"{Named(policy)} does not allow the action \"{other}\"";
         }
 
         if (policy.Window.Length > 0 && WhyOutside(policy.Window, windows, facts, now) is { } outside)
         {
-            return outside;
+            return $"{outside} of {Named(policy)}";
         }
 
         if (facts.Moves > policy.MaxMoves)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{facts.Moves} > {policy.MaxMoves} moves");
+            return string.Create(CultureInfo.InvariantCulture, $"above the auto-approve limit of {Named(policy)} ({facts.Moves} moves, max {policy.MaxMoves})");
         }
 
         if (facts.Bytes > policy.MaxBytes)
         {
-            return Beside(facts.Bytes, '>', policy.MaxBytes);
+            return $"above the auto-approve limit of {Named(policy)} ({Beside(facts.Bytes, policy.MaxBytes)})";
         }
 
         // Written so that NaN refuses.
         if (!(facts.Confidence >= policy.MinConfidence))
         {
-            return $"confidence {Beside(facts.Confidence, '<', policy.MinConfidence, 2)}";
+            return $"below the minimum confidence of {Named(policy)} ({Beside(facts.Confidence, "", policy.MinConfidence, 2)})";
         }
 
         return facts.GainMinutes >= policy.MinGainMinutes
             ? null
-            : $"gain {Beside(facts.GainMinutes, '<', policy.MinGainMinutes, 0)} minutes";
+            : $"below the minimum benefit of {Named(policy)} ({Beside(facts.GainMinutes, " minutes", policy.MinGainMinutes, 0)})";
     }
 
+    private static string Named(AutoApplyPolicy policy) => $"policy \"{policy.Name}\"";
+
     // Two figures that differ are written so that one sees it, with as many digits as that takes.
-    private static string Beside(double value, char sign, double limit, int digits)
+    private static string Beside(double value, string unit, double limit, int digits)
     {
         string Text(double number) => number.ToString($"F{digits}", CultureInfo.InvariantCulture);
         while (Text(value) == Text(limit) && digits < 15)
@@ -151,11 +153,11 @@ internal static class AutoApply
             digits++;
         }
 
-        return $"{Text(value)} {sign} {Text(limit)}";
+        return $"{Text(value)}{unit}, needs {Text(limit)}";
     }
 
-    private static string Beside(long bytes, char sign, long limit) => Words.Bytes(bytes) == Words.Bytes(limit)
-        ? string.Create(CultureInfo.InvariantCulture, $"{bytes} {sign} {limit} bytes") : $"{Words.Bytes(bytes)} {sign} {Words.Bytes(limit)}";
+    private static string Beside(long bytes, long limit) => Words.Bytes(bytes) == Words.Bytes(limit)
+        ? string.Create(CultureInfo.InvariantCulture, $"{bytes} bytes, max {limit}") : $"{Words.Bytes(bytes)}, max {Words.Bytes(limit)}";
 
     // A plan that a policy approves is carried out in its own time, so what counts is when its moves begin, not when it is looked at.
     private static string? WhyOutside(string name, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now)
@@ -168,6 +170,6 @@ internal static class AutoApply
             return IsOpen(now) ? null : $"outside the window {name}";
         }
 
-        return starts.Find(s => !IsOpen(s.At)) is { Number: > 0 } late ? $"move {late.Number} would begin at {late.At:u}, outside the window {name}" : null;
+        return starts.Find(s => !IsOpen(s.At)) is { Number: > 0 } late ? $"move {late.Number} would start at {late.At:u}, outside the window {name}" : null;
     }
 }

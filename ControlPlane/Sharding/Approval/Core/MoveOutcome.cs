@@ -9,6 +9,12 @@ internal static class MoveOutcome
     /// <summary>Taken back before its commit: by an operator, or by the cluster.</summary>
     public const string Cancelled = "cancelled";
 
+    /// <summary>Its plan was stopped before it started.</summary>
+    public const string NotBegun = "not begun";
+
+    /// <summary>Committed, and then undone by an operator within the rollback window.</summary>
+    public const string RolledBack = "rolled back";
+
     /// <summary>Begins the words where the slots changed owner, but a check afterwards failed.</summary>
     public const string Unconfirmed = "moved, but not confirmed";
 
@@ -17,5 +23,13 @@ internal static class MoveOutcome
 
     /// <summary>Whether an action that has ended ended otherwise than it should.</summary>
     /// <param name="outcome">Null: it has not ended.</param>
-    public static bool IsFailure(string? outcome) => outcome is not (null or Done) && !outcome.StartsWith(NotNeeded, StringComparison.Ordinal);
+    public static bool IsFailure(string? outcome) => outcome is not (null or Done or RolledBack) && !outcome.StartsWith(NotNeeded, StringComparison.Ordinal);
+
+    /// <summary>Whether an action has taken effect and was not undone.</summary>
+    public static bool HasMoved(string? outcome) => outcome == Done || outcome?.StartsWith(Unconfirmed, StringComparison.Ordinal) == true;
+
+    /// <summary>"7 done, 1 rolled back": the outcomes of a plan's actions. Those that have not ended are left out.</summary>
+    public static string Tally(IEnumerable<string?> outcomes) => string.Join(", ", outcomes.OfType<string>()
+        .CountBy(o => o is Done or RolledBack or Cancelled or NotBegun ? o : IsFailure(o) ? "failed" : "skipped")
+        .OrderBy(c => c.Key != Done).Select(c => $"{c.Value} {c.Key}"));
 }

@@ -9,6 +9,6 @@ internal static class StartLimit
     /// <summary>Why a start is too far ahead, a sentence that begins with <paramref name="words"/> for it; null where it is not.</summary>
     public static string? Problem(DateTimeOffset? startAt, DateTimeOffset now, string words) =>
         startAt is { } at && at - now is var wait && wait > TimeSpan.FromDays(MaxDays)
-            ? FormattableString.Invariant($"{words} is {Math.Ceiling(wait.TotalDays)} days ahead; a plan can be scheduled {MaxDays} days ahead at most. Name an earlier moment, or make a new plan nearer to it.")
+            ? FormattableString.Invariant($"{words} is {Math.Ceiling(wait.TotalDays)} days ahead; a plan can be scheduled at most {MaxDays} days ahead. Choose an earlier time.")
             : null;
 }

@@ -8,29 +8,31 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
 public sealed class AutoApplyTests
 {
+    private const string Name = "policy \"night moves\"";
+    private const string Approves = Name + " approves the plan";
     private static readonly AutoApplyPolicy Night = new("night moves", true, 5, 1_000_000_000, 0.9, 30);
     private static readonly PolicyFacts Good = new("load", 5, 900_000_000, 0.93, 70);
     private static readonly WindowRule Window = new("nights", WindowKind.Maintenance, true, [], new TimeOnly(22, 0), new TimeOnly(6, 0), "UTC");
 
     [Fact]
     public void A_plan_inside_every_limit_is_approved() =>
-        Assert.Equal(new AutoApplyVerdict(true, "night moves: approves", "night moves"), Decide(Night, Good));
+        Assert.Equal(new AutoApplyVerdict(true, Approves, "night moves"), Decide(Night, Good));
 
     [Fact]
     public void A_policy_that_is_off_approves_nothing() =>
-        Assert.Equal(new AutoApplyVerdict(false, "night moves: would approve, but is off", "night moves"), Decide(Night with { Enabled = false }, Good));
+        Assert.Equal(new AutoApplyVerdict(false, $"{Name} would approve the plan, but is disabled", "night moves"), Decide(Night with { Enabled = false }, Good));
 
     [Fact]
     public void The_first_limit_that_does_not_hold_is_named()
     {
         string Verdict(PolicyFacts facts) => Decide(Night, facts).Verdict;
 
-        Assert.Equal("night moves: no, 12 > 5 moves", Verdict(Good with { Moves = 12 }));
-        Assert.Equal("night moves: no, 2.1 GB > 1.0 GB", Verdict(Good with { Bytes = 2_100_000_000 }));
-        Assert.Equal("night moves: no, confidence 0.80 < 0.90", Verdict(Good with { Confidence = 0.8 }));
-        Assert.Equal("night moves: no, confidence NaN < 0.90", Verdict(Good with { Confidence = double.NaN }));
-        Assert.Equal("night moves: no, gain 20 < 30 minutes", Verdict(Good with { GainMinutes = 20 }));
-        Assert.Equal("night moves: no, nothing moves", Verdict(Good with { Moves = 0 }));
+        Assert.EndsWith($"{Name} (12 moves, max 5)", Verdict(Good with { Moves = 12 }));
+        Assert.EndsWith("(2.1 GB, max 1.0 GB)", Verdict(Good with { Bytes = 2_100_000_000 }));
+        Assert.EndsWith("(0.80, needs 0.90)", Verdict(Good with { Confidence = 0.8 }));
+        Assert.EndsWith("(NaN, needs 0.90)", Verdict(Good with { Confidence = double.NaN }));
+        Assert.EndsWith("(20 minutes, needs 30)", Verdict(Good with { GainMinutes = 20 }));
+        Assert.Equal("the plan has no moves", Verdict(Good with { Moves = 0 }));
     }
 
     [Fact]
@@ -38,10 +40,10 @@ public sealed class AutoApplyTests
     {
         string Verdict(PolicyFacts facts) => Decide(Night, facts).Verdict;
 
-        Assert.Equal("night moves: approves", Verdict(new PolicyFacts("load", Night.MaxMoves, Night.MaxBytes, Night.MinConfidence, Night.MinGainMinutes)));
-        Assert.Equal("night moves: no, 1000000001 > 1000000000 bytes", Verdict(Good with { Bytes = 1_000_000_001 }));
-        Assert.Equal("night moves: no, confidence 0.8996 < 0.9000", Verdict(Good with { Confidence = 0.8996 }));
-        Assert.Equal("night moves: no, gain 29.6 < 30.0 minutes", Verdict(Good with { GainMinutes = 29.6 }));
+        Assert.Equal(Approves, Verdict(new PolicyFacts("load", Night.MaxMoves, Night.MaxBytes, Night.MinConfidence, Night.MinGainMinutes)));
+        Assert.EndsWith("(1000000001 bytes, max 1000000000)", Verdict(Good with { Bytes = 1_000_000_001 }));
+        Assert.EndsWith("(0.8996, needs 0.9000)", Verdict(Good with { Confidence = 0.8996 }));
+        Assert.EndsWith("(29.6 minutes, needs 30.0)", Verdict(Good with { GainMinutes = 29.6 }));
     }
 
     [Fact]
@@ -50,8 +52,8 @@ public sealed class AutoApplyTests
         var large = Night with { Name = "large", MaxMoves = 50 };
 
         Assert.Equal("no policy", Decide(Of(), Good).Verdict);
-        Assert.Equal(new AutoApplyVerdict(true, "large: approves", "large"), Decide(Of(Night, large), Good with { Moves = 12 }));
-        Assert.Equal("night moves: no, 12 > 5 moves", Decide(Of(large with { Enabled = false }, Night), Good with { Moves = 12 }).Verdict);
+        Assert.Equal(new AutoApplyVerdict(true, "policy \"large\" approves the plan", "large"), Decide(Of(Night, large), Good with { Moves = 12 }));
+        Assert.EndsWith($"{Name} (12 moves, max 5)", Decide(Of(large with { Enabled = false }, Night), Good with { Moves = 12 }).Verdict);
     }
 
     [Fact]
@@ -59,9 +61,9 @@ public sealed class AutoApplyTests
     {
         var bound = Night with { Kinds = ["load"], Window = "nights" };
 
-        Assert.Equal("night moves: no, kind reactive is not load", Decide(bound, Good with { Kind = "reactive" }).Verdict);
-        Assert.Equal("night moves: no, outside the window nights", Decide(bound, Good).Verdict);
-        Assert.Equal("night moves: approves", AutoApply.Decide(bound, [Window], Good, TestClock.Start.AddHours(11)).Verdict);
+        Assert.Equal($"{Name} does not cover reactive plans", Decide(bound, Good with { Kind = "reactive" }).Verdict);
+        Assert.StartsWith("outside the window nights", Decide(bound, Good).Verdict);
+        Assert.Equal(Approves, AutoApply.Decide(bound, [Window], Good, TestClock.Start.AddHours(11)).Verdict);
     }
 
     [Fact]
@@ -71,10 +73,10 @@ public sealed class AutoApplyTests
         PolicyFacts At(params double?[] hours) => Good with { Starts = [.. hours.Select((h, i) => (i + 1, h is { } x ? TestClock.Start.AddHours(x) : (DateTimeOffset?)null))] };
         string Verdict(PolicyFacts facts, double later = 0) => AutoApply.Decide(bound, [Window], facts, TestClock.Start.AddHours(later)).Verdict;
 
-        Assert.Equal("night moves: approves", Verdict(At(10.5, 11, 17)));
-        Assert.Equal("night moves: no, move 2 would begin at 2026-03-02 18:00:00Z, outside the window nights", Verdict(At(11, 6)));
-        Assert.Equal("night moves: no, move 1 would begin at 2026-03-02 12:00:00Z, outside the window nights", Verdict(At(null, 11)));
-        Assert.Equal("night moves: approves", Verdict(At(null, 2), later: 11));
+        Assert.Equal(Approves, Verdict(At(10.5, 11, 17)));
+        Assert.StartsWith("move 2 would start at 2026-03-02 18:00:00Z, outside the window nights", Verdict(At(11, 6)));
+        Assert.StartsWith("move 1 would start at 2026-03-02 12:00:00Z, outside the window nights", Verdict(At(null, 11)));
+        Assert.Equal(Approves, Verdict(At(null, 2), later: 11));
     }
 
     [Fact]
@@ -82,9 +84,9 @@ public sealed class AutoApplyTests
     {
         var frozen = Of(Night) with { Windows = [Window with { Name = "sale", Kind = WindowKind.Freeze, From = new TimeOnly(14, 0), To = new TimeOnly(15, 0) }] };
 
-        Assert.Equal("night moves: approves", Decide(frozen, Good).Verdict);
+        Assert.Equal(Approves, Decide(frozen, Good).Verdict);
         Assert.Equal(
-            "no, move 7 would begin at 2026-03-02 14:30:00Z, frozen by sale", Decide(frozen, Good with { Starts = [(7, TestClock.Start.AddHours(2.5))] }).Verdict);
+            "move 7 would start at 2026-03-02 14:30:00Z, in freeze window sale", Decide(frozen, Good with { Starts = [(7, TestClock.Start.AddHours(2.5))] }).Verdict);
     }
 
     [Fact]
@@ -92,9 +94,9 @@ public sealed class AutoApplyTests
     {
         var light = Night with { Actions = ["transfer", "move"] };
 
-        Assert.Equal("night moves: approves", Decide(light, Good with { Actions = ["move"] }).Verdict);
-        Assert.Equal("night moves: no, a clump is no transfer or move", Decide(light, Good with { Actions = ["move", "clump"] }).Verdict);
-        Assert.Equal("night moves: approves", Decide(Night, Good with { Actions = ["clump"] }).Verdict);
+        Assert.Equal(Approves, Decide(light, Good with { Actions = ["move"] }).Verdict);
+        Assert.EndsWith("\"clump\"", Decide(light, Good with { Actions = ["move", "clump"] }).Verdict);
+        Assert.Equal(Approves, Decide(Night, Good with { Actions = ["clump"] }).Verdict);
     }
 
     [Fact]
@@ -114,9 +116,9 @@ public sealed class AutoApplyTests
     {
         var frozen = Of(Night) with { Windows = [Window with { Name = "sale", Kind = WindowKind.Freeze, From = new TimeOnly(11, 0), To = new TimeOnly(13, 0) }] };
 
-        Assert.Equal("no, frozen by sale until 2026-03-02 13:00:00Z", Decide(frozen, Good).Verdict);
-        Assert.Equal("no, two people are needed: 5 > 4 moves", Decide(Of(Night) with { FourEyes = FourEyes.Large, FourEyesAboveMoves = 4, FourEyesAboveBytes = 1L << 40 }, Good).Verdict);
-        Assert.Equal("policies are off", Decide(Of(Night) with { AutoApply = false }, Good).Verdict);
+        Assert.Equal("freeze window sale applies until 2026-03-02 13:00:00Z", Decide(frozen, Good).Verdict);
+        Assert.Equal("two-person approval is required (5 moves, max 4 for one person)", Decide(Of(Night) with { FourEyes = FourEyes.Large, FourEyesAboveMoves = 4, FourEyesAboveBytes = 1L << 40 }, Good).Verdict);
+        Assert.Equal("automatic approval is off", Decide(Of(Night) with { AutoApply = false }, Good).Verdict);
     }
 
     [Fact]
@@ -125,8 +127,8 @@ public sealed class AutoApplyTests
         var rule = Of(Night) with { FourEyes = FourEyes.Large, FourEyesAboveMoves = 8, FourEyesAboveBytes = 1_000_000_000 };
 
         Assert.Null(AutoApply.WhyFourEyes(rule, Good with { CutFrom = new PlanSize(8, 1_000_000_000) }));
-        Assert.Equal("31 > 8 moves in the plan that it is a part of", AutoApply.WhyFourEyes(rule, Good with { CutFrom = new PlanSize(31, 0) }));
-        Assert.Equal("2.0 GB > 1.0 GB in the plan that it is a part of", AutoApply.WhyFourEyes(rule, Good with { CutFrom = new PlanSize(5, 2_000_000_000) }));
+        Assert.Equal("part of a plan of 31 moves, max 8 for one person", AutoApply.WhyFourEyes(rule, Good with { CutFrom = new PlanSize(31, 0) }));
+        Assert.Equal("part of a plan of 2.0 GB, max 1.0 GB for one person", AutoApply.WhyFourEyes(rule, Good with { CutFrom = new PlanSize(5, 2_000_000_000) }));
     }
 
     private static SettingsValues Of(params AutoApplyPolicy[] policies) => new() { AutoApply = true, Policies = policies };

@@ -48,7 +48,7 @@ public sealed class MembershipPlansTests : IDisposable
 
         var plan = (await world.Plans.FindAsync(made.Id!, default))!;
         Assert.Equal(free.Moves.Select(m => m.Segment).Skip(2), plan.Plan.Moves.Select(m => m.Segment));
-        Assert.Contains("as far as constraints let it (segment ", plan.Plan.Reason, StringComparison.Ordinal);
+        Assert.Contains("as far as constraints allow (segment ", plan.Plan.Reason, StringComparison.Ordinal);
         Assert.True((await world.Desk.ApproveAsync(plan.Id, plan.Etag, null, "ann", "", default)).Done);
     }
 
@@ -105,13 +105,13 @@ public sealed class MembershipPlansTests : IDisposable
         }
 
         var ended = await world.FindAsync(plan.Plan);
-        Assert.Equal((PlanState.Stale, "the shards that it fills go with their member"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((PlanState.Stale, "its target shards are being removed with their node"), (ended.State, ended.Log[^1].Reason));
     }
 
     [Theory]
     [InlineData(false, false, "the drain of n4 has ended")]
     [InlineData(true, false, "the drain of n4 has ended")]
-    [InlineData(true, true, "the shards of n4 stay: others hold their replicas now")]
+    [InlineData(true, true, "the shards of n4 stay, because other nodes now hold their replicas")]
     public async Task With_a_drain_its_plan_ends_also_while_it_runs(bool runs, bool isDead, string reason)
     {
         Own(N(4));
@@ -218,9 +218,9 @@ public sealed class MembershipPlansTests : IDisposable
         await world.Membership.LookAsync(default);
 
         var plan = Assert.Single(await world.Plans.ListAsync(default));
-        Assert.Equal((PlanKinds.Membership, "Replaces the replicas of n3: 12 replacements of replicas on 1 others."), (plan.Plan.Kind, plan.Plan.Reason));
+        Assert.Equal((PlanKinds.Membership, "Replaces the replicas of n3: 12 replacements of replicas on 1 other node."), (plan.Plan.Kind, plan.Plan.Reason));
         Assert.All(plan.Plan.Replacements, r => Assert.Equal((N(3), N(4), ReplacementCause.Dead), (r.From, r.To, r.Cause)));
-        Assert.StartsWith("n3 has been dead for 60 s; ", plan.Plan.Replacements[0].Reason, StringComparison.Ordinal);
+        Assert.StartsWith("n3 has been down for 60 s; ", plan.Plan.Replacements[0].Reason, StringComparison.Ordinal);
 
         // What was rejected stays so for this death.
         Assert.True((await world.Desk.RejectAsync(plan.Id, null, "ann", "it comes back", default)).Done);

@@ -127,7 +127,7 @@ public sealed class PlanDeskTests : IDisposable
         Assert.Equal((PlanKinds.Membership, PlanState.Proposed), (plan.Plan.Kind, plan.State));
         Assert.Equal(new SegmentId(4), Assert.Single(plan.Plan.Moves).Segment);
         Assert.StartsWith("Brings segments 4, 6 together in s-01", plan.Plan.Reason, StringComparison.Ordinal);
-        Assert.Contains("says the same", (await world.Desk.RefreshAsync(plan.Id, "ann", default)).Detail, StringComparison.Ordinal);
+        Assert.Contains("has the same moves", (await world.Desk.RefreshAsync(plan.Id, "ann", default)).Detail, StringComparison.Ordinal);
         Assert.Equal(new Outcome("nothing-to-do", "They are in one shard already."), await world.Desk.GatherAsync("ann", [new SegmentId(2), new SegmentId(6)], default));
         Assert.Equal("invalid", (await world.Desk.GatherAsync("ann", [new SegmentId(2), new SegmentId(64)], default)).Code);
     }
@@ -219,7 +219,7 @@ public sealed class PlanDeskTests : IDisposable
             var outcomes = await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() => world.Desk.ApproveAsync(plan.Id, null, null, $"p{i}", "", default))));
 
             Assert.Single(outcomes, o => o.Done);
-            Assert.All(outcomes.Where(o => !o.Done), o => Assert.Equal(new Outcome("conflict", $"Plan {plan.Id[..4]} is Approved already.", plan.Id), o));
+            Assert.All(outcomes.Where(o => !o.Done), o => Assert.Equal(new Outcome("conflict", $"Plan {plan.Id[..4]} is already Approved.", plan.Id), o));
             await world.Desk.RejectAsync(plan.Id, null, "ann", "next", default);
         }
     }
@@ -232,7 +232,7 @@ public sealed class PlanDeskTests : IDisposable
 
         var outcome = await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default);
 
-        Assert.Equal(new Outcome("conflict", $"Plan {plan.Id[..4]} is Rejected; it cannot become Approved.", plan.Id), outcome);
+        Assert.Equal(new Outcome("conflict", $"Plan {plan.Id[..4]} is Rejected and cannot become Approved.", plan.Id), outcome);
     }
 
     [Fact]
@@ -290,7 +290,7 @@ public sealed class PlanDeskTests : IDisposable
 
         Assert.Contains("second person", (await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default)).Detail);
         Assert.Equal("second-person", (await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default)).Code);
-        Assert.Equal("no, two people are needed: every plan", AutoApply.Decide(world.Settings.Now.Values, plan.Facts, TestClock.Start).Verdict);
+        Assert.Equal("two-person approval is required (applies to all plans)", AutoApply.Decide(world.Settings.Now.Values, plan.Facts, TestClock.Start).Verdict);
         Assert.True((await world.Desk.ApproveAsync(plan.Id, null, null, "bob", "", default)).Done);
     }
 

@@ -34,7 +34,7 @@ public sealed class PlanStoreTests : IDisposable
         var older = await world.FindAsync(PlanWorld.Of("one", 2));
 
         Assert.Equal(PlanState.Expired, older.State);
-        Assert.Equal($"plan {PlanWorld.Of("two", 2).Hash[..4]} took its place", older.Log[^1].Reason);
+        Assert.Equal($"plan {PlanWorld.Of("two", 2).Hash[..4]} replaced it", older.Log[^1].Reason);
     }
 
     [Fact]

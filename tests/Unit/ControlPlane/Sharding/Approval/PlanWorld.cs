@@ -70,6 +70,8 @@ internal sealed class PlanWorld : IDisposable
 
     public LoadIntake Intake { get; }
 
+    public HistoryStore History => history;
+
     public ForecastStore Forecasts { get; }
 
     public ScoreKeeper Scores { get; }

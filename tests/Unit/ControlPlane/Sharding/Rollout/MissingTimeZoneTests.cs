@@ -23,7 +23,7 @@ public sealed class MissingTimeZoneTests
         await world.ProposeAsync(Plan);
         await world.Desk.ApproveAsync(Plan.Hash, null, null, "ann", "", default);
 
-        Assert.Equal($"frozen by sale while {Cause}", await HeldAsync(world));
+        Assert.Equal($"freeze window sale applies while {Cause}", await HeldAsync(world));
         Assert.Empty(world.Fleet.Started);
 
         await world.SetAsync(values => values with { Windows = [values.Windows[0] with { Enabled = false }] });

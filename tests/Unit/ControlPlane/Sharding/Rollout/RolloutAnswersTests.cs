@@ -119,6 +119,6 @@ public sealed class RolloutAnswersTests : RolloutCase
         await TurnsAsync(World.Driver(), 3);
 
         var kept = await World.FindAsync(Plan);
-        Assert.Equal((PlanState.Failed, "3 of 3 moves did not end as planned: move 1 refused: refused with not-owner"), (kept.State, kept.Log[^1].Reason));
+        Assert.Equal((PlanState.Failed, "3 failed: move 1 refused: refused with not-owner"), (kept.State, kept.Log[^1].Reason));
     }
 }

@@ -54,14 +54,14 @@ public sealed class RolloutFaultTests : RolloutCase
 
         var failed = await World.FindAsync(Plan);
         Assert.Equal(PlanState.Failed, failed.State);
-        Assert.Equal("it could not be carried out: InvalidOperationException: no such thing. The control plane's log has the details", failed.Log[^1].Reason);
+        Assert.Equal("the rollout failed: InvalidOperationException: no such thing. See the control plane's log", failed.Log[^1].Reason);
         Assert.Equal(["done", "not begun", "not begun"], failed.Moves.Select(m => m.Outcome));
     }
 
     [Theory]
     [InlineData("{\"kind\":\"lo", "JsonException")]
     [InlineData("{\"kind\":\"load\",\"reason\":\"of another version\"}", "cannot be read")]
-    [InlineData("null", "there is no plan in it")]
+    [InlineData("null", "the plan is missing")]
     public async Task A_plan_whose_record_cannot_be_read_fails_by_itself_and_says_so(string body, string said)
     {
         await ApproveBothAsync();
@@ -71,7 +71,7 @@ public sealed class RolloutFaultTests : RolloutCase
 
         var failed = await World.FindAsync(Plan);
         Assert.Equal(PlanState.Failed, failed.State);
-        Assert.StartsWith("its record in the database cannot be read (", failed.Log[^1].Reason, StringComparison.Ordinal);
+        Assert.StartsWith("its database record cannot be read (", failed.Log[^1].Reason, StringComparison.Ordinal);
         Assert.Contains(said, failed.Log[^1].Reason, StringComparison.Ordinal);
         Assert.Equal([1, 2], World.Fleet.Started.Where(s => s.PlanHash == other.Hash).Select(s => s.MoveNumber));
         Assert.Equal(2, (await World.Desk.ListAsync(default)).Count);

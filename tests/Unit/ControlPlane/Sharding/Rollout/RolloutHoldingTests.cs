@@ -106,7 +106,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         var driver = World.Driver();
         World.Real.Advance(TimeSpan.FromHours(5));
         await TurnsAsync(driver, 1);
-        Assert.Equal((PlanState.Scheduled, "frozen by sale until 2026-03-02 18:00:00Z"), (await StateAsync(), (await World.FindAsync(Plan)).Held));
+        Assert.Equal((PlanState.Scheduled, "freeze window sale applies until 2026-03-02 18:00:00Z"), (await StateAsync(), (await World.FindAsync(Plan)).Held));
 
         World.Real.Advance(TimeSpan.FromHours(2));
         await TurnsAsync(driver, 1);
@@ -154,13 +154,13 @@ public sealed class RolloutHoldingTests : RolloutCase
         World.ClientP99Ms = 9;
         await TurnsAsync(driver, 3);
         var waiting = await World.FindAsync(Plan);
-        Assert.Equal("clients' 99th percentile is above 5 ms", waiting.Held);
-        Assert.Single(waiting.Log, l => l.Reason.StartsWith("waits: ", StringComparison.Ordinal));
+        Assert.Equal("client p99 latency exceeds 5 ms", waiting.Held);
+        Assert.Single(waiting.Log, l => l.Reason.StartsWith("on hold: ", StringComparison.Ordinal));
         Assert.Single(World.Fleet.Started);
 
         World.ClientP99Ms = 4;
         await TurnsAsync(driver, 1);
-        Assert.Equal((null, "goes on"), ((await World.FindAsync(Plan)).Held, (await World.FindAsync(Plan)).Log[^1].Reason));
+        Assert.Equal((null, "resumed"), ((await World.FindAsync(Plan)).Held, (await World.FindAsync(Plan)).Log[^1].Reason));
         Assert.Equal([1, 2], World.Fleet.Started.Select(s => s.MoveNumber));
     }
 
@@ -174,7 +174,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         var whole = World.Fleet.State.Nodes;
         World.Fleet.State = World.Fleet.State with { Nodes = [.. whole.Select(n => n.Id == Reports.N2 ? n with { Health = NodeHealth.Dead } : n)] };
         await TurnsAsync(driver, 2);
-        Assert.Equal((PlanState.Running, "node n2 is lost"), ((await World.FindAsync(Plan)).State, (await World.FindAsync(Plan)).Held));
+        Assert.Equal((PlanState.Running, "node n2 is down"), ((await World.FindAsync(Plan)).State, (await World.FindAsync(Plan)).Held));
 
         World.Fleet.State = World.Fleet.State with { Nodes = whole };
         await TurnsAsync(driver, 1);
@@ -203,7 +203,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         await ApproveAsync();
 
         await TurnsAsync(World.Driver(), 2);
-        Assert.Equal((PlanState.Approved, "frozen by sale until 2026-03-02 13:00:00Z"), ((await World.FindAsync(Plan)).State, (await World.FindAsync(Plan)).Held));
+        Assert.Equal((PlanState.Approved, "freeze window sale applies until 2026-03-02 13:00:00Z"), ((await World.FindAsync(Plan)).State, (await World.FindAsync(Plan)).Held));
 
         World.Real.Advance(TimeSpan.FromHours(1));
         await TurnsAsync(World.Driver(), 1);
@@ -228,7 +228,7 @@ public sealed class RolloutHoldingTests : RolloutCase
         World.Real.Advance(TimeSpan.FromMinutes(30));
         World.Fleet.Show(Plan, 1, MigrationPhase.Done);
         await TurnsAsync(driver, 2);
-        Assert.Equal($"the window night has closed; it goes on at 2026-03-03 {hour:00}:{minute:00}:00Z", (await World.FindAsync(Plan)).Held);
+        Assert.Equal($"maintenance window night has closed; the plan resumes at 2026-03-03 {hour:00}:{minute:00}:00Z", (await World.FindAsync(Plan)).Held);
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
 
         World.Real.Advance(TimeSpan.FromHours(23) + TimeSpan.FromMinutes(45));

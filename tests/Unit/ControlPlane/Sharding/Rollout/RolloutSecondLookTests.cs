@@ -17,7 +17,8 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (plan, ended) = await RunAsync(Planner.Reactive, first: 120, second: 10);
 
         Assert.Empty(World.Fleet.Started);
-        Assert.Equal((PlanState.Done, "0 of 3 moves done; move 1 not needed: s-01 is now predicted to reach 120 mcore without it, threshold 250"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal(PlanState.Done, ended.State);
+        Assert.Matches("^3 skipped: move 1 not needed: .*s-01 .*120.* 250", ended.Log[^1].Reason);
         Assert.Equal((0, 0), (PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesDone, PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesFailed));
         Assert.Equal(3, (await World.Audit.ListAsync(0, 20, default)).Count(a => a.Action == "move-spared" && a.Plan == plan.Hash));
     }

@@ -94,7 +94,7 @@ public sealed class TransferRolloutTests : IDisposable
         world.Fleet.Show(plan, 1, MigrationPhase.Done);
         await TurnsAsync(driver, 2);
 
-        Assert.Equal((PlanState.Failed, "1 of 2 moves did not end as planned: move 2 n2 did not take over s-01"), await EndAsync());
+        Assert.Equal((PlanState.Failed, "1 done, 1 failed: move 2 n2 did not take over s-01"), await EndAsync());
     }
 
     [Theory]

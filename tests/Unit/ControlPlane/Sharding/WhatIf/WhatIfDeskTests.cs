@@ -73,7 +73,7 @@ public sealed class WhatIfDeskTests : IDisposable
     {
         var run = await DoneAsync(new WhatIfChange { Plan = "beef" });
 
-        Assert.Equal((WhatIfState.Failed, "There is no plan beef, or more than one begins so."), (run.State, run.Failure));
+        Assert.Equal((WhatIfState.Failed, "No plan has the id beef, or the prefix is ambiguous."), (run.State, run.Failure));
     }
 
     [Fact]

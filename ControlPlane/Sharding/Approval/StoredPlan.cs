@@ -1,0 +1,71 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>A plan as it is kept.</summary>
+internal sealed record StoredPlan(
+    string Id, PlanState State, long Version, Plan Plan, PlanFindings Findings, DateTimeOffset? StartAt, IReadOnlyList<PlanLogEntry> Log,
+    IReadOnlyList<PlanMoveRow> Moves, string? RequestedBy = null, string? Held = null, PlanAftermath? Aftermath = null)
+{
+    /// <summary>What policies decide by.</summary>
+    public PolicyFacts Facts =>
+        PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter)
+        with { CutFrom = Findings.CutFrom };
+
+    /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
+    public PlanSize Largest =>
+        new(Math.Max(Plan.ActionCount, Findings.CutFrom.Actions), Math.Max(Findings.Bytes, Findings.CutFrom.Bytes));
+
+    /// <summary>Why the record cannot be read; null if it can. A damaged plan has no actions and never runs.</summary>
+    public string? Damage { get; init; }
+
+    /// <summary>Hash of the plan that this one reverts. Earlier versions said so only in the reason.</summary>
+    public string? Reverts =>
+        Findings.Reverts ?? (Plan.Reason.StartsWith("Takes back plan ", StringComparison.Ordinal) ? Findings.MadeFrom : null);
+
+    /// <inheritdoc cref="PlanSummary.Overdue"/>
+    public bool IsOverdue(DateTimeOffset now)
+    {
+        if (Plan.Kind is not (Planner.Predictive or Planner.Reactive) || Findings.CrossesAt is not { } crossing)
+        {
+            return false;
+        }
+
+        // A plan for an overload that had already begun is late only after the time that it was planned for.
+        var due = crossing > Plan.MadeAt ? crossing : Plan.MadeAt + (Findings.Basis ?? PlanBasis.Forecast).Ahead;
+        return (Log.FirstOrDefault(l => l.State == PlanState.Running)?.At ?? (State.IsEnded() ? null : now)) >= due;
+    }
+
+    /// <summary>Changes with every change of state.</summary>
+    public string Etag => $"\"{Id[..8]}-{Version}\"";
+
+    /// <summary>When an action that has not started is due; null if that is on approval, or as soon as there is capacity.</summary>
+    public DateTimeOffset? DueOf(DateTimeOffset? planned) =>
+        State == PlanState.Scheduled && !(OwnStartOf(planned) > StartAt) ? StartAt : OwnStartOf(planned);
+
+    /// <summary>
+    /// An action's own start; null if it starts with the plan. Actions keep their planned starts while the plan is proposed, and if it was
+    /// scheduled for its suggested time. If a person or a window set the time, they start with the plan.
+    /// </summary>
+    /// <param name="planned">Start of a move or of a transfer of leadership, as planned.</param>
+    public DateTimeOffset? OwnStartOf(DateTimeOffset? planned)
+    {
+        if (State == PlanState.Proposed || planned is null)
+        {
+            return planned;
+        }
+
+        var decision = Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled);
+        if (decision is not { State: PlanState.Scheduled } scheduled)
+        {
+            return null;
+        }
+
+        var own = Findings.SuggestedStart is { } suggested && suggested > scheduled.At ? suggested : scheduled.At;
+        return StartAt is { } at && (at - own).Duration() <= TimeSpan.FromSeconds(1) ? planned : null;
+    }
+}
