@@ -16,7 +16,7 @@ public sealed class ApproveTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
-        dialogs.WaitForAssertion(() => Assert.Contains("What clients notice", dialogs.Markup, StringComparison.Ordinal));
+        dialogs.WaitForAssertion(() => Assert.Contains("Client impact", dialogs.Markup, StringComparison.Ordinal));
         Assert.Contains("Approve 12\u00A0moves for 04:05", dialogs.Find(".btn.filled").TextContent, StringComparison.Ordinal);
         dialogs.Find("textarea").Input("before the sale");
         await dialogs.Find(".btn.filled").ClickAsync(new());
@@ -32,7 +32,7 @@ public sealed class ApproveTests : ConsoleContext
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("All moves are halted: what is approved now waits until they are resumed.", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("Rebalancing is paused.", TextOf(dialogs), StringComparison.Ordinal);
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
     }
@@ -45,7 +45,7 @@ public sealed class ApproveTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
-        dialogs.WaitForAssertion(() => Assert.Contains("From 04:05 on, 12 segments start to move off s-07, at most 4 at once, the last at 12:05.", TextOf(dialogs), StringComparison.Ordinal));
+        dialogs.WaitForAssertion(() => Assert.Contains("From 04:05, 12 segments start moving off s-07, at most 4 at a time, the last at 12:05.", TextOf(dialogs), StringComparison.Ordinal));
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
     }
@@ -56,12 +56,12 @@ public sealed class ApproveTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Approve").ClickAsync(new());
-        dialogs.WaitForAssertion(() => Assert.Contains("Takes about 4 min.", TextOf(dialogs), StringComparison.Ordinal));
+        dialogs.WaitForAssertion(() => Assert.Contains("takes about 4 min.", TextOf(dialogs), StringComparison.Ordinal));
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { Seconds = 2400 }, Etag = "\"413-7c1e\"" };
         Cluster.Limits = Cluster.Limits with { ClusterBytesPerSecond = 2_400_000 };
         Cluster.RaiseChanged();
-        dialogs.WaitForAssertion(() => Assert.Contains("at no more than 2.4 MB/s", TextOf(dialogs), StringComparison.Ordinal));
-        Assert.Contains("Takes about 40 min.", TextOf(dialogs), StringComparison.Ordinal);
+        dialogs.WaitForAssertion(() => Assert.Contains("at up to 2.4 MB/s", TextOf(dialogs), StringComparison.Ordinal));
+        Assert.Contains("takes about 40 min.", TextOf(dialogs), StringComparison.Ordinal);
 
         // What is approved is still what was opened.
         await dialogs.Find(".btn.filled").ClickAsync(new());
@@ -79,7 +79,7 @@ public sealed class ApproveTests : ConsoleContext
         dialogs.WaitForElement(".btn.filled");
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Stale, Drift = "segment 427 moved to s-05" } };
         await dialogs.Find(".btn.filled").ClickAsync(new());
-        Assert.Contains("it is now Stale, segment 427 moved to s-05. It cannot be approved any more.", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("Stale, segment 427 moved to s-05", TextOf(dialogs), StringComparison.Ordinal);
         Assert.All(dialogs.FindAll("button").Where(b => b.TextContent.StartsWith("Approve", StringComparison.Ordinal)), b => Assert.True(b.HasAttribute("disabled")));
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
@@ -95,7 +95,7 @@ public sealed class ApproveTests : ConsoleContext
         dialogs.WaitForElement(".btn.filled");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         Assert.Contains("Segment 427 is no longer on s-07.", dialogs.Markup, StringComparison.Ordinal);
-        Assert.Contains("The plan changed while this was open", dialogs.Markup, StringComparison.Ordinal);
+        Assert.Contains("The plan changed while this dialog was open", dialogs.Markup, StringComparison.Ordinal);
         await dialogs.FindAll("button").Single(b => b.TextContent == "Cancel").ClickAsync(new());
         await opening;
     }

@@ -11,7 +11,7 @@ public sealed class PlanCoursesTests : ConsoleContext
     public void What_reacting_would_leave_is_told_as_soon_as_it_is_known()
     {
         var page = RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, Desks.Detail.Summary.Id[..4]));
-        Assert.Contains("working…", page.Find(".outcome").TextContent, StringComparison.Ordinal);
+        Assert.Contains("computing…", page.Find(".outcome").TextContent, StringComparison.Ordinal);
 
         Desks.Courses = new PlanCourses(Cluster.Now, [Cluster.Now, Cluster.Now.AddHours(1)], new Course([0.5, 0.9], 530), new Course([0.5, 0.9], 65), new Course([0.5, 0.7], 0));
         Cluster.RaiseChanged();

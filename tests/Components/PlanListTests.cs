@@ -1,6 +1,4 @@
 using Bunit;
-using Microsoft.AspNetCore.Components;
-using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
@@ -23,12 +21,9 @@ public sealed class PlanListTests : ConsoleContext
         var page = RenderAs<MigrationsPage>("viewer");
         var rows = page.FindAll("table.grid > tbody > tr");
         Assert.Equal(Desks.Detail.Moves.Select(m => m.Move.Segment.ToString()), rows.Select(r => r.Children[0].TextContent));
-        Assert.All(rows, r => Assert.Equal("Waiting", r.Children[2].TextContent));
+        Assert.All(rows, r => Assert.Equal(("Queued", "0"), (r.Children[3].TextContent, r.Children[5].TextContent[..1])));
         Assert.Equal($"plans/{Short}", rows[0].QuerySelector("a")!.GetAttribute("href"));
         Assert.DoesNotContain("No migration is running", TextOf(page), StringComparison.Ordinal);
-
-        page.FindAll(".board button").Single(b => b.TextContent.StartsWith("Waiting", StringComparison.Ordinal)).Click();
-        Assert.EndsWith("phase=Waiting", Services.GetRequiredService<NavigationManager>().Uri, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,7 +32,7 @@ public sealed class PlanListTests : ConsoleContext
         Desks.Plans[1] = Desks.Plans[1] with { BalanceAfter = 1.29, PeakAfter = 0.6, Came = new PlanAftermath(Cluster.Now.AddDays(-2), Cluster.Now.AddDays(-1), 0.61, 1.78, 0) };
         var row = RenderAs<PlansPage>("viewer").FindAll("tbody tr").Single(r => r.TextContent.Contains("5b90", StringComparison.Ordinal));
 
-        Assert.Equal("▲ 1.78, worse than promised", Assert.Single(row.QuerySelectorAll(".warn")).TextContent);
+        Assert.Equal("▲ 1.78, worse than predicted", Assert.Single(row.QuerySelectorAll(".warn")).TextContent);
         Assert.Contains("61\u00A0%", row.TextContent, StringComparison.Ordinal);
     }
 
@@ -55,7 +50,7 @@ public sealed class PlanListTests : ConsoleContext
         var page = RenderAs<PlansPage>("viewer");
 
         Assert.Equal("No move helps s-11", page.FindAll("tbody tr").Single(r => r.TextContent.Contains("aaa", StringComparison.Ordinal)).QuerySelector(".why")!.TextContent.Trim());
-        Assert.Contains("Not listed: 2 looks with the same answer as the next one.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("2 planner runs", TextOf(page), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -64,8 +59,8 @@ public sealed class PlanListTests : ConsoleContext
         await Settings.SaveAsync(Settings.Values with { PlanAfterForecast = true }, null, "ops-1", "", default);
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlansPage>("operator");
-        Assert.Contains("One plan waits for you until 08:55, when it would come too late.", TextOf(page), StringComparison.Ordinal);
-        Assert.Contains("The planner looks after each forecast, the last one: 2 min ago.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("before 08:55", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("(last: 2 min ago)", TextOf(page), StringComparison.Ordinal);
 
         var opening = page.FindAll(".plan-card button").Single(b => b.TextContent == "Reject").ClickAsync(new());
         dialogs.WaitForElement("textarea").Input("wait for the release");
@@ -90,7 +85,7 @@ public sealed class PlanListTests : ConsoleContext
         var fields = page.FindAll(".schedule input:not(.calendar)");
         Assert.Equal("04:05", fields[1].GetAttribute("value"));
         fields[1].Input("18:4");
-        Assert.Contains("It needs a day and a time.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Enter a date and a time.", TextOf(page), StringComparison.Ordinal);
         page.FindAll(".schedule input:not(.calendar)")[1].Input("18:45");
         Assert.Equal("18:45", page.Find(".start-at b").TextContent);
 

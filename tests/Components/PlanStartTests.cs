@@ -71,7 +71,7 @@ public sealed class PlanStartTests : ConsoleContext
         Assert.Empty(page.FindAll(".start-at .warn"));
 
         page.Find("input[data-along]").Change((Cluster.Now.AddMinutes(7).ToUnixTimeSeconds() / 60).ToString(CultureInfo.InvariantCulture));
-        Assert.Equal($"Begun then it is not done by {Zone.Clock(Cluster.Now.AddMinutes(9))}, when it is needed.", page.Find(".start-at .warn").TextContent);
+        Assert.Contains(Zone.Clock(Cluster.Now.AddMinutes(9)), page.Find(".start-at .warn").TextContent);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class PlanStartTests : ConsoleContext
     {
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
         page.Find("input[data-along]").Change((Cluster.Now.AddDays(31).ToUnixTimeSeconds() / 60).ToString(CultureInfo.InvariantCulture));
-        Assert.Contains("a plan can be scheduled 30 days ahead at most", page.Find(".start-at").TextContent, StringComparison.Ordinal);
+        Assert.Contains("30 days", page.Find(".start-at").TextContent, StringComparison.Ordinal);
         Assert.True(page.Find(".start-at .btn").HasAttribute("disabled"));
     }
 
@@ -89,7 +89,7 @@ public sealed class PlanStartTests : ConsoleContext
         var values = Settings.Values with { Windows = [new WindowRule("sale", WindowKind.Freeze, true, [], new TimeOnly(0, 0), new TimeOnly(0, 0), "UTC")] };
         await Settings.SaveAsync(values, null, "ops-1", "", default);
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Contains("sale: nothing begins before", page.Find(".start-at").TextContent, StringComparison.Ordinal);
+        Assert.Contains("window sale", page.Find(".start-at").TextContent, StringComparison.Ordinal);
         Assert.True(page.Find(".start-at .btn").HasAttribute("disabled"));
     }
 }

@@ -15,9 +15,9 @@ public sealed class WhatIfTests : ConsoleContext
     public void Before_the_first_replay_the_page_says_what_it_is_for()
     {
         var page = RenderAs<WhatIfPage>("operator");
-        Assert.Contains("Nothing replayed yet", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("No replays yet", TextOf(page), StringComparison.Ordinal);
         Assert.Empty(page.FindAll(".outcomes"));
-        Assert.Equal(["All of them", "Without n1", "Without n2", "Without n3", "Without n4", "Without n5", "Without n6"], page.FindAll("#wi-nodes option").Take(7).Select(o => o.TextContent));
+        Assert.Equal(["All nodes", "Without n1", "Without n2", "Without n3", "Without n4", "Without n5", "Without n6"], page.FindAll("#wi-nodes option").Take(7).Select(o => o.TextContent));
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class WhatIfTests : ConsoleContext
         var page = RenderAs<WhatIfPage>("operator");
         page.Find("input[type=text]").Change("414, x");
         page.Find("form").Submit();
-        Assert.Contains("\"x\" is no segment", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
+        Assert.Contains("\"x\" is not a segment", page.Find("[role=alert]").TextContent, StringComparison.Ordinal);
         Assert.Empty(WhatIf.Asked);
     }
 
@@ -86,7 +86,7 @@ public sealed class WhatIfTests : ConsoleContext
         Assert.True(page.Find("form").HasAttribute("novalidate"));
         page.Find("input[type=number][max='99']").Change("120");
         page.Find("form").Submit();
-        Assert.Equal("Quantile: 120 is outside 50 to 99 %.", page.Find("[role=alert]").TextContent);
+        Assert.Equal("Forecast percentile: 120 is outside 50 to 99 %.", page.Find("[role=alert]").TextContent);
         Assert.Empty(WhatIf.Asked);
     }
 
@@ -112,11 +112,11 @@ public sealed class WhatIfTests : ConsoleContext
 
         WhatIf.Put(WhatIf.Of(WhatIfState.Done, 1, WhatIf.Column("noMove", 4905, 0), WhatIf.Column("reactive", 675, 75), WhatIf.Column("plan", 225, 66)));
 
-        page.WaitForAssertion(() => Assert.Equal(["No move", "Reactive", "Plan by forecast"], page.FindAll(".outcomes h2").Select(h => h.TextContent)));
-        Assert.Contains("Planning by forecast would have left 3 h 45 min outside the comfort zone in 7 days, reacting 11 h 15 min, doing nothing 3 d 09 h.", TextOf(page), StringComparison.Ordinal);
+        page.WaitForAssertion(() => Assert.Equal(["No moves", "Reactive", "Predictive"], page.FindAll(".outcomes h2").Select(h => h.TextContent)));
+        Assert.Equal(["3 h 45 min", "11 h 15 min", "3 d 09 h"], page.FindAll(".answer b").Select(b => b.TextContent.Replace('\u00a0', ' ')));
         Assert.Contains("75 (7)", TextOf(page), StringComparison.Ordinal);
-        Assert.Equal(["a node was full", "9.2 ms", "9.2 ms"], Figures("Highest p99"));
-        Assert.Equal(["–", "2 h 30 min (02:10)", "2 h 12 min (02:10)"], Figures("Copying (until)"));
+        Assert.Equal(["saturated", "9.2 ms", "9.2 ms"], Figures("Peak p99"));
+        Assert.Equal(["–", "2 h 30 min (02:10)", "2 h 12 min (02:10)"], Figures("Copy time (ended)"));
 
         string[] Figures(string of) => [.. page.FindAll(".outcomes dt").Where(d => d.TextContent == of).Select(d => d.NextElementSibling!.TextContent.Replace('\u00a0', ' '))];
     }
@@ -139,7 +139,7 @@ public sealed class WhatIfTests : ConsoleContext
 
     [Theory]
     [InlineData(WhatIfState.Failed, "There is less than an hour of history yet.")]
-    [InlineData(WhatIfState.Cancelled, "Nothing was kept of it.")]
+    [InlineData(WhatIfState.Cancelled, "The replay has no results.")]
     internal void A_run_that_ended_without_a_result_says_why(WhatIfState state, string words)
     {
         WhatIf.Runs.Add(WhatIf.Of(state));
@@ -147,7 +147,7 @@ public sealed class WhatIfTests : ConsoleContext
     }
 
     [Fact]
-    public void A_run_that_is_not_kept_any_more_is_named() => Assert.Contains("Run r9 is not kept any more", TextOf(RenderAt("r9", "viewer")), StringComparison.Ordinal);
+    public void A_run_that_is_not_kept_any_more_is_named() => Assert.Contains("Run r9 is no longer available", TextOf(RenderAt("r9", "viewer")), StringComparison.Ordinal);
 
     [Fact]
     public void A_viewer_looks_and_cannot_start()
@@ -156,7 +156,7 @@ public sealed class WhatIfTests : ConsoleContext
         var page = RenderAt("r1", "viewer");
         Assert.True(page.Find("button[type=submit]").HasAttribute("disabled"));
         Assert.DoesNotContain(page.FindAll("button"), b => b.TextContent == "Cancel");
-        page.FindAll("button").Single(b => b.TextContent == "Compare runs 1").Click();
+        page.FindAll("button").Single(b => b.TextContent == "Compare runs (1)").Click();
         Assert.Equal("Without n6", page.Find(".kept a").TextContent);
     }
 

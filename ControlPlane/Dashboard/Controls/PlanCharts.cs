@@ -19,14 +19,14 @@ internal static class PlanCharts
         var starts = known[0].CpuStarts;
         double?[] Highest(Func<NodeRow, IReadOnlyList<double>> of) => [.. Enumerable.Range(0, starts.Count).Select(k => ChartModels.Known(known.Max(n => of(n)[k] / n.Capacity.CpuMillicores)))];
         var (without, with) = (Highest(n => n.CpuPeaks), Highest(n => n.CpuPeaksAfterPlan));
-        return Busiest(plan, starts, Comfort(known), [("No move", "err", without), ("This plan", "after", with)]);
+        return Busiest(plan, starts, Comfort(known), [("No moves", "err", without), ("This plan", "after", with)]);
     }
 
     /// <summary>The same three times: without a move, if load was only answered when it is there, and with the plan.</summary>
     public static ChartModel Busiest(PlanCourses courses, IReadOnlyList<NodeRow> nodes, string plan)
     {
         static double?[] Known(Course course) => [.. course.Busiest.Select(ChartModels.Known)];
-        return Busiest(plan, courses.Starts, Comfort(nodes), [("No move", "err", Known(courses.NoMove)), ("Reactive", "warn", Known(courses.Reacting)), ("This plan", "after", Known(courses.WithPlan))]);
+        return Busiest(plan, courses.Starts, Comfort(nodes), [("No moves", "err", Known(courses.NoMove)), ("Reactive", "warn", Known(courses.Reacting)), ("This plan", "after", Known(courses.WithPlan))]);
     }
 
     private static double Comfort(IEnumerable<NodeRow> nodes) => nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).FirstOrDefault(0.7);
@@ -37,10 +37,10 @@ internal static class PlanCharts
         var peaks = courses.Select(c => (c.Name, Peak: c.Values.Max())).ToList();
         return new ChartModel(
             $"busiest|{plan}|{starts.FirstOrDefault().ToUnixTimeSeconds()}|{string.Join('|', peaks.Select(p => $"{p.Peak:0.000}"))}",
-            $"CPU of the busiest node, at most: {string.Join(", ", peaks.Select(p => $"{p.Name.ToLowerInvariant()} {Show.Percent(p.Peak ?? double.NaN)}"))}.", "percent")
+            $"Peak CPU of the busiest node: {string.Join(", ", peaks.Select(p => $"{p.Name.ToLowerInvariant()} {Show.Percent(p.Peak ?? double.NaN)}"))}.", "percent")
         {
             Series = [.. courses.Select(c => new ChartSeries(c.Name, c.Colour, "line", times, c.Values, c.Colour == "after" ? 2 : 1.5, Dashed: c.Colour == "warn"))],
-            Limits = [new ChartLimit(comfort, "comfort", "text2")],
+            Limits = [new ChartLimit(comfort, "comfort zone", "text2")],
         };
     }
 }

@@ -17,9 +17,9 @@ internal static class RejectPlan
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, $"Reject plan {name}" },
-            { x => x.Happens, (string[])[$"None of its {Show.Actions(plan)} runs.", "The planner looks again after the next forecast and may propose something similar."] },
-            { x => x.Clients, plan.MinutesOverBefore > 0 ? $"Nothing now. The forecast of {Show.Number(plan.MinutesOverBefore)} shard-minutes over the threshold stands." : "Nothing." },
-            { x => x.Undo, "A rejected plan stays rejected; make a new plan at any time." },
+            { x => x.Happens, (string[])[$"The plan ({Show.Actions(plan)}) does not run.", "The planner runs again after the next forecast, and may propose a similar plan."] },
+            { x => x.Clients, plan.MinutesOverBefore > 0 ? $"None now. Predicted time over the limit without the plan: {Show.Seconds(60 * plan.MinutesOverBefore)}." : "None." },
+            { x => x.Undo, "A rejection is final, but you can make a new plan at any time." },
             { x => x.Call, new ApiCall("POST", $"/api/v1/plans/{plan.Id}/reject", JsonSerializer.Serialize(new { reason = "…" }), etag) },
             { x => x.Do, async reason => await plans.RejectAsync(plan.Id, etag, by, reason, gone) is { Done: false } outcome ? outcome.Detail : null },
         };

@@ -8,14 +8,13 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
 /// <summary>What of approved plans waits for its turn: it has no migration yet.</summary>
 public sealed partial class MigrationsPage
 {
-    private const string Waiting = "Waiting";
     private IReadOnlyList<Queued> queue = [];
     private (int Waiting, ulong Newest) queueRead;
 
     [Inject]
     private IPlanDesk Plans { get; set; } = null!;
 
-    private List<Queued> ShownQueue => Listed != "running" || Phase is not (null or Waiting) ? [] : [.. queue.Where(q =>
+    private List<Queued> ShownQueue => !IsLive ? [] : [.. queue.Where(q =>
         (PlanId is null || q.Plan.Id.StartsWith(PlanId, StringComparison.Ordinal))
         && !rows.Any(r => r.PlanId == q.Plan.Id && r.Status.MoveNumber == q.Number)
         && FindBox.Fits(Find, q.What, q.From, q.To, NameOf(q.ToNode)))];
@@ -45,14 +44,14 @@ public sealed partial class MigrationsPage
     private IEnumerable<Queued> Of(PlanDetail plan) =>
     [
         .. plan.Transfers.Where(t => t is { Begun: false, Outcome: null })
-            .Select(t => new Queued(plan.Summary, t.Transfer.Number, $"{t.Transfer.Shard}, leadership", t.FromName, t.ToName, t.Transfer.To, null, t.BeginsAt)),
+            .Select(t => new Queued(plan.Summary, t.Transfer.Number, $"{t.Transfer.Shard}, leader transfer", t.FromName, t.ToName, t.Transfer.To, null, t.BeginsAt)),
         .. plan.Moves.Where(m => m is { Phase: null, Outcome: null })
             .Select(m => new Queued(plan.Summary, m.Move.Number, m.Move.Segment.ToString(), EndOf(m.Move.From, m.FromNode), EndOf(m.Move.To, m.ToNode), m.ToNode, m.Move.Bytes, m.BeginsAt) { Slots = m.Slots }),
         .. plan.Replacements.Where(r => r is { Begun: false, Outcome: null })
             .Select(r => new Queued(plan.Summary, r.Replacement.Number, $"{r.Replacement.Shard}, replica", r.FromName, r.ToName, r.Replacement.To, r.Replacement.Bytes, null)),
     ];
 
-    private string BeginsWhen(Queued queued) => (queued.BeginsAt ?? queued.Plan.StartAt) is { } at && at > Queries.Summary().Now ? $"begins {Zone.When(at, Queries.Summary().Now)}" : "in queue";
+    private string BeginsWhen(Queued queued) => (queued.BeginsAt ?? queued.Plan.StartAt) is { } at && at > Queries.Summary().Now ? $"starts {Zone.When(at, Queries.Summary().Now)}" : "";
 
     /// <summary>A move, a transfer of leadership or a replacement of a replica. Bytes: what it copies; null: nothing.</summary>
     private sealed record Queued(PlanSummary Plan, int Number, string What, string From, string To, NodeId ToNode, long? Bytes, DateTimeOffset? BeginsAt)

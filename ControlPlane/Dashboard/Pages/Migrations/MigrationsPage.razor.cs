@@ -3,6 +3,7 @@ using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Dialogs;
+using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
@@ -13,14 +14,7 @@ public sealed partial class MigrationsPage
 {
     private static readonly DialogOptions Look = new() { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true };
     private const int ShownPauses = 16;
-    private static readonly string[] States = ["running", "finished", "failed"];
-
-    // Waiting moves have no migration yet: they are counted by the summary, and listed from their plans.
-    private static readonly (MigrationPhase? Phase, string Label)[] Board =
-    [
-        (null, Waiting), (MigrationPhase.Preparing, "Preparing"), (MigrationPhase.Shadowing, "Shadowing"), (MigrationPhase.Verifying, "Verifying"),
-        (MigrationPhase.CuttingOver, "Cutting over"), (MigrationPhase.Retaining, "Retaining"), (MigrationPhase.Cleaning, "Cleaning"), (MigrationPhase.Done, "Done"),
-    ];
+    private static readonly string[] States = ["running", "finished", "cancelled", "rolled-back"];
 
     private IReadOnlyList<MoveRate> rates = [];
     private IReadOnlyList<MigrationRow> rows = [];
@@ -29,13 +23,9 @@ public sealed partial class MigrationsPage
     private ChartModel? pauses;
     private string spoken = "";
 
-    /// <summary>"running", "finished" or "failed".</summary>
+    /// <summary>"running", "finished", "cancelled" or "rolled-back". "failed", which webhooks link to, shows the cancelled ones.</summary>
     [SupplyParameterFromQuery(Name = "state")]
     public string? State { get; set; }
-
-    /// <summary>Only this phase, by its label.</summary>
-    [SupplyParameterFromQuery(Name = "phase")]
-    public string? Phase { get; set; }
 
     /// <summary>Only moves of this plan, by its short name.</summary>
     [SupplyParameterFromQuery(Name = "plan")]
@@ -63,38 +53,42 @@ public sealed partial class MigrationsPage
 
     private protected override TimeSpan Throttle => TimeSpan.FromMilliseconds(250);
 
-    private IEnumerable<(MigrationPhase? Phase, string Label)> ShownBoard =>
-        Board.Where(b => Can.RetainsCopies || b.Phase is not (MigrationPhase.Verifying or MigrationPhase.Retaining));
+    private string[] ShownStates => [.. States.Where(s => s != "rolled-back" || Can.RetainsCopies)];
+
+    private bool IsLive => Listed == "running";
+
+    private int Retained => rows.Count(r => r.Status is { Phase: MigrationPhase.Retaining, Base: 0 });
+
+    // An atomic migration is done only when its hand-over is confirmed.
+    private int Confirming => Can.RetainsCopies ? 0 : rows.Count(r => r.Status.Phase == MigrationPhase.Cleaning);
+
+    // A rollback is a migration too, but no move that was done.
+    private int DoneCount => rows.Count(r => r.Status.Base == 0 && (Can.RetainsCopies ? r.Status.Phase.IsCommitted() : r.IsIn("finished")));
 
     private ulong Opened => (ulong)(Urls.Number(Move) ?? 0);
 
-    private string Listed => State is "finished" or "failed" ? State : "running";
+    private string Listed => State == "failed" ? "cancelled" : States.FirstOrDefault(s => s == State) ?? "running";
 
     private string ListPath => $"/api/v1/migrations?state={Listed}{(PlanId is null ? "" : $"&plan={Uri.EscapeDataString(PlanId)}")}{(string.IsNullOrWhiteSpace(Find) ? "" : $"&find={Uri.EscapeDataString(Find.Trim())}")}";
 
     private List<MigrationRow> Shown => [.. rows
-        .Where(r => StateOf(r) == Listed && (PlanId is null || r.PlanId.StartsWith(PlanId, StringComparison.Ordinal)) && (Phase is null || r.Status.Phase.Label() == Phase) && r.IsOf(Find, NameOf))
-        .OrderBy(r => StateOf(r) == "running" ? r.Status.Id : ulong.MaxValue - r.Status.Id)];
+        .Where(r => r.IsIn(Listed) && (PlanId is null || r.PlanId.StartsWith(PlanId, StringComparison.Ordinal)) && r.IsOf(Find, NameOf))
+        .OrderBy(r => IsLive ? r.Status.Id : ulong.MaxValue - r.Status.Id)];
 
     private string Answer
     {
         get
         {
             var s = Queries.Summary();
-            var running = rows.Where(r => StateOf(r) == "running").ToArray();
-            if (running.Length == 0)
-            {
-                var failed = rows.Count(r => StateOf(r) == "failed");
-                return $"Nothing moves{(s.MovesWaiting > 0 ? $", {Show.Of(s.MovesWaiting, "move")} wait" : "")}. {Show.Count(rows.Count(r => r.Status.Phase == MigrationPhase.Done))} done{(failed > 0 ? $", {failed} cancelled or rolled back" : "")}.";
-            }
-
-            // Counted as in the bar above and over REST: what has moved and only keeps its former copy takes no turn any more.
-            var kept = running.Count(r => r.Status.Phase is MigrationPhase.Retaining or MigrationPhase.Cleaning);
-            var last = running.Where(r => double.IsFinite(r.EtaSeconds)).DefaultIfEmpty().MaxBy(r => r?.EtaSeconds ?? 0);
-            return (s.MovesRunning == 0 ? "Nothing moves" : $"{Show.Of(s.MovesRunning, "move")} under way{(last is null ? "" : $", {(s.MovesWaiting > 0 ? "the last of these " : "")}ready at {Ready(last)}")}")
-                + (s.MovesWaiting > 0 ? $"; {s.MovesWaiting} {(s.MovesWaiting == 1 ? "waits" : "wait")}" : "")
-                + (kept > 0 && !Can.RetainsCopies ? $"; {kept} handed over and being confirmed" : kept > 0 ? $"; {kept} {(kept == 1 ? "has" : "have")} moved and {(kept == 1 ? "keeps its" : "keep their")} former copy for a while" : "")
-                + (s.MovesRunning == 0 || (!Can.RetainsCopies && s.CopyBytesPerSecond == 0) ? "." : $". Copying {Show.ByteRate(s.CopyBytesPerSecond)} of at most {Show.ByteRate(s.Limits.ClusterBytesPerSecond)}.");
+            (int Count, string State)[] others =
+            [
+                (s.MovesWaiting, "queued"), (Confirming, "awaiting confirmation"), (Retained, "in the rollback window"),
+                (rows.Count(r => r.IsIn("cancelled")), "cancelled"), (rows.Count(r => r.IsIn("rolled-back")), "rolled back"),
+            ];
+            var last = rows.Where(r => r.Status.Phase.TakesPlace() && double.IsFinite(r.EtaSeconds)).MaxBy(r => r.EtaSeconds);
+            return $"{s.MovesRunning} running{string.Concat(others.Where(o => o.Count > 0).Select(o => $", {o.Count} {o.State}"))}."
+                + (s.CopyBytesPerSecond > 0 ? $" Copying at {Show.ByteRate(s.CopyBytesPerSecond)} (limit {Show.ByteRate(s.Limits.ClusterBytesPerSecond)})." : "")
+                + (last is null ? "" : $" The running copies finish at {Ready(last)}.");
         }
     }
 
@@ -106,33 +100,39 @@ public sealed partial class MigrationsPage
         var s = Queries.Summary();
         rates = Queries.MoveRates();
         var (newest, times) = (rates.Count == 0 ? 0 : rates[^1].At.ToUnixTimeMilliseconds(), ChartModels.Millis([.. rates.Select(r => r.At)]));
-        rate = new ChartModel($"rate|{newest}", $"Copy rate of the last minutes: now {Show.ByteRate(s.CopyBytesPerSecond)}.", "bytes")
+        rate = new ChartModel($"rate|{newest}", $"Recent copy rate, now {Show.ByteRate(s.CopyBytesPerSecond)}.", "bytes")
         {
             Series = [new ChartSeries("copy rate", "accent", "area", times, [.. rates.Select(r => ChartModels.Known(r.CopyBytesPerSecond))])],
             Limits = [new ChartLimit(s.Limits.ClusterBytesPerSecond, "", "text2")],
         };
-        latency = rates.Count(r => double.IsFinite(r.ClientP99Ms)) < 2 ? null : new ChartModel($"p99|{newest}", $"Client latency of the last minutes, 99th percentile: now {Show.Number(s.ClientP99Ms)} ms.", "ms")
+        latency = rates.Count(r => double.IsFinite(r.ClientP99Ms)) < 2 ? null : new ChartModel($"p99|{newest}", $"Recent client p99 latency, now {Show.Number(s.ClientP99Ms)} ms.", "ms")
         {
             Series = [new ChartSeries("client p99", "text2", "line", times, [.. rates.Select(r => ChartModels.Known(r.ClientP99Ms))])],
             Limits = s.Limits.ClientP99GuardMicros > 0 ? [new ChartLimit(s.Limits.ClientP99GuardMicros / 1000.0, "", "warn")] : [],
         };
         var cut = rows.Where(r => r.Status.CutOverMicros > 0).OrderByDescending(r => r.Status.Id).Take(ShownPauses).Reverse().ToArray();
-        pauses = cut.Length == 0 ? null : new ChartModel($"pauses|{cut[^1].Status.Id}|{cut.Length}", $"Pauses of the last cut-overs, longest {Show.Duration(TimeSpan.FromMicroseconds(cut.Max(r => r.Status.CutOverMicros)))}.", "ms")
+        pauses = cut.Length == 0 ? null : new ChartModel($"pauses|{cut[^1].Status.Id}|{cut.Length}", $"Pauses of recent cut-overs, the longest {Show.Duration(TimeSpan.FromMicroseconds(cut.Max(r => r.Status.CutOverMicros)))}.", "ms")
         {
             Categories = [.. cut.Select(r => r.Status.Segment.ToString())],
             Series = [new ChartSeries("pause", "ok", "bar", [], [.. cut.Select(r => (double?)(r.Status.CutOverMicros / 1000.0))])],
         };
-        spoken = $"{Show.Of(s.MovesRunning, "move")} under way.";
+        spoken = $"{Show.Of(s.MovesRunning, "migration")} running.";
     }
 
-    private int CountOf(MigrationPhase? phase) => phase is null ? Queries.Summary().MovesWaiting : rows.Count(r => r.Status.Phase == phase);
+    private string StateText(string state) => $"{(state == "running" ? "In progress" : Show.Sentence(state.Replace('-', ' ')))} {rows.Count(r => r.IsIn(state))}";
 
-    private string StateText(string state) => $"{Show.Sentence(state)} {rows.Count(r => StateOf(r) == state)}";
+    private void Go(string state) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("state", state == "running" ? null : state));
 
-    private void Go(string? state, string? phase) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameters(
-        new Dictionary<string, object?> { ["state"] = state == "running" ? null : state, ["phase"] = phase }));
+    // A rollback belongs to the plan of the migration that it undoes.
+    private string? PlanOf(MigrationRow row) =>
+        (row.Status.Base == 0 ? row : rows.FirstOrDefault(r => r.Status.Id == row.Status.Base)) is { PlanId.Length: > 0 } own ? Labels.ShortId(own.PlanId) : null;
 
-    private void FilterPhase(string label) => Go(label == "Done" ? "finished" : "running", Phase == label ? null : label);
+    private GlossaryEntry? TermOf(MigrationPhase phase) => !Can.RetainsCopies ? null
+        : phase == MigrationPhase.Shadowing ? Glossary.Shadowing : phase == MigrationPhase.Retaining ? Glossary.RollbackWindow : null;
+
+    // Real time until the commit or the cancellation: the rollback window is not part of it.
+    private static string Took(MigrationStatus m) => m.Log.IsDefaultOrEmpty ? Show.Nothing
+        : Show.Duration(TimeSpan.FromMilliseconds((m.Log.FirstOrDefault(e => e.Phase.IsCommitted()) ?? m.Log[^1]).UnixMs - m.Log[0].UnixMs));
 
     private void Toggle(ulong id) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("move", Opened == id ? (long?)null : (long)id));
 
@@ -147,7 +147,7 @@ public sealed partial class MigrationsPage
         var m = row.Status;
         var parameters = new DialogParameters<ReasonDialog>
         {
-            { x => x.Verb, $"{action.Verb} the move of {m.Segment}" },
+            { x => x.Verb, $"{action.Verb} migration" },
             { x => x.IsDestructive, action.IsDestructive },
             { x => x.Happens, action.Happens(m) },
             { x => x.Clients, action.Clients(m) },
@@ -158,7 +158,7 @@ public sealed partial class MigrationsPage
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(action.Title(m), parameters, Look);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"{action.Done} the move of segment {m.Segment}");
+            Snackbar.Tell($"{action.Done} the migration of segment {m.Segment}");
         }
 
         await ReloadAsync();
@@ -169,19 +169,19 @@ public sealed partial class MigrationsPage
     {
         var rows = change switch { MoveChange.Pause => PausableRows, MoveChange.Resume => PausedRows, _ => CancelableRows };
         var (verb, done) = change switch { MoveChange.Pause => ("Pause", "Paused"), MoveChange.Resume => ("Resume", "Resumed"), _ => ("Cancel", "Cancelled") };
-        var title = $"{verb} {Show.Of(rows.Count, "move")}";
+        var title = $"{verb} {Show.Of(rows.Count, "migration")}";
         var first = rows[0].Status;
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, title },
             { x => x.IsDestructive, change == MoveChange.Cancel },
-            { x => x.Happens, (string[])[$"Segments {string.Join(", ", rows.Take(12).Select(r => r.Status.Segment))}{(rows.Count > 12 ? " and others" : "")}: one call for each.", !Can.RetainsCopies ? MoveAction.AtomicEffect(change) : change switch
+            { x => x.Happens, (string[])[$"Applies to segments {string.Join(", ", rows.Take(12).Select(r => r.Status.Segment))}{(rows.Count > 12 ? " and others" : "")}.", !Can.RetainsCopies ? MoveAction.AtomicEffect(change) : change switch
                 {
-                    MoveChange.Pause => "Copying stops where it is; writes still go to both sides.",
-                    MoveChange.Resume => "Copying goes on from where it stopped.",
-                    _ => "The targets drop what they have received; the sources go on serving. What has moved already stays where it is.",
+                    MoveChange.Pause => "Copying pauses. Writes are still replicated to the targets.",
+                    MoveChange.Resume => "Copying continues where it stopped.",
+                    _ => "The targets discard their partial copies, and the sources keep serving. Completed moves stay.",
                 }] },
-            { x => x.Clients, "Nothing." },
+            { x => x.Clients, "None." },
             { x => x.Undo, change == MoveChange.Pause ? "Resume all." : change == MoveChange.Resume ? "Pause all." : "Move the segments with a new plan." },
             { x => x.Call, MoveAction.Of(first).First(a => a.Change == change).Call(first) },
             { x => x.Do, async reason =>
@@ -190,7 +190,7 @@ public sealed partial class MigrationsPage
                     {
                         if (await Rollout.ChangeAsync(rows[i].Status.Id, change, UserName, reason, Gone) is { Done: false } refused)
                         {
-                            return $"{i} of {rows.Count}: segment {rows[i].Status.Segment}: {refused.Detail}";
+                            return $"Stopped after {i} of {rows.Count}, at segment {rows[i].Status.Segment}: {refused.Detail}";
                         }
                     }
 
@@ -200,7 +200,7 @@ public sealed partial class MigrationsPage
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(title, parameters, Look);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"{done} {Show.Of(rows.Count, "move")}");
+            Snackbar.Tell($"{done} {Show.Of(rows.Count, "migration")}");
         }
 
         await ReloadAsync();
@@ -208,11 +208,13 @@ public sealed partial class MigrationsPage
 
     private string Left(MigrationRow row) => row.Status switch
     {
-        { Phase: MigrationPhase.Retaining, Log: { Length: > 0 } log } => $"{Show.Seconds(Math.Max(0, Queries.Summary().Limits.RetainSeconds - ((Time.GetUtcNow().ToUnixTimeMilliseconds() - log[^1].UnixMs) / 1000.0)))} to keep",
+        { Phase: MigrationPhase.Retaining, Log.Length: > 0 } => $"Rollback possible for {Show.Seconds(Math.Ceiling(Math.Max(0, RetainedUntil(row.Status) - Time.GetUtcNow().ToUnixTimeMilliseconds()) / 1000.0))}",
         { Phase: MigrationPhase.CuttingOver } => "now",
-        { Phase: var phase } when phase.IsEnded() => "",
         _ => Show.Seconds(row.EtaSeconds),
     };
+
+    private long RetainedUntil(MigrationStatus m) =>
+        m.RetainUntilUnixMs > 0 ? m.RetainUntilUnixMs : m.Log[^1].UnixMs + (1000L * Queries.Summary().Limits.RetainSeconds);
 
     // Copies run on real time, the page shows model time.
     private string Ready(MigrationRow row) => Queries.Summary() is var s ? Zone.Eta(s.Now, s.ClockFactor * row.EtaSeconds, s.ClockFactor * row.EtaSpreadSeconds) : "";
@@ -233,7 +235,7 @@ public sealed partial class MigrationsPage
             { x => x.Limits, Queries.Summary().Limits },
             { x => x.Do, async limits => await Rollout.SetLimitsAsync(_ => limits, UserName, Gone) is { Done: false } outcome ? outcome.Detail : null },
         };
-        var dialog = await Dialogs.ShowAsync<LimitsDialog>("Limits of all moves", parameters, Look);
+        var dialog = await Dialogs.ShowAsync<LimitsDialog>("Migration limits", parameters, Look);
         if (await dialog.Result is { Canceled: false })
         {
             Snackbar.Tell("Changed the limits");
@@ -247,7 +249,7 @@ public sealed partial class MigrationsPage
 
     private string Origin(PhaseEntry entry, MigrationRow row) => string.Join(" · ", new[]
     {
-        Can.HasPrimaries ? "" : $"meta {Show.Count((long)entry.RaftIndex)}",
+        Can.HasPrimaries ? "" : $"meta log index {Show.Count((long)entry.RaftIndex)}",
         entry.By.Length > 0 ? $"by {entry.By}" : "",
         entry.Reason.Length > 0 ? Zone.InText(entry.Reason, row.StartedAt) : "",
     }.Where(part => part.Length > 0));
@@ -256,13 +258,6 @@ public sealed partial class MigrationsPage
     private string? Note(MigrationStatus m) => !m.Phase.IsEnded() && m.WaitingFor is { Length: > 0 } waiting ? $"Waiting: {waiting}"
         : !Can.RetainsCopies && m.Phase is MigrationPhase.Aborting or MigrationPhase.Aborted ? m.Log.LastOrDefault(e => e.Reason.Length > 0)?.Reason
         : null;
-
-    private static string StateOf(MigrationRow row) => row.Status.Phase switch
-    {
-        MigrationPhase.Done => "finished",
-        MigrationPhase.Aborted or MigrationPhase.RolledBack => "failed",
-        _ => "running",
-    };
 
     private static double Progress(MigrationStatus m) => m.Phase switch
     {

@@ -8,7 +8,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
 
 /// <summary>What a person may do with a migration, in words: when it is allowed, why not, what happens, how to undo it.</summary>
-/// <param name="Verb">"Pause", for "Pause the move of 427".</param>
+/// <param name="Verb">"Pause", for "Pause migration".</param>
 /// <param name="Done">"Paused".</param>
 /// <param name="IsDestructive">It takes something away.</param>
 internal sealed record MoveAction(MoveChange Change, string Verb, string Done, string Icon, bool IsDestructive)
@@ -33,40 +33,40 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     /// <summary>What happens to atomic migrations.</summary>
     public static string AtomicEffect(MoveChange change) => change switch
     {
-        MoveChange.Pause => "The move stays queued until it is resumed. A copy that has begun cannot be paused.",
-        MoveChange.Resume => "The move begins when its turn comes and its checks pass.",
+        MoveChange.Pause => "The migration stays queued until it is resumed. A running copy cannot be paused.",
+        MoveChange.Resume => "The migration starts when there is capacity and its checks pass.",
         _ => "The slots stay with the source, unless the servers hand them over first. Slots that are copied in the same job are affected too.",
     };
 
     /// <summary>Why it is not possible now; null where it is.</summary>
     public string? WhyNot(MigrationStatus m) => Change switch
     {
-        MoveChange.Pause => m.Phase.CanPause() ? null : "It is being cut over: that takes milliseconds.",
-        MoveChange.Cancel => m.Phase.CanCancel() ? null : "Past commit: it cannot be cancelled any more.",
+        MoveChange.Pause => m.Phase.CanPause() ? null : "The cut-over is in progress and cannot be paused.",
+        MoveChange.Cancel => m.Phase.CanCancel() ? null : "The migration has committed and can no longer be cancelled.",
         MoveChange.Rollback or MoveChange.Finish => m.Phase.IsRetained() ? null
-            : m.Phase == MigrationPhase.Cleaning ? "Past retention: the former copy is being dropped. A new plan moves the segment back." : $"It is {m.Phase.Label().ToLowerInvariant()} already.",
+            : m.Phase == MigrationPhase.Cleaning ? "The rollback window has ended. Revert the plan to move the segment back." : $"The migration is already {m.Phase.Label().ToLowerInvariant()}.",
         _ => null,
     };
 
-    /// <summary>"Pause the move of segment 427".</summary>
-    public string Title(MigrationStatus m) => $"{Verb} the move of segment {m.Segment}";
+    /// <summary>"Pause the migration of segment 427".</summary>
+    public string Title(MigrationStatus m) => $"{Verb} the migration of segment {m.Segment}";
 
     /// <summary>What happens, in order.</summary>
     public string[] Happens(MigrationStatus m) => IsAtomic ? [AtomicEffect(Change)] : Change switch
     {
-        MoveChange.Pause => [$"Copying segment {m.Segment} to {m.To} stops where it is, after {Show.Bytes(m.CopiedBytes)} of {Show.Bytes(m.TotalBytes)}.", "Writes still go to both sides, so nothing is copied twice.", "It keeps its place among the moves at once."],
-        MoveChange.Resume => [$"Copying segment {m.Segment} goes on from {Show.Bytes(m.CopiedBytes)}."],
-        MoveChange.Cancel => [$"Copying segment {m.Segment} from {m.From} to {m.To} stops.", $"{m.To} drops the {Show.Bytes(m.CopiedBytes)} that it has received.", $"{m.From} goes on serving; the other moves of the plan go on."],
-        MoveChange.Rollback => [$"{m.From} gets what was written since the cut-over, and is compared with {m.To}.", $"Segment {m.Segment} changes its owner back to {m.From}, in a migration of its own.", $"{m.To} drops its copy."],
-        _ => [$"{m.From} drops its copy of segment {m.Segment}, {Show.Bytes(m.TotalBytes)}, now.", "The place among the moves at once is free for the next one."],
+        MoveChange.Pause => [$"Copying segment {m.Segment} to {m.To} pauses at {Show.Bytes(m.CopiedBytes)} of {Show.Bytes(m.TotalBytes)}.", "Writes are still replicated to the target, so nothing is copied twice.", "The migration still counts towards the concurrency limit."],
+        MoveChange.Resume => [$"Copying segment {m.Segment} continues from {Show.Bytes(m.CopiedBytes)}."],
+        MoveChange.Cancel => [$"Copying segment {m.Segment} from {m.From} to {m.To} stops.", $"{m.To} discards the {Show.Bytes(m.CopiedBytes)} that it has received.", $"{m.From} keeps serving the segment. The plan's other moves continue."],
+        MoveChange.Rollback => [$"{m.From} receives the writes made since the cut-over, and is verified against {m.To}.", $"A new migration returns segment {m.Segment} to {m.From}.", $"{m.To} deletes its copy."],
+        _ => ["The rollback window ends now.", $"{m.From} deletes its copy of segment {m.Segment} ({Show.Bytes(m.TotalBytes)})."],
     };
 
     /// <summary>What clients notice.</summary>
     public string Clients(MigrationStatus m) => Change switch
     {
-        MoveChange.Cancel when m.Phase == MigrationPhase.CuttingOver => "Commands that are held now are answered by the source.",
-        MoveChange.Rollback => "Commands for the segment wait for some milliseconds while it changes its owner.",
-        _ => "Nothing.",
+        MoveChange.Cancel when m.Phase == MigrationPhase.CuttingOver => "The source serves the commands that are being held.",
+        MoveChange.Rollback => "Commands for the segment wait a few milliseconds at the cut-over.",
+        _ => "None.",
     };
 
     /// <summary>How to undo it.</summary>
@@ -74,8 +74,8 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     {
         MoveChange.Pause => "Resume it at any time.",
         MoveChange.Resume when IsAtomic => "Pause it again while it is queued.",
-        MoveChange.Resume => "Pause it again until it is cut over.",
-        MoveChange.Finish => "It cannot be undone: the segment goes back with a new plan only.",
+        MoveChange.Resume => "Pause it again before its cut-over.",
+        MoveChange.Finish => "This cannot be undone. Revert the plan to move the segment back.",
         _ => "Move the segment with a new plan.",
     };
 

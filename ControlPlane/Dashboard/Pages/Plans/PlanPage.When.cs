@@ -35,17 +35,17 @@ public sealed partial class PlanPage
     private long StartMinute => StartTime.ToUnixTimeSeconds() / 60;
 
     /// <summary>Why the plan cannot start then; null where it can.</summary>
-    private string? StartProblem => isStartHalf ? "It needs a day and a time."
-        : StartTime <= Queries.Summary().Now ? "That moment has passed."
-        : StartLimit.Problem(StartTime, Queries.Summary().Now, "That") is { } tooFar ? tooFar
+    private string? StartProblem => isStartHalf ? "Enter a date and a time."
+        : StartTime <= Queries.Summary().Now ? "That time has passed."
+        : StartLimit.Problem(StartTime, Queries.Summary().Now, "That time") is { } tooFar ? tooFar
         : WindowCalendar.Open(Settings.Current().Values.Windows, WindowKind.Freeze, StartTime) is { } freeze
-            ? freeze.Unknown is not null ? $"{freeze.Rule.Name}: nothing begins {freeze.Lasts}." : $"{freeze.Rule.Name}: nothing begins before {Zone.When(freeze.End, Queries.Summary().Now)}."
+            ? freeze.Unknown is not null ? $"Freeze window {freeze.Rule.Name} applies {freeze.Lasts}." : $"Freeze window {freeze.Rule.Name} applies until {Zone.When(freeze.End, Queries.Summary().Now)}."
         : null;
 
     /// <summary>What speaks against a start that is possible; null: nothing.</summary>
     private string? StartDoubt => plan!.Summary.UsefulUntil is not { } needed ? null
-        : StartTime > needed ? $"After {Zone.When(needed, Queries.Summary().Now)} it comes too late."
-        : StartTime > LatestStart ? $"Begun then it is not done by {Zone.When(needed, Queries.Summary().Now)}, when it is needed."
+        : StartTime > needed ? $"Too late: the overload is predicted for {Zone.When(needed, Queries.Summary().Now)}."
+        : StartTime > LatestStart ? $"The plan would not finish before the overload at {Zone.When(needed, Queries.Summary().Now)}."
         : null;
 
     // The last start with which it is done when it is needed; null where no limit is passed. Copying takes real time.
@@ -57,7 +57,7 @@ public sealed partial class PlanPage
         get
         {
             var step = Enumerable.Range(0, fleet!.ForecastTimes.Count).LastOrDefault(i => fleet.ForecastTimes[i] <= StartTime);
-            return $"{Show.Number(fleet.Q50[step] / 1000)} cores in use then";
+            return $"forecast load {Show.Number(fleet.Q50[step] / 1000)} cores";
         }
     }
 
@@ -97,9 +97,9 @@ public sealed partial class PlanPage
         var recent = load.Times.Select((t, i) => (t, i)).Where(x => x.t >= now.AddHours(-3)).Select(x => x.i).ToArray();
         var cut = load with { Times = [.. recent.Select(i => load.Times[i])], Measured = [.. recent.Select(i => load.Measured[i])] };
         var start = MayChooseStart ? StartTime : summary.StartAt;
-        return ChartModels.Fan(cut, now, $"when|{summary.Id}|{summary.State}|{now.ToUnixTimeSeconds() / 60}|{start?.ToUnixTimeSeconds()}", "Fleet load over the next hours, and when the plan starts.", "cores", 1000) with
+        return ChartModels.Fan(cut, now, $"when|{summary.Id}|{summary.State}|{now.ToUnixTimeSeconds() / 60}|{start?.ToUnixTimeSeconds()}", "Forecast cluster load, with the plan's start time.", "cores", 1000) with
         {
-            Marks = start > now ? [new ChartMark(start.Value.ToUnixTimeMilliseconds(), $"plan {Zone.Clock(start.Value)}", "after")] : [],
+            Marks = start > now ? [new ChartMark(start.Value.ToUnixTimeMilliseconds(), $"start {Zone.Clock(start.Value)}", "after")] : [],
             Spans = ChartModels.FirstOver(Shards),
         };
     }

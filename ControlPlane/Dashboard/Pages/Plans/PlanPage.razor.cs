@@ -24,7 +24,12 @@ public sealed partial class PlanPage
     private const int MostReasons = 6;
     private const int MostCandidates = 10;
 
+    private const int MostHotSpots = 6;
+    private const string NothingMoves = "None: nothing moves until the new plan is approved.";
+
     private bool allNodes;
+    private PlanReason? reason;
+    private string? pickedHotSpot;
     private PlanDetail? plan;
     private IDisposable? listening;
     private string? loadedId;
@@ -60,6 +65,9 @@ public sealed partial class PlanPage
     private ICourseDesk Courses { get; set; } = null!;
 
     [Inject]
+    private IPlanTimelines Timelines { get; set; } = null!;
+
+    [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 
     [Inject]
@@ -80,7 +88,7 @@ public sealed partial class PlanPage
 
     private bool IsAhead => plan?.Summary.IsAhead == true;
 
-    private int Actions => plan!.Summary.Moves + plan.Summary.Transfers + plan.Summary.Replacements;
+    private PlanHotSpot? HotSpot => plan?.Summary.HotSpots is [var first, ..] spots ? spots.FirstOrDefault(h => h.Name == pickedHotSpot) ?? first : null;
 
     private List<PlanMove> ShownMoves => [.. plan!.Moves.Where(m => NodeFilter is null || NameOf(m.FromNode) == NodeFilter || NameOf(m.ToNode) == NodeFilter).OrderBy(m => m.Move.Number)];
 
@@ -92,45 +100,6 @@ public sealed partial class PlanPage
             .Concat(plan.Refused.Select(r => (r.Reason, Name: r.Segment + (r.To is { } to ? $" → {to}" : ""))))
             .GroupBy(r => Zone.InText(r.Reason, plan.Summary.MadeAt), r => r.Name).OrderByDescending(g => g.Count()).Select(g => (g.Key, g.ToList())),
     ];
-
-    private RenderFragment Answer => builder =>
-    {
-        var s = plan!.Summary;
-        if (Actions == 0)
-        {
-            builder.AddContent(0, Zone.InText(s.Reason, s.MadeAt));
-            return;
-        }
-
-        var worst = plan.Nodes.MaxBy(n => n.Before);
-        builder.AddContent(1, s.State is PlanState.Done ? "Took " : s.State is PlanState.Expired or PlanState.Rejected ? "Would have taken " : "Takes ");
-        builder.OpenElement(2, "b");
-        string[] parts =
-        [
-            .. s.Transfers > 0 ? new[] { $"the leadership of {Few(plan.Transfers.Select(t => t.Transfer.Shard), "shard")} off {Few(plan.Transfers.Select(t => t.FromName), "node")}" } : [],
-            .. s.Moves > 0 ? new[]
-            {
-                Can.HasPrimaries ? $"{Show.Of(SlotCount, "slot")} off {Few(plan.Moves.Select(m => EndOf(m.Move.From, m.FromNode)), "node")}"
-                    : $"{Show.Of(s.Moves, "segment")} off {Few(plan.Plan.Moves.Select(m => m.From), "shard")}",
-            } : [],
-            .. s.Replacements > 0 ? new[] { $"{Show.Of(s.Replacements, "replica")} off {Few(plan.Replacements.Select(r => r.FromName), "node")}" } : [],
-        ];
-        builder.AddContent(3, string.Join(" and ", parts));
-        builder.CloseElement();
-        builder.AddContent(4, s.UsefulUntil is { } until && until > Queries.Summary().Now ? $" before {Zone.When(until, Queries.Summary().Now)}. " : ". ");
-        if (worst is not null)
-        {
-            // A plan for a shard may leave the nodes as they are.
-            var (before, after) = (Show.Percent(worst.Before), Show.Percent(worst.After));
-            builder.OpenElement(5, "b");
-            builder.AddContent(6, before == after ? $"{worst.Name} stays at {after}" : $"{worst.Name} peaks at {after}");
-            builder.CloseElement();
-            builder.AddContent(7, $"{(before == after ? "" : $" instead of {before}")}{(s.PlannedUntil is { } end ? $" until {Zone.When(end, Queries.Summary().Now)}" : "")}{(worst.After <= Comfort ? ", inside its comfort zone" : "")}.");
-        }
-    };
-
-    // Names while they can be read at a glance; else how many there are.
-    private static string Few<T>(IEnumerable<T> all, string one) => all.Distinct().Order().ToList() is { Count: <= 4 } few ? string.Join(", ", few) : Show.Of(all.Distinct().Count(), one);
 
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()
@@ -152,6 +121,7 @@ public sealed partial class PlanPage
     {
         plan = await Plans.FindAsync(Id, cancellation);
         TakeFleet();
+        pickedHotSpot = loadedId == Id ? pickedHotSpot : null;
         isStartChosen &= loadedId == Id;
         if (plan is not null)
         {
@@ -161,8 +131,15 @@ public sealed partial class PlanPage
         loadedId = Id;
         courses = IsAhead ? Courses.Of(plan!) : null;
         busiest = !IsAhead ? null : courses is null ? PlanCharts.Busiest(Nodes, plan!.Summary.Id) : PlanCharts.Busiest(courses, Nodes, plan!.Summary.Id);
-        fleet = plan is null ? null : (await Queries.OverviewAsync(cancellation)).Fleet;
+        reason = HotSpot is { } spot ? PlanReasons.Of(plan!.Summary, spot, await Timelines.OfAsync(plan.Summary.Id, spot, cancellation), Queries.Summary().Now) : null;
+        fleet = plan is null || plan.Summary.State.IsEnded() ? null : (await Queries.OverviewAsync(cancellation)).Fleet;
         DrawWhen();
+    }
+
+    private Task PickHotSpotAsync(string name)
+    {
+        pickedHotSpot = name;
+        return ReloadAsync();
     }
 
     private bool OnKey(string key)
@@ -221,10 +198,10 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         var done = await AskAsync(
             $"Stop plan {Labels.ShortId(s.Id)}",
-            ["What has not begun does not begin.", $"Moves under way are cancelled as long as they have not been committed{(Can.HasPrimaries ? "" : "; replicas under way go back")}.", "What is done stays where it is."],
-            "Nothing: whoever owns a segment now goes on serving it.", "Take the plan back, or make a new one for what is left.",
+            ["No further moves start.", $"Running migrations are cancelled unless they have committed{(Can.HasPrimaries ? "" : ", and so are running replica changes")}.", "Completed moves stay."],
+            "None.", "Revert the plan, or make a new plan for the rest.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/stop", JsonSerializer.Serialize(new { reason = "…" })),
-            async reason => await Plans.StopAsync(s.Id, null, UserName, reason, Gone));
+            async why => await Plans.StopAsync(s.Id, null, UserName, why, Gone));
         if (done is not null)
         {
             Snackbar.Tell($"Stopped plan {Labels.ShortId(s.Id)}");
@@ -237,7 +214,7 @@ public sealed partial class PlanPage
     private async Task UnscheduleAsync()
     {
         var outcome = await Plans.UnscheduleAsync(plan!.Summary.Id, UserName, Gone);
-        Snackbar.Tell(outcome.Done ? "The plan waits again" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
+        Snackbar.Tell(outcome.Done ? "The plan is waiting for approval again" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
         await ReloadAsync();
     }
 
@@ -245,19 +222,19 @@ public sealed partial class PlanPage
     {
         var s = plan!.Summary;
         var done = await AskAsync(
-            $"Refresh plan {Labels.ShortId(s.Id)}", ["A new plan for the same segments is made from what is known now.", "It takes this one's place; this one stays in the list, as it was."],
-            "Nothing: nothing moves before the new plan is approved.", "Make a plan again at any time.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/refresh"),
+            $"Recompute plan {Labels.ShortId(s.Id)}", ["The same segments are planned again on the latest forecast.", "The new plan replaces this one, which stays in the list."],
+            NothingMoves, "Reject the new plan.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/refresh"),
             async _ => await Bench.RefreshAsync(s.Id, UserName, Gone));
-        Follow(done, "Made plan");
+        Follow(done, "Proposed plan");
     }
 
     private async Task UndoAsync()
     {
         var s = plan!.Summary;
         var done = await AskAsync(
-            $"Take back plan {Labels.ShortId(s.Id)}",
-            [$"A new plan is proposed that brings each segment{(Can.HasPrimaries ? "" : " and each replica")} back to where this one took it from, as far as nothing has moved it since.", "It waits for approval like any other, and is carried out as moves of its own."],
-            "Nothing: nothing moves before the new plan is approved.", "Reject the new plan.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/undo"),
+            $"Revert plan {Labels.ShortId(s.Id)}",
+            [$"A new plan is proposed that moves {(Can.HasPrimaries ? "the slots" : "segments, leaders and replicas")} back, unless they have moved again since.", "The hot spot that this plan resolved may return. The new plan shows the predicted effect, and needs approval."],
+            NothingMoves, "Reject the new plan.", new ApiCall("POST", $"/api/v1/plans/{s.Id}/undo"),
             async _ => await Bench.UndoAsync(s.Id, UserName, Gone));
         Follow(done, "Proposed plan");
     }
@@ -285,28 +262,28 @@ public sealed partial class PlanPage
         var s = plan!.Summary;
         int[] numbers = [.. picked];
         int[] none = [];
-        var left = keep ? numbers.Length : Actions - numbers.Length;
+        var left = keep ? numbers.Length : s.ActionCount - numbers.Length;
         var done = await AskAsync(
-            $"Make a plan of {Show.Of(left, Show.OneOf(s))}", [$"A new plan with {left} of these {Actions} is simulated on the newest forecast.", $"It takes the place of plan {Labels.ShortId(s.Id)} and waits for approval."],
-            "Nothing: nothing moves before the new plan is approved.", "Refresh it, or make a plan again at any time.",
+            $"Make a plan of {Show.Of(left, Show.OneOf(s))}", [$"A new plan with {left} of these {s.ActionCount} actions is evaluated on the latest forecast.", $"It replaces plan {Labels.ShortId(s.Id)} and needs approval."],
+            NothingMoves, "Recompute the plan.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/edit", JsonSerializer.Serialize(keep ? new { keep = numbers, reason = "…" } : (object)new { drop = numbers, reason = "…" }), plan.Etag),
-            async reason => await Bench.EditAsync(s.Id, plan.Etag, keep ? none : numbers, keep ? numbers : none, UserName, reason, Gone));
+            async why => await Bench.EditAsync(s.Id, plan.Etag, keep ? none : numbers, keep ? numbers : none, UserName, why, Gone));
         editing &= done is null;
-        Follow(done, "Made plan");
+        Follow(done, "Proposed plan");
     }
 
     private async Task ScheduleAsync(PlanTiming timing)
     {
         var s = plan!.Summary;
-        var word = timing == PlanTiming.Window ? "next window" : "trough";
+        var word = timing == PlanTiming.Window ? "next maintenance window" : "time of lowest load";
         var done = await AskAsync(
             $"Schedule plan {Labels.ShortId(s.Id)} for the {word}",
-            [timing == PlanTiming.Window ? "It starts when the next maintenance window opens, or now inside one." : "It starts where the forecast of the fleet's load is lowest before it would come too late.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
-            Queries.Summary().AdviceOnly is not null ? "Nothing: this plan is advice, and scheduling it moves nothing."
-                : Can.RetainsCopies ? "Each segment is closed for some milliseconds when it changes its owner." : "The source pauses all writes briefly at each hand-over.",
-            Can.RetainsCopies ? "Undo the schedule until it starts; roll back each move while its former copy is kept." : "Undo the schedule until it starts. Slots that have moved return only with a new plan.",
+            [timing == PlanTiming.Window ? "The plan starts when the next maintenance window opens, or now if one is open." : "The plan starts at the lowest forecast load before the overload.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
+            Queries.Summary().AdviceOnly is not null ? "None: this plan is advice only."
+                : Can.RetainsCopies ? "Commands for each segment wait a few milliseconds at its cut-over." : "The source pauses all writes briefly at each hand-over.",
+            Can.RetainsCopies ? "Undo the schedule before the plan starts. After that, roll moves back within the rollback window." : "Undo the schedule before the plan starts. After that, revert the plan.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing.ToString().ToLowerInvariant(), reason = "…" }), plan.Etag),
-            async reason => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, reason, Gone));
+            async why => await Bench.ScheduleAsync(s.Id, plan.Etag, timing, null, UserName, why, Gone));
         if (done is not null)
         {
             scheduling = false;
@@ -324,9 +301,9 @@ public sealed partial class PlanPage
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, verb }, { x => x.IsDestructive, false }, { x => x.Happens, happens }, { x => x.Clients, clients }, { x => x.Undo, undo }, { x => x.Call, call },
-            { x => x.Do, async reason =>
+            { x => x.Do, async why =>
                 {
-                    var outcome = await act(reason);
+                    var outcome = await act(why);
                     done = outcome.Done ? outcome : null;
                     return outcome.Done ? null : outcome.Detail;
                 } },
@@ -351,7 +328,10 @@ public sealed partial class PlanPage
 
     // A start that has passed while nothing began is no start: the move begins with the plan.
     private string Begin(DateTimeOffset? at, bool hasBegun) => at is { } then && (hasBegun || then > Queries.Summary().Now) ? Zone.When(then, Queries.Summary().Now)
-        : PlanStates.IsEnded(plan!.Summary.State) ? Show.Nothing : "at once";
+        : PlanStates.IsEnded(plan!.Summary.State) ? Show.Nothing : plan.Summary.State == PlanState.Proposed ? "on approval" : "queued";
+
+    private string StateOf(string? outcome, bool hasBegun, DateTimeOffset? at) => Show.Sentence(outcome ?? (hasBegun ? "running"
+        : PlanStates.IsEnded(plan!.Summary.State) ? Show.Nothing : at > Queries.Summary().Now ? $"starts {Begin(at, false)}" : Begin(null, false)));
 
     private string Slots(PlanMove move)
     {

@@ -36,6 +36,8 @@ public sealed partial class PlansPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
+    private IEnumerable<AutoApplyPolicy> ActivePolicies => policies.Where(p => p.Enabled && Settings.Current().Values.AutoApply);
+
     private string? StateWord => States.Skip(1).Contains(State) ? State : null;
 
     private IEnumerable<PlanSummary> Shown => plans.Where(p => StateWord is null || StateOf(p) == StateWord).OrderBy(p => Rank(p.State)).ThenByDescending(p => p.MadeAt);
@@ -52,8 +54,8 @@ public sealed partial class PlansPage
     }
 
     private List<PastRow> Ended => [.. Shown.Where(p => !IsCard(p)).Select(p => new PastRow(
-        Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.Moves + p.Transfers + p.Replacements, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
-        p.PeakAfter, p.IsForLoad, p.Kind, p.DecidedBy ?? Show.Nothing, p.Came))];
+        Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.ActionCount, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
+        p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came))];
 
     private List<NamedCall> Calls => !CanOperate ? [] :
     [
@@ -69,17 +71,17 @@ public sealed partial class PlansPage
             var scheduled = plans.Count(p => p.State == PlanState.Scheduled);
             var running = plans.Count(p => p.State == PlanState.Running);
             var first = waiting.Length == 0
-                ? "Nothing waits for you."
-                : $"{Show.Sentence(Show.Word(waiting.Length))} {(waiting.Length == 1 ? "plan waits" : "plans wait")} for you{Until(waiting)}.";
+                ? "No plan needs approval."
+                : $"{Show.Of(waiting.Length, "plan needs", "plans need")} approval{Until(waiting)}.";
             var others = new List<string>();
             if (scheduled > 0)
             {
-                others.Add($"{Show.Word(scheduled)} scheduled");
+                others.Add($"{scheduled} scheduled");
             }
 
             if (running > 0)
             {
-                others.Add($"{Show.Word(running)} running");
+                others.Add($"{running} running");
             }
 
             return $"{first} {(others.Count == 0 ? "" : $"{Show.Sentence(string.Join(", ", others))}. ")}{Planned}";
@@ -87,16 +89,11 @@ public sealed partial class PlansPage
     }
 
     // When the last look was: it follows each forecast.
-    private string Planned => !Settings.Current().Values.PlanAfterForecast ? "Plans are made only when somebody asks for one."
-        : Queries.Summary() is { ForecastAt: { } at, Now: var now } ? $"The planner looks after each forecast, the last one: {Zone.Age(at, now)}." : "";
+    private string Planned => !Settings.Current().Values.PlanAfterForecast ? "The planner runs only on request."
+        : Queries.Summary() is { ForecastAt: { } at, Now: var now } ? $"The planner runs after each forecast (last: {Zone.Age(at, now)})." : "";
 
-    private string Until(PlanSummary[] waiting)
-    {
-        var (now, it) = (Queries.Summary().Now, waiting.Length == 1 ? "it" : "the first");
-        return waiting.Min(p => p.UsefulUntil) is not { } until ? ""
-            : until > now ? $" until {Zone.When(until, now)}, when {it} would come too late"
-            : $"; what {it} is for was due at {Zone.When(until, now)}";
-    }
+    private string Until(PlanSummary[] waiting) => waiting.Count(p => p.Overdue) is > 0 and var overdue ? $" ({overdue} overdue)"
+        : waiting.Min(p => p.UsefulUntil) is { } until && until > Queries.Summary().Now ? $" before {Zone.When(until, Queries.Summary().Now)}" : "";
 
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
@@ -121,7 +118,7 @@ public sealed partial class PlansPage
         making = false;
         await ReloadAsync();
         var isNeeded = plans.All(p => p.Id != outcome.Id || p.State != PlanState.NothingToDo);
-        Snackbar.Tell(!outcome.Done ? outcome.Detail : isNeeded ? "Made a plan" : "Nothing to do: the newest entry says why", outcome.Done ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(!outcome.Done ? outcome.Detail : isNeeded ? "Proposed a plan" : "Nothing to do: see the latest entry for the reason", outcome.Done ? Severity.Normal : Severity.Warning);
     }
 
     private async Task ApproveAsync(PlanSummary plan, DateTimeOffset? at)
@@ -146,7 +143,7 @@ public sealed partial class PlansPage
     private async Task UnscheduleAsync(PlanSummary plan)
     {
         var outcome = await Plans.UnscheduleAsync(plan.Id, UserName, Gone);
-        Snackbar.Tell(outcome.Done ? $"Plan {Labels.ShortId(plan.Id)} waits again" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
+        Snackbar.Tell(outcome.Done ? $"Plan {Labels.ShortId(plan.Id)} is waiting for approval again" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
         await ReloadAsync();
     }
 
@@ -171,9 +168,9 @@ public sealed partial class PlansPage
     private static bool IsMissed(double? promised, double? came) => came > 1.1 * promised;
 
     private static string MovesText(PlanSummary plan) =>
-        plan.State is PlanState.Halted or PlanState.Failed ? $"{plan.MovesDone} of {plan.Moves + plan.Transfers + plan.Replacements}" : Show.Count(plan.Moves + plan.Transfers + plan.Replacements);
+        plan.State is PlanState.Halted or PlanState.Failed or PlanState.Done && plan.MovesDone < plan.ActionCount ? $"{plan.MovesDone} of {plan.ActionCount}" : Show.Count(plan.ActionCount);
 
-    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string Kind, string By, PlanAftermath? Came)
+    private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string? Kind, string By, PlanAftermath? Came)
     {
         public bool IsNothing => State == PlanState.NothingToDo.Label();
     }

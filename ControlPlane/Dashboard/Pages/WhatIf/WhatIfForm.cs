@@ -95,7 +95,7 @@ internal sealed class WhatIfForm
     public (WhatIfChange? Change, string? Problem) Read()
     {
         foreach (var (field, value, was, least, most, unit) in ((string, double, double, double, double, string)[])
-            [("Quantile", QuantilePercent, WasQuantile, 50, 99, "%"), ("Horizon", HorizonHours, WasHorizon, 1, 48, "h"), ("Copy", Megabytes, WasMegabytes, 0.001, 1_000_000, "MB/s"), ("Moves at once", MovesAtOnce, WasMoves, 1, 64, "moves")])
+            [("Forecast percentile", QuantilePercent, WasQuantile, 50, 99, "%"), ("Horizon", HorizonHours, WasHorizon, 1, 48, "h"), ("Copy rate", Megabytes, WasMegabytes, 0.001, 1_000_000, "MB/s"), ("Concurrency", MovesAtOnce, WasMoves, 1, 64, "migrations")])
         {
             if (value != was && !(value >= least && value <= most))
             {
@@ -109,7 +109,7 @@ internal sealed class WhatIfForm
         {
             if (!int.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var segment))
             {
-                return (null, $"Pinned segments: \"{word}\" is no segment; write numbers, \"414, 611\".");
+                return (null, $"Pinned segments: \"{word}\" is not a segment. Enter numbers, such as \"414, 611\".");
             }
 
             pins.Add(segment);

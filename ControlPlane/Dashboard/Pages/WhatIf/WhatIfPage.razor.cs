@@ -133,7 +133,7 @@ public sealed partial class WhatIfPage
 
     private static WhatIfColumn? ColumnOf(WhatIfRun of, string policy) => of.Columns.FirstOrDefault(c => c.Policy == policy);
 
-    private static ChartModel ChartOf(WhatIfRun of) => new($"what-if|{of.Id}", $"CPU of the busiest node over {Show.Of(of.Change.Days, "day")} under each policy.", "percent")
+    private static ChartModel ChartOf(WhatIfRun of) => new($"what-if|{of.Id}", $"CPU of the busiest node over {Show.Of(of.Change.Days, "day")} under each strategy.", "percent")
     {
         Series = [.. of.Columns.Select(c => new ChartSeries(Name(c.Policy), Tone(c.Policy), "line", ChartModels.Millis(c.Starts), [.. c.Busiest.Select(b => b > 0 ? ChartModels.Known(b) : null)], c.Policy == "plan" ? 2 : 1.3))],
         Limits = [new ChartLimit(of.ComfortZone, Show.Percent(of.ComfortZone), "text2")],
@@ -148,7 +148,7 @@ public sealed partial class WhatIfPage
 
     // Colours say how far a node is from its comfort zone, the same in every column.
     private StripModel StripsOf(WhatIfRun of, WhatIfColumn column) => new(
-        $"{of.Id}|{column.Policy}", $"{Name(column.Policy)}: CPU of each node over time, part of the comfort zone.", ChartModels.Millis(column.Starts), column.Starts.Count, 0,
+        $"{of.Id}|{column.Policy}", $"{Name(column.Policy)}: CPU of each node over time, relative to the comfort zone.", ChartModels.Millis(column.Starts), column.Starts.Count, 0,
         [.. column.Nodes.Select((n, i) => (Node: n, Place: i)).Where(n => drawn.Contains(n.Node))
             .Select(n => new StripRow(n.Node, "", 0, Show.Percent(Peak(column, n.Place)), "", false, "", [.. column.Utilisation[n.Place].Select(u => ChartModels.Known(u / of.ComfortZone))]))],
         Plain: true);
@@ -157,7 +157,7 @@ public sealed partial class WhatIfPage
 
     private static string Name(string policy) => policy switch
     {
-        "noMove" => "No move", "reactive" => "Reactive", "plan" => "Plan by forecast", "thisPlan" => "This plan, made at once", _ => "Perfect foresight",
+        "noMove" => "No moves", "reactive" => "Reactive", "plan" => "Predictive", "thisPlan" => "This plan, applied at the start", _ => "Perfect forecast",
     };
 
     private static string Tone(string policy) => policy switch

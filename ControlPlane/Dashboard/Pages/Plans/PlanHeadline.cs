@@ -1,0 +1,67 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Plans;
+
+/// <summary>The sentence under a plan's title: what it moves, and what that achieves.</summary>
+/// <param name="Verb">"Moves".</param>
+/// <param name="What">"12 segments off s-07".</param>
+/// <param name="Rest">What follows, with its punctuation.</param>
+internal sealed record PlanHeadline(string Verb, string What, string Rest)
+{
+    private const int MaxNames = 4;
+
+    /// <param name="primaryOf">Names a move's source where the cluster has primaries; otherwise null.</param>
+    public static PlanHeadline Of(PlanDetail plan, Func<PlanMove, string>? primaryOf, DisplayZone zone, DateTimeOffset now)
+    {
+        var s = plan.Summary;
+        var hasRun = s.State is PlanState.Done or PlanState.Failed or PlanState.Halted;
+        var verb = !s.State.IsEnded() ? "Moves" : !hasRun ? "Would have moved" : s.MovesDone == s.ActionCount ? "Moved" : "Planned to move";
+        var deadline = !s.State.IsEnded() && s.UsefulUntil > now ? $" before {zone.When(s.UsefulUntil, now)}" : "";
+        var progress = s.State == PlanState.Running || (hasRun && s.MovesDone < s.ActionCount) ? $" {PlanPhrases.Progress(s)}." : "";
+        var effect = s.Overdue || s.State.IsEnded() ? "" : Effect(plan, zone, now);
+        return new PlanHeadline(verb, string.Join(" and ", Parts(plan, primaryOf)), $"{deadline}.{progress}{effect}");
+    }
+
+    private static IEnumerable<string> Parts(PlanDetail plan, Func<PlanMove, string>? primaryOf)
+    {
+        if (plan.Transfers.Count > 0)
+        {
+            var shards = Few(plan.Transfers.Select(t => t.Transfer.Shard), "shard");
+            yield return $"the leadership of {shards} off {Few(plan.Transfers.Select(t => t.FromName), "node")}";
+        }
+
+        if (plan.Moves.Count > 0)
+        {
+            yield return primaryOf is null
+                ? $"{Show.Of(plan.Moves.Count, "segment")} off {Few(plan.Moves.Select(m => m.Move.From), "shard")}"
+                : $"{Show.Of(plan.Moves.Sum(m => SlotSet.Parse(m.Slots).Count), "slot")} off {Few(plan.Moves.Select(primaryOf), "node")}";
+        }
+
+        if (plan.Replacements.Count > 0)
+        {
+            yield return $"{Show.Of(plan.Replacements.Count, "replica")} off {Few(plan.Replacements.Select(r => r.FromName), "node")}";
+        }
+    }
+
+    // A plan without a CPU hot spot is described by its busiest node.
+    private static string Effect(PlanDetail plan, DisplayZone zone, DateTimeOffset now)
+    {
+        var spot = plan.Summary.HotSpots is [var first, ..] ? first : plan.Nodes.MaxBy(n => n.Before) is { } node
+            ? new PlanHotSpot(PlanHotSpot.Node, node.Name, node.Before, node.After, double.NaN) : null;
+        if (spot is null || !double.IsFinite(spot.Before + spot.After))
+        {
+            return "";
+        }
+
+        var (before, after) = (PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
+        var until = plan.Summary.PlannedUntil is { } end ? $" until {zone.When(end, now)}" : "";
+        var within = spot.After <= spot.Limit ? $", within its {PlanPhrases.Limit(spot).Name}" : "";
+        return $" {spot.Name} peaks at {after}{(before == after ? "" : $" instead of {before}")}{until}{within}.";
+    }
+
+    private static string Few<T>(IEnumerable<T> all, string one) =>
+        all.Distinct().Order().ToList() is var names && names.Count <= MaxNames ? string.Join(", ", names) : Show.Of(names.Count, one);
+}

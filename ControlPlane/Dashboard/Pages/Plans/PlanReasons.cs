@@ -1,0 +1,106 @@
+using System.Globalization;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Text;
+using ShardConsole.ControlPlane.Sharding.Approval;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Plans;
+
+/// <summary>Builds the card that leads a plan's page.</summary>
+internal static class PlanReasons
+{
+    private static readonly TimeSpan LeadOut = TimeSpan.FromHours(3);
+
+    /// <param name="timeline">Null if it is no longer known.</param>
+    public static PlanReason Of(PlanSummary plan, PlanHotSpot spot, PlanTimeline? timeline, DateTimeOffset now)
+    {
+        var since = timeline?.Measured.Where(p => p.At >= timeline.AppliedAt && double.IsFinite(p.With + p.Without)).ToList() ?? [];
+        var ahead = timeline?.Forecast ?? [];
+        var limit = $"its {PlanPhrases.Limit(spot).Name}";
+        var title = since.Count > 0 ? Outcome(spot, since, limit, isOver: ahead.Count == 0) : Prediction(plan, spot, limit);
+        List<PlanReasonRow> rows = [];
+        if (since.Count > 0)
+        {
+            rows.Add(Peaks("Measured peak", spot, since));
+            rows.Add(new PlanReasonRow("Time over limit", TimeOver(spot, since, p => p.Without), TimeOver(spot, since, p => p.With)));
+        }
+
+        // The peak of an overdue plan may have passed.
+        rows.Add(plan.Overdue && since.Count == 0 && ahead.Count > 0 ? Peaks("Peak still ahead", spot, ahead)
+            : new PlanReasonRow("Predicted peak", PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After)));
+        var words = $"{title}. {rows[0].Label}: {rows[0].Without} without the plan, {rows[0].With} with it.";
+        var chart = timeline is null || (ahead.Count == 0 && !timeline.Measured.Any(p => double.IsFinite(p.With))) ? null
+            : Chart(plan, spot, timeline, since.Count > 0, now, words);
+        var metric = spot.IsNode ? "CPU utilisation" : "load score, millicores";
+        return new PlanReason(title, metric, PlanPhrases.Limit(spot), PlanPhrases.Value(spot, spot.Limit), rows, chart)
+        {
+            IsOutcome = since.Count > 0,
+            IsPrevented = since.Exists(p => p.Without > spot.Limit) && !since.Exists(p => p.With > spot.Limit),
+        };
+    }
+
+    private static string Prediction(PlanSummary plan, PlanHotSpot spot, string limit)
+    {
+        var predicted = plan.Overdue || plan.State.IsEnded() ? "was predicted" : "is predicted";
+        return $"{spot.Name} {predicted} to exceed {limit}{(spot.Before > spot.Limit ? "" : " with this plan")}";
+    }
+
+    private static string Outcome(PlanHotSpot spot, List<TimelinePoint> since, string limit, bool isOver)
+    {
+        var without = since.Max(p => p.Without);
+        var stayed = $"{spot.Name} stayed within {limit}";
+        return since.Exists(p => p.With > spot.Limit) ? $"{spot.Name} exceeded {limit} for {TimeOver(spot, since, p => p.With)}"
+            : without > spot.Limit ? $"{stayed}. Without this plan it would have reached {PlanPhrases.Value(spot, without)}"
+            : isOver ? $"{stayed}, and would have without this plan too"
+            : $"{spot.Name} is within {limit} so far";
+    }
+
+    private static PlanReasonRow Peaks(string label, PlanHotSpot spot, IReadOnlyList<TimelinePoint> points) =>
+        new(label, PlanPhrases.Value(spot, points.Max(p => p.Without)), PlanPhrases.Value(spot, points.Max(p => p.With)));
+
+    private static string TimeOver(PlanHotSpot spot, List<TimelinePoint> points, Func<TimelinePoint, double> load) =>
+        PlanPhrases.Minutes(points.Where(p => load(p) > spot.Limit).Sum(p => Math.Max(1, p.Span.TotalMinutes)));
+
+    private static ChartModel Chart(
+        PlanSummary plan, PlanHotSpot spot, PlanTimeline timeline, bool isOutcome, DateTimeOffset now, string words)
+    {
+        List<ChartSeries> series = [];
+        if (isOutcome)
+        {
+            // It starts one point early, so that the two lines part visibly.
+            var first = Math.Max(0, timeline.Measured.Count(p => p.At < timeline.AppliedAt) - 1);
+            series.Add(Line("Without this plan", "err", [.. timeline.Measured.Skip(first)], p => p.Without));
+        }
+
+        series.Add(Line("Measured", isOutcome ? "after" : "text2", timeline.Measured, p => p.With) with { Kind = "area" });
+        if (timeline.Forecast.Count > 0)
+        {
+            var shown = Relevant(timeline, spot.Limit, now);
+            TimelinePoint[] ahead = [shown[0] with { At = now }, .. shown, shown[^1] with { At = shown[^1].At + (shown[^1].Span / 2) }];
+            series.Add(Line("Forecast without this plan", "err", ahead, p => p.Without) with { Dashed = true });
+            series.Add(Line("Forecast with this plan", "after", ahead, p => p.With) with { Dashed = true });
+        }
+
+        var sums = series.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s.Times.LastOrDefault()}:{s.Values.Sum():0.000}"));
+        var key = $"reason|{plan.Id}|{spot.Name}|{spot.Limit}|{string.Join('|', sums)}";
+        return new ChartModel(key, words, spot.IsNode ? "percent" : "mcore")
+        {
+            Series = series,
+            Limits = [new ChartLimit(spot.Limit, $"{PlanPhrases.Limit(spot).Name} {PlanPhrases.Value(spot, spot.Limit)}", "text2")],
+            Marks = timeline.AppliedAt is { } at ? [new ChartMark(at.ToUnixTimeMilliseconds(), "plan applied", "accent")] : [],
+            Now = timeline.Forecast.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
+        };
+    }
+
+    // Quiet hours after the last overload would only shrink the peak.
+    private static List<TimelinePoint> Relevant(PlanTimeline timeline, double limit, DateTimeOffset now)
+    {
+        var over = timeline.Measured.Concat(timeline.Forecast).Where(p => p.With > limit || p.Without > limit).ToList();
+        var end = over.Count == 0 ? DateTimeOffset.MaxValue : (over[^1].At > now ? over[^1].At : now) + LeadOut;
+        return [.. timeline.Forecast.Where((p, i) => i == 0 || p.At <= end)];
+    }
+
+    private static ChartSeries Line(string name, string colour, IReadOnlyList<TimelinePoint> points, Func<TimelinePoint, double> load) =>
+        new(name, colour, "line",
+            [.. points.Select(p => p.At.ToUnixTimeMilliseconds())], [.. points.Select(load).Select(ChartModels.Known)], 2);
+}

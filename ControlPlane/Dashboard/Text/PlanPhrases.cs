@@ -1,0 +1,53 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+
+namespace ShardConsole.ControlPlane.Dashboard.Text;
+
+/// <summary>What the list of plans and a plan's page both say.</summary>
+internal static class PlanPhrases
+{
+    private const int MaxNames = 3;
+
+    /// <summary>The label of a plan that is not for predicted load; otherwise null.</summary>
+    public static string? Label(PlanSummary plan) => plan.Purpose switch
+    {
+        PlanKinds.Membership or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
+        SteeringPlanner.Kind => "leader balancing",
+        _ => null,
+    };
+
+    public static string Value(PlanHotSpot spot, double value) => spot.IsNode ? Show.Percent(value) : Show.Score(value);
+
+    public static GlossaryEntry Limit(PlanHotSpot spot) => spot.IsNode ? Glossary.ComfortZone : Glossary.ShardingThreshold;
+
+    public static string Minutes(double minutes) => minutes < 0.5 ? "0" : Show.Seconds(60 * minutes);
+
+    /// <summary>Null unless the plan is overdue.</summary>
+    public static string? Overdue(PlanSummary plan, DisplayZone zone, DateTimeOffset now) => !plan.Overdue ? null
+        : $"Overdue: the overload was predicted for {zone.When(plan.UsefulUntil, now)}."
+            + (plan.ReassessedAt is { } at ? $" The time over the limit was recomputed at {zone.When(at, now)}." : "");
+
+    /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
+    public static string? Remaining(PlanSummary plan)
+    {
+        var spots = plan.HotSpots.Where(s => s.Remains).OrderByDescending(s => s.After / s.Limit).ToList();
+        var returning = plan.Reverts is null ? [] : spots.FindAll(s => s.After > s.Before);
+        var named = returning.Count > 0 ? returning : spots;
+        var list = string.Join(", ", named.Take(MaxNames).Select(Excess)) + (named.Count > MaxNames ? " and others" : "");
+        return spots.Count == 0 ? null
+            : returning.Count > 0 ? $"Reverting brings back {(named.Count == 1 ? "a hot spot" : "hot spots")}: {list}."
+            : $"Not resolved by this plan: {list}.";
+    }
+
+    /// <summary>"7 of 8 done, 1 rolled back".</summary>
+    public static string Progress(PlanSummary plan) => $"{plan.MovesDone} of {plan.ActionCount} done"
+        + (plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "")
+        + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
+
+    private static string Excess(PlanHotSpot spot)
+    {
+        var (peak, limit) = (Value(spot, spot.After), Value(spot, spot.Limit));
+        return $"{spot.Name} ({(peak == limit ? $"just over its limit of {limit}" : $"peak {peak}, limit {limit}")})";
+    }
+}
