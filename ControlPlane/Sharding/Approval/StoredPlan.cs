@@ -13,8 +13,10 @@ internal sealed record StoredPlan(
 {
     /// <summary>What policies decide by.</summary>
     public PolicyFacts Facts =>
-        PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter)
-        with { CutFrom = Findings.CutFrom };
+        PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter) with
+        {
+            CutFrom = Findings.CutFrom,
+        };
 
     /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
     public PlanSize Largest =>
