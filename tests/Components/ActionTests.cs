@@ -31,11 +31,11 @@ public sealed class ActionTests : ConsoleContext
     public void A_plan_shows_its_moves_effects_and_refusals()
     {
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Contains("Takes 12 segments off s-07 before 08:55. n3 peaks at 69 % instead of 91 %, inside its comfort zone.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Moves 12 segments off s-07 before 08:55. n3 peaks at 69 % instead of 91 %.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(12, page.FindAll("table.grid > tbody > tr").Count);
         Assert.Equal(6, page.FindAll(".dumbbell").Count);
-        Assert.Contains("8 candidates refused", TextOf(page), StringComparison.Ordinal);
-        Assert.Equal(["Reject", "Edit", "Refresh", "Schedule", "Approve"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
+        Assert.Contains("8 candidates ruled out", TextOf(page), StringComparison.Ordinal);
+        Assert.Equal(["Reject", "Edit", "Recompute plan", "Schedule", "Approve"], page.FindAll(".head-actions button").Skip(1).Select(b => b.TextContent.Trim()));
     }
 
     [Fact]
@@ -62,12 +62,14 @@ public sealed class ActionTests : ConsoleContext
         Assert.DoesNotContain("Approve", page.Find(".head-actions").TextContent, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void A_replaced_plan_links_to_the_one_that_took_its_place()
+    [Theory]
+    [InlineData("8f04 replaced it")]
+    [InlineData("8f04 took its place")]
+    public void A_replaced_plan_links_to_the_one_that_took_its_place(string words)
     {
-        Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Expired, Drift = "plan 8f04 took its place" } };
+        Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Expired, Drift = $"plan {words}" } };
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId));
-        Assert.Contains("Plan 8f04 took its place", page.Find(".strip").TextContent, StringComparison.Ordinal);
+        Assert.Contains($"Plan {words}", page.Find(".strip").TextContent, StringComparison.Ordinal);
         Assert.Equal("plans/8f04", page.Find(".strip a").GetAttribute("href"));
         Assert.Single(Labels.BySuccessor("with the plan 2766 mcore"));
     }
@@ -83,7 +85,7 @@ public sealed class ActionTests : ConsoleContext
 
     [Fact]
     public void An_unknown_plan_is_named() =>
-        Assert.Contains("Plan beef is not known", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, "beef"))), StringComparison.Ordinal);
+        Assert.Contains("Plan beef was not found", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, "beef"))), StringComparison.Ordinal);
 
     [Fact]
     public async Task A_done_plan_is_taken_back_by_a_plan_of_its_own_that_opens()
@@ -91,9 +93,9 @@ public sealed class ActionTests : ConsoleContext
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Done, MovesDone = 12 } };
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
-        var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Take back").ClickAsync(new());
+        var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Revert plan").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("brings each segment and each replica back to where this one took it from", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("may return", TextOf(dialogs), StringComparison.Ordinal);
         dialogs.Find("textarea").Input("the sale is over");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;
@@ -109,7 +111,7 @@ public sealed class ActionTests : ConsoleContext
     {
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = (PlanState)state, MovesDone = moved } };
         var page = RenderAs<PlanPage>(role, p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.DoesNotContain("Take back", page.Find(".head-actions").TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain("Revert plan", page.Find(".head-actions").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -122,7 +124,7 @@ public sealed class ActionTests : ConsoleContext
         var card = page.Find(".plan-card");
         Assert.Equal("membership", card.QuerySelector(".card-head .chip")!.TextContent.Trim());
         Assert.Contains("Moves", card.TextContent, StringComparison.Ordinal);
-        Assert.DoesNotContain("Balance", card.TextContent, StringComparison.Ordinal);
+        Assert.DoesNotContain("Imbalance", card.TextContent, StringComparison.Ordinal);
         Assert.DoesNotContain("Confidence", card.TextContent, StringComparison.Ordinal);
         Assert.Contains("membership", page.FindAll("table tbody tr").Single(r => r.TextContent.Contains("n2", StringComparison.Ordinal)).TextContent, StringComparison.Ordinal);
 
@@ -171,9 +173,9 @@ public sealed class ActionTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("Pause the move of segment", ".btn.filled", "pause 90394 by ops-1: peak")]
-    [InlineData("Roll back the move of segment", ".btn.danger", "rollback 90389 by ops-1: peak")]
-    [InlineData("Finish the move of segment", ".btn.danger", "finish 90389 by ops-1: peak")]
+    [InlineData("Pause the migration of segment", ".btn.filled", "pause 90394 by ops-1: peak")]
+    [InlineData("Roll back the migration of segment", ".btn.danger", "rollback 90389 by ops-1: peak")]
+    [InlineData("Finish the migration of segment", ".btn.danger", "finish 90389 by ops-1: peak")]
     public async Task Each_action_of_a_move_says_what_happens_shows_its_call_and_needs_a_reason(string title, string button, string asked)
     {
         Desks.StartMoves();
@@ -181,7 +183,7 @@ public sealed class ActionTests : ConsoleContext
         var page = RenderAs<MigrationsPage>("operator");
         var opening = page.FindAll($"td .icon-btn[title^='{title}']").Last().ClickAsync(new());
         dialogs.WaitForElement(button);
-        Assert.Contains("Show call", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("API request", TextOf(dialogs), StringComparison.Ordinal);
         Assert.True(dialogs.Find(button).HasAttribute("disabled"));
         dialogs.Find("textarea").Input("peak");
         await dialogs.Find(button).ClickAsync(new());
@@ -197,7 +199,7 @@ public sealed class ActionTests : ConsoleContext
         var page = RenderAs<MigrationsPage>("operator");
         var opening = page.FindAll(".head-actions button").Single(b => b.TextContent == "Pause all").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("Pause 4\u00A0moves", dialogs.Find(".btn.filled").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Pause 4\u00A0migrations", dialogs.Find(".btn.filled").TextContent, StringComparison.Ordinal);
         dialogs.Find("textarea").Input("peak");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;
@@ -223,8 +225,8 @@ public sealed class ActionTests : ConsoleContext
         Assert.Equal(12, page.FindAll("td input[type=checkbox]").Count);
         page.FindAll("td input[type=checkbox]")[1].Change(true);
         page.FindAll("td input[type=checkbox]")[3].Change(true);
-        Assert.Contains("2 of 12 moves picked.", TextOf(page), StringComparison.Ordinal);
-        var opening = page.FindAll(".strip.edit button").Single(b => b.TextContent == "Leave them out").ClickAsync(new());
+        Assert.Contains("2 of 12 moves selected.", TextOf(page), StringComparison.Ordinal);
+        var opening = page.FindAll(".strip.edit button").Single(b => b.TextContent == "Remove selected").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
         dialogs.Find("textarea").Input("too large");
         await dialogs.Find(".btn.filled").ClickAsync(new());
@@ -248,8 +250,8 @@ public sealed class ActionTests : ConsoleContext
         }
 
         page.FindAll(".head-actions button").Single(b => b.TextContent == "Schedule").Click();
-        await Ask("In the next window", "form.schedule");
-        await Ask("Refresh", ".head-actions");
+        await Ask("In the next maintenance window", "form.schedule");
+        await Ask("Recompute plan", ".head-actions");
         Assert.Equal([$"schedule {PlanId[..4]} \"412-7c1e\" Window by ops-1: night", $"refresh {PlanId[..4]} by ops-1"], Desks.Asked);
     }
 
@@ -277,7 +279,7 @@ public sealed class ActionTests : ConsoleContext
         Task MakeAsync() => RenderAs<PlansPage>("operator").FindAll("button").Single(b => b.TextContent.Trim() == "Make a plan now").ClickAsync(new());
 
         await MakeAsync();
-        Assert.Equal("Made a plan", snackbar.ShownSnackbars.Last().Message);
+        Assert.Equal("Proposed a plan", snackbar.ShownSnackbars.Last().Message);
 
         Desks.Plans[0] = Desks.Plans[0] with { State = PlanState.NothingToDo };
         await MakeAsync();
@@ -380,9 +382,9 @@ public sealed class ActionTests : ConsoleContext
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
 
         var text = TextOf(page);
-        Assert.Contains("Takes 1 replica off n3", text, StringComparison.Ordinal);
+        Assert.Contains("Moves 1 replica off n3", text, StringComparison.Ordinal);
         Assert.Contains("s-07", page.FindAll("section h2").Single(h => h.TextContent == "Replicas").Closest("section")!.TextContent, StringComparison.Ordinal);
-        Assert.Contains("then leads", text, StringComparison.Ordinal);
+        Assert.Contains("leader", text, StringComparison.Ordinal);
         Assert.Contains("n3 has been dead for 90 s. n5 is in zone c.", text, StringComparison.Ordinal);
         Assert.Contains("n4 would reach 83 % > 70 %", text, StringComparison.Ordinal);
         Assert.DoesNotContain(page.FindAll("section h2"), h => h.TextContent == "Moves");

@@ -43,8 +43,8 @@ public sealed class AddressTests : ConsoleContext
     [InlineData("/events?month=2026-99", "2026-99 in the address is no month; today's is shown.")]
     [InlineData("/integrity?shard=s-9999", "s-9999 in the address is no shard of this cluster; all are shown.")]
     [InlineData("/settings?tab=nope", "nope in the address is no part of the settings; Planning is shown.")]
-    [InlineData("/migrations?state=nope", "nope in the address is no state of migrations; those that run are shown.")]
-    [InlineData("/plans?state=nope", "nope in the address is no state of plans; all are shown.")]
+    [InlineData("/migrations?state=nope", "nope in the address is not a migration state; those in progress are shown.")]
+    [InlineData("/plans?state=nope", "nope in the address is not a plan state; all plans are shown.")]
     public void A_value_that_nothing_is_known_by_is_named(string address, string words)
     {
         string[] Named(string at)
@@ -67,7 +67,7 @@ public sealed class AddressTests : ConsoleContext
 
     [Fact]
     public void A_plan_that_is_not_known_is_named_as_it_was_asked_for() =>
-        Assert.Contains("Plan 999999 is not known", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, "999999"))), StringComparison.Ordinal);
+        Assert.Contains("Plan 999999 was not found", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, "999999"))), StringComparison.Ordinal);
 
     [Fact]
     public void A_page_that_a_role_does_not_reach_names_the_role()

@@ -53,7 +53,7 @@ public sealed class FacesTests : ConsoleContext
     public void What_has_moved_and_keeps_its_former_copy_is_not_under_way()
     {
         Desks.StartMoves();
-        Assert.Matches("5 moves under way, the last of these ready at .*; 3 wait; 1 has moved and keeps its former copy for a while[.]", TextOf(RenderAs<MigrationsPage>("viewer")));
+        Assert.Matches("5 running, 3 queued, 1 in the rollback window[.]", TextOf(RenderAs<MigrationsPage>("viewer")));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class FacesTests : ConsoleContext
     public void A_list_of_plans_without_one_of_its_state_says_so()
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/plans?state=scheduled");
-        Assert.Equal("No plan is scheduled", RenderAs<PlansPage>("viewer").Find(".face-empty b").TextContent);
+        Assert.Equal("No scheduled plans", RenderAs<PlansPage>("viewer").Find(".face-empty b").TextContent);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class FacesTests : ConsoleContext
     public void Plans_shows_what_waits_as_a_card_and_the_rest_as_past()
     {
         var page = RenderAs<PlansPage>("operator");
-        Assert.Contains("One plan waits for you until 08:55", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("1 plan needs approval before 08:55", TextOf(page), StringComparison.Ordinal);
         Assert.Single(page.FindAll(".plan-card"));
         Assert.Equal(4, page.FindAll(".mud-table-body tr").Count);
         Assert.Contains("Schedule for 04:05", TextOf(page), StringComparison.Ordinal);
@@ -160,10 +160,10 @@ public sealed class FacesTests : ConsoleContext
     {
         Desks.StartMoves();
         var page = RenderAs<MigrationsPage>("operator");
-        Assert.Equal(["3", "1", "2", "1", "1", "1", "0", "1"], page.FindAll(".board b").Select(b => b.TextContent));
+        Assert.Equal(["3", "5", "2"], page.FindAll(".counters b").Select(b => b.TextContent));
         Assert.Equal(6, page.FindAll("table.grid > tbody > tr").Count);
         var refused = page.FindAll("td .icon-btn").Single(b => b.HasAttribute("disabled"));
-        Assert.Equal("It is being cut over: that takes milliseconds.", refused.GetAttribute("title"));
+        Assert.Equal("The cut-over is in progress and cannot be paused.", refused.GetAttribute("title"));
     }
 
     [Fact]
@@ -180,7 +180,7 @@ public sealed class FacesTests : ConsoleContext
         Assert.EndsWith($"&find={segment}", page.FindComponent<PageHead>().Instance.Call!.Path, StringComparison.Ordinal);
 
         Services.GetRequiredService<NavigationManager>().NavigateTo("/migrations?find=nobody");
-        Assert.Contains("None of them is of “nobody”.", TextOf(RenderAs<MigrationsPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("No migration matches “nobody”.", TextOf(RenderAs<MigrationsPage>("viewer")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -260,7 +260,7 @@ public sealed class FacesTests : ConsoleContext
         var page = RenderAs<PlansPage>("viewer");
         var cells = page.FindAll(".mud-table-body tr").Single(r => r.TextContent.Contains("c7a2", StringComparison.Ordinal)).QuerySelectorAll("td");
 
-        Assert.Equal(["Plan", "When", "State", "Why", "Moves", "Balance promised"], cells.Where(c => c.QuerySelector(".nothing") is null).Select(c => c.GetAttribute("data-label")));
+        Assert.Equal(["Plan", "Created", "State", "Reason", "Moves", "Imbalance: predicted"], cells.Where(c => c.QuerySelector(".nothing") is null).Select(c => c.GetAttribute("data-label")));
         Assert.All(cells.Where(c => c.TextContent.Trim() == "–"), c => Assert.NotNull(c.QuerySelector(".nothing")));
     }
 

@@ -83,7 +83,7 @@ public sealed class IntegrityTests : ConsoleContext
         var opening = page.Find(button).ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
         Assert.Contains("Where digests agree no data are read", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.Contains("Show call", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("API request", TextOf(dialogs), StringComparison.Ordinal);
         Assert.Contains(verb, dialogs.Find(".btn.filled").TextContent, StringComparison.Ordinal);
         dialogs.Find("textarea").Input("sure?");
         await dialogs.Find(".btn.filled").ClickAsync(new());

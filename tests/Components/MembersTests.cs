@@ -78,8 +78,8 @@ public sealed class MembersTests : ConsoleContext
         var page = Page("operator");
         var opening = page.Find($".btn.small[title='{title}']").ClickAsync(new());
         dialogs.WaitForElement(button);
-        Assert.Contains("Show call", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.Contains("What clients notice", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("API request", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("Client impact", TextOf(dialogs), StringComparison.Ordinal);
         Assert.True(dialogs.Find(button).HasAttribute("disabled"));
         dialogs.Find("textarea").Input("old machine");
         await dialogs.Find(button).ClickAsync(new());

@@ -113,7 +113,7 @@ public sealed class ServerClusterTests : ConsoleContext
         var opening = ClickAsync(page, "Approve");
         dialogs.WaitForElement(".btn.filled");
 
-        Shows(page, "turns Done by itself");
+        Shows(page, "is marked Done");
         Shows(page, "16–31, 40");
         Assert.Equal(
             [$"api/v1/plans/{id}/slots", $"api/v1/plans/{id}/slots?format=csv"],
@@ -164,7 +164,7 @@ public sealed class ServerClusterTests : ConsoleContext
 
         Shows(page, "Waiting: a replica lags");
         Shows(page, "7–9");
-        Assert.Equal(actions, page.FindAll("button[aria-label*='the move of']").Count);
+        Assert.Equal(actions, page.FindAll("button[aria-label*='the migration of']").Count);
     }
 
     [Fact]

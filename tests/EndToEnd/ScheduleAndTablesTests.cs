@@ -78,7 +78,7 @@ public sealed class ScheduleAndTablesTests
         await page.Keyboard.PressAsync("ArrowRight");
         await Assertions.Expect(words).ToContainTextAsync(Clock(dragged + 10));
 
-        await page.GetByRole(AriaRole.Button, new() { Name = "Schedule for then…" }).ClickAsync();
+        await page.Locator(".start-at .btn").ClickAsync();
         await page.Locator(".mud-dialog .btn.filled").ClickAsync();
         await Assertions.Expect(page.Locator(".chip", new() { HasTextString = "Scheduled" }).First).ToBeVisibleAsync();
         var scheduled = await page.EvaluateAsync<string>("async (id) => (await (await fetch(`/api/v1/plans/${id}`)).json()).summary.startAt", plan);

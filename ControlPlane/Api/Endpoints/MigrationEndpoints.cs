@@ -4,7 +4,6 @@ using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Contracts;
-using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
 
@@ -19,7 +18,7 @@ internal static class MigrationEndpoints
         var read = api.MapGroup("").WithTags("migrations");
         var change = api.MapGroup("").WithTags("migrations").RequireAuthorization(Roles.Operator);
         read.MapGet("/migrations", List).WithName("ListMigrations").WithSummary("Migrations with phase, progress, rate and time left; the newest first")
-            .WithDescription("state: running, finished, failed (cancelled or rolled back) or all. plan: a plan's hash or its beginning. find: a part of the name of its segment, of one of its shards or of one of its nodes. " + Paging.Words).Produces<Page<MigrationRow>>().ProducesValidationProblem();
+            .WithDescription("state: running, finished, cancelled, rolled-back, failed (either of those two) or all. plan: a plan's hash or its beginning. find: a part of the name of its segment, of one of its shards or of one of its nodes. " + Paging.Words).Produces<Page<MigrationRow>>().ProducesValidationProblem();
         read.MapGet("/migrations/rates", (IClusterQueries queries) => queries.MoveRates()).WithName("ListMoveRates")
             .WithSummary("Copy rate of all moves and client latency over the last ten minutes, the oldest first");
         read.MapGet("/migrations/{id}", Get).WithName("GetMigration").WithSummary("One migration with its log").Produces<MigrationRow>().ProducesProblem(404);
@@ -58,23 +57,15 @@ internal static class MigrationEndpoints
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, "migrations", limit, cursor, offset, options.PageRows, options.MaxPageRows);
-        if (state is not (null or "" or "all" or "running" or "finished" or "failed"))
+        if (state is not (null or "" or "all" or "running" or "finished" or "failed" or "cancelled" or "rolled-back"))
         {
-            check.Add("state", $"\"{state}\" is none of running, finished, failed, all.");
+            check.Add("state", $"\"{state}\" is none of running, finished, cancelled, rolled-back, failed, all.");
         }
 
         var names = queries.Nodes().ToDictionary(n => n.Id, n => n.Name);
         return check.Refusal ?? Results.Ok(paging.Of(
-            "migrations", queries.Migrations().Where(m => Is(m, state) && (plan is null || m.PlanId.StartsWith(plan, StringComparison.Ordinal)) && m.IsOf(find, n => names.GetValueOrDefault(n, ""))), m => (long)m.Status.Id, _ => "", http));
+            "migrations", queries.Migrations().Where(m => m.IsIn(state) && (plan is null || m.PlanId.StartsWith(plan, StringComparison.Ordinal)) && m.IsOf(find, n => names.GetValueOrDefault(n, ""))), m => (long)m.Status.Id, _ => "", http));
     }
-
-    private static bool Is(MigrationRow row, string? state) => state switch
-    {
-        "running" => !row.Status.Phase.IsEnded(),
-        "finished" => row.Status.Phase == MigrationPhase.Done,
-        "failed" => row.Status.Phase is MigrationPhase.Aborted or MigrationPhase.RolledBack,
-        _ => true,
-    };
 
     private static IResult Get(string id, IClusterQueries queries)
     {

@@ -81,7 +81,7 @@ internal static partial class Labels
     [GeneratedRegex(@"\S+(?= is predicted to reach)")]
     private static partial Regex Over();
 
-    [GeneratedRegex("(?<=[Pp]lan )([0-9a-f]{4})(?= took its place)")]
+    [GeneratedRegex("(?<=[Pp]lan )([0-9a-f]{4})(?= took its place| replaced it)")]
     private static partial Regex Successor();
 
     private static int Statement(string text)

@@ -116,7 +116,7 @@ public sealed class ClusterPlanTests
         Assert.True(await rest.ApproveAsync(gathered));
         await DoneAsync(rest, gathered, console);
         await rest.PostAsync($"/api/v1/plans/{gathered}/undo", new { });
-        await CarryOutAsync(rest, console, "Takes back");
+        await CarryOutAsync(rest, console, "Reverts");
         Assert.Equal(before, (await rest.GetAsync("/api/v1/map")).GetProperty("owners").ToString());
 
         await rest.PostAsync($"/api/v1/members/{cluster.A.Name}/drain", new { reason = "it goes" });

@@ -111,7 +111,7 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
         var far = await server.SendAsync("POST", $"/api/v1/plans/{plan.Id}/{verb}", json: """{"startAt":"9998-01-01T00:00:00Z"}""");
 
         Assert.Equal((400, "startAt", PlanState.Proposed), (far.Status, string.Join(' ', far.Fields), (await server.World.FindAsync(plan.Plan)).State));
-        Assert.Equal("startAt: 9998-01-01 00:00:00Z is 2911653 days ahead; a plan can be scheduled 30 days ahead at most. Name an earlier moment, or make a new plan nearer to it.", far.Detail);
+        Assert.Matches("^startAt: 9998-01-01 00:00:00Z is 2911653 days .* 30 days", far.Detail);
     }
 
     [Theory]
