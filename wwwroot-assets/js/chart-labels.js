@@ -1,24 +1,27 @@
-// Where the names of marks and spans stand above a chart: in rows, so that those of close ones do not lie upon each other.
+// Places labels so that none overlaps another or leaves the drawing. Boxes are {x, y, w, h} in pixels. Pure.
 
-// Of an 11 px letter, and between two rows.
-const letter = 6.2;
-export const rowHeight = 13;
+const gap = 5;
 
-// More rows would take the chart's height: what finds no place goes without its name; the page lists it elsewhere.
-const most = 3;
+export const overlaps = (a, b) => a.x < b.x + b.w + gap && b.x < a.x + a.w + gap && a.y < b.y + b.h && b.y < a.y + a.h;
 
-// For each mark and each span its row from 0, -1 without a place; toX gives pixels.
-export function labelRows(model, toX, ends) {
-  const wanted = [
-    ...model.marks.map((m) => ({ of: m, end: toX(m.at), width: m.label.length * letter })).map((l) => ({ ...l, start: l.end - l.width })),
-    ...model.spans.map((s) => ({ of: s, width: s.label.length * letter, at: toX(s.from) })).map((l) => (ends(l.of) ? { ...l, start: toX(l.of.to) - l.width } : { ...l, start: l.at })),
-  ].sort((a, b) => a.start - b.start);
-  const taken = Array(most).fill(-Infinity);
-  const rows = new Map();
-  for (const label of wanted) {
-    const row = taken.findIndex((end) => end <= label.start);
-    rows.set(label.of, row);
-    if (row >= 0) taken[row] = label.start + label.width + letter;
+// Gives each label {w, h, places: [[x, y], …]} the first of its places that is free, moved sideways into the bounds if necessary.
+// Earlier labels win; a label without a free place is left out. `obstacles` are boxes that no label may cover.
+export function placeLabels(labels, bounds, obstacles = []) {
+  const placed = [];
+  const isFree = (box) => box.x >= bounds.x && box.y >= bounds.y && box.y + box.h <= bounds.y + bounds.h
+    && !placed.some((other) => overlaps(box, other)) && !obstacles.some((other) => overlaps(box, other));
+  for (const { places, ...label } of labels) {
+    const boxes = places.map(([x, y]) => ({ ...label, x: Math.min(Math.max(x, bounds.x), bounds.x + bounds.w - label.w), y }));
+    const free = boxes.find(isFree);
+    if (free) placed.push(free);
   }
-  return rows;
+  return placed;
+}
+
+// Cuts a text to a width, with an ellipsis.
+export function shorten(text, width, measure) {
+  if (measure(text) <= width) return text;
+  const letters = [...text];
+  while (letters.length > 1 && measure(`${letters.join("")}…`) > width) letters.pop();
+  return `${letters.join("")}…`;
 }

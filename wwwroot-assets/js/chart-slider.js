@@ -14,10 +14,11 @@ export function held(model, place) {
   return { ...model, marks: model.marks.map((m, i) => (i === 0 ? { ...m, at, label: m.label.replace(/\d\d:\d\d.*$/, clock(at)) } : m)) };
 }
 
-export function along(chart, place, redraw) {
+export function along(layout, place, redraw) {
   const slider = sliderOf(place);
   if (!slider) return;
-  const [from, to] = [slider.min, slider.max].map((minutes) => chart.convertToPixel({ xAxisIndex: 0 }, minutes * 60000));
+  const [from, to] = [slider.min, slider.max].map((minutes) => layout.toX(minutes * 60000));
+  slider.style.top = `${layout.slider.y}px`;
   slider.style.left = `${from - thumb / 2}px`;
   slider.style.width = `${to - from + thumb}px`;
   slider.oninput = redraw;

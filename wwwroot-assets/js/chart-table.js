@@ -27,7 +27,7 @@ export function figures(model, write) {
     ...model.series.filter((s) => s.name).map((s) => ({ name: s.name, times: s.times, text: (i) => known(s.values[i]) })),
     ...model.bands.map((b) => ({ name: b.name, times: b.times, text: (i) => (b.low[i] == null ? "–" : `${write(b.low[i])} – ${write(b.high[i])}`) })),
   ];
-  const head = [model.categories ? "Of" : "At", ...columns.map((c) => c.name)];
+  const head = [model.categories ? "Category" : "Time", ...columns.map((c) => c.name)];
   if (model.categories) return { head, rows: model.categories.map((name, i) => [name, ...columns.map((c) => c.text(i))]) };
   const times = [...new Set(columns.flatMap((c) => c.times))].sort((a, b) => a - b);
   const places = columns.map((c) => new Map(c.times.map((t, i) => [t, i])));
@@ -40,7 +40,7 @@ export function table(model, write) {
   const { head, rows } = figures(model, write);
   const place = Object.assign(document.createElement("div"), { className: "scroll chart-table", tabIndex: 0 });
   place.setAttribute("role", "group");
-  place.setAttribute("aria-label", "Figures of the chart");
+  place.setAttribute("aria-label", "Chart data");
   const grid = place.appendChild(Object.assign(document.createElement("table"), { className: "grid compact" }));
   grid.createCaption().textContent = model.words;
   const line = (parent, tag, texts) => {

@@ -4,7 +4,6 @@ import { nodeColour, nodeColours, onTheme } from "./tokens.js";
 import { decode, mediaType, noData } from "./heatmap-frame.js";
 import { gutter, layout } from "./heatmap-layout.js";
 import { drawCells, drawFurniture, drawLegend, drawOverlay } from "./heatmap-draw.js";
-import { passes, peak } from "./heatmap-words.js";
 
 // Milliseconds after which an answer is not waited for any more.
 const patience = 60000;
@@ -16,7 +15,7 @@ const pinsOf = (view) => (view.pins ?? "").split(",").filter(Boolean).map((pin) 
 
 export class HeatmapCanvas {
   constructor(element, page, options) {
-    Object.assign(this, { element, page, view: options, pins: pinsOf(options), told: "", telling: 0, cell: null, brush: null, pending: 0, wheel: null });
+    Object.assign(this, { element, page, view: options, labels: options.hotSpots, pins: pinsOf(options), told: "", telling: 0, cell: null, brush: null, pending: 0, wheel: null });
     this.build();
     this.observer = new ResizeObserver(() => this.onResize());
     this.observer.observe(this.map);
@@ -83,6 +82,19 @@ export class HeatmapCanvas {
     this.redraw();
   }
 
+  // The page's text for each hot spot: [{shard, text, brief}]. A frame is older than the page, so it only says where to draw them.
+  label(hotSpots) {
+    this.labels = hotSpots;
+    if (!this.place || this.queued) return;
+    this.times = drawFurniture(this.furniture, this.frame, this.place, this.hotSpots());
+    this.map.setAttribute("aria-label", this.summary());
+    if (!this.tip.hidden) this.showTip();
+  }
+
+  hotSpots() {
+    return this.frame.marks.hot.flatMap((spot) => this.labels.filter((label) => label.shard === spot.shard).map((label) => ({ ...spot, ...label })));
+  }
+
   // The cluster says that there is something newer.
   refresh() {
     const wait = 2000 - (performance.now() - (this.fetched ?? -1e9));
@@ -108,7 +120,7 @@ export class HeatmapCanvas {
       // Of a view that is shown already only the columns that changed are asked for.
       const answer = await fetch(held ? `${url}&after=${held.id}` : url, { headers, signal: abort.signal, cache: "no-store" });
       if (answer.status === 304) return;
-      if (!answer.ok) throw new Error((await answer.json().catch(() => null))?.detail ?? `The server answered ${answer.status}.`);
+      if (!answer.ok) throw new Error((await answer.json().catch(() => null))?.detail ?? `The server returned HTTP ${answer.status}.`);
       const frame = decode(await answer.arrayBuffer(), held);
       this.etag = frame ? answer.headers.get("ETag") : null;
       if (!frame) {
@@ -157,12 +169,12 @@ export class HeatmapCanvas {
     const { frame, view } = this;
     this.place = layout(frame, this.map.clientWidth, this.map.clientHeight, Boolean(view.zoom), view.zoom);
     this.title.textContent = `${frame.marks.metric} per ${{ Segments: "segment", Shards: "shard", Nodes: "node" }[frame.marks.rows]}`;
-    this.unit.textContent = frame.marks.unit;
+    this.unit.textContent = frame.marks.unit === "mcore" ? "millicores" : frame.marks.unit;
     this.sliderValue.textContent = view.brightness > 0 ? `+${view.brightness}` : view.brightness < 0 ? `−${-view.brightness}` : "0";
     this.nodes.replaceChildren(...this.nodeNames(frame.marks.nodes));
     drawLegend(this.legend, frame, view.brightness);
     drawCells(this.cells, frame, this.place, view.brightness);
-    drawFurniture(this.furniture, frame, this.place, (v) => this.amount(v));
+    this.times = drawFurniture(this.furniture, frame, this.place, this.hotSpots());
     this.follow();
     this.placePins();
     this.drawTop();
@@ -173,7 +185,7 @@ export class HeatmapCanvas {
 
   // Where nodes share a colour a list of them explains nothing: the cell under the pointer names its node.
   nodeNames(nodes) {
-    if (nodes.length > nodeColours) return [`${nodes.length} nodes in ${nodeColours} colours; a cell names its own`];
+    if (nodes.length > nodeColours) return ["Hover to see the node"];
     return nodes.map((node, i) => {
       const item = document.createElement("span");
       make("i", "dot", item).style.background = nodeColour(i);
@@ -184,14 +196,14 @@ export class HeatmapCanvas {
 
   summary() {
     const { frame } = this;
-    const hot = frame.marks.hot.map((s) => `${s.shard} ${passes(s, frame.now)}, ${peak(s, frame.now)}`);
-    return `${this.title.textContent}, ${frame.rows} rows, from ${dayAndClock(frame.start[0] ?? frame.now)} to ${dayAndClock((frame.start.at(-1) ?? frame.now) + (frame.span.at(-1) ?? 0) * 1000)}. ${hot.length ? hot.join(". ") : "No predicted hot spot"}. Arrow keys read the cells; b, then Space, selects; t shows a table.`;
+    const hot = this.labels.map((label) => label.text);
+    return `${this.title.textContent}, ${frame.rows} rows, from ${dayAndClock(frame.start[0] ?? frame.now)} to ${dayAndClock((frame.start.at(-1) ?? frame.now) + (frame.span.at(-1) ?? 0) * 1000)}. ${hot.length ? hot.join(". ") : "No hot spots"}. Use the arrow keys to read cells, B and then Space to select, and T to show a table.`;
   }
 
   drawTop() {
     if (!this.frame || !this.place) return;
     const words = this.cell && { time: this.timeWords(this.cell.c), row: String(this.rowWord(this.cell.r)) };
-    drawOverlay(this.overlay, this.frame, this.place, { cell: this.cell, pins: this.pinned ?? [], brush: this.brush, words });
+    drawOverlay(this.overlay, this.frame, this.place, { cell: this.cell, pins: this.pinned ?? [], brush: this.brush, words, times: this.times });
   }
 
   dispose() {

@@ -1,10 +1,12 @@
 // Draws a frame: cells (one image), furniture (labels, stripes, sums, marks) and the overlay (crosshair, brush, pins).
+import { overlaps, placeLabels } from "./chart-labels.js";
+import { quantity } from "./chart-numbers.js";
+import { legend, legendLabels } from "./heatmap-legend.js";
 import { firstSlot } from "./heatmap-slots.js";
 import { clock, ticks } from "./time-axis.js";
 import { fade, fit, hatch, isDark, nodeColour, ramp, sans, token } from "./tokens.js";
-import { colours, noData, value, word } from "./heatmap-frame.js";
-import { labelPlaces, timeToX } from "./heatmap-layout.js";
-import { brief, passes, peak } from "./heatmap-words.js";
+import { colours, noData, word } from "./heatmap-frame.js";
+import { isByNode, labelPlaces, timeToX } from "./heatmap-layout.js";
 
 export function drawCells(canvas, frame, place, brightness) {
   const { plot, X, Y } = place;
@@ -53,7 +55,8 @@ function pill(context, text, x, y, { fill, ink, align = "center", bold = true, r
   return { x: at, y, w, h: 18 };
 }
 
-export function drawFurniture(canvas, frame, place, showUnit) {
+// Returns the boxes of the time axis' labels.
+export function drawFurniture(canvas, frame, place, spots) {
   const context = fit(canvas, place.width, place.height);
   const { plot, X } = place;
   context.textBaseline = "middle";
@@ -61,8 +64,7 @@ export function drawFurniture(canvas, frame, place, showUnit) {
   stripe(context, frame, place);
   rowLabels(context, frame, place);
   rowSums(context, frame, place);
-  columnSums(context, frame, place, showUnit);
-  axis(context, frame, place);
+  columnSums(context, frame, place);
   if (frame.first < frame.columns) {
     const x = plot.x + X[frame.first];
     context.save();
@@ -71,19 +73,32 @@ export function drawFurniture(canvas, frame, place, showUnit) {
     context.fillRect(0, 0, plot.w - X[frame.first], plot.h);
     context.restore();
   }
-  nowLine(context, frame, place);
-  moved(context, frame, place);
-  hotSpots(context, frame, place);
-  const dark = isDark();
-  const ground = { fill: dark ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)", bold: false };
-  if (frame.mode === 1) {
-    pill(context, "measured − forecast: blue less came, amber more", plot.x + 6, plot.y + plot.h - 24, { ...ground, ink: token("text2"), align: "left" });
-  } else {
-    if (frame.first > 0 && X[frame.first] > 90) pill(context, "measured", plot.x + 6, plot.y + plot.h - 24, { ...ground, ink: token("text2"), align: "left" });
-    // After a plan the right edge is for what moves.
-    const side = frame.mode === 2 ? { x: plot.x + X[frame.first] + 8, align: "left" } : { x: plot.x + plot.w - 6, align: "right" };
-    if (frame.first < frame.columns) pill(context, place.phone ? "forecast" : "forecast, median", side.x, plot.y + plot.h - 24, { ...ground, ink: token("forecast"), align: side.align });
-  }
+  const times = axis(context, frame, place, nowLine(context, frame, place));
+  const taken = captions(context, frame, place);
+  moved(context, frame, place, taken);
+  hotSpots(context, spots, place, taken);
+  return times;
+}
+
+function pillWidth(context, text) {
+  context.font = `600 11px ${sans}`;
+  return context.measureText(text).width + 14;
+}
+
+// Names the measured and the forecast part. Returns the boxes that it has drawn.
+function captions(context, frame, { plot, phone, X }) {
+  const split = plot.x + X[Math.min(frame.first, frame.columns)];
+  const caption = (text, ink, from, to, atEnd) => {
+    const w = pillWidth(context, text);
+    return w + 12 > to - from ? [] : [{ text, ink, w, h: 18, places: [[atEnd ? to - w - 6 : from + 6, plot.y + plot.h - 24]] }];
+  };
+  const wanted = frame.cells.every((code) => code === noData)
+    ? caption(frame.mode === 1 ? "No stored forecast covers this range yet" : "No data in this range yet", "text", plot.x, plot.x + plot.w)
+    : frame.mode === 1 ? caption(phone ? "Measured − forecast" : "Measured − forecast (blue: below forecast, amber: above)", "text2", plot.x, plot.x + plot.w)
+    // After a plan, the right edge is for the labels of the moves.
+    : [...caption("Measured", "text2", plot.x, split), ...caption(phone ? "Forecast" : "Forecast (median)", "forecast", split, plot.x + plot.w, frame.mode !== 2)];
+  const fill = isDark() ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)";
+  return placeLabels(wanted, plot).map((box) => pill(context, box.text, box.x, box.y, { fill, ink: token(box.ink), align: "left", bold: false }));
 }
 
 const stepName = (seconds) => (seconds < 60 ? `${seconds} s` : seconds < 3600 ? `${seconds / 60} min` : `${seconds / 3600} h`);
@@ -109,7 +124,7 @@ function tierRuler(context, frame, { plot, phone, X }) {
   if (phone) return;
   context.fillStyle = token("text3");
   context.textAlign = "left";
-  context.fillText("per row", plot.x + plot.w + 8, plot.y - 13);
+  context.fillText("Row mean", plot.x + plot.w + 8, plot.y - 13);
 }
 
 function stripe(context, frame, { plot, Y }) {
@@ -135,19 +150,18 @@ function runs(frame, key) {
   return found;
 }
 
-function rowLabels(context, frame, { plot, Y }) {
+function rowLabels(context, frame, { plot, phone, Y }) {
   const { marks } = frame;
   context.textAlign = "right";
   const x = plot.x - 22;
-  const byNode = marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");
-  if (byNode) {
+  if (isByNode(marks)) {
     for (const [a, b, leader] of runs(frame, (r) => frame.leader[r])) {
       const node = marks.nodes[leader];
       const middle = plot.y + (Y[a] + Y[b]) / 2;
       if (Y[b] - Y[a] < 12) continue;
-      // Under each other where there is room, else beside the name.
+      // Beside the name; on a phone, under it where there is room.
       const peaks = frame.mode === 2 && node?.after != null;
-      const tall = peaks && Y[b] - Y[a] > 52;
+      const tall = peaks && phone && Y[b] - Y[a] > 52;
       const parts = peaks ? [[`${Math.round(node.after * 100)} %`, "after", 600, 16], [`${Math.round(node.before * 100)} →`, "text2", 400, 1]] : [];
       let left = x;
       for (const [text, tone, weight, below] of parts) {
@@ -177,14 +191,14 @@ function rowLabels(context, frame, { plot, Y }) {
   const slots = marks.slotsPerSegment;
   const spoken = marks.order === "Keyspace" ? (r) => firstSlot(marks, frame.segment[r]) : (r) => frame.segment[r];
   // In a cluster's own layout, round slot numbers need not be where their rows are: each label is its row's first slot.
-  const every = marks.order === "Keyspace" && !marks.slots ? niceStep((frame.segment[frame.rows - 1] - frame.segment[0] + 1) * slots) : 0;
+  const every = marks.order === "Keyspace" && !marks.slots ? niceStep((frame.segment[frame.rows - 1] - frame.segment[0] + 1) * slots, plot.h) : 0;
   let last = -40;
   let passed = -1;
   for (let r = 0; r < frame.rows; r++) {
     const y = plot.y + Y[r] + 6;
     const mark = every ? Math.floor(spoken(r) / every) : r;
-    if (y - last < 20 || mark === passed) continue;
-    context.fillText(every && r > 0 ? mark * every : spoken(r), x, Math.min(y, plot.y + plot.h - 4));
+    if (y - last < (every ? 14 : 20) || mark === passed || y > plot.y + plot.h - 2) continue;
+    context.fillText(every && r > 0 ? mark * every : spoken(r), x, y);
     [last, passed] = [y, mark];
   }
   context.save();
@@ -195,9 +209,9 @@ function rowLabels(context, frame, { plot, Y }) {
   context.restore();
 }
 
-function niceStep(range) {
+function niceStep(range, height) {
   let step = 16;
-  while (range / step > 18) step *= 2;
+  while (range / step > Math.min(18, height / 22)) step *= 2;
   return step;
 }
 
@@ -211,8 +225,8 @@ function rowSums(context, frame, { plot, rowSumRoom, Y }) {
   }
 }
 
-function columnSums(context, frame, { plot, X, sums }, showUnit) {
-  const most = Math.max(1e-9, ...frame.columnSum.map((v) => (Number.isFinite(v) ? v : 0)));
+function columnSums(context, frame, { plot, X, sums }) {
+  const most = Math.max(0, ...frame.columnSum.map((v) => (Number.isFinite(v) ? v : 0)));
   for (let c = 0; c < frame.columns; c++) {
     const v = frame.columnSum[c];
     if (!(v > 0)) continue;
@@ -224,40 +238,43 @@ function columnSums(context, frame, { plot, X, sums }, showUnit) {
   context.fillStyle = token("text3");
   context.font = `11px ${sans}`;
   context.textAlign = "right";
-  context.fillText(showUnit(most), plot.x - 6, sums.y + 6);
-  context.fillText("fleet", plot.x - 6, sums.y + sums.h - 6);
+  quantity(most, frame.marks.unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 6 + 12 * i));
+  context.fillText("Total", plot.x - 6, sums.y + sums.h - 6);
 }
 
-function axis(context, frame, place) {
+// `now` is the box of the label "now", if there is one.
+function axis(context, frame, place, now) {
   const { plot, axisY, sums } = place;
-  if (frame.columns === 0) return;
+  const boxes = now ? [now] : [];
+  if (frame.columns === 0) return boxes;
   const t1 = frame.start[frame.columns - 1] + frame.span[frame.columns - 1] * 1000;
-  const nowX = timeToX(frame, place, frame.now);
   context.textAlign = "center";
   for (const tick of ticks(frame.start[0], t1, (ms) => timeToX(frame, place, ms))) {
     if (tick.x < 6 || tick.x > plot.w - 2) continue;
     context.fillStyle = fade(token("text2"), tick.day ? 0.55 : 0.22);
     context.fillRect(plot.x + tick.x, sums.y, 1, sums.h + 4);
-    if (frame.first < frame.columns && Math.abs(tick.x - nowX) < 62) continue;
+    const box = { x: plot.x + tick.x - 20, y: axisY, w: 40, h: 16 };
+    if (now && overlaps(box, now)) continue;
+    boxes.push(box);
     context.font = `${tick.day ? 600 : 400} 11px ${sans}`;
     context.fillStyle = token(tick.day ? "text" : "text2");
     context.fillText(tick.text, plot.x + tick.x, axisY + 8);
   }
+  return boxes;
 }
 
 function nowLine(context, frame, place) {
-  if (frame.columns === 0) return;
+  if (frame.columns === 0) return null;
   const { plot, axisY } = place;
   const end = frame.start[frame.columns - 1] + frame.span[frame.columns - 1] * 1000;
-  if (frame.now < frame.start[0] || frame.now > end + 120000) return;
+  if (frame.now < frame.start[0] || frame.now > end + 120000) return null;
   const x = plot.x + Math.round(frame.first < frame.columns ? place.X[frame.first] : plot.w);
   context.fillStyle = isDark() ? "#FFFFFF" : token("text");
   context.fillRect(x - 1, plot.y - 7, 2, axisY - plot.y + 6);
-  pill(context, `now ${clock(frame.now)}`, x, axisY - 1, { fill: isDark() ? "#F2F5F8" : token("text"), ink: isDark() ? "#0A0D12" : "#FFFFFF", right: place.width });
+  return pill(context, `now ${clock(frame.now)}`, x, axisY - 1, { fill: isDark() ? "#F2F5F8" : token("text"), ink: isDark() ? "#0A0D12" : "#FFFFFF", right: place.width });
 }
 
-function hotSpots(context, frame, { plot, phone, X, Y }) {
-  const { hot } = frame.marks;
+function hotSpots(context, hot, { plot, X, Y }, taken) {
   const marks = hot.map((spot) => {
     const [x0, x1] = [plot.x + X[spot.column0], plot.x + X[spot.column1 + 1]];
     const [y0, y1] = [plot.y + Y[spot.row0], plot.y + Y[spot.row1 + 1]];
@@ -271,9 +288,10 @@ function hotSpots(context, frame, { plot, phone, X, Y }) {
     context.stroke();
   }
 
-  const texts = hot.map((spot) => (phone ? brief(spot, frame.now) : `${spot.shard} ${passes(spot, frame.now)} · ${peak(spot, frame.now)}`));
-  context.font = `600 11px ${sans}`;
-  labelPlaces(marks, texts.map((text) => context.measureText(text).width + 14), plot).forEach((place, i) => {
+  const placesOf = (texts) => labelPlaces(marks, texts.map((text) => pillWidth(context, text)), plot, taken);
+  const full = hot.map((spot) => spot.text);
+  const texts = placesOf(full).includes(null) ? hot.map((spot) => spot.brief) : full;
+  placesOf(texts).forEach((place, i) => {
     if (place) return void pill(context, texts[i], place.x, place.y, { fill: token("warn"), ink: isDark() ? "#1A1204" : "#FFFFFF", align: "left" });
     // Its words have no room: a tick at the edge tells that there is something in these rows.
     context.fillStyle = token("warn");
@@ -281,7 +299,7 @@ function hotSpots(context, frame, { plot, phone, X, Y }) {
   });
 }
 
-function moved(context, frame, { plot, X, Y }) {
+function moved(context, frame, { plot, X, Y }, taken) {
   const x0 = plot.x + X[Math.min(frame.first, frame.columns)];
   const marks = [...frame.marks.moved].sort((a, b) => a.row0 - b.row0);
   for (const mark of marks) {
@@ -294,16 +312,15 @@ function moved(context, frame, { plot, X, Y }) {
   }
 
   // After all outlines: one of the next rows would be drawn through the words.
-  let free = -20;
-  for (const mark of marks.filter((m) => m.segments > 0)) {
-    const y = Math.max(free, Math.min(plot.y + Y[mark.row1 + 1] + 2, plot.y + plot.h - 20));
-    if (y + 18 > plot.y + plot.h) continue;
-    pill(context, `${mark.segments} from ${mark.from} to ${mark.to}`, plot.x + plot.w - 6, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "right" });
-    free = y + 20;
-  }
+  const labels = marks.filter((m) => m.segments > 0).map((mark) => {
+    const text = `${mark.segments} segment${mark.segments === 1 ? "" : "s"}: ${mark.from} → ${mark.to}`;
+    const [w, y] = [pillWidth(context, text), Math.min(plot.y + Y[mark.row1 + 1] + 2, plot.y + plot.h - 20)];
+    return { text, w, h: 19, places: [1, 2, 3].map((column) => [plot.x + plot.w - column * (w + 6), y]) };
+  });
+  for (const { text, x, y } of placeLabels(labels, plot, taken)) pill(context, text, x, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "left" });
 }
 
-export function drawOverlay(canvas, frame, place, { cell, pins, brush, words }) {
+export function drawOverlay(canvas, frame, place, { cell, pins, brush, words, times }) {
   const context = fit(canvas, place.width, place.height);
   const { plot, X, Y, axisY, sums } = place;
   const ink = isDark() ? "#FFFFFF" : token("text");
@@ -338,6 +355,10 @@ export function drawOverlay(canvas, frame, place, { cell, pins, brush, words }) 
   const row = Math.abs(frame.rowSum[cell.r]);
   const widest = Math.sqrt(Math.max(1e-9, ...frame.rowSum.map((s) => (Number.isFinite(s) ? Math.abs(s) : 0))));
   if (row > 0) context.fillRect(plot.x + plot.w + 8, plot.y + Y[cell.r] - 1, (Math.sqrt(row) / widest) * place.rowSumRoom, Math.max(3, Y[cell.r + 1] - Y[cell.r] + 2));
+  // The cursor's time replaces the labels under it.
+  const w = pillWidth(context, words.time);
+  context.fillStyle = token("surface");
+  for (const box of times.filter((label) => overlaps(label, { x: x - w / 2, y: axisY, w, h: 16 }))) context.fillRect(box.x - 1, axisY - 1, box.w + 2, 19);
   pill(context, words.time, x, axisY - 1, { fill: token("accent"), ink: token("accent-text"), right: place.width, left: 0 });
   pill(context, words.row, plot.x - 18, y - 9, { fill: token("accent"), ink: token("accent-text"), align: "right", left: 0 });
 }
@@ -349,11 +370,10 @@ function outline(context, frame, { plot, X, Y }, { c, r }, colour) {
 }
 
 export function drawLegend(canvas, frame, brightness) {
-  const [w, h] = [204, 30];
-  const context = fit(canvas, w, h);
+  const context = fit(canvas, legend.w, legend.h);
   const kind = frame.mode === 1 ? "error" : "heat";
   const colour = ramp(kind);
-  const [left, width] = [8, 186];
+  const { left, ramp: width } = legend;
   for (let x = 0; x < width; x++) {
     const [r, g, b] = colour[Math.round((x / (width - 1)) * 254)];
     context.fillStyle = `rgb(${r},${g},${b})`;
@@ -365,32 +385,5 @@ export function drawLegend(canvas, frame, brightness) {
   context.fillStyle = token("text3");
   context.textAlign = "center";
   context.textBaseline = "middle";
-  const knee = (frame.top / 24) * 2 ** -brightness;
-  const part = (v) => Math.log(1 + v / knee) / Math.log(1 + frame.top / knee);
-  let last = -100;
-  for (const v of niceNumbers(frame.top)) {
-    const x = kind === "error" ? left + width * (0.5 + part(v) / 2) : left + width * part(v);
-    if (x - last < 22 || x > left + width + 4) continue;
-    context.fillText(short(v), x, 23);
-    if (kind === "error" && v > 0) context.fillText(`−${short(v)}`, left + width * (0.5 - part(v) / 2), 23);
-    last = x;
-  }
+  for (const { text, x, w } of legendLabels(frame.top, brightness, kind === "error", (t) => context.measureText(t).width)) context.fillText(text, x + w / 2, 23);
 }
-
-export function short(v) {
-  if (v >= 1e9) return `${+(v / 1e9).toPrecision(3)} G`;
-  if (v >= 1e6) return `${+(v / 1e6).toPrecision(3)} M`;
-  if (v >= 1e4) return `${+(v / 1e3).toPrecision(3)} k`;
-  return v > 0 && v < 0.01 ? "< 0.01" : `${+v.toPrecision(3)}`;
-}
-
-function niceNumbers(top) {
-  const found = [0];
-  let v = 2 ** Math.floor(Math.log2(top));
-  v = v >= 10 ? Number(v.toPrecision(2)) : v;
-  const list = [];
-  for (let i = 0; i < 6; i++, v /= 2.5) list.push(Number(v.toPrecision(1)));
-  return found.concat(list.reverse());
-}
-
-export { value };

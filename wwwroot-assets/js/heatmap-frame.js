@@ -10,8 +10,8 @@ const sent = 65535;
 // A whole frame, or one that builds on the frame before: null where that is not the one which is held, then a whole one has to be asked for.
 export function decode(buffer, before) {
   const view = new DataView(buffer);
-  if (buffer.byteLength < 64 || view.getUint32(0, true) !== magic) throw new Error("The server's answer is not a heatmap frame.");
-  if (view.getUint8(4) !== 1) throw new Error(`Heatmap frame of version ${view.getUint8(4)}; this page reads version 1. Reload it.`);
+  if (buffer.byteLength < 64 || view.getUint32(0, true) !== magic) throw new Error("The server's response is not a heatmap. Reload the page.");
+  if (view.getUint8(4) !== 1) throw new Error(`The server sent heatmap format ${view.getUint8(4)}, but this page supports only format 1. Reload the page.`);
   const frame = {
     metric: view.getUint8(6), mode: view.getUint8(7), sequence: view.getUint32(8, true), epoch: view.getUint32(12, true),
     now: Number(view.getBigInt64(16, true)), made: Number(view.getBigInt64(24, true)),

@@ -9,17 +9,18 @@ export function layout(frame, width, height, zoomed, clip) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
   const right = phone ? 6 : gutter.right;
-  const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && frame.marks.order === "Node" && !phone ? peaksWidth : 0);
+  const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && isByNode(frame.marks) && !phone ? peaksWidth : 0);
   const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h: Math.max(40, height - gutter.top - gutter.bottom) };
   const X = edges(columnWeights(frame, zoomed, clip), plot.w);
   const Y = edges(new Array(frame.rows).fill(1), plot.h);
   return { plot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, sums: { y: plot.y + plot.h + 6, h: sumsHeight }, axisY: plot.y + plot.h + sumsHeight + 12, width, height };
 }
 
-// Extra room where rows are labelled with "host:port" names.
+export const isByNode = (marks) => marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");
+
+// Extra room where rows are labelled with long node names.
 function namesWidth(marks) {
-  const byNode = marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");
-  if (!byNode || !marks.hasPrimaries) return 0;
+  if (!isByNode(marks)) return 0;
   return Math.min(200, Math.max(0, ...marks.nodes.map((node) => 8 * node.name.length - 46)));
 }
 
@@ -68,8 +69,8 @@ export function find(at, p) {
 function overlaps(a, b) { return a.x < b.x + b.w + 4 && b.x < a.x + a.w + 4 && a.y < b.y + b.h + 2 && b.y < a.y + a.h + 2; }
 
 // Where labels of some widths stand: beside their own mark, inside the plot, over no other mark and no other label. Null where there is no such place.
-export function labelPlaces(marks, widths, plot) {
-  const taken = [...marks];
+export function labelPlaces(marks, widths, plot, obstacles = []) {
+  const taken = [...marks, ...obstacles];
   return marks.map((mark, i) => {
     const [w, h] = [widths[i], 18];
     const x = Math.max(plot.x + 2, Math.min(plot.x + plot.w - w - 4, mark.x + mark.w / 2 - w / 2));

@@ -4,9 +4,8 @@ import { clock, span } from "./time-axis.js";
 import { nodeColour, ramp, token } from "./tokens.js";
 import { colours, exactly, noData } from "./heatmap-frame.js";
 import { columnEnd, columnStart, find } from "./heatmap-layout.js";
-import { short } from "./heatmap-draw.js";
+import { quantity } from "./chart-numbers.js";
 import { HeatmapCanvas, make } from "./heatmap-canvas.js";
-import { passes, peak } from "./heatmap-words.js";
 
 export class HeatmapReading extends HeatmapCanvas {
   timeWords(c) {
@@ -24,10 +23,13 @@ export class HeatmapReading extends HeatmapCanvas {
   shardName(shard) { return `s-${String(shard).padStart(2, "0")}`; }
 
   amount(v) {
-    if (!Number.isFinite(v)) return "–";
-    const { unit } = this.frame.marks;
-    if (unit === "mcore" && Math.abs(v) >= 999.5) return `${+(v / 1000).toPrecision(3)} cores`;
-    return `${short(v)} ${unit}`.replace("-", "−");
+    return Number.isFinite(v) ? quantity(v, this.frame.marks.unit).join(" ") : "–";
+  }
+
+  // Both ends in full where their units differ: "800 millicores – 1.2 cores".
+  interval(band) {
+    const [[low, lowUnit], [high, unit]] = band.map((v) => quantity(v, this.frame.marks.unit));
+    return `${low}${lowUnit === unit ? "" : ` ${lowUnit}`} – ${high} ${unit}`;
   }
 
   at(e) {
@@ -77,7 +79,7 @@ export class HeatmapReading extends HeatmapCanvas {
     return {
       code, ...exactly(frame, c, r), segment: frame.segment[r], count: frame.count[r], shard: frame.shard[r], leader: frame.leader[r],
       before: yesterday >= 0 && frame.mode !== 1 ? exactly(frame, yesterday, r).v : NaN,
-      spot: frame.marks.hot.find((s) => c >= s.column0 && c <= s.column1 && this.shardName(frame.shard[r]) === s.shard),
+      spot: this.hotSpots().find((s) => c >= s.column0 && c <= s.column1 && this.shardName(frame.shard[r]) === s.shard),
       move: frame.marks.moved.find((m) => r >= m.row0 && r <= m.row1),
     };
   }
@@ -103,7 +105,7 @@ export class HeatmapReading extends HeatmapCanvas {
     make("i", "swatch", head).style.background = facts.code === noData ? token("bg") : `rgb(${red},${green},${blue})`;
     make("b", "", head).textContent = facts.code === noData ? "no data" : this.amount(facts.v);
     const kind = make("span", frame.kind[this.cell.c] ? "chip forecast" : "chip", head);
-    kind.textContent = frame.mode === 1 ? "more or less than forecast" : frame.kind[this.cell.c] ? "forecast" : "measured";
+    kind.textContent = frame.mode === 1 ? "forecast error" : frame.kind[this.cell.c] ? "forecast" : "measured";
     const list = make("dl", "", tip);
     const row = (name, text, tone) => {
       make("dt", "", list).textContent = name;
@@ -112,22 +114,22 @@ export class HeatmapReading extends HeatmapCanvas {
       return dd;
     };
     row("Time", span(columnStart(frame, this.cell.c), (columnEnd(frame, this.cell.c) - columnStart(frame, this.cell.c)) / 1000));
-    if (facts.band) row("80 % band", `${short(facts.band[0])} – ${short(facts.band[1])}`);
+    if (facts.band) row("80 % interval", this.interval(facts.band));
     if (Number.isFinite(facts.before)) row("Same time yesterday", this.amount(facts.before));
     if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
     else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${slotWords(frame.marks, facts.segment)}`);
-    else row("Segments", `highest of ${this.listed(this.rowSegments(this.cell.r))}`);
+    else row("Segments", `${this.listed(this.rowSegments(this.cell.r))} (maximum)`);
     const owner = row(frame.marks.hasPrimaries ? "Shard, primary" : "Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
     make("i", "dot", owner).style.background = nodeColour(facts.leader);
-    owner.append(node + (facts.move ? `, was ${facts.move.from}` : ""));
-    if (facts.spot) row("Hot spot", `${passes(facts.spot, frame.now)}, ${peak(facts.spot, frame.now)}`, "warn");
+    owner.append(node + (facts.move ? `, moved from ${facts.move.from}` : ""));
+    if (facts.spot) row("Hot spot", facts.spot.brief, "warn");
     const carrier = frame.marks.nodes[facts.leader];
-    if (frame.mode === 2 && carrier?.after != null) row(`Peak of ${carrier.name}`, `${Math.round(carrier.before * 100)} → ${Math.round(carrier.after * 100)} %`, "after");
+    if (frame.mode === 2 && carrier?.after != null) row(`Peak CPU of ${carrier.name}`, `${Math.round(carrier.before * 100)} → ${Math.round(carrier.after * 100)} %`, "after");
     if (facts.move && frame.marks.plan) row(`Plan ${frame.marks.plan}`, `moves to ${facts.move.to}`, "after");
     const foot = make("div", "hm-tip-foot", tip);
     make("span", "", foot).textContent = "Click to pin";
     const keys = make("span", "", foot);
-    for (const [key, text] of [["Enter", "open"], ["P", "plan for these"]]) {
+    for (const [key, text] of [["Enter", "open"], ["P", "create plan"]]) {
       make("kbd", "", keys).textContent = key;
       keys.append(` ${text} `);
     }

@@ -2,7 +2,7 @@
 import { duration, span } from "./time-axis.js";
 import { noData } from "./heatmap-frame.js";
 import { columnEnd, columnStart, find } from "./heatmap-layout.js";
-import { short } from "./heatmap-draw.js";
+import { short } from "./chart-numbers.js";
 import { make } from "./heatmap-canvas.js";
 import { HeatmapReading } from "./heatmap-reading.js";
 
@@ -42,14 +42,14 @@ class Heatmap extends HeatmapReading {
   // What is pinned; with two pins also how the second compares with the first.
   comparison() {
     const [a, b] = this.pinned.map((p) => this.facts(p).v);
-    return this.pinned.map((p) => this.pinWords(p)).join(" · ") + (a > 0 && Number.isFinite(b) ? ` · × ${short(b / a)}` : "");
+    return this.pinned.map((p) => this.pinWords(p)).join(" · ") + (a > 0 && Number.isFinite(b) ? ` · ratio ${short(b / a)}` : "");
   }
 
   pinWords(cell) {
     const { frame } = this;
     const { code, v, band, segment } = this.facts(cell);
     const row = frame.marks.rows === "Segments" ? `segment ${segment}` : this.rowWord(cell.r);
-    return `${row}, ${span(columnStart(frame, cell.c), (columnEnd(frame, cell.c) - columnStart(frame, cell.c)) / 1000)}: ${code === noData ? "no data" : this.amount(v)}${band ? ` (${short(band[0])} – ${short(band[1])})` : ""}`;
+    return `${row}, ${span(columnStart(frame, cell.c), (columnEnd(frame, cell.c) - columnStart(frame, cell.c)) / 1000)}: ${code === noData ? "no data" : this.amount(v)}${band ? ` (${this.interval(band)})` : ""}`;
   }
 
   unpin() {
@@ -100,7 +100,7 @@ class Heatmap extends HeatmapReading {
     if (this.brush) return this.showBar();
     this.corner0 = cell;
     this.brushTo(cell, cell);
-    this.spoken.textContent = "Selection begins here. The arrows draw it, Space ends it.";
+    this.spoken.textContent = "Selection started. Use the arrow keys to extend it and Space to finish.";
   }
 
   unselect() {
@@ -156,9 +156,9 @@ class Heatmap extends HeatmapReading {
       item.onclick = () => { this.unselect(); action(); };
     };
     button("Zoom", () => this.zoomTo(chosen.t0, chosen.t1, chosen.s0, chosen.s1), "btn filled");
-    button("Open", () => this.page.invokeMethodAsync("OpenAll", chosen.segments));
-    if (this.view.canPlan) button("Plan for these", () => this.planFor(chosen.segments));
-    button("Copy", () => navigator.clipboard?.writeText(chosen.segments.join(" ")));
+    button("Details", () => this.page.invokeMethodAsync("OpenAll", chosen.segments));
+    if (this.view.canPlan) button("Create plan", () => this.planFor(chosen.segments));
+    button("Copy IDs", () => navigator.clipboard?.writeText(chosen.segments.join(" ")));
     button("Cancel", () => {});
     this.bar.hidden = false;
     this.bar.querySelector("button").focus();
@@ -236,14 +236,14 @@ class Heatmap extends HeatmapReading {
     this.showTip();
     const { frame } = this;
     const f = this.facts(cell);
-    const node = frame.marks.nodes[f.leader]?.name ?? "nobody";
-    const band = f.band ? `, between ${short(f.band[0])} and ${short(f.band[1])}` : "";
+    const node = frame.marks.nodes[f.leader]?.name ?? "no node";
+    const band = f.band ? `, 80 % interval ${this.interval(f.band)}` : "";
     this.spoken.textContent = `Segment ${f.segment}, ${this.shardName(f.shard)} on ${node}, ${span(columnStart(frame, cell.c), frame.span[cell.c])}, ${frame.kind[cell.c] ? "forecast" : "measured"} ${f.code === noData ? "no data" : this.amount(f.v)}${band}.`;
   }
 
   nextHotSpot() {
-    const { hot } = this.frame.marks;
-    if (hot.length === 0) return void (this.spoken.textContent = "No predicted hot spot.");
+    const hot = this.hotSpots();
+    if (hot.length === 0) return void (this.spoken.textContent = "No hot spots in this view.");
     this.spot = ((this.spot ?? -1) + 1) % hot.length;
     const spot = hot[this.spot];
     this.moveTo({ c: (spot.column0 + spot.column1) >> 1, r: (spot.row0 + spot.row1) >> 1 });

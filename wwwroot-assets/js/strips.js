@@ -1,9 +1,9 @@
 // Shards over time as heat: one row per shard, its name and leader at the left, its peak at the right.
-import { ticks } from "./time-axis.js";
+import { placeLabels } from "./chart-labels.js";
+import { evenTicks } from "./time-axis.js";
 import { fit, hatch, isDark, nodeColour, onTheme, ramp, sans, token } from "./tokens.js";
 
 const rowHeight = 24;
-const right = 100;
 const bottom = 26;
 
 // "now" or a time.
@@ -47,7 +47,8 @@ class Strips {
     const widest = (names) => Math.ceil(Math.max(0, ...names.map((name) => pen.measureText(name).width)));
     const nodeAt = widest(model.rows.map((row) => row.name)) + 8;
     const left = nodeAt + (phone || model.plain ? 0 : 14 + widest(model.rows.map((row) => row.node)) + 8);
-    const [x0, x1] = [left, width - (model.plain ? 0 : phone ? 52 : right)];
+    const peakEnd = width - (phone ? 0 : widest(model.rows.map((row) => row.at)) + 12);
+    const [x0, x1] = [left, model.plain ? width : peakEnd - widest(["Peak", ...model.rows.map((row) => row.peak)]) - 12];
     const n = model.times.length;
     const edges = this.edges(x0, x1, n);
     const colours = ramp("heat");
@@ -84,7 +85,7 @@ class Strips {
       pen.textAlign = "right";
       pen.font = `${row.over ? 600 : 400} 12px ${sans}`;
       pen.fillStyle = token(row.over ? "warn" : "text2");
-      pen.fillText(row.peak, phone ? width : width - 52, y + 12);
+      pen.fillText(row.peak, peakEnd, y + 12);
       if (!phone) {
         pen.fillStyle = token("text3");
         pen.font = `400 12px ${sans}`;
@@ -92,7 +93,7 @@ class Strips {
       }
     });
     const now = edges[Math.min(model.firstForecast, n)];
-    if (model.plain) return this.axis(pen, edges, Number.POSITIVE_INFINITY, height, x1);
+    if (model.plain) return this.axis(pen, height, width, []);
     pen.save();
     pen.translate(now, 0);
     pen.fillStyle = hatch(pen);
@@ -100,7 +101,11 @@ class Strips {
     pen.restore();
     pen.fillStyle = isDark() ? "#FFFFFF" : token("text");
     pen.fillRect(now - 1, 0, 2, height + 4);
-    this.axis(pen, edges, now, height, x1);
+    this.axis(pen, height, width, [
+      { text: model.nowText, x: now, share: 0.5, bold: true },
+      { text: "Peak", x: peakEnd, share: 1 },
+      ...(phone ? [] : [{ text: "Time", x: width, share: 1 }]),
+    ]);
     [...this.links.children].forEach((link, i) => { link.style.top = `${i * rowHeight}px`; });
   }
 
@@ -113,26 +118,21 @@ class Strips {
     return Array.from({ length: n + 1 }, (_, i) => Math.round(i === n ? x1 : this.toX(times[i])));
   }
 
-  axis(pen, edges, now, height, x1) {
+  // `fixed` labels win over the ticks. A label's `share` is the part of its width that lies left of its x.
+  axis(pen, height, width, fixed) {
     const { times } = this.model;
     if (times.length === 0) return;
-    pen.textAlign = "center";
-    pen.font = `400 11px ${sans}`;
-    for (const tick of ticks(times[0], times.at(-1), this.toX, 62)) {
-      if (Math.abs(tick.x - now) < 40 || tick.x > x1 - 12) continue;
-      pen.fillStyle = token("text3");
-      pen.fillText(tick.text, tick.x, height + 15);
-    }
-    if (this.model.plain) return;
-    pen.fillStyle = token("text");
-    pen.font = `600 11px ${sans}`;
-    pen.fillText(this.model.nowText, now, height + 15);
-    if (x1 < this.place.clientWidth - 60) {
-      pen.textAlign = "right";
-      pen.fillStyle = token("text3");
-      pen.font = `400 11px ${sans}`;
-      pen.fillText("peak", this.place.clientWidth - 52, height + 15);
-      pen.fillText("at", this.place.clientWidth, height + 15);
+    const font = (bold) => `${bold ? 600 : 400} 11px ${sans}`;
+    const wanted = [...fixed, ...evenTicks(times[0], times.at(-1), this.toX, 62).map((tick) => ({ ...tick, share: 0.5 }))].map((label) => {
+      pen.font = font(label.bold);
+      const w = pen.measureText(label.text).width;
+      return { ...label, w, h: 1, places: [[label.x - w * label.share, 0]] };
+    });
+    pen.textAlign = "left";
+    for (const label of placeLabels(wanted, { x: 0, y: 0, w: width, h: 1 })) {
+      pen.font = font(label.bold);
+      pen.fillStyle = token(label.bold ? "text" : "text3");
+      pen.fillText(label.text, label.x, height + 15);
     }
   }
 

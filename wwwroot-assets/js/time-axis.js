@@ -24,11 +24,6 @@ export function dayAndClock(ms) {
   return `${p.weekday} ${p.hour}:${p.minute}`;
 }
 
-export function sameDay(one, other) {
-  const [a, b] = [split(one), split(other)];
-  return a.day === b.day && a.month === b.month && a.year === b.year;
-}
-
 export function span(ms, seconds) { return `${dayAndClock(ms)}–${clock(ms + seconds * 1000)}`; }
 
 export function duration(seconds) {
@@ -39,27 +34,35 @@ export function duration(seconds) {
   return `${Math.round(minutes / 1440)} d`;
 }
 
-// Milliseconds from local midnight to ms. Offsets are whole minutes, so minutes of the day say all.
-function sinceMidnight(ms) {
-  const p = split(ms);
-  return ((+p.hour * 60 + +p.minute) * 60 + +p.second) * 1000;
+// In minutes; each step divides the one before.
+const steps = [1440, 720, 360, 180, 60, 30, 15, 5, 1];
+
+// The moments from t0 to t1 at which the local clock shows a multiple of `step` minutes, also across a daylight saving change.
+function* multiples(t0, t1, step) {
+  const start = new Date(t0);
+  for (let minutes = 0; ; minutes += step) {
+    const at = new Date(start.getFullYear(), start.getMonth(), start.getDate(), 0, minutes).getTime();
+    if (!(at <= t1)) return;
+    if (at >= t0) yield at;
+  }
 }
 
-const steps = [1440, 720, 360, 180, 60, 30, 15, 5, 1].map((minutes) => minutes * 60000);
-
 // Ticks {ms, x, text, day} between t0 and t1, coarse ones first, none nearer than `gap` pixels to another.
-export function ticks(t0, t1, toX, gap = 58) {
+export function ticks(t0, t1, toX, gap = 58, finest = 1) {
   const placed = [];
-  const first = t0 - sinceMidnight(t0);
-  for (const step of steps) {
-    if ((t1 - t0) / step > 1500) break;
-    for (let ms = first; ms <= t1; ms += step) {
-      if (ms < t0) continue;
+  for (const step of steps.filter((minutes) => minutes >= finest && (t1 - t0) / (minutes * 60000) <= 1500)) {
+    for (const ms of multiples(t0, t1, step)) {
       const x = toX(ms);
       if (placed.some((tick) => Math.abs(tick.x - x) < gap)) continue;
-      const day = sinceMidnight(ms) === 0;
-      placed.push({ ms, x, day, text: day ? (step === steps[0] && t1 - t0 > 8 * 86400000 ? `${split(ms).day} ${split(ms).month}` : weekday(ms)) : clock(ms) });
+      const day = clock(ms) === "00:00";
+      placed.push({ ms, x, day, text: !day ? clock(ms) : t1 - t0 > 8 * 86400000 ? `${split(ms).day} ${split(ms).month}` : weekday(ms) });
     }
   }
   return placed.sort((a, b) => a.x - b.x);
+}
+
+// Ticks of one step, for a linear axis.
+export function evenTicks(t0, t1, toX, gap = 52) {
+  const perMinute = ((toX(t1) - toX(t0)) / (t1 - t0)) * 60000;
+  return ticks(t0, t1, toX, gap, steps.findLast((minutes) => minutes * perMinute >= gap) ?? steps[0]);
 }
