@@ -13,6 +13,9 @@ internal readonly record struct HeatmapScale(double Top)
     /// <summary>The byte of an error of 0.</summary>
     public const byte AsForecast = 127;
 
+    /// <summary>The lowest top. Below it, the noise of an idle cluster would fill the whole colour ramp.</summary>
+    public const double MinTop = 0.1;
+
     /// <summary>k0.</summary>
     public double Knee => Top / 4096;
 
@@ -27,7 +30,7 @@ internal readonly record struct HeatmapScale(double Top)
 
         Array.Sort(sorted);
         var top = sorted[(int)(0.999 * (sorted.Length - 1))];
-        return new HeatmapScale(top > 0 ? top : 1);
+        return new HeatmapScale(top > 0 ? Math.Max(MinTop, top) : 1);
     }
 
     /// <summary>The last scale where it still fits: this one's top is at most a tenth above it, and not below two thirds of it.</summary>

@@ -2,11 +2,15 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 /// <summary>
 /// Folds segments into at most as many rows as there are pixels: again and again the neighbouring pair with the smallest
-/// peak × number of segments becomes one row. What is hot keeps a row of its own, and shards stay apart as long as the height allows it.
+/// (peak + mean peak) × number of segments becomes one row. What is hot keeps a row of its own, and shards stay apart as long as the height allows it.
+/// The mean keeps idle segments from merging at no cost, which would squeeze them into a few rows.
 /// </summary>
 internal static class RowFold
 {
     private const double HotPercentile = 0.99;
+
+    /// <summary>Its multiples modulo 1 spread evenly, so ties between equal pairs are broken all over the keyspace and not from its start.</summary>
+    private const double GoldenRatio = 0.6180339887498949;
 
     /// <summary>The rows, each the list of its segments, in the order given.</summary>
     /// <param name="order">Segments in the order of display.</param>
@@ -30,14 +34,16 @@ internal static class RowFold
             row.Alone |= row.Peak > hot;
         }
 
+        var floor = sorted.Average() is > 0 and var mean ? mean : 1;
+
         // Three passes, each with one rule less, because the height is the one limit that cannot be exceeded.
-        Pass(rows, maxRows, (a, b) => a.Shard == b.Shard && !a.Alone && !b.Alone);
-        Pass(rows, maxRows, (a, b) => !a.Alone && !b.Alone);
-        Pass(rows, maxRows, (_, _) => true);
+        Pass(rows, maxRows, floor, (a, b) => a.Shard == b.Shard && !a.Alone && !b.Alone);
+        Pass(rows, maxRows, floor, (a, b) => !a.Alone && !b.Alone);
+        Pass(rows, maxRows, floor, (_, _) => true);
         return rows.ConvertAll(r => r.Segments.ToArray());
     }
 
-    private static void Pass(List<Row> rows, int maxRows, Func<Row, Row, bool> may)
+    private static void Pass(List<Row> rows, int maxRows, double floor, Func<Row, Row, bool> may)
     {
         var left = rows.Count;
         if (left <= maxRows)
@@ -53,7 +59,7 @@ internal static class RowFold
         }
 
         // Entries are (row, its version, the next row's version); one whose version is old is passed over.
-        var queue = new PriorityQueue<(Row Row, int Version, int NextVersion), (double Cost, int Place)>();
+        var queue = new PriorityQueue<(Row Row, int Version, int NextVersion), (double Cost, double Tie)>();
         foreach (var row in rows)
         {
             Offer(row);
@@ -93,8 +99,8 @@ internal static class RowFold
         {
             if (row.Next is { } next && may(row, next))
             {
-                var cost = Math.Max(row.Peak, next.Peak) * (row.Segments.Count + next.Segments.Count);
-                queue.Enqueue((row, row.Version, next.Version), (cost, row.Place));
+                var cost = (Math.Max(row.Peak, next.Peak) + floor) * (row.Segments.Count + next.Segments.Count);
+                queue.Enqueue((row, row.Version, next.Version), (cost, row.Place * GoldenRatio % 1));
             }
         }
     }

@@ -179,6 +179,9 @@ public sealed class HeatmapFrameTests
         Assert.Equal(50, new HeatmapScale(50).OrKeep(null).Top);
     }
 
+    [Fact]
+    public void The_noise_of_an_idle_cluster_stays_at_the_cold_end() => Assert.Equal(0, HeatmapScale.For([3e-7f, 3e-7f, 0]).Code(3e-7));
+
     private static HeatmapInput Changed(HeatmapInput input, string what)
     {
         var minute = TimeSpan.FromMinutes(1);

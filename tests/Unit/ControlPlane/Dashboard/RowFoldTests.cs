@@ -27,6 +27,22 @@ public sealed class RowFoldTests
         Assert.Equal([[0, 1, 2, 3]], RowFold.Fold([0, 1, 2, 3], [1, 2, 3, 4], [1, 9, 5, 5], new HashSet<int> { 0 }, 1));
     }
 
+    [Theory]
+    [InlineData(0, 0, 0.11)]
+    [InlineData(3, 5, 0.11)]
+    [InlineData(512, 5, 0.05)]
+    public void Idle_segments_keep_their_share_of_the_height(int loaded, double load, double leastShare)
+    {
+        double[] peak = [.. Enumerable.Range(0, 1024).Select(s => s >= 1024 - loaded ? load : 0)];
+        foreach (var height in (int[])[200, 540, 768])
+        {
+            var rows = RowFold.Fold([.. Enumerable.Range(0, 1024)], [.. Enumerable.Range(0, 1024).Select(s => s / 86)], peak, None, height);
+
+            var eighths = Enumerable.Range(0, 8).Select(eighth => rows.Count(r => r[0] / 128 == eighth) / (double)height);
+            Assert.All(eighths, share => Assert.InRange(share, leastShare, 0.25 - leastShare));
+        }
+    }
+
     [Fact]
     public void Every_segment_is_in_one_row_in_its_order_and_hot_ones_are_alone()
     {
