@@ -55,9 +55,9 @@ public sealed class HeatmapPartsTests : ConsoleContext
         await page.InvokeAsync(() => page.Instance.OpenAll([427, 428, 611]));
 
         page.WaitForAssertion(() => Assert.Equal(["427", "428", "611"], page.FindAll("tbody td a").Select(a => a.TextContent).Order(StringComparer.Ordinal)));
-        Assert.Contains("Selected segments, hottest ahead first", page.Find(".map-card h2").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Selected segments", page.Find(".map-card h2").TextContent, StringComparison.Ordinal);
 
-        page.FindAll(".map-card button").Single(b => b.TextContent.StartsWith("Show the map", StringComparison.Ordinal)).Click();
+        page.FindAll(".map-card button").Single(b => b.TextContent.StartsWith("Show heatmap", StringComparison.Ordinal)).Click();
         await page.InvokeAsync(() => page.Instance.OpenAll([427]));
         Assert.EndsWith("segment=427", Address, StringComparison.Ordinal);
         Assert.Single(page.FindAll(".heatmap"));

@@ -19,14 +19,14 @@ public sealed class HeatmapRangeTests : ConsoleContext
 
         Assert.Equal("/heatmap?metric=reads&t0=1794466800000&t1=1794553200000", Address);
         Assert.Empty(page.FindAll("form.range"));
-        Assert.Equal("Custom…", page.Find(".segmented[aria-label=Past] .on").TextContent);
+        Assert.Equal("Custom…", page.Find(".segmented[aria-label='Time range'] .on").TextContent);
     }
 
     [Theory]
-    [InlineData("2026-11-13T08:00", "2026-11-12T08:00", "The end has to be later than the start.")]
-    [InlineData("2020-01-01T00:00", "2026-11-12T08:00", "That is 2 508 days; at most 731 fit one view.")]
-    [InlineData("2026-10-01T00:00", "2026-10-02T00:00", "Nothing is kept from before Thu 5 Nov 2026, 03:10.")]
-    [InlineData("2027-01-01T00:00", "2027-01-02T00:00", "Nothing is known of the time after ")]
+    [InlineData("2026-11-13T08:00", "2026-11-12T08:00", "The end must be after the start.")]
+    [InlineData("2020-01-01T00:00", "2026-11-12T08:00", "The range is 2 508 days; the maximum is 731.")]
+    [InlineData("2026-10-01T00:00", "2026-10-02T00:00", "No data before Thu 5 Nov 2026, 03:10.")]
+    [InlineData("2027-01-01T00:00", "2027-01-02T00:00", "No data after ")]
     public void A_span_that_cannot_be_shown_says_why_and_changes_nothing(string from, string to, string why)
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap");
@@ -39,7 +39,7 @@ public sealed class HeatmapRangeTests : ConsoleContext
 
     private static void Show(IRenderedComponent<HeatmapPage> page, string from, string to)
     {
-        page.FindAll(".segmented[aria-label=Past] button").Single(b => b.TextContent == "Custom…").Click();
+        page.FindAll(".segmented[aria-label='Time range'] button").Single(b => b.TextContent == "Custom…").Click();
         foreach (var (part, i) in $"{from}T{to}".Split('T').Select((part, i) => (part, i)))
         {
             page.FindAll("form.range input:not(.calendar)")[i].Input(part);

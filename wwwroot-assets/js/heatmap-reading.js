@@ -119,7 +119,7 @@ export class HeatmapReading extends HeatmapCanvas {
     if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
     else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${slotWords(frame.marks, facts.segment)}`);
     else row("Segments", `${this.listed(this.rowSegments(this.cell.r))} (maximum)`);
-    const owner = row(frame.marks.hasPrimaries ? "Shard, primary" : "Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
+    const owner = row(frame.marks.rows === "Nodes" ? "Node" : frame.marks.hasPrimaries ? "Shard, primary" : "Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
     make("i", "dot", owner).style.background = nodeColour(facts.leader);
     owner.append(node + (facts.move ? `, moved from ${facts.move.from}` : ""));
     if (facts.spot) row("Hot spot", facts.spot.brief, "warn");

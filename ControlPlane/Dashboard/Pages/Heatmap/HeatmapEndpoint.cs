@@ -31,9 +31,9 @@ internal static class HeatmapEndpoint
     /// <summary>Adds the endpoint. Callers need the policy "viewer".</summary>
     public static void Map(IEndpointRouteBuilder routes) =>
         routes.MapGet(Path, GetAsync).RequireAuthorization("viewer").WithName("GetHeatmap").WithTags("load")
-            .WithSummary("Load of all segments over time, measured and forecast.")
-            .WithDescription("Parameters are those of the console's heatmap page: range, ahead, metric, mode, lead, rows, order, node, shard, t0, t1, s0, s1, plan; height is the largest number of rows. "
-                + "after: the id (16 hexadecimal digits, bytes 52 to 59 of the header) of the binary frame that the caller holds; the answer may then hold only the columns that changed (kind 3).")
+            .WithSummary("Returns the measured and forecast load of all segments over time.")
+            .WithDescription("Takes the query parameters of the console's heatmap page: range, ahead, metric, mode, lead, rows, order, node, shard, t0, t1, s0, s1 and plan. height limits the number of rows. "
+                + "after is the id of a binary frame that the client already has (header bytes 52 to 59, as 16 hexadecimal digits); the response may then be a delta (kind 3) with only the changed columns.")
             .Produces(StatusCodes.Status200OK, contentType: "application/json", additionalContentTypes: HeatmapFrameWriter.MediaType)
             .Produces(StatusCodes.Status304NotModified).ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status503ServiceUnavailable)
             .WithMetadata(new AnswerExample("application/json", Example));
@@ -58,7 +58,7 @@ internal static class HeatmapEndpoint
         {
             if (!ulong.TryParse(held, NumberStyles.HexNumber, CultureInfo.InvariantCulture, out var id))
             {
-                return Refusals.Invalid("after", $"after={held} is no frame id; leave it out for a whole frame.");
+                return Refusals.Invalid("after", $"after={held} is not a frame id. Omit it to get a full frame.");
             }
 
             after = id;

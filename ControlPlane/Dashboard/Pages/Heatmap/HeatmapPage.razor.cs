@@ -14,10 +14,12 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <summary>Where will it be hot? The URL is the view; js/heatmap.js fetches and draws it.</summary>
 public sealed partial class HeatmapPage : IAsyncDisposable
 {
+    private const string NoneAhead = "No forecast";
+
     private static readonly string[] RangeItems = ["6h", "24h", "48h", "7d", "4w", CustomRange];
-    private static readonly string[] AheadItems = ["24 h ahead", "6 h ahead", "1 h ahead", "nothing"];
-    private static readonly string[] LeadItems = ["1 h before", "24 h before"];
-    private static readonly string[] RowItems = ["Keyspace", "By shard", "By node", "Hottest ahead", "One a shard", "One a node"];
+    private static readonly string[] AheadItems = ["24 h ahead", "6 h ahead", "1 h ahead", NoneAhead];
+    private static readonly string[] LeadItems = ["1 h lead time", "24 h lead time"];
+    private static readonly string[] RowItems = ["By slot", "By shard", "By node", "Hottest first", "One row per shard", "One row per node"];
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut, LoadMetric.FollowerCpu, LoadMetric.Keys, LoadMetric.DataBytes];
 
     private ElementReference place;
@@ -29,6 +31,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private string? planId;
     private string? comparison;
     private string? shown;
+    private ModuleLabel[] labelled = [];
     private bool brushing;
     private bool asTable;
     private bool drawing;
@@ -69,7 +72,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private bool ShowsMap => !asTable && !Gone.IsCancellationRequested && Queries.Map().SegmentCount > 0 && (View.Mode != HeatmapMode.AfterPlan || IsAfterPlan);
 
-    private string AheadText => View.AheadHours == 0 ? "nothing" : $"{View.AheadHours} h ahead";
+    private string AheadText => View.AheadHours == 0 ? NoneAhead : $"{View.AheadHours} h ahead";
 
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()
@@ -118,6 +121,13 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         var key = $"{options.Query}|{options.Brightness}|{options.Brushing}|{options.CanPlan}|{options.Pins}";
         if (map is not null)
         {
+            if (!labelled.SequenceEqual(options.HotSpots))
+            {
+                labelled = options.HotSpots;
+                await map.InvokeVoidAsync("label", (object)labelled);
+                return true;
+            }
+
             if (shown == key)
             {
                 return false;
@@ -128,7 +138,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
             return true;
         }
 
-        shown = key;
+        (shown, labelled) = (key, options.HotSpots);
         self ??= DotNetObjectReference.Create(this);
         module ??= await Js.InvokeAsync<IJSObjectReference?>("import", "./js/heatmap.js");
         var made = module is null ? null : await module.InvokeAsync<IJSObjectReference?>("create", place, self, options);
@@ -146,6 +156,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
         TakeFleet();
+        hotSpots = HotSpotText.Of(Shards, Queries.Summary().Now, Zone);
         patterns = Queries.Map().SegmentCount == 0 ? [] : await Source.PatternsAsync(View.Metric, cancellation);
         planId = (await Plans.ListAsync(cancellation)).Where(p => p.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running)
             .OrderBy(p => p.UsefulUntil ?? DateTimeOffset.MaxValue).FirstOrDefault()?.Id;
@@ -339,10 +350,11 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         var zoom = View.From is { } from && View.To is { } to
             ? new ModuleZoom(from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds(), View.FirstSegment, View.LastSegment)
             : null;
-        return new ModuleOptions((View with { Brightness = 0, Pin = null }).ToQuery(), View.Brightness, zoom, brushing, CanOperate, View.Pin);
+        ModuleLabel[] labels = [.. hotSpots.Select(hot => new ModuleLabel(hot.Shard.Id.ToString(), hot.Sentence, hot.Brief))];
+        return new ModuleOptions((View with { Brightness = 0, Pin = null }).ToQuery(), View.Brightness, zoom, brushing, CanOperate, View.Pin, labels);
     }
 
-    private static int AheadOf(string text) => text == "nothing" ? 0 : int.Parse(text.Split(' ')[0], CultureInfo.InvariantCulture);
+    private static int AheadOf(string text) => text == NoneAhead ? 0 : int.Parse(text.Split(' ')[0], CultureInfo.InvariantCulture);
 
     private LoadMetric MetricOf(string label) => Metrics.First(m => m.Label(Can) == label);
 
@@ -356,7 +368,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         var order => View with { Rows = HeatmapRows.Segments, Order = (HeatmapOrder)order },
     };
 
-    private string ModeText(string word) => word switch { "err" => "Error", "ap" => "After plan", _ => "Actual + forecast" };
+    private string ModeText(string word) => word switch { "err" => "Forecast error", "ap" => "After plan", _ => "Load" };
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -387,5 +399,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private sealed record ModuleZoom(long T0, long T1, int S0, int S1);
 
-    private sealed record ModuleOptions(string Query, int Brightness, ModuleZoom? Zoom, bool Brushing, bool CanPlan, string? Pins);
+    private sealed record ModuleLabel(string Shard, string Text, string Brief);
+
+    private sealed record ModuleOptions(string Query, int Brightness, ModuleZoom? Zoom, bool Brushing, bool CanPlan, string? Pins, ModuleLabel[] HotSpots);
 }

@@ -44,7 +44,10 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
     public string Tag(HeatmapView view, int maxRows)
     {
         var made = forecasts.Latest(view.Metric)?.MadeAt.ToUnixTimeSeconds() ?? 0;
-        return $"{SequenceOf(view, queries.Summary().Now, queries.Summary().ClockFactor)}-{queries.Map().Epoch}-{made}-{maxRows}-{StringComparer.Ordinal.GetHashCode(view.ToQuery()):x8}";
+
+        // Scores follow a new forecast a moment later, and they decide where hot spots are marked.
+        var hot = string.Join(',', queries.Shards().Where(s => s.CrossesAt is not null).Select(s => $"{s.Id}@{s.PeakAt?.UtcTicks}"));
+        return $"{SequenceOf(view, queries.Summary().Now, queries.Summary().ClockFactor)}-{queries.Map().Epoch}-{made}-{maxRows}-{StringComparer.Ordinal.GetHashCode(view.ToQuery() + hot):x8}";
     }
 
     /// <summary>Keeps a frame that is sent, so that the reader's next one can build on it.</summary>
@@ -85,17 +88,17 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
     {
         if (queries.Map().SegmentCount == 0)
         {
-            return (null, new Outcome("unavailable", "The cluster has not been founded yet: there is no shard map to draw."));
+            return (null, new Outcome("unavailable", "The cluster has no shard map yet. Retry once it has been bootstrapped."));
         }
 
         if (view.Node is not null && queries.Nodes().All(n => n.Name != view.Node))
         {
-            return (null, new Outcome("not-found", $"There is no node {view.Node}: node= takes a node's name, shard= a shard's number."));
+            return (null, new Outcome("not-found", $"Node {view.Node} was not found. Use node= for a node name and shard= for a shard number."));
         }
 
         if (view.Shard > 0 && queries.Map().Find(new ShardId((ushort)view.Shard)) is null)
         {
-            return (null, new Outcome("not-found", $"There is no shard {new ShardId((ushort)view.Shard)}."));
+            return (null, new Outcome("not-found", $"Shard {new ShardId((ushort)view.Shard)} was not found."));
         }
 
         PlanDetail? plan = null;
@@ -104,7 +107,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
             plan = view.Plan is null ? null : await plans.FindAsync(view.Plan, cancellation);
             if (plan is null)
             {
-                return (null, new Outcome("not-found", $"Plan {view.Plan ?? "(none named)"} is not known: mode=ap needs plan= with a plan's hash or its first four digits or more."));
+                return (null, new Outcome("not-found", $"{(view.Plan is null ? "" : $"Plan {view.Plan} was not found. ")}mode=ap requires plan= with a plan id, or at least its first four characters."));
             }
         }
 

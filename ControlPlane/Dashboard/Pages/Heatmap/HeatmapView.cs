@@ -146,7 +146,7 @@ internal sealed record HeatmapView(
                 return at;
             }
 
-            errors.Add((name, $"{name}={text} is not a time: Unix milliseconds or ISO 8601, as 2026-11-19T08:00Z."));
+            errors.Add((name, $"{name}={text} is not a time. Use Unix milliseconds or ISO 8601, such as 2026-11-19T08:00Z."));
             return null;
         }
 
@@ -159,11 +159,11 @@ internal sealed record HeatmapView(
             Whole("s0", 0, 0, ushort.MaxValue), Whole("s1", -1, -1, ushort.MaxValue), Whole("b", 0, -6, 6), Text(get("plan")), Text(get("pin")));
         if (view.From is null != view.To is null || view.From >= view.To)
         {
-            errors.Add(("t1", "t0 and t1 belong together, and t0 comes first."));
+            errors.Add(("t1", "t0 and t1 must both be set, with t0 before t1."));
         }
         else if (view.To - view.From is { } span && span > HeatmapTiers.Longest)
         {
-            errors.Add(("t1", $"t0 to t1 is {Math.Ceiling(span.TotalDays).ToString(CultureInfo.InvariantCulture)} days; one view holds at most {HeatmapTiers.Longest.TotalDays.ToString(CultureInfo.InvariantCulture)}."));
+            errors.Add(("t1", $"t0 to t1 is {Math.Ceiling(span.TotalDays).ToString(CultureInfo.InvariantCulture)} days; the maximum is {HeatmapTiers.Longest.TotalDays.ToString(CultureInfo.InvariantCulture)}."));
         }
 
         if (view.LastSegment >= 0 && view.LastSegment < view.FirstSegment)

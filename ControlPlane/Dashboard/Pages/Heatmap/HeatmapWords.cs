@@ -1,4 +1,4 @@
-using Microsoft.AspNetCore.Components;
+using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Text;
@@ -9,40 +9,12 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <summary>What the heatmap page says in words: answer line, chips, table.</summary>
 public sealed partial class HeatmapPage
 {
-    private RenderFragment Answer => builder =>
-    {
-        var now = Queries.Summary().Now;
-        if (IsAfterPlan && effects.Count > 0)
-        {
-            var busiest = effects.MaxBy(e => e.After)!;
-            builder.AddContent(0, "After plan ");
-            builder.AddContent(1, PlanLink(View.Plan!));
-            builder.AddContent(5, " the busiest node is ");
-            builder.AddContent(6, Strong($"{busiest.Name} with {Show.Percent(busiest.After)}"));
-            builder.AddContent(9, $"{InsteadOf(busiest)}. Its segments are outlined where they go.");
-            return;
-        }
+    private IReadOnlyList<HotSpotText> hotSpots = [];
 
-        if (Shards.Where(s => s.CrossesAt is not null).OrderByDescending(s => s.Peak / s.Threshold).FirstOrDefault() is { } hot)
-        {
-            builder.AddContent(20, "Hottest ahead: ");
-            builder.AddContent(21, Strong($"{hot.Id} on {NameOf(hot.Leader)} {Zone.AtAhead(hot.PeakAt, now)}"));
-            builder.AddContent(24, $", {Show.Percent(hot.Peak / hot.Threshold)} of its threshold{(hot.Now > 0 && hot.PeakAt > now ? $", {Show.Number(hot.Peak / hot.Now)} times the load of now" : "")}. ");
-            if (planId is not null)
-            {
-                builder.AddContent(25, "Plan ");
-                builder.AddContent(26, PlanLink(planId));
-                builder.AddContent(30, ThresholdWords.OutlastsPlan(hot) ? " waits, but does not end that: its page says why." : " waits.");
-            }
+    private ShardRow? Busiest => Shards.Where(s => double.IsFinite(s.Peak)).MaxBy(s => s.Peak / s.Threshold);
 
-            return;
-        }
-
-        var top = Shards.Where(s => double.IsFinite(s.Peak)).MaxBy(s => s.Peak / s.Threshold);
-        builder.AddContent(40, top is null
-            ? NoForecast
-            : $"No hot spot ahead. The highest is {top.Id} on {NameOf(top.Leader)} with {Show.Percent(top.Peak / top.Threshold)} of its threshold {Zone.AtAhead(top.PeakAt, now)}.");
-    };
+    private static string Growth(HotSpotText hot) => !hot.IsCurrent && hot.Shard.Peak / hot.Shard.Now is >= 1.1 and < 1000 and var times
+        ? string.Create(CultureInfo.InvariantCulture, $" ({times:0.#}x current load)") : "";
 
     private IEnumerable<(string Title, string Text, string Tone, string Link)> Chips
     {
@@ -52,19 +24,19 @@ public sealed partial class HeatmapPage
             if (any)
             {
                 var highest = effects.Where(e => double.IsFinite(e.After)).MaxBy(e => e.After);
-                yield return highest is null ? ("After the plan", "its segments are outlined where they go", "after", Urls.Plans)
+                yield return highest is null ? ("Moved segments", "are outlined in their target shards", "after", Urls.Plans)
                     : ("Busiest node", $"{highest.Name}, {Show.Percent(highest.After)}{InsteadOf(highest)}", "after", Urls.Plan(Labels.ShortId(View.Plan ?? planId ?? "")));
             }
 
-            foreach (var shard in any ? [] : ThresholdWords.Crossing(Shards).Take(3))
+            foreach (var hot in any ? [] : hotSpots.Take(3))
             {
                 any = true;
-                yield return ("Predicted hot spot", $"{shard.Id}, {Zone.Ahead(shard.PeakAt, Queries.Summary().Now)}, {Show.Percent(shard.Peak / shard.Threshold)}", "warn", Urls.HeatmapOf(shard.Id));
+                yield return ("Hot spot", hot.Brief, hot.IsCurrent ? "err" : "warn", Urls.HeatmapOf(hot.Shard.Id));
             }
 
             if (!any && Shards.Any(s => double.IsFinite(s.Peak)))
             {
-                yield return ("No hot spot", "every shard stays under its threshold", "ok", Urls.Fleet);
+                yield return ("No hot spots", "all shards stay below the threshold", "ok", Urls.Fleet);
             }
 
             foreach (var chip in patterns.Select(PatternChip))
@@ -74,21 +46,21 @@ public sealed partial class HeatmapPage
 
             if (View.Shard > 0)
             {
-                yield return ("Only shard", new ShardId((ushort)View.Shard).ToString(), "accent", Urls.Heatmap + ResetView().ToQuery());
+                yield return ("Filter", new ShardId((ushort)View.Shard).ToString(), "accent", Urls.Heatmap + ResetView().ToQuery());
             }
         }
     }
 
     private (string Title, string Text, string Tone, string Link) PatternChip(HeatmapPattern p)
     {
-        var share = $"{Show.Percent(p.Share)} of the load";
+        var share = $"{Show.Percent(p.Share)} of load";
         var part = View with { From = p.From, To = p.To, FirstSegment = p.FirstSegment, LastSegment = p.LastSegment };
         return p.Kind switch
         {
-            HeatmapPatternKind.HotLine => ("Hot line", $"segment {p.FirstSegment}, {share}", "accent", SegmentUrl(p.FirstSegment)),
-            HeatmapPatternKind.Sequential => ("Sequential", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", Urls.Heatmap + part.ToQuery()),
-            HeatmapPatternKind.Periodic => ("Periodic, daily", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
-            _ => ("Even", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
+            HeatmapPatternKind.HotLine => ("Always hot", $"segment {p.FirstSegment}, {share}", "accent", SegmentUrl(p.FirstSegment)),
+            HeatmapPatternKind.Sequential => ("Sequential scan", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", Urls.Heatmap + part.ToQuery()),
+            HeatmapPatternKind.Periodic => ("Daily cycle", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
+            _ => ("Steady", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
         };
     }
 
@@ -134,22 +106,7 @@ public sealed partial class HeatmapPage
 
     // A plan for a shard may leave the busiest node as it is.
     private string InsteadOf(NodeEffect busiest) =>
-        Show.Percent(effects.Max(e => e.Before)) is var before && before == Show.Percent(busiest.After) ? ", as without it" : $" instead of {before}";
-
-    private static RenderFragment Strong(string text) => builder =>
-    {
-        builder.OpenElement(0, "b");
-        builder.AddContent(1, text);
-        builder.CloseElement();
-    };
-
-    private static RenderFragment PlanLink(string id) => builder =>
-    {
-        builder.OpenElement(0, "a");
-        builder.AddAttribute(1, "href", Urls.Plan(Labels.ShortId(id)));
-        builder.AddContent(2, Labels.ShortId(id));
-        builder.CloseElement();
-    };
+        Show.Percent(effects.Max(e => e.Before)) is var before && before == Show.Percent(busiest.After) ? " (unchanged)" : $" ({before} without the plan)";
 
     private sealed record HotRow(int Segment, string Shard, string Leader, double Soon, double InOneHour, double InSixHours, double Peak, DateTimeOffset At);
 }

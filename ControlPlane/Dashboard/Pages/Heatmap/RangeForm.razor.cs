@@ -44,15 +44,15 @@ public sealed partial class RangeForm
     {
         if (DayTimeField.Read(from) is not { } first || DayTimeField.Read(to) is not { } last)
         {
-            problem = "It needs a day and a time at both ends.";
+            problem = "Enter a date and a time in both fields.";
             return;
         }
 
         var (start, end) = (Zone.OfWallClock(first), Zone.OfWallClock(last));
-        problem = start >= end ? "The end has to be later than the start."
-            : end - start > HeatmapTiers.Longest ? $"That is {Show.Count((int)Math.Ceiling((end - start).TotalDays))} days; at most {Show.Count((int)HeatmapTiers.Longest.TotalDays)} fit one view."
-            : Oldest is { } oldest && end <= oldest ? $"Nothing is kept from before {Zone.Full(oldest)}."
-            : start >= Latest ? $"Nothing is known of the time after {Zone.Full(Latest)}."
+        problem = start >= end ? "The end must be after the start."
+            : end - start > HeatmapTiers.Longest ? $"The range is {Show.Count((int)Math.Ceiling((end - start).TotalDays))} days; the maximum is {Show.Count((int)HeatmapTiers.Longest.TotalDays)}."
+            : Oldest is { } oldest && end <= oldest ? $"No data before {Zone.Full(oldest)}."
+            : start >= Latest ? $"No data after {Zone.Full(Latest)}."
             : null;
         if (problem is null)
         {

@@ -30,13 +30,14 @@ public sealed class HeatmapEndpointTests : IDisposable
     }
 
     [Theory]
-    [InlineData("node=s-03", "There is no node s-03: node= takes a node's name, shard= a shard's number.")]
-    [InlineData("shard=99", "There is no shard s-99.")]
+    [InlineData("node=s-03", "s-03")]
+    [InlineData("shard=99", "s-99")]
     public async Task A_part_that_the_cluster_does_not_have_is_no_empty_map(string query, string expected)
     {
         var (status, problem) = await AskAsync(query);
 
-        Assert.Equal((404, expected), (status, problem.GetProperty("detail").GetString()));
+        Assert.Equal((404, "not-found"), (status, problem.GetProperty("code").GetString()));
+        Assert.Contains(expected, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     private async Task<(int Status, JsonElement Problem)> AskAsync(string query)

@@ -21,10 +21,10 @@ public sealed class HeatmapViewTests
 
     [Theory]
     [InlineData("?metric=heat", "metric", "metric=heat is not one of cpu, reads")]
-    [InlineData("?t0=5", "t1", "t0 and t1 belong together")]
-    [InlineData("?t0=9&t1=5", "t1", "t0 and t1 belong together")]
+    [InlineData("?t0=5", "t1", "t0 and t1 must both be set")]
+    [InlineData("?t0=9&t1=5", "t1", "t0 and t1 must both be set")]
     [InlineData("?t0=yesterday&t1=5", "t0", "t0=yesterday is not a time")]
-    [InlineData("?t0=0&t1=1790000000000", "t1", "t0 to t1 is 20718 days; one view holds at most 731.")]
+    [InlineData("?t0=0&t1=1790000000000", "t1", "t0 to t1 is 20718 days; the maximum is 731.")]
     [InlineData("?s0=9&s1=5", "s1", "s1=5 is before s0=9")]
     [InlineData("?b=7", "b", "b=7 is not a whole number from -6 to 6")]
     public void A_wrong_word_is_named(string query, string parameter, string text)

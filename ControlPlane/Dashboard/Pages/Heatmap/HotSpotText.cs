@@ -1,0 +1,54 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Text;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
+
+/// <summary>
+/// Describes a shard that exceeds its sharding threshold, or is predicted to. The headline, the chips and the labels on the map all use
+/// one instance, so they cannot show different figures.
+/// </summary>
+/// <param name="Before">The words between the shard's name and "threshold".</param>
+/// <param name="After">The words after "threshold".</param>
+/// <param name="Figure">The one figure to show where there is little room.</param>
+internal sealed record HotSpotText(ShardRow Shard, string Before, string After, string Figure)
+{
+    /// <summary>Whether the measured load exceeds the threshold.</summary>
+    public bool IsCurrent => Shard.Now > Shard.Threshold;
+
+    /// <summary>"s-07 exceeds its threshold: 133 % now".</summary>
+    public string Sentence => $"{Shard.Id} {Before} threshold{After}";
+
+    /// <summary>"s-07: 133 % now".</summary>
+    public string Brief => $"{Shard.Id}: {Figure}";
+
+    /// <summary>The hot spots among the shards: current ones first, then by their highest load.</summary>
+    public static IReadOnlyList<HotSpotText> Of(IEnumerable<ShardRow> shards, DateTimeOffset now, DisplayZone zone) =>
+    [
+        .. shards.Where(s => s.Threshold > 0 && (s.CrossesAt is not null || s.Now > s.Threshold)).Select(s => Of(s, now, zone))
+            .OrderByDescending(t => t.IsCurrent).ThenByDescending(t => double.MaxNumber(t.Shard.Now, t.Shard.Peak) / t.Shard.Threshold),
+    ];
+
+    private static HotSpotText Of(ShardRow shard, DateTimeOffset now, DisplayZone zone)
+    {
+        var (measured, peak) = (Show.Percent(shard.Now / shard.Threshold), Show.Percent(shard.Peak / shard.Threshold));
+
+        // A peak in the forecast step that has begun has no time of its own: "now" would read as measured.
+        var at = shard.PeakAt > now ? $" at {zone.When(shard.PeakAt, now)}" : "";
+        if (shard.Now > shard.Threshold)
+        {
+            var rising = shard.Peak > shard.Now && peak != measured ? $", predicted peak {peak}{at}" : "";
+            return new HotSpotText(shard, "exceeds its", $": {measured} now{rising}", $"{measured} now");
+        }
+
+        var figure = $"peak {peak}{at}";
+        if (shard.CrossesAt > now)
+        {
+            var when = $" at {zone.When(shard.CrossesAt, now)}";
+            return new HotSpotText(shard, "is predicted to exceed its", $"{when}, peak {peak}{(at == when ? "" : at)}", figure);
+        }
+
+        return double.IsFinite(shard.Now)
+            ? new HotSpotText(shard, $"is at {measured} of its", $" now, predicted peak {peak}{at}", figure)
+            : new HotSpotText(shard, $"is predicted to reach {peak} of its", at, figure);
+    }
+}
