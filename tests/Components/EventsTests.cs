@@ -17,8 +17,8 @@ public sealed class EventsTests : ConsoleContext
     {
         var page = RenderAs<EventsPage>("viewer");
 
-        Assert.Contains("Nothing is announced", TextOf(page), StringComparison.Ordinal);
-        Assert.DoesNotContain(page.FindAll("button"), b => b.TextContent.Contains("Announce", StringComparison.Ordinal));
+        Assert.Contains("No upcoming events", TextOf(page), StringComparison.Ordinal);
+        Assert.DoesNotContain(page.FindAll("button"), b => b.TextContent.Contains("Add event", StringComparison.Ordinal));
         Assert.Equal(42, page.FindAll(".cal-day").Count);
     }
 
@@ -30,7 +30,7 @@ public sealed class EventsTests : ConsoleContext
         var page = RenderAs<EventsPage>("operator");
 
         var text = System.Text.RegularExpressions.Regex.Replace(TextOf(page), "\\s+", " ");
-        Assert.Contains("Next: Flash sale, 09:10, announced × 2.4 on 4 segments. One learned event waits for your yes or no.", text, StringComparison.Ordinal);
+        Assert.Contains("Next: Flash sale, 09:10, load × 2.4 on 4 segments. 1 detected event needs review.", text, StringComparison.Ordinal);
         Assert.Equal(6, page.FindAll("button.cal-mark.recurring").Count);
         Assert.All(page.FindAll("button.cal-mark.recurring"), m => Assert.Equal("Flash sale × 2.4", m.TextContent));
         Assert.Equal(42, page.FindAll(".cal-mark.learned").Count);
@@ -42,13 +42,13 @@ public sealed class EventsTests : ConsoleContext
     public void What_no_forecast_knows_yet_has_no_effect_to_show()
     {
         Events.Events.Add(Sale with { IsNew = true });
-        Assert.Contains("The next forecast knows it.", TextOf(RenderAs<EventsPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("The next forecast will include", TextOf(RenderAs<EventsPage>("viewer")), StringComparison.Ordinal);
 
         // The newest forecast is two minutes old.
         Events.Events[0] = Sale with { ChangedAt = TimeProvider.System.GetUtcNow().AddMinutes(-1) };
-        Assert.Contains("The next forecast knows it.", TextOf(RenderAs<EventsPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("The next forecast will include", TextOf(RenderAs<EventsPage>("viewer")), StringComparison.Ordinal);
         Events.Events[0] = Sale with { ChangedAt = TimeProvider.System.GetUtcNow().AddMinutes(-3) };
-        Assert.Contains("with it, and without", TextOf(RenderAs<EventsPage>("viewer")), StringComparison.Ordinal);
+        Assert.Single(RenderAs<EventsPage>("viewer").FindAll(".chart"));
     }
 
     [Fact]
@@ -57,8 +57,8 @@ public sealed class EventsTests : ConsoleContext
         Events.Proposals.Add(new EventProposalView(3, "daily 00:20", 140, "all", 1.5, 6, 7, "open", Cluster.Now));
         var page = RenderAs<EventsPage>("operator");
 
-        await page.FindAll(".learned button").Single(b => b.TextContent == "No").ClickAsync(new());
-        await page.FindAll(".learned button").Single(b => b.TextContent == "Yes, expect it").ClickAsync(new());
+        await page.FindAll(".learned button").Single(b => b.TextContent == "Dismiss").ClickAsync(new());
+        await page.FindAll(".learned button").Single(b => b.TextContent == "Add to calendar").ClickAsync(new());
 
         Assert.Equal(["dismiss 3 by ops-1", "accept 3 by ops-1"], Events.Asked);
     }
@@ -68,7 +68,7 @@ public sealed class EventsTests : ConsoleContext
     {
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<EventsPage>("operator");
-        var opening = page.FindAll("button").Single(b => b.TextContent == "Announce event").ClickAsync(new());
+        var opening = page.FindAll("button").Single(b => b.TextContent == "Add event").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
         dialogs.Find(".field input").Input("Mailing");
         dialogs.FindAll("input[type=radio]")[2].Change(true);

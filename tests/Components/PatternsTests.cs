@@ -13,14 +13,23 @@ public sealed class PatternsTests : ConsoleContext
     {
         var page = RenderAs<PatternsPage>("viewer");
         var text = TextOf(page);
-        Assert.Contains("of what is used together stays in one shard", text, StringComparison.Ordinal);
+        Assert.Contains("of co-accesses stay within one shard", text, StringComparison.Ordinal);
         Assert.Contains("cart:{eu-1}", text, StringComparison.Ordinal);
-        Assert.Contains("moving it does not help", text, StringComparison.Ordinal);
-        Assert.Contains("A strong daily season", text, StringComparison.Ordinal);
+        Assert.Contains("dominates its segment", text, StringComparison.Ordinal);
+        Assert.Contains("Strong daily cycle", text, StringComparison.Ordinal);
         Assert.Equal((7, 168), (page.FindAll(".season tbody tr").Count, page.FindAll(".season tbody td").Count));
         Assert.Equal((3, 5), (page.FindAll(".pg-edge").Count, page.FindAll(".pg-dot").Count));
         Assert.Contains("patterns?segment=611", page.FindAll("table.grid a").Select(a => a.GetAttribute("href")));
         Assert.Contains("links", page.Find("svg.pattern-graph").GetAttribute("aria-label"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Hot_keys_are_the_first_section_and_name_their_shard()
+    {
+        var first = RenderAs<PatternsPage>("viewer").Find("section");
+
+        Assert.Equal("hot-keys", first.Id);
+        Assert.Equal(["611", Cluster.CurrentMap.Owners[611].ToString()], first.QuerySelectorAll("tbody td").Skip(1).Take(2).Select(c => c.TextContent));
     }
 
     [Fact]
@@ -38,7 +47,7 @@ public sealed class PatternsTests : ConsoleContext
             return page.FindAll("td.acts button")[whole].TextContent;
         }
 
-        Assert.Equal("Release", Press());
+        Assert.Equal("Remove constraint", Press());
         var rule = Assert.Single(Settings.Values.Constraints);
         Assert.Equal((ConstraintKind.Together, true), (rule.Kind, rule.Enabled));
         Assert.Equal(Patterns.ClumpViews()[whole].Segments.Select(s => (int)s.Value), rule.Segments);
@@ -51,7 +60,7 @@ public sealed class PatternsTests : ConsoleContext
     {
         var page = RenderAs<PatternsPage>("operator");
         var cut = Patterns.ClumpViews().First(c => c.Segments.Select(s => Cluster.CurrentMap.Owners[s.Value]).Distinct().Count() > 1);
-        page.FindAll("td.acts button").First(b => b.TextContent == "Bring together").Click();
+        page.FindAll("td.acts button").First(b => b.TextContent == "Co-locate").Click();
         Assert.Equal([$"gather by ops-1 {string.Join(' ', cut.Segments)}"], Desks.Asked);
     }
 
@@ -60,7 +69,7 @@ public sealed class PatternsTests : ConsoleContext
     {
         Patterns.Empty = true;
         var viewer = RenderAs<PatternsPage>("viewer");
-        Assert.Contains("No access was sampled yet", TextOf(viewer), StringComparison.Ordinal);
+        Assert.Contains("No requests sampled yet", TextOf(viewer), StringComparison.Ordinal);
         Assert.Empty(viewer.FindAll(".face-empty .btn"));
         Assert.Equal(Urls.Import, RenderAs<PatternsPage>("operator").Find(".face-empty .btn").GetAttribute("href"));
     }

@@ -15,11 +15,11 @@ internal static class ChartModels
         return new ChartModel(key, words, unit)
         {
             Now = now.ToUnixTimeMilliseconds(),
-            Bands = ahead.Count == 0 ? [] : series.Q05.Count == 0 ? [new ChartBand("80 % band", "forecast", ahead, Scaled(series.Q10), Scaled(series.Q90))] :
+            Bands = ahead.Count == 0 ? [] : series.Q05.Count == 0 ? [new ChartBand("80 % interval", "forecast", ahead, Scaled(series.Q10), Scaled(series.Q90))] :
             [
-                new ChartBand("90 % band", "forecast", ahead, Scaled(series.Q05), Scaled(series.Q95), 0.14),
-                new ChartBand("80 % band", "forecast", ahead, Scaled(series.Q10), Scaled(series.Q90), 0.12),
-                new ChartBand("50 % band", "forecast", ahead, Scaled(series.Q25), Scaled(series.Q75), 0.22),
+                new ChartBand("90 % interval", "forecast", ahead, Scaled(series.Q05), Scaled(series.Q95), 0.14),
+                new ChartBand("80 % interval", "forecast", ahead, Scaled(series.Q10), Scaled(series.Q90), 0.12),
+                new ChartBand("50 % interval", "forecast", ahead, Scaled(series.Q25), Scaled(series.Q75), 0.22),
             ],
             Series =
             [

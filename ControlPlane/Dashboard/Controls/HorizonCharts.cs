@@ -7,6 +7,12 @@ namespace ShardConsole.ControlPlane.Dashboard.Controls;
 /// <summary>Charts over the horizon: skill, coverage and weights. Pure.</summary>
 internal static class HorizonCharts
 {
+    /// <summary>The tooltip of a skill column.</summary>
+    public const string SkillHint = "How far the forecast error is below that of the baseline, which repeats the previous day";
+
+    /// <summary>The tooltip of a coverage column.</summary>
+    public const string CoverageHint = "Share of actual values inside the 80 % prediction interval";
+
     /// <summary>Models shown by name; the rest is "others".</summary>
     private const int Named = 5;
 
@@ -15,6 +21,9 @@ internal static class HorizonCharts
 
     /// <summary>"5 min", "4 h", "22.5 h".</summary>
     public static string Ahead(int minutes) => minutes < 60 ? $"{minutes} min" : FormattableString.Invariant($"{minutes / 60.0:0.#} h");
+
+    /// <summary>A skill as the error's distance from the baseline: "24 % below", "6 % above".</summary>
+    public static string AgainstBaseline(double skill) => $"{Show.Percent(Math.Abs(skill))} {(skill >= 0 ? "below" : "above")}";
 
     /// <summary>Skill of the combination and of the models that weigh most, against repeating yesterday.</summary>
     public static ChartModel Skill(HorizonReport report, string key)
@@ -28,7 +37,7 @@ internal static class HorizonCharts
             Series =
             [
                 .. Leading(judged).Select((name, i) => Line(ModelWords.Of(name), Colour(i), "line", judged, h => h.ExpertSkills.TryGetValue(name, out var s) ? Math.Max(Floor, s) : double.NaN, 1.2)),
-                Line("all combined", "forecast", "line", judged, h => Math.Max(Floor, h.Skill), 2.5),
+                Line("Ensemble", "forecast", "line", judged, h => Math.Max(Floor, h.Skill), 2.5),
             ],
         };
     }
@@ -37,12 +46,12 @@ internal static class HorizonCharts
     public static ChartModel Coverage(HorizonReport report, string key)
     {
         var judged = Judged(report);
-        return Over(judged, $"coverage|{key}", "Share caught by the 90 % band: " + Words(judged, h => h.Coverage[^1])) with
+        return Over(judged, $"coverage|{key}", "Observed coverage of the 90 % interval: " + Words(judged, h => h.Coverage[^1])) with
         {
             Min = 0.3,
             Max = 1,
             Limits = [.. BandCoverage.Promised.Select(p => new ChartLimit(p, Show.Percent(p), "text2"))],
-            Series = [.. BandCoverage.Promised.Select((p, b) => Line($"{Show.Percent(p)} band", "forecast", "dots", judged, h => h.Coverage[b]))],
+            Series = [.. BandCoverage.Promised.Select((p, b) => Line($"{Show.Percent(p)} interval", "forecast", "dots", judged, h => h.Coverage[b]))],
         };
     }
 
@@ -51,8 +60,8 @@ internal static class HorizonCharts
     {
         var judged = Judged(report);
         var names = Leading(judged);
-        var others = Line("others", "text3", "stack", judged, h => Math.Max(0, 1 - names.Sum(n => h.Weights.GetValueOrDefault(n))));
-        return Over(judged, $"weights|{key}", "Weights by horizon: " + string.Join(", ", names.Select(ModelWords.Of))) with
+        var others = Line("Other models", "text3", "stack", judged, h => Math.Max(0, 1 - names.Sum(n => h.Weights.GetValueOrDefault(n))));
+        return Over(judged, $"weights|{key}", "Ensemble weights by horizon: " + string.Join(", ", names.Select(ModelWords.Of))) with
         {
             Max = 1,
             Series = [.. names.Select((name, i) => Line(ModelWords.Of(name), Colour(i), "stack", judged, h => h.Weights.GetValueOrDefault(name))), others],

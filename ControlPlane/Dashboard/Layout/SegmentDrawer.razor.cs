@@ -95,7 +95,7 @@ public sealed partial class SegmentDrawer
         var unit = metric == LoadMetric.Cpu ? series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(
             series, now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of segment {d.Id}: load score now {Show.Score(d.ScoreNow)}, predicted peak {Show.Score(d.ScorePeak)}.", unit, 1);
-        var before = new ChartSeries("forecast a day before", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment]))], 1.2, true);
+        var before = new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment]))], 1.2, true);
         return model with { Series = [.. model.Series, before] };
     }
 
@@ -111,8 +111,8 @@ public sealed partial class SegmentDrawer
         var (name, view) = (PinName(detail!.Id), Settings.Current());
         var others = view.Values.Constraints.Where(c => c.Name != name);
         ConstraintRule[] own = pin ? [new ConstraintRule(name, ConstraintKind.Pin, true, [detail.Id.Value], [])] : [];
-        var outcome = await Settings.SaveAsync(view.Values with { Constraints = [.. others, .. own] }, view.Etag, UserName, pin ? "pinned in the segment's drawer" : "unpinned in the segment's drawer", Gone);
-        Snackbar.Add(outcome.Done ? pin ? $"Pinned {name}: no plan moves it" : $"Unpinned {name}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
+        var outcome = await Settings.SaveAsync(view.Values with { Constraints = [.. others, .. own] }, view.Etag, UserName, pin ? "segment pinned" : "segment unpinned", Gone);
+        Snackbar.Add(outcome.Done ? pin ? $"Pinned {name}: plans will not move it" : $"Unpinned {name}" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         StateHasChanged();
     }
 
@@ -121,12 +121,12 @@ public sealed partial class SegmentDrawer
         var (id, pin) = (detail!.Id, Uri.EscapeDataString(PinName(detail.Id)));
         return ShowCallDialog.OpenAsync(Dialogs, new ApiCall("GET", $"/api/v1/segments/{id}"),
         [
-            new NamedCall("Score", new ApiCall("GET", $"/api/v1/segments/{id}/score")),
-            new NamedCall("Forecast by horizon", new ApiCall("GET", $"/api/v1/forecasts/horizons?scope={id}")),
-            new NamedCall("Asked together with", new ApiCall("GET", $"/api/v1/patterns/links?segment={id}")),
+            new NamedCall("Load score", new ApiCall("GET", $"/api/v1/segments/{id}/score")),
+            new NamedCall("Forecast accuracy", new ApiCall("GET", $"/api/v1/forecasts/horizons?scope={id}")),
+            new NamedCall("Co-accessed segments", new ApiCall("GET", $"/api/v1/patterns/links?segment={id}")),
             .. CanOperate ?
             [
-                new NamedCall("Plan for this segment", new ApiCall("POST", "/api/v1/plans", $$"""{"segments":[{{id}}]}""")),
+                new NamedCall("Create plan", new ApiCall("POST", "/api/v1/plans", $$"""{"segments":[{{id}}]}""")),
                 new NamedCall("Pin", new ApiCall("PUT", $"/api/v1/constraints/{pin}", $$"""{"kind":"pin","segments":[{{id}}]}""")),
                 new NamedCall("Unpin", new ApiCall("DELETE", $"/api/v1/constraints/{pin}")),
             ] : (NamedCall[])[],

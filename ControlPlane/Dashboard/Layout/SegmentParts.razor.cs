@@ -30,6 +30,11 @@ public sealed partial class SegmentParts
     [EditorRequired]
     public int Segment { get; set; }
 
+    /// <summary>The load score that the drawer shows above. The breakdown is read later, and has to add up to the same figure.</summary>
+    [Parameter]
+    [EditorRequired]
+    public double ScoreNow { get; set; }
+
     private ScoreBreakdown? Score => Scores.Breakdown(new SegmentId((ushort)Segment));
 
     private List<MigrationRow> Moves => [.. Queries.Migrations().Where(m => m.Status.Segment.Value == Segment).OrderByDescending(m => m.Status.Id).Take(Neighbours)];

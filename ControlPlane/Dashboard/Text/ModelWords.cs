@@ -1,24 +1,24 @@
+using ShardConsole.ControlPlane.Contracts;
+
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 
-/// <summary>What the forecast's models do, for people who do not know them by name.</summary>
+/// <summary>The standard names of the forecasting models.</summary>
 internal static class ModelWords
 {
+    private const string Smoothing = "smoothing ";
+
     private static readonly Dictionary<string, string> Words = new(StringComparer.Ordinal)
     {
-        ["seasonal naive (day)"] = "same time yesterday",
-        ["seasonal naive (week)"] = "same time last week",
-        ["profile regression"] = "usual day, shifted",
-        ["profile regression (log)"] = "usual day, scaled",
-        ["profile with level"] = "usual day at today's level",
-        ["damped Holt-Winters"] = "level, trend and day",
-        ["Theta"] = "usual day with a trend",
-        ["harmonic regression"] = "waves of day and week",
-        ["harmonic regression (log)"] = "waves of day and week, scaled",
-        ["ARIMA"] = "latest changes go on",
-        ["ARIMA (log)"] = "latest changes go on, scaled",
-        ["piecewise trend and seasons (Prophet)"] = "trend with bends, and seasons",
+        ["zero"] = "None (no load)",
+        ["last value"] = "Naive (last value)",
+        ["profile regression"] = "Seasonal profile regression",
+        ["profile regression (log)"] = "Seasonal profile regression (log)",
+        ["profile with level"] = "Seasonal profile with level",
+        ["piecewise trend and seasons (Prophet)"] = "Piecewise trend (Prophet-style)",
     };
 
-    /// <summary>What a model of this name does; the name itself where that says it.</summary>
-    public static string Of(string name) => Words.TryGetValue(name, out var words) ? words : name.Replace("smoothing ", "mean of late, weight ", StringComparison.Ordinal);
+    /// <summary>The display name of a model. One that is not listed keeps its own name, capitalised.</summary>
+    public static string Of(string name) => name.StartsWith(Smoothing, StringComparison.Ordinal)
+        ? $"Exponential smoothing (α = {name[Smoothing.Length..]})"
+        : Words.GetValueOrDefault(name) ?? Show.Sentence(name);
 }

@@ -98,7 +98,7 @@ public sealed partial class EventDialog
 
     private async Task DoAsync()
     {
-        var done = await deed.DoAsync(async () => factor.Trim().Length > 0 && Wanted.Factor is null ? $"factor: “{factor}” is no number. Leave it empty to learn it."
+        var done = await deed.DoAsync(async () => factor.Trim().Length > 0 && Wanted.Factor is null ? $"Load multiplier “{factor}” is not a number. Enter one such as 1.5, or leave it empty to learn it from history."
             : Do is null ? null : await Do(Wanted));
         if (done)
         {

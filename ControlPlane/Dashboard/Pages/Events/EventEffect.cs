@@ -28,9 +28,9 @@ internal static class EventEffect
         var without = expected.Select((load, k) => (double?)(load / known.FactorOf(forecast.Starts[k], forecast.Spans[k]))).ToArray();
         var times = ChartModels.Millis(forecast.Starts);
         var peak = Array.IndexOf(expected, expected.Max());
-        return new ChartModel($"effect|{view.Id}|{factor}|{forecast.MadeAt.ToUnixTimeSeconds()}", $"Forecast with {view.Name}, up to {Show.Number(expected[peak])} cores, and without it, {Show.Number(without[peak]!.Value)} then.", "cores")
+        return new ChartModel($"effect|{view.Id}|{factor}|{forecast.MadeAt.ToUnixTimeSeconds()}", $"Forecast peak: {Show.Number(expected[peak])} cores with {view.Name}, {Show.Number(without[peak]!.Value)} without.", "cores")
         {
-            Series = [new ChartSeries("without it", "text3", "line", times, without, 1.3, true), new ChartSeries("with it", "forecast", "line", times, [.. expected.Select(v => (double?)v)], 2)],
+            Series = [new ChartSeries("without the event", "text3", "line", times, without, 1.3, true), new ChartSeries("with the event", "forecast", "line", times, [.. expected.Select(v => (double?)v)], 2)],
             Spans = [new ChartSpan(from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds(), EventMonth.Times(factor), "accent")],
         };
     }

@@ -55,13 +55,13 @@ internal static class EventMonth
 
     private static IEnumerable<EventMark> Marks(EventProposalView view, DateTimeOffset from, DateTimeOffset to) =>
         EventRule.TryParse(view.Rule, out var rule) && TimeZones.TryFind(view.Zone, out var zone)
-            ? rule.Beginnings(from, to, zone).Select(at => new EventMark("learned", $"Learned {Times(view.Factor)}", at, Proposal: view.Id)) : [];
+            ? rule.Beginnings(from, to, zone).Select(at => new EventMark("learned", $"Detected {Times(view.Factor)}", at, Proposal: view.Id)) : [];
 
     private static EventMark Mark(WindowSpan span, TimeZoneInfo zone)
     {
         var allDay = span.End - span.Start >= TimeSpan.FromHours(24);
         var clock = allDay ? "all day" : TimeZoneInfo.ConvertTime(span.Start, zone).ToString("HH:mm", CultureInfo.InvariantCulture);
-        return span.Rule.Kind == WindowKind.Freeze ? new EventMark("freeze", $"Frozen {clock}", span.Start) : new EventMark("window", $"Window {clock}", span.Start);
+        return span.Rule.Kind == WindowKind.Freeze ? new EventMark("freeze", $"Freeze {clock}", span.Start) : new EventMark("window", $"Window {clock}", span.Start);
     }
 
     private static DateTimeOffset Start(DateOnly day, TimeZoneInfo zone)

@@ -103,7 +103,7 @@ public sealed partial class EventsPage
         }
     }
 
-    private static string Expected(EventView view) => view.Factor is { } announced ? $"announced × {announced.ToString("0.##", CultureInfo.InvariantCulture)}" : view.FactorInForce is { } learned ? $"learned × {learned.ToString("0.##", CultureInfo.InvariantCulture)}" : "its load not known yet";
+    private static string Expected(EventView view) => (view.Factor ?? view.FactorInForce) is { } factor ? $"load {EventMonth.Times(factor)}" : "unknown load";
 
     private static string Concerned(EventView view) => view.Segments is { } count ? Show.Of(count, "segment") : "all segments";
 
@@ -116,8 +116,8 @@ public sealed partial class EventsPage
         .. Picked is { } one ? [new NamedCall($"Remove {one.Name}", new ApiCall("DELETE", $"/api/v1/events/{one.Id}"))] : (NamedCall[])[],
         .. Open.SelectMany(p => (NamedCall[])
         [
-            new($"Yes, expect {p.Rule}", new ApiCall("POST", $"/api/v1/events/proposals/{p.Id}/accept")),
-            new($"No, not {p.Rule}", new ApiCall("POST", $"/api/v1/events/proposals/{p.Id}/dismiss")),
+            new($"Add to calendar: {p.Rule}", new ApiCall("POST", $"/api/v1/events/proposals/{p.Id}/accept")),
+            new($"Dismiss: {p.Rule}", new ApiCall("POST", $"/api/v1/events/proposals/{p.Id}/dismiss")),
         ]),
     ];
 
@@ -158,23 +158,23 @@ public sealed partial class EventsPage
                     is { Done: false } outcome ? outcome.Detail : null
             },
         };
-        var dialog = await Dialogs.ShowAsync<EventDialog>(view is null ? "Announce event" : $"Change {view.Name}", parameters, DialogLook.Form);
+        var dialog = await Dialogs.ShowAsync<EventDialog>(view is null ? "Add event" : $"Edit {view.Name}", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Add(view is null ? "Announced. The next forecast knows it." : "Changed. The next forecast knows it.");
+            Snackbar.Add(view is null ? "Event added. The next forecast will include it." : "Event saved. The next forecast will include the change.");
             await ReloadAsync();
         }
     }
 
     private async Task RemoveAsync(EventView view)
     {
-        Say(await Desk.RemoveAsync(view.Id, UserName, Gone), $"Removed {view.Name}. The next forecast is made without it.");
+        Say(await Desk.RemoveAsync(view.Id, UserName, Gone), $"Removed {view.Name}. The next forecast will exclude it.");
         await ReloadAsync();
     }
 
     private async Task AnswerAsync(EventProposalView found, bool yes)
     {
-        Say(yes ? await Desk.AcceptAsync(found.Id, UserName, Gone) : await Desk.DismissAsync(found.Id, UserName, Gone), yes ? "Taken into the calendar." : "Dismissed. It is not proposed again.");
+        Say(yes ? await Desk.AcceptAsync(found.Id, UserName, Gone) : await Desk.DismissAsync(found.Id, UserName, Gone), yes ? "Event added to the calendar." : "Event dismissed. It will not be suggested again.");
         await ReloadAsync();
     }
 

@@ -7,6 +7,9 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
 /// <summary>Sentences of the patterns page.</summary>
 internal static class PatternWords
 {
+    /// <summary>The tooltip of a lift column.</summary>
+    public const string LiftHint = "How many times more often this occurs than chance would predict";
+
     private static readonly string[] Days = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 
     /// <summary>Share of what goes together that stays in one shard by the present owners, 0..1; NaN where nothing goes together.</summary>
@@ -31,24 +34,37 @@ internal static class PatternWords
     {
         if (profile.Peak < 0)
         {
-            return "No hour was measured yet.";
+            return "No full hour of data yet.";
         }
 
         if (double.IsNaN(profile.Daily))
         {
-            return $"{Show.Number(profile.Days)} days were measured; a season shows after two.";
+            return $"Detecting a daily cycle needs 2 days of data ({Show.Number(profile.Days)} so far).";
         }
 
-        var daily = profile.Daily switch { >= 0.6 => "A strong daily season", >= 0.25 => "A daily season", _ => "No daily season" };
-        var weekly = double.IsNaN(profile.Weekly) ? $"; the week shows after 14 days ({Show.Number(profile.Days)} so far)"
-            : profile.Weekly >= 0.1 ? $", and a weekly one ({Show.Percent(profile.Weekly)} more)" : ", and no weekly one";
-        return $"{daily} ({Show.Percent(profile.Daily)} of the variation){weekly}. Busiest {Place(profile.Peak)}, quietest {Place(profile.Trough)}.";
+        var daily = profile.Daily switch { >= 0.6 => "Strong daily cycle", >= 0.25 => "Daily cycle", _ => "No daily cycle" };
+        var weekly = double.IsNaN(profile.Weekly) ? $"Detecting a weekly cycle needs 14 days of data ({Show.Number(profile.Days)} so far)"
+            : profile.Weekly >= 0.1 ? $"A weekly cycle explains another {Show.Percent(profile.Weekly)}" : "No weekly cycle";
+        return $"{daily} ({Show.Percent(profile.Daily)} of the variance). {weekly}. Busiest hour: {Place(profile.Peak)}. Quietest: {Place(profile.Trough)}.";
     }
 
     /// <summary>"Monday 09:00".</summary>
     public static string Place(int hourOfWeek) => $"{Days[hourOfWeek / 24]} {hourOfWeek % 24:00}:00";
 
     private static IEnumerable<ShardId> Shards(IEnumerable<SegmentId> segments, ShardMap map) => segments.Where(s => s.Value < map.SegmentCount).Select(map.OwnerOf).Distinct().Order();
+
+    /// <summary>Whether a server measured any of these keys; the others were sampled.</summary>
+    public static bool AnyMeasured(IEnumerable<HotKeyView> keys) => keys.Any(k => k.Node is not null);
+
+    /// <summary>The heading of the column of <see cref="HotKeyView.Share"/>.</summary>
+    public static string ShareHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Share (est.)" : "Share (min)";
+
+    /// <summary>The tooltip of that column.</summary>
+    public static string ShareHint(IEnumerable<HotKeyView> keys) =>
+        AnyMeasured(keys) ? "Estimated share of the segment's load" : "Lower bound of the key's share of its segment's requests";
+
+    /// <summary>The heading of the column of <see cref="Seen"/>.</summary>
+    public static string SeenHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Observed" : "Samples";
 
     /// <summary>How often a key was sampled, or its share of the node that measured it.</summary>
     public static string Seen(HotKeyView key) => key.ShareOfNode is { } share ? $"{Show.Percent(share)} of node" : Between(key.Least, key.Most);

@@ -24,12 +24,12 @@ public sealed partial class PatternsPage
     private List<NamedCall> Calls => !CanOperate || clumps.Count == 0 ? [] :
     [
         new("Keep together", new ApiCall("PUT", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(clumps[0]))}", JsonSerializer.Serialize(new { kind = "together", segments = clumps[0].Segments.Select(s => (int)s.Value) }))),
-        new("Release", new ApiCall("DELETE", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(clumps[0]))}")),
-        new("Bring a clump together", new ApiCall("POST", "/api/v1/plans", JsonSerializer.Serialize(new { segments = clumps[0].Segments.Select(s => (int)s.Value), together = true }))),
+        new("Remove constraint", new ApiCall("DELETE", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(clumps[0]))}")),
+        new("Co-locate", new ApiCall("POST", "/api/v1/plans", JsonSerializer.Serialize(new { segments = clumps[0].Segments.Select(s => (int)s.Value), together = true }))),
     ];
 
     // The clump's busiest segments may change from day to day; its first one names it well enough for a person.
-    private static string NameOf(ClumpView clump) => $"clump of segment {clump.Segments.Min()}";
+    private static string NameOf(ClumpView clump) => $"co-access group of segment {clump.Segments.Min()}";
 
     private ConstraintRule? KeptBy(ClumpView clump) =>
         Settings.Current().Values.Constraints.FirstOrDefault(c => c is { Enabled: true, Kind: ConstraintKind.Pin or ConstraintKind.Together } && clump.Segments.All(s => c.Segments.Contains(s.Value)));
@@ -37,14 +37,14 @@ public sealed partial class PatternsPage
     private async Task KeepAsync(ClumpView clump)
     {
         var (name, view) = (NameOf(clump), Settings.Current());
-        var rule = new ConstraintRule(name, ConstraintKind.Together, true, [.. clump.Segments.Select(s => (int)s.Value)], [], "used together");
-        await SaveAsync(view, [.. view.Values.Constraints.Where(c => c.Name != name), rule], "clump kept together", $"{Show.Of(clump.Segments.Count, "segment")} of {PatternWords.ShardsOf(clump.Segments, map)} stay together: plans move all of them or none");
+        var rule = new ConstraintRule(name, ConstraintKind.Together, true, [.. clump.Segments.Select(s => (int)s.Value)], [], "accessed together");
+        await SaveAsync(view, [.. view.Values.Constraints.Where(c => c.Name != name), rule], "co-access group kept together", $"Constraint added: plans move these {Show.Of(clump.Segments.Count, "segment")} together or not at all");
     }
 
     private async Task ReleaseAsync(ConstraintRule rule)
     {
         var view = Settings.Current();
-        await SaveAsync(view, [.. view.Values.Constraints.Where(c => c.Name != rule.Name)], "clump released", $"Released the {rule.Name}: plans may take its segments apart again");
+        await SaveAsync(view, [.. view.Values.Constraints.Where(c => c.Name != rule.Name)], "co-access constraint removed", $"Constraint “{rule.Name}” removed: plans may separate its segments");
     }
 
     private async Task SaveAsync(SettingsView view, IReadOnlyList<ConstraintRule> constraints, string reason, string said)
@@ -56,7 +56,7 @@ public sealed partial class PatternsPage
     private async Task GatherAsync(IReadOnlyList<SegmentId> segments)
     {
         var outcome = await Plans.GatherAsync(UserName, segments, Gone);
-        Snackbar.Tell(outcome.Done ? "Made a plan" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(outcome.Done ? "Plan created" : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Warning);
         if (outcome is { Done: true, Id: { } id })
         {
             Navigation.NavigateTo(Urls.Plan(Labels.ShortId(id)));

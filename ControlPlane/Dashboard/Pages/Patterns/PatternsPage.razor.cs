@@ -66,11 +66,16 @@ public sealed partial class PatternsPage
 
     private string Drawn => (IsChains, View == "matrix") switch
     {
-        (true, true) => "a cell: the segment of its column was used after that of its row",
-        (true, false) => "segments in their shards; an arrow leads to what was used next on the same connection",
-        (false, true) => "segments by segments; a cell is two segments that one connection used within a second",
-        _ => "segments in their shards; a line is two segments that one connection used within a second",
+        (true, true) => "row first, then column",
+        (true, false) => "arrows point to the next segment",
+        (false, true) => "one cell per pair of segments",
+        _ => "segments grouped by shard",
     };
+
+    private string HowToSample =>
+        Can.HasPrimaries ? $"To sample requests, {(Queries.Summary().Controls.MonitorsRequests ? "run MONITOR, which slows the servers, or " : "")}import a query log."
+        : Can.SamplesRequests ? "Send traffic or import a query log. Hot keys appear within a minute."
+        : "A simulated cluster serves no requests. Import a query log to see hot keys and co-access.";
 
     private bool IsEmpty => Loaded && summary is { Accesses: <= 0 } && seasons.Peak < 0 && keys.Count == 0;
 

@@ -30,8 +30,8 @@ public sealed partial class BacktestCard
     /// <summary>The calls that its buttons make.</summary>
     internal static NamedCall[] Calls(LoadMetric metric) =>
     [
-        new("Run the backtest", new ApiCall("POST", $"/api/v1/forecasts/backtest?metric={metric.ToString().ToLowerInvariant()}&days={Days}&every={EveryMinutes}")),
-        new("Cancel the backtest", new ApiCall("DELETE", "/api/v1/forecasts/backtest")),
+        new("Run backtest", new ApiCall("POST", $"/api/v1/forecasts/backtest?metric={metric.ToString().ToLowerInvariant()}&days={Days}&every={EveryMinutes}")),
+        new("Cancel backtest", new ApiCall("DELETE", "/api/v1/forecasts/backtest")),
     ];
 
     /// <inheritdoc/>

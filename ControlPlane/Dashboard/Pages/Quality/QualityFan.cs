@@ -24,11 +24,11 @@ internal static class QualityFan
         double[] mean = sum?.Mean ?? [.. frame.Mean.Select(column => segments.Where(s => float.IsFinite(column[s])).Sum(s => (double)column[s]))];
         double[] Of(double share) => sum?.Quantile(share) ?? mean;
         var series = new LoadSeries(metric.Unit(), view.Starts, view.Measured, frame.Starts, Of(0.1), mean, Of(0.9)) { Q05 = Of(0.05), Q25 = Of(0.25), Q75 = Of(0.75), Q95 = Of(0.95) };
-        var unit = cpu ? scale > 1 ? "cores" : "mcore" : metric is LoadMetric.BytesIn or LoadMetric.BytesOut ? "bytes" : "count";
+        var unit = cpu ? scale > 1 ? "cores" : "mcore" : metric is LoadMetric.BytesIn or LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(series, now, key, words, unit, scale);
         var times = ChartModels.Millis(view.Starts);
         ChartSeries Line(string name, double[] values, string color) => new(name, color, "line", times, [.. values.Select(x => ChartModels.Known(x / scale))], 1.3, true);
-        return model with { Bands = sum is null ? [] : model.Bands, Series = [.. model.Series, Line("forecast a day before", view.DayBefore, "forecast")] };
+        return model with { Bands = sum is null ? [] : model.Bands, Series = [.. model.Series, Line("day-ahead forecast", view.DayBefore, "forecast")] };
     }
 
     /// <summary>Events of the next day, where they will be.</summary>

@@ -15,6 +15,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Quality;
 /// <summary>Can I trust the forecast? Kept forecasts against what came, for the fleet, a node or a shard.</summary>
 public sealed partial class QualityPage
 {
+    private const string WholeCluster = "Cluster";
     private const int WeakRows = 8;
 
     /// <summary>Hours that must have been compared before anything is said of them: of less a skill is chance.</summary>
@@ -96,7 +97,7 @@ public sealed partial class QualityPage
 
     private int? Segment => int.TryParse(Scope, out var number) && number >= 0 && number < Queries.Map().SegmentCount ? number : null;
 
-    private string[] Scopes => ["Fleet", .. Nodes.Select(n => n.Name), .. Shards.Select(s => s.Id.ToString())];
+    private string[] Scopes => [WholeCluster, .. Nodes.Select(n => n.Name), .. Shards.Select(s => s.Id.ToString())];
 
     private bool IsKnown => SegmentScope.Of(Scope, Queries) is not null;
 
@@ -105,7 +106,7 @@ public sealed partial class QualityPage
     // What both calls of this page ask about.
     private string Query => $"metric={Metric.ToString().ToLowerInvariant()}{(Scope is null ? "" : $"&scope={Uri.EscapeDataString(Scope)}")}";
 
-    private string ScopeWord => Segment is { } segment ? $"Segment {segment}" : Scope ?? "Fleet";
+    private string ScopeWord => Segment is { } segment ? $"Segment {segment}" : Scope ?? WholeCluster;
 
     private int Reactive => frame is null ? 0 : asked.Count(s => s < frame.Errors.Length && Scorer.IsWeak(frame.Errors[s]));
 
@@ -114,7 +115,7 @@ public sealed partial class QualityPage
 
     private List<NamedCall> Calls =>
     [
-        new NamedCall("Against what came", new ApiCall("GET", $"/api/v1/forecasts/quality?{Query}&days={Days}")),
+        new NamedCall("Forecast vs actual", new ApiCall("GET", $"/api/v1/forecasts/quality?{Query}&days={Days}")),
         .. CanOperate ?
         [
             new NamedCall("Forecast now", new ApiCall("POST", "/api/v1/forecasts")),
@@ -127,9 +128,9 @@ public sealed partial class QualityPage
     private bool IsLearnt => Metric == LoadMetric.Cpu || whole is not null || isForecasting;
 
     private string NoHorizons => !IsLearnt
-        ? $"{Metric.Label()} follow CPU by their ratio to it. They are learnt and judged by themselves where the console was started with --forecast-metrics."
-        : whole is null && isForecasting ? "A forecast is being made. What its errors tell is shown when it is done."
-        : "Too little came true yet to judge.";
+        ? $"The forecast of {Metric.Label().ToLowerInvariant()} is derived from CPU. To forecast and evaluate it separately, start with --forecast-metrics."
+        : whole is null && isForecasting ? "A forecast is running. Accuracy is shown when it finishes."
+        : "Not enough data to measure accuracy yet.";
 
     private List<WeakRow> Weakest
     {
@@ -195,7 +196,7 @@ public sealed partial class QualityPage
         var from = to.AddDays(-Days);
         var history = await Measured.ReadAsync(Metric, from, to, step, cancellation);
         var day = await Forecasts.ForecastOfThePastAsync(Metric, TimeSpan.FromHours(24), from, to, cancellation);
-        var words = $"Measured {Metric.Label()} of {ScopeWord}, what had been forecast a day before, and the forecast of the next day.";
+        var words = $"{ScopeWord}, {Metric.Label()}: measured load, its day-ahead forecast, and the forecast for the next 24 hours.";
         var key = $"{Scope}|{RangeWord}|{Metric}|{now.ToUnixTimeSeconds() / 60}|{frame!.MadeAt.ToUnixTimeSeconds()}";
         fan = QualityFan.Of(Metric, PastLoad.Of(history, day, asked), frame, Forecasts.LatestResult(Metric), asked, now, key, words) with { Spans = QualityFan.Events(await Calendar.ListAsync(now, cancellation), now) };
 
@@ -213,7 +214,7 @@ public sealed partial class QualityPage
         running = true;
         var made = await Trigger.RunNowAsync(Gone);
         running = false;
-        Snackbar.Add(made ? "Forecast made" : "There is no history to forecast from yet");
+        Snackbar.Add(made ? "Forecast updated" : "Cannot forecast: no load history yet");
         await ReloadAsync();
     }
 
@@ -221,8 +222,8 @@ public sealed partial class QualityPage
     {
         var (view, number) = (Settings.Current(), Array.IndexOf(Models, model) - 1);
         var outcome = await Settings.SaveAsync(
-            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Switches[number] }, view.Etag, UserName, "chosen on the page of forecast quality", Gone);
-        Snackbar.Add(!outcome.Done ? outcome.Detail : number < 0 ? "All models are combined again" : $"Forced {model}: it forecasts alone until it is let go", outcome.Done ? Severity.Normal : Severity.Warning);
+            view.Values with { ForecastModel = number < 0 ? Experts.Auto : Experts.Switches[number] }, view.Etag, UserName, "model changed on the Forecast quality page", Gone);
+        Snackbar.Add(!outcome.Done ? outcome.Detail : number < 0 ? "Forecasts use the ensemble again" : $"Forecasts use only {model} until you reset the model to auto", outcome.Done ? Severity.Normal : Severity.Warning);
         if (outcome.Done)
         {
             await RunAsync();
@@ -230,9 +231,7 @@ public sealed partial class QualityPage
     }
 
     // Habits are read in a moment, and say nothing of a segment that is not hard.
-    private string WhyWeak(WeakRow row) => habits.GetValueOrDefault(row.Segment) is not { } habit ? Show.Nothing : habit.Length > 0 ? habit : row.Skill > 0 ? "nothing unusual" : "repeating yesterday does as well";
-
-    private static string Better(double skill) => skill >= 0 ? $"{Show.Change(skill)} better" : $"{Show.Percent(-skill)} worse";
+    private string WhyWeak(WeakRow row) => habits.GetValueOrDefault(row.Segment) is not { } habit ? Show.Nothing : habit.Length > 0 ? habit : row.Skill > 0 ? "nothing unusual" : "no better than the baseline";
 
     private static LoadMetric MetricOf(string label) => Metrics.First(m => m.Label() == label);
 

@@ -48,6 +48,6 @@ public sealed class EventMonthTests
             [Rule(WindowKind.Maintenance, true, new TimeOnly(14, 0)), Rule(WindowKind.Freeze, true, new TimeOnly(12, 0)), Rule(WindowKind.Maintenance, false, default)])[1];
 
         Assert.Equal(
-            [("recurring", "E × 2"), ("once", "E × 2"), ("learned", "Learned × 1.5"), ("freeze", "Frozen all day"), ("window", "Window 12:00")], tuesday.Marks.Select(m => (m.Kind, m.Text)));
+            [("recurring", "E × 2"), ("once", "E × 2"), ("learned", "Detected × 1.5"), ("freeze", "Freeze all day"), ("window", "Window 12:00")], tuesday.Marks.Select(m => (m.Kind, m.Text)));
     }
 }
