@@ -40,7 +40,7 @@ public sealed class AddressTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("/events?month=2026-99", "2026-99 in the address is no month; today's is shown.")]
+    [InlineData("/events?month=2026-99", "2026-99 in the address is not a valid month; showing today.")]
     [InlineData("/integrity?shard=s-9999", "s-9999 in the address is no shard of this cluster; all are shown.")]
     [InlineData("/settings?tab=nope", "nope in the address is no part of the settings; Planning is shown.")]
     [InlineData("/migrations?state=nope", "nope in the address is no state of migrations; those that run are shown.")]

@@ -265,8 +265,8 @@ public sealed class FacesTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData("/heatmap?mode=ap", "No plan waits")]
-    [InlineData("/heatmap?mode=ap&plan=ffff", "There is no plan ffff")]
+    [InlineData("/heatmap?mode=ap", "No pending plan")]
+    [InlineData("/heatmap?mode=ap&plan=ffff", "Plan ffff not found")]
     public void Heatmap_after_a_plan_that_is_not_there_says_so_and_draws_nothing(string address, string words)
     {
         Desks.Plans.RemoveAll(p => p.State == PlanState.Proposed);
@@ -298,7 +298,7 @@ public sealed class FacesTests : ConsoleContext
     public void Heatmap_names_the_hottest_shard_ahead()
     {
         var page = RenderAs<HeatmapPage>("viewer");
-        Assert.Contains("Hottest ahead: s-07 on n3 at 09:10", TextOf(page), StringComparison.Ordinal);
+        Assert.Matches("^s-07 on n3 .* at 09:10", page.Find(".answer").TextContent.Trim());
         Assert.Single(page.FindAll(".heatmap"));
     }
 

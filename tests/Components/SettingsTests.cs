@@ -287,8 +287,8 @@ public sealed class SettingsTests : ConsoleContext
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=4");
         var scored = RenderAs<SegmentDrawer>("viewer");
-        Assert.Equal(["Reads", "Writes", "KiB in and out", "Not explained by these", "Measured"], scored.FindAll("#score-parts tbody tr td:first-child").Select(c => c.TextContent));
-        Assert.Contains("its shard has left the forecast's interval", TextOf(scored), StringComparison.Ordinal);
+        Assert.Equal(["Reads", "Writes", "KiB transferred", "Other", "Total"], scored.FindAll("#score-parts tbody tr td:first-child").Select(c => c.TextContent));
+        Assert.Contains("outside its prediction interval", TextOf(scored), StringComparison.Ordinal);
 
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=2");
         var linked = RenderAs<SegmentDrawer>("viewer");

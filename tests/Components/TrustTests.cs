@@ -210,8 +210,8 @@ public sealed class TrustTests : ConsoleContext
     public void A_backtest_is_started_followed_and_shown()
     {
         var page = RenderAs<QualityPage>("operator");
-        Assert.Contains("None has been made yet", TextOf(page), StringComparison.Ordinal);
-        page.FindAll("button").Single(b => b.TextContent == "Run over three days").Click();
+        Assert.Contains("No backtest yet", TextOf(page), StringComparison.Ordinal);
+        page.FindAll("button").Single(b => b.TextContent == "Backtest last 3 days").Click();
         Assert.Equal(["Cpu 3 60"], Backtests.Asked);
         Assert.Contains("Running, 40 % done", TextOf(page), StringComparison.Ordinal);
 
@@ -220,7 +220,7 @@ public sealed class TrustTests : ConsoleContext
         page.WaitForAssertion(() => Assert.Contains("Running, 90 % done", TextOf(page), StringComparison.Ordinal));
         Backtests.Go(FakeBacktests.Done);
         page.WaitForAssertion(() => Assert.Contains("2 of 3", TextOf(page), StringComparison.Ordinal));
-        Assert.DoesNotContain("Run over three days", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
+        Assert.DoesNotContain("Backtest last 3 days", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -229,12 +229,12 @@ public sealed class TrustTests : ConsoleContext
         Assert.DoesNotContain("Forced", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
 
         await Settings.SaveAsync(Settings.Values with { ForecastModel = "theta" }, null, "ops-1", "", CancellationToken.None);
-        Assert.Equal("Forced: usual day with a trend", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
+        Assert.Equal("Forced: Theta", RenderAs<QualityPage>("viewer").Find(".toolbar a[href='settings']").TextContent);
 
         var page = RenderAs<QualityPage>("administrator");
-        await page.FindAll(".toolbar button").Single(b => b.TextContent.Contains("back to auto", StringComparison.Ordinal)).ClickAsync(new());
+        await page.FindAll(".toolbar button").Single(b => b.TextContent.Contains("reset to auto", StringComparison.Ordinal)).ClickAsync(new());
         Assert.Equal("auto", Settings.Values.ForecastModel);
-        await page.FindAll("[role=menuitemradio], [role=menuitem]").Single(i => i.TextContent.Trim() == "usual day with a trend").ClickAsync(new());
+        await page.FindAll("[role=menuitemradio], [role=menuitem]").Single(i => i.TextContent.Trim() == "Theta").ClickAsync(new());
         Assert.Equal("theta", Settings.Values.ForecastModel);
     }
 
@@ -243,7 +243,7 @@ public sealed class TrustTests : ConsoleContext
     {
         (Cluster.Forecast, Cluster.LearntShare) = (null, 0.59);
         var learning = TextOf(RenderAs<QualityPage>("viewer"));
-        Assert.Contains("It is made as soon as the history is learnt", learning, StringComparison.Ordinal);
+        Assert.Contains("Training on history: 59 %", learning, StringComparison.Ordinal);
         Assert.DoesNotContain("Import a query log", learning, StringComparison.Ordinal);
         Assert.Contains("the history is being learnt, 59 % of the segments so far", TextOf(RenderAs<FleetPage>("viewer")), StringComparison.Ordinal);
 
@@ -255,11 +255,11 @@ public sealed class TrustTests : ConsoleContext
     public void Forecast_quality_shows_skill_coverage_and_weights_by_horizon()
     {
         var page = RenderAs<QualityPage>("viewer");
-        Assert.Contains("One hour ahead: +31 % better than repeating yesterday; the 90 % band caught 91.0 %", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("is 31 % below the previous-day baseline. The 90 % interval covered 91.0 %", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("9 of 28 daily, 1 of 4 weekly seasons seen", TextOf(page), StringComparison.Ordinal);
         Assert.Equal("Skill by horizon: 42 % at 5 min, 31 % at 1 h, 17 % at 22.5 h.", page.Find("[aria-labelledby=byhorizon] [role=img]").GetAttribute("aria-label")!.Replace('\u00A0', ' ').Replace('\u202F', ' '));
         Assert.Contains("91 % at 5 min", page.Find("[aria-labelledby=coverage] [role=img]").GetAttribute("aria-label")!.Replace('\u00A0', ' ').Replace('\u202F', ' '), StringComparison.Ordinal);
-        Assert.Equal(["usual day with a trend", "last value", "others"], page.FindAll("[aria-labelledby=weights] .legend").Select(l => l.TextContent));
+        Assert.Equal(["Theta", "Naive (last value)", "Other models"], page.FindAll("#advanced:not([open]) [aria-labelledby=weights] .legend").Select(l => l.TextContent));
     }
 
     [Fact]
@@ -268,17 +268,17 @@ public sealed class TrustTests : ConsoleContext
         var address = Services.GetRequiredService<NavigationManager>();
         address.NavigateTo("/forecast?scope=Segment%203");
         var unknown = RenderAs<QualityPage>("viewer");
-        Assert.Contains("No scope Segment 3", TextOf(unknown), StringComparison.Ordinal);
+        Assert.Contains("Unknown scope: Segment 3", TextOf(unknown), StringComparison.Ordinal);
         Assert.Empty(unknown.FindAll("#fan"));
 
         Horizons.IsBusy = true;
         address.NavigateTo("/forecast?scope=3");
         var busy = RenderAs<QualityPage>("viewer");
-        busy.WaitForAssertion(() => Assert.Contains("A forecast is being made", busy.Find("[aria-labelledby=byhorizon]").TextContent, StringComparison.Ordinal));
+        busy.WaitForAssertion(() => Assert.Contains("A forecast is running", busy.Find("[aria-labelledby=byhorizon]").TextContent, StringComparison.Ordinal));
         Assert.Equal("Segment 3", busy.Find("#fan").TextContent);
 
         Horizons.IsBusy = false;
-        Assert.Contains("Segment 3, one hour ahead: +31 % better", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("Segment 3: forecast error one hour ahead is 31 % below", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -287,7 +287,7 @@ public sealed class TrustTests : ConsoleContext
         Scores.ReactiveReason = "the forecast is 294 minutes old, limit 15";
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=4");
         var drawer = RenderAs<SegmentDrawer>("viewer");
-        Assert.Contains("reactively: the forecast is 294 minutes old, limit 15", TextOf(drawer), StringComparison.Ordinal);
+        Assert.Contains("current load: the forecast is 294 minutes old, limit 15", TextOf(drawer), StringComparison.Ordinal);
         Assert.Single(drawer.FindAll("a[href='forecast?scope=4']"));
     }
 
@@ -296,12 +296,13 @@ public sealed class TrustTests : ConsoleContext
     {
         var page = RenderAs<QualityPage>("operator");
         string[] Rows(IRenderedComponent<IComponent> of) => [.. of.FindAll("[aria-labelledby=kept] tbody tr").Select(r => string.Join(' ', r.Children.Select(c => c.TextContent.Trim())).Replace('\u00A0', ' ').Replace('\u202F', ' '))];
-        Assert.Equal(["1 h +50 % 0.50 0.03 100 % 20 h 00 min", "24 h too little yet: 6 h are needed 0 s"], Rows(page));
+        Assert.Equal(["1 h +50 % 100 % 20 h 00 min", "24 h needs 6 h of data 0 s"], Rows(page));
+        Assert.Equal(["1 h", "0.50", "0.03"], page.Find("#advanced tbody tr").Children.Select(c => c.TextContent));
         Quality.Hours = 5;
-        Assert.StartsWith("1 h too little yet", Rows(RenderAs<QualityPage>("viewer"))[0], StringComparison.Ordinal);
+        Assert.StartsWith("1 h needs 6 h", Rows(RenderAs<QualityPage>("viewer"))[0], StringComparison.Ordinal);
         Assert.Equal(8, page.FindAll("[aria-labelledby=weak] tbody tr").Count);
         Assert.All(page.FindAll("[aria-labelledby=weak] tbody tr"), r => Assert.Equal("mostly zero", r.Children[2].TextContent));
-        Assert.All(page.FindAll("[aria-labelledby=weak] tbody tr"), r => Assert.Equal(r.Children[1].TextContent.StartsWith('−') ? "reactively" : "by forecast", r.Children[3].TextContent));
+        Assert.All(page.FindAll("[aria-labelledby=weak] tbody tr"), r => Assert.Equal(r.Children[1].TextContent.StartsWith('−') ? "current load" : "forecast", r.Children[3].TextContent));
         Cluster.Forecast = null;
         Assert.Contains("No forecast yet", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
     }

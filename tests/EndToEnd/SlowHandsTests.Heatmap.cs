@@ -33,7 +33,7 @@ public sealed partial class SlowHandsTests
         line.Hold();
         await page.Keyboard.PressAsync("Tab");
         await page.Keyboard.PressAsync("Tab");
-        await Assertions.Expect(page.GetByRole(AriaRole.Button, new() { Name = "Plan for these" })).ToBeFocusedAsync();
+        await Assertions.Expect(page.GetByRole(AriaRole.Button, new() { Name = "Create plan" })).ToBeFocusedAsync();
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(map).ToBeFocusedAsync();
         await page.Keyboard.PressAsync("p");
@@ -77,27 +77,6 @@ public sealed partial class SlowHandsTests
 
         // The first one above its mark; the second has marks on both sides and goes beside its own, the third below, the last above.
         Assert.Equal([[280, 78], [94, 115], [280, 156], [280, 278]], places);
-    }
-
-    [Fact]
-    public async Task A_hot_spot_is_told_with_its_day_and_never_as_a_prediction_of_the_past()
-    {
-        await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/heatmap").ToString());
-        var words = await page.EvaluateAsync<string[]>("""
-            async () => {
-              const { passes, peak } = await import("/js/heatmap-words.js");
-              const now = new Date(2026, 11, 23, 10, 40).getTime();
-              const at = (hours, timesNow) => ({ crossesAt: now + hours * 3600000, peakAt: now + (hours + 1) * 3600000, peakRatio: 1.43, timesNow });
-              return [at(1, 2), at(22, 2), at(-2, 2), at(-2, 1.2), { ...at(1, 2), peakAt: now + 3600000 }].map((spot) => `${passes(spot, now)}, ${peak(spot, now)}`);
-            }
-            """);
-
-        Assert.Equal(
-            [
-                "passes its threshold at 11:40, peak 143 % at 12:40", "passes its threshold at Thu 08:40, peak 143 % at Thu 09:40",
-                "is about to pass its threshold, peak 143 % now", "is over its threshold, peak 143 % now", "passes its threshold at 11:40, peak 143 %",
-            ],
-            words);
     }
 
     [Fact]

@@ -92,9 +92,9 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     public async Task A_day_is_typed_digit_by_digit_and_no_answer_is_written_over_it()
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/events").ToString());
-        await page.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Announce event" }).ClickAsync();
+        await page.Locator("main").GetByRole(AriaRole.Button, new() { Name = "Add event" }).ClickAsync();
         var dialog = page.Locator(".mud-dialog");
-        var day = dialog.GetByLabel("Day", new() { Exact = true });
+        var day = dialog.GetByLabel("Date", new() { Exact = true });
         await NoteWrittenAsync(day);
         await day.FocusAsync();
 
@@ -103,7 +103,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         line.Hold();
         await page.Keyboard.TypeAsync(wanted.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture));
         line.Release();
-        await dialog.GetByLabel("Begins at").FillAsync("09:30");
+        await dialog.GetByLabel("Start time").FillAsync("09:30");
 
         await Assertions.Expect(dialog).ToContainTextAsync(wanted.ToString("'Next: 'ddd d MMM' 09:30'", CultureInfo.InvariantCulture));
         Assert.Empty(await page.EvaluateAsync<string[]>("() => window.written"));
@@ -114,7 +114,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/events?announce=segments%204").ToString());
 
-        await Assertions.Expect(page.Locator(".mud-dialog").GetByLabel("Concerns")).ToHaveValueAsync("segments 4");
+        await Assertions.Expect(page.Locator(".mud-dialog").GetByLabel("Scope")).ToHaveValueAsync("segments 4");
         await Assertions.Expect(page).ToHaveURLAsync(new Regex("/events$"));
     }
 
@@ -122,7 +122,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     public async Task Months_are_turned_as_often_as_the_button_is_pressed()
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/events?month=2027-01").ToString());
-        var next = page.GetByRole(AriaRole.Button, new() { Name = "Month after" });
+        var next = page.GetByRole(AriaRole.Button, new() { Name = "Next month" });
         await Assertions.Expect(page.Locator(".toolbar .month")).ToHaveTextAsync("January 2027");
 
         line.Hold();
