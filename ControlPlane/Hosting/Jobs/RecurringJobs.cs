@@ -5,11 +5,15 @@ using ShardConsole.ControlPlane.Prediction.Forecasts;
 
 namespace ShardConsole.ControlPlane.Hosting.Jobs;
 
-/// <summary>Registers the recurring jobs at every start (their storage forgets them), reads the last forecast back and makes a new one as soon as there is history.</summary>
-internal sealed class RecurringJobs(IRecurringJobManager recurring, ForecastJob forecast, ForecastStore store, HistoryStore history, JobsOptions options, TimeProvider realTime, ILogger<RecurringJobs> log)
-    : BackgroundService
+/// <summary>
+/// Registers the recurring jobs at every start and triggers them on time; Hangfire runs and records them. It also loads the last forecast,
+/// and triggers a new one as soon as the cluster is known.
+/// </summary>
+internal sealed partial class RecurringJobs(
+    IRecurringJobManager recurring, ForecastJob forecast, ForecastStore store, HistoryStore history, JobsOptions options, ModelClock clock,
+    TimeProvider realTime, ILogger<RecurringJobs> log) : BackgroundService
 {
-    private static readonly RecurringJobOptions Utc = new() { TimeZone = TimeZoneInfo.Utc };
+    private const string TrimId = "trim";
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -18,8 +22,23 @@ internal sealed class RecurringJobs(IRecurringJobManager recurring, ForecastJob 
     {
         await store.LoadAsync(stopping);
         await forecast.RecallAsync(stopping);
-        recurring.AddOrUpdate<ForecastJob>(JobSchedule.ForecastId, job => job.RunTurnAsync(CancellationToken.None), JobSchedule.Cron(forecast.PeriodSeconds), Utc);
-        recurring.AddOrUpdate<TrimJob>("trim", job => job.RunTurnAsync(), JobSchedule.Cron(JobSchedule.Seconds(options.TrimMinutes, 1, 60)), Utc);
+        recurring.AddOrUpdate<ForecastJob>(JobSchedule.ForecastId, job => job.RunTurnAsync(CancellationToken.None), Cron.Never());
+        recurring.AddOrUpdate<TrimJob>(TrimId, job => job.RunTurnAsync(), Cron.Never());
+        if (forecast.Interval != TimeSpan.FromMinutes(options.ForecastMinutes))
+        {
+            IntervalRaised(log, forecast.Interval.TotalMinutes, options.ForecastMinutes, options.ForecastMinSeconds);
+        }
+
+        // The forecast follows the reported time: at the end of a bucket itself, it would still start from the bucket before.
+        var forecasts = new IntervalTimer(forecast.Interval, () => ForecastSchedule.ReportedUntil(clock), clock.Factor, realTime);
+        var trims = new IntervalTimer(TimeSpan.FromMinutes(options.TrimMinutes), realTime.GetUtcNow, 1, realTime);
+        await SteadyWork.TogetherAsync(
+            stopping, FirstForecastAsync, stop => RepeatAsync(JobSchedule.ForecastId, forecasts, stop),
+            stop => RepeatAsync(TrimId, trims, stop));
+    }
+
+    private async Task FirstForecastAsync(CancellationToken stopping)
+    {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), realTime);
         while (history.SegmentCount == 0 && await timer.WaitForNextTickAsync(stopping))
         {
@@ -28,4 +47,18 @@ internal sealed class RecurringJobs(IRecurringJobManager recurring, ForecastJob 
 
         recurring.Trigger(JobSchedule.ForecastId);
     }
+
+    private async Task RepeatAsync(string job, IntervalTimer timer, CancellationToken stopping)
+    {
+        while (true)
+        {
+            await timer.WaitAsync(stopping);
+            recurring.Trigger(job);
+        }
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Forecasts run every {Minutes} model minutes instead of {Configured}: Jobs:ForecastMinSeconds is {Seconds} real seconds")]
+    private static partial void IntervalRaised(ILogger logger, double minutes, double configured, int seconds);
 }

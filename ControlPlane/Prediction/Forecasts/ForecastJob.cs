@@ -23,9 +23,6 @@ internal sealed partial class ForecastJob(
     HistoryStore history, ForecastStore store, EventLearner calendar, ForecastOptions options, SettingsStore settings, JobsOptions jobs, ForecastStateFile file, ModelClock clock, TimeProvider realTime, ILogger<ForecastJob> log)
     : IForecastTrigger, IHorizonQueries
 {
-    /// <summary>Real seconds that the nodes' last reports may take to arrive. Only so long after its end is a bucket taken to be complete.</summary>
-    private const double ArrivalSeconds = 2;
-
     /// <summary>Share of the time between two turns in which segments may be learnt anew after a change of the calendar, so that forecasts stay recent meanwhile.</summary>
     private const double RelearnShare = 0.25;
 
@@ -47,16 +44,13 @@ internal sealed partial class ForecastJob(
     private readonly StreamOptions streams = new() { Zone = options.Zone };
 
     /// <inheritdoc/>
-    public TimeSpan Interval => clock.ToModel(TimeSpan.FromSeconds(PeriodSeconds));
+    public TimeSpan Interval => TimeSpan.FromMinutes(ForecastSchedule.IntervalMinutes(jobs, clock.Factor));
 
     /// <inheritdoc/>
     public long MergedTurns => turns.Merged;
 
     /// <inheritdoc/>
     public double LearntShare => awaitsHistory ? 0 : Volatile.Read(ref learntShare);
-
-    /// <summary>Real seconds between two turns.</summary>
-    public int PeriodSeconds => JobSchedule.Seconds(jobs.ForecastMinutes, clock.Factor, jobs.ForecastMinSeconds);
 
     /// <summary>While true, recurring turns do nothing: a history is about to be added, and a forecast without it would be of another load.</summary>
     public bool AwaitsHistory
@@ -172,7 +166,7 @@ internal sealed partial class ForecastJob(
     private async Task<bool> MakeAlone_NeedsLockAsync(CancellationToken cancellation)
     {
         var started = realTime.GetTimestamp();
-        var now = ForecastInput.Floor(clock.GetUtcNow() - clock.ToModel(TimeSpan.FromSeconds(ArrivalSeconds)));
+        var now = ForecastInput.Floor(ForecastSchedule.ReportedUntil(clock));
         await history.NoteSourcesAsync(cancellation);
         if (history.SegmentCount == 0 || history.Oldest is not { } oldest || oldest >= now)
         {
@@ -211,7 +205,7 @@ internal sealed partial class ForecastJob(
     private MetricLearner[] Learners()
     {
         LoadMetric[] learnt = [LoadMetric.Cpu, .. options.LearntMetrics];
-        var patience = TimeSpan.FromSeconds(PeriodSeconds * RelearnShare / learnt.Length);
+        var patience = clock.ToReal(Interval) * RelearnShare / learnt.Length;
         return [.. learnt.Select(m => new MetricLearner(m, history, options, streams, file, realTime, patience))];
     }
 
