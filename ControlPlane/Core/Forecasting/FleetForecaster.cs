@@ -12,7 +12,10 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 internal sealed class FleetForecaster
 {
     /// <summary>Persisted; "SCFS" and a format version.</summary>
-    private const long Magic = 0x0003_5346_4353;
+    private const long Magic = 0x0004_5346_4353;
+
+    /// <summary>Persisted; the format without cycles, which is still read.</summary>
+    private const long MagicWithoutCycles = 0x0003_5346_4353;
 
     private static readonly Cadence FiveMinutes = Cadence.Of((int)ForecastInput.Bucket.TotalSeconds, ForecastSteps.BucketsPerDay);
 
@@ -183,7 +186,10 @@ internal sealed class FleetForecaster
         var longest = asked.Length == 0 ? 0 : asked.Max(a => a.Length);
         return new HorizonReport(
             asked.Length, (double)Math.Min(KeptDays * ForecastSteps.BucketsPerDay, longest) / ForecastSteps.BucketsPerDay, KeptDays, asked.Sum(a => a.Refused), asked.Sum(a => a.Gaps),
-            [.. FiveMinutes.Grid.Select((h, g) => HorizonQuality.Of((int)(h * ForecastInput.Bucket.TotalMinutes), g, asked, options))]);
+            [.. FiveMinutes.Grid.Select((h, g) => HorizonQuality.Of((int)(h * ForecastInput.Bucket.TotalMinutes), g, asked, options))])
+        {
+            Cycles = DetectedCycle.Of(asked),
+        };
     }
 
     /// <summary>What makes a segment hard to forecast, in words; empty: nothing that can be told. Null for a segment that there is not.</summary>
@@ -208,7 +214,8 @@ internal sealed class FleetForecaster
     /// <exception cref="InvalidDataException">It was learnt in another zone, or under other rules of the zone; or it cannot be.</exception>
     public static FleetForecaster? Read(BinaryReader reader, StreamOptions options)
     {
-        if (reader.ReadInt64() != Magic)
+        var magic = reader.ReadInt64();
+        if (magic is not (Magic or MagicWithoutCycles))
         {
             return null;
         }
@@ -216,7 +223,7 @@ internal sealed class FleetForecaster
         var zone = reader.ReadString();
         if (zone != options.Zone.Id)
         {
-            throw new InvalidDataException($"It was learnt in the time zone {zone}; {options.Zone.Id} is in force.");
+            throw new InvalidDataException($"The models were trained in time zone {zone}, but {options.Zone.Id} is configured.");
         }
 
         var next = reader.ReadInt64();
@@ -225,18 +232,18 @@ internal sealed class FleetForecaster
         var count = reader.ReadInt32();
         if (count is < 0 or > Slot.Count)
         {
-            throw new InvalidDataException($"{count} segments cannot be; at most {Slot.Count} are possible.");
+            throw new InvalidDataException($"The state has {count} segments; the limit is {Slot.Count}.");
         }
 
         if (next != new LocalBuckets(options.Zone).NextAt(end))
         {
-            throw new InvalidDataException($"The rules of the time zone {zone} are others than when it was learnt.");
+            throw new InvalidDataException($"The rules of time zone {zone} have changed since the models were trained.");
         }
 
         var states = new SeriesState[count];
         for (var s = 0; s < count; s++)
         {
-            states[s] = SeriesState.Read(reader, FiveMinutes);
+            states[s] = SeriesState.Read(reader, FiveMinutes, hasCycles: magic == Magic);
         }
 
         return new FleetForecaster(states, from, end, options);

@@ -36,7 +36,7 @@ internal sealed class ForecastOptions
 
         foreach (var word in MetricWords.Where(w => MetricOf(w) is null))
         {
-            problems.Add($"Forecasting:Metrics names \"{word}\"; reads, writes, bytesIn and bytesOut can be learnt beside CPU.");
+            problems.Add($"Forecasting:Metrics names \"{word}\"; use reads, writes, bytesIn or bytesOut.");
         }
 
         return problems;

@@ -10,6 +10,9 @@ internal sealed record HorizonReport(int Segments, double DaysSeen, int DaysKept
 {
     private const int HourMinutes = 60;
 
+    /// <summary>Periods other than the day and the week that were found in these segments; at most ten, the most widespread first.</summary>
+    public IReadOnlyList<DetectedCycle> Cycles { get; init; } = [];
+
     /// <summary>Skill an hour ahead: the one figure that is told where there is room for one. NaN while it is not known.</summary>
     public double Skill => Horizons.FirstOrDefault(h => h.LeadMinutes == HourMinutes)?.Skill ?? double.NaN;
 

@@ -30,6 +30,7 @@ internal static class LocalForecast
         var local = new ForecastPath(Math.Max(path.Horizon, ahead.Max()));
         core.Fit(laid);
         core.Forecast(laid, local);
+        path.Cycles = local.Cycles;
         for (var h = 1; h <= path.Horizon; h++)
         {
             path.Take(h, local, ahead[h - 1]);

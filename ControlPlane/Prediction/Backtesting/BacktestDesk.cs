@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Prediction.Backtesting;
 internal sealed partial class BacktestDesk(BacktestStore store, IHistoryReader history, ForecastOptions options, ModelClock clock, ILogger<BacktestDesk> log) : IBacktestDesk, IDisposable
 {
     /// <summary>Why a history gives no result.</summary>
-    public const string TooShort = "There is too little history: a day, and an hour after it. Backtest later, or import a query log.";
+    public const string TooShort = "Not enough history: a backtest needs at least 25 hours. Try again later, or import a query log.";
 
     private readonly Lock gate = new();
     private CancellationTokenSource? running;
@@ -54,7 +54,7 @@ internal sealed partial class BacktestDesk(BacktestStore store, IHistoryReader h
         {
             if (running is not null)
             {
-                return new Outcome("conflict", "A backtest runs; wait for it, or cancel it.");
+                return new Outcome("conflict", "A backtest is already running. Wait for it or cancel it.");
             }
 
             (running, newest) = (new CancellationTokenSource(), new BacktestRun(by.Name, clock.GetUtcNow(), 0, null, IsRunning: true, IsCancelled: false));
@@ -62,7 +62,7 @@ internal sealed partial class BacktestDesk(BacktestStore store, IHistoryReader h
         }
 
         Changed?.Invoke();
-        return new Outcome(null, "The backtest runs.");
+        return new Outcome(null, "Backtest started.");
     }
 
     /// <inheritdoc/>
@@ -72,11 +72,11 @@ internal sealed partial class BacktestDesk(BacktestStore store, IHistoryReader h
         {
             if (running is null)
             {
-                return new Outcome("conflict", "No backtest runs.");
+                return new Outcome("conflict", "No backtest is running.");
             }
 
             running.Cancel();
-            return new Outcome(null, "The backtest stops.");
+            return new Outcome(null, "Cancelling the backtest.");
         }
     }
 
@@ -105,7 +105,7 @@ internal sealed partial class BacktestDesk(BacktestStore store, IHistoryReader h
         }
         catch (OperationCanceledException)
         {
-            (why, isCancelled) = ("It was cancelled.", true);
+            (why, isCancelled) = ("The backtest was cancelled.", true);
         }
 #pragma warning disable CA1031 // Whoever asked sees why.
         catch (Exception e)

@@ -19,7 +19,7 @@ internal static class BacktestRunner
     /// <summary>What is wrong with a wish; null: nothing.</summary>
     public static string? Problem(int days, int everyMinutes) =>
         days is < 1 or > MostDays ? $"days: {days} is outside 1..{MostDays}."
-        : everyMinutes is < 5 or > MinutesPerDay || everyMinutes % 5 != 0 ? $"every: {everyMinutes} minutes between origins are no multiple of 5 in 5..{MinutesPerDay}." : null;
+        : everyMinutes is < 5 or > MinutesPerDay || everyMinutes % 5 != 0 ? $"every: {everyMinutes} minutes is not a multiple of 5 in 5..{MinutesPerDay}." : null;
 
     /// <summary>Runs it; null where the history is too short.</summary>
     /// <param name="now">Model time.</param>

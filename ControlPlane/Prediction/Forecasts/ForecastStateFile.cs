@@ -55,7 +55,7 @@ internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<Forec
             using var reader = new BinaryReader(hashed);
             if (reader.ReadInt64() != Magic)
             {
-                Unusable(log, path, "its format is another one");
+                Unusable(log, path, "unsupported format");
                 return null;
             }
 
@@ -71,7 +71,7 @@ internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<Forec
                 return new LearntState(fleet, events, model, sources);
             }
 
-            Unusable(log, path, "its checksum or its format is another one");
+            Unusable(log, path, "wrong checksum or unsupported format");
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
@@ -84,7 +84,7 @@ internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<Forec
     private string PathOf(LoadMetric metric) =>
         Path.Combine(folder.Path, metric == LoadMetric.Cpu ? "forecast-state.bin" : $"forecast-state-{metric.ToString().ToLowerInvariant()}.bin");
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} is not used ({Reason}); the history is learnt again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Ignoring {File} ({Reason}); the models are retrained from the history")]
     private static partial void Unusable(ILogger logger, string file, string reason);
 
     // Hashes what passes, either way.

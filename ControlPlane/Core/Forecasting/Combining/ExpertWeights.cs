@@ -6,6 +6,9 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Combining;
 /// <summary>Weights of the experts at a horizon of the grid: a high negative power of the decayed mean absolute error of what each really issued.</summary>
 internal sealed class ExpertWeights(StreamOptions options)
 {
+    /// <summary>Horizons that must fit into a first day's history for the learnt weights to count half.</summary>
+    private const double IndependentErrors = 8;
+
     /// <summary>Fills the weights, which sum to 1. Before any expert can be judged the last value has all of it.</summary>
     public void Fill(SeriesState state, int g, Span<double> weights)
     {
@@ -38,6 +41,8 @@ internal sealed class ExpertWeights(StreamOptions options)
         {
             weights[e] = sum > 0 ? weights[e] / sum : e == Experts.Last ? 1 : 0;
         }
+
+        FavourCycle(state, g, weights);
     }
 
     /// <summary>The weighted mean of those forecasts that there are; the last value where there is none.</summary>
@@ -54,6 +59,24 @@ internal sealed class ExpertWeights(StreamOptions options)
         }
 
         return total > 0 ? Math.Max(0, sum / total) : forecasts[Experts.Last];
+    }
+
+    // In the first day a far horizon has been judged on one or two independent errors, or on none. Repeating the cycles is safer there.
+    private static void FavourCycle(SeriesState state, int g, Span<double> weights)
+    {
+        if (state.Cycles.Count == 0 || state.Length >= state.Cadence.Day)
+        {
+            return;
+        }
+
+        var evidence = state.Length / (IndependentErrors * state.Cadence.Grid[g]);
+        var share = 1 / (1 + (evidence * evidence));
+        foreach (ref var weight in weights)
+        {
+            weight *= 1 - share;
+        }
+
+        weights[Experts.Cycle] += share;
     }
 
     // In the second day yesterday's shape can be repeated before that was ever judged. Far ahead it is the better guess, near the last value is: 0.4 times the best

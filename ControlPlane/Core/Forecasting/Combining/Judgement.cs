@@ -54,7 +54,8 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
     }
 
     /// <summary>The value at index <paramref name="i"/> has come: adds the errors of what was forecast for it.</summary>
-    public void Judge(Workspace work, SeriesState state, int i)
+    /// <param name="tally">If given, the combination's absolute errors on the measured load are added to it, per grid horizon.</param>
+    public void Judge(Workspace work, SeriesState state, int i, double[]? tally)
     {
         var cadence = state.Cadence;
         if (!ReferenceEquals(prepared, cadence))
@@ -78,8 +79,13 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
                 continue;
             }
 
+            if (tally is not null)
+            {
+                tally[g] += Math.Abs(state.Values[i] - work.Cycles.Restore(i, issued[^1]));
+            }
+
             Recall(work, state, i - h, cadence.Grid.AsSpan(g, 1), issued);
-            Add(state, g, every, i, work.Values[i], issued[^1]);
+            Add(state, g, every, i, work.Values[i], work.Cycles.IsActive ? WithCycles(work, state, i, h, issued[^1]) : issued[^1]);
             if (number % cadence.ResidualEvery[g] < every)
             {
                 var slot = number / cadence.ResidualEvery[g] % cadence.ResidualKept[g];
@@ -87,6 +93,20 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
                 state.Residuals[residualAt + (int)slot] = (Half)Math.Clamp(error, -LargestError, LargestError);
             }
         }
+    }
+
+    // Skill compares the combination with yesterday on the measured load, not on what remains of it without the cycles. Both forecasts
+    // are shifted so that their distance from the remainder is their error on the load. Returns the combination.
+    private double WithCycles(Workspace work, SeriesState state, int i, int h, double combined)
+    {
+        var (d, shift) = (state.Cadence.Day, work.Values[i] - work.Cycles.Load(i));
+        var yesterday = i - ((h + d - 1) / d * d);
+        if (yesterday >= 0)
+        {
+            forecasts[Experts.Yesterday] += work.Cycles.Load(yesterday) - work.Values[yesterday] + shift;
+        }
+
+        return work.Cycles.Restore(i, combined) + shift;
     }
 
     private void Prepare(Cadence cadence)

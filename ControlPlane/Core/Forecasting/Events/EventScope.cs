@@ -22,7 +22,7 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
             ["all"] => (All, ""),
             ["segments", var list] => OfList(text.Trim(), list, segmentCount),
             ["keys", var pattern] => OfPattern(text.Trim(), pattern, segmentCount, layout),
-            _ => (null, $"the scope '{text}' is none; it is 'all', 'segments 3,7-9' or 'keys {{sale}}*'"),
+            _ => (null, $"the scope '{text}' is invalid; use 'all', 'segments 3,7-9' or 'keys {{sale}}*'"),
         };
     }
 
@@ -34,7 +34,7 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
             var ends = part.Split('-');
             if (ends.Length > 2 || !ushort.TryParse(ends[0], out var from) || !ushort.TryParse(ends[^1], out var to) || from > to || to >= segmentCount)
             {
-                return (null, $"'{part}' is no segment or range of segments; they are 0..{segmentCount - 1}, as in 'segments 3,7-9'");
+                return (null, $"'{part}' is not a segment or a range of segments; use 0..{segmentCount - 1}, as in 'segments 3,7-9'");
             }
 
             for (var s = from; s <= to; s++)

@@ -118,7 +118,7 @@ internal sealed class LearntEvents
             }
         }
 
-        return Array.Exists(calendars, c => c is null) ? throw new InvalidDataException("Not every segment has a calendar that it was learnt by.") : new LearntEvents(calendars);
+        return Array.Exists(calendars, c => c is null) ? throw new InvalidDataException("The calendar of some segments is missing.") : new LearntEvents(calendars);
     }
 
     private static FleetEvent ReadEvent(BinaryReader reader)
@@ -126,7 +126,7 @@ internal sealed class LearntEvents
         var (id, name, words, length, zoneName) = (reader.ReadInt64(), reader.ReadString(), reader.ReadString(), new TimeSpan(reader.ReadInt64()), reader.ReadString());
         if (!EventRule.TryParse(words, out var rule) || !TimeZones.TryFind(zoneName, out var zone))
         {
-            throw new InvalidDataException($"The event \"{name}\" was learnt by the rule \"{words}\" in the zone {zoneName}, which cannot be read here.");
+            throw new InvalidDataException($"The event \"{name}\" has an invalid rule \"{words}\" or an unknown time zone {zoneName}.");
         }
 
         var since = new DateTimeOffset(reader.ReadInt64(), TimeSpan.Zero);
@@ -159,7 +159,7 @@ internal sealed class LearntEvents
     }
 
     private static int Count(BinaryReader reader, int most) =>
-        reader.ReadInt32() is var count && count >= 0 && count <= most ? count : throw new InvalidDataException($"{count} of something cannot be; at most {most} are possible.");
+        reader.ReadInt32() is var count && count >= 0 && count <= most ? count : throw new InvalidDataException($"A stored count of {count} is outside 0..{most}.");
 
     private static SegmentId[] Within(IReadOnlyList<SegmentId>? concerned, IReadOnlyList<int> segments)
     {

@@ -14,6 +14,9 @@ internal static class Experts
     /// <summary>Daily profile with a decaying level.</summary>
     public const int Profile = 5;
 
+    /// <summary>The series' own cycles at the level of the last period.</summary>
+    public const int Cycle = 16;
+
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());
 
@@ -53,6 +56,7 @@ internal static class Experts
             new ProfileRegression(0, options), new ProfileRegression(1, options), new Repetition(1, "seasonal naive (day)", "snaive-day"), new Repetition(7, "seasonal naive (week)", "snaive-week"),
             new LastValue(), new ProfileLevel(), new FlatSmoothing(0), new FlatSmoothing(1), new FlatSmoothing(2),
             new HoltWinters(), new Theta(), new HarmonicRegression(0, waves), new HarmonicRegression(1, waves), new Arima(0), new PiecewiseTrend(), new Arima(1),
+            new CycleLevel(),
         ];
     }
 

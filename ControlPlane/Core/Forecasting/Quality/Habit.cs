@@ -35,7 +35,7 @@ internal static class Habit
 
         if (state.Length < WholeDays * day)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{state.Length / day} of {WholeDays} days seen");
+            return string.Create(CultureInfo.InvariantCulture, $"only {state.Length / day} of {WholeDays} days");
         }
 
         var looked = state.Values.AsSpan(state.Length - (LookedDays * day), LookedDays * day);
@@ -48,7 +48,7 @@ internal static class Habit
 
         if (filled > Missing * looked.Length)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"{100.0 * filled / looked.Length:0} % of the last days was not measured");
+            return string.Create(CultureInfo.InvariantCulture, $"{100.0 * filled / looked.Length:0} % of the last {LookedDays} days is missing");
         }
 
         if (idle > Idle * looked.Length)
@@ -72,10 +72,10 @@ internal static class Habit
         if (usual > 0 && (now > Shift * usual || now * Shift < usual))
         {
             var times = now >= usual ? string.Create(CultureInfo.InvariantCulture, $"× {now / usual:0.#}") : now < 0.01 * usual ? "less than 1 %" : string.Create(CultureInfo.InvariantCulture, $"{100 * now / usual:0} %");
-            return $"{times} of the days before; learning the new level";
+            return $"level shift: {times} of the previous days' load";
         }
 
-        return Correlation(state, day) < Alike ? "its days do not resemble each other" : "";
+        return state.Cycles.Count == 0 && Correlation(state, day) < Alike ? "no daily pattern" : "";
     }
 
     // Of the last days with the days before them.

@@ -9,6 +9,9 @@ internal sealed class ForecastPath(int horizon)
     /// <summary>The quantiles that are forecast.</summary>
     public static readonly double[] Levels = [0.05, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95];
 
+    /// <summary>The standard normal distribution's quantiles at <see cref="Levels"/>.</summary>
+    public static readonly double[] NormalScores = [-1.645, -1.282, -0.674, 0, 0.674, 1.282, 1.645];
+
     private readonly double[] quantiles = new double[horizon * Levels.Length];
 
     /// <summary>Number of steps.</summary>
@@ -25,6 +28,9 @@ internal sealed class ForecastPath(int horizon)
 
     /// <summary>Per grid horizon: the expert that weighs most.</summary>
     public int[] Best { get; } = new int[64];
+
+    /// <summary>The series' own cycles that the forecast includes.</summary>
+    public IReadOnlyList<DetectedCycle> Cycles { get; set; } = [];
 
     /// <summary>Quantile <paramref name="q"/> (index in <see cref="Levels"/>) of a step, 1-based; never below 0, ascending in q.</summary>
     public double Quantile(int step, int q) => quantiles[((step - 1) * Levels.Length) + q];

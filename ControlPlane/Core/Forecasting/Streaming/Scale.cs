@@ -1,3 +1,5 @@
+using System.Runtime.Intrinsics;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 /// <summary>Working arrays of one transform over the values that are kept, index 0 the oldest. Reused from series to series; holds nothing between two calls.</summary>
@@ -76,6 +78,13 @@ internal sealed class Scale
         var k = cadence.SmoothHalf;
         for (var i = 0; i < length; i++)
         {
+            if (i >= k && i + k + Vector256<float>.Count <= length)
+            {
+                SmoothVector(i, k);
+                i += Vector256<float>.Count - 1;
+                continue;
+            }
+
             var (from, to) = (Math.Max(0, i - k), Math.Min(length - 1, i + k));
             double sum = 0;
             foreach (var value in Usual.AsSpan(from, to - from + 1))
@@ -99,6 +108,19 @@ internal sealed class Scale
             Fast[i] = (float)quick;
             Slow[i] = (float)sluggish;
         }
+    }
+
+    // The same sums in the same order as the scalar code, and so the same bits.
+    private void SmoothVector(int i, int half)
+    {
+        var (lower, upper) = (Vector256<double>.Zero, Vector256<double>.Zero);
+        for (var at = i - half; at <= i + half; at++)
+        {
+            var (low, high) = Vector256.Widen(Vector256.Create(Usual, at));
+            (lower, upper) = (lower + low, upper + high);
+        }
+
+        Vector256.Narrow(lower / ((2 * half) + 1), upper / ((2 * half) + 1)).CopyTo(Smooth, i);
     }
 
     private static float Mean(float[] values, int i, int stride, int count)

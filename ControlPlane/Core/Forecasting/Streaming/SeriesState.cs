@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -65,6 +66,12 @@ internal sealed class SeriesState
     /// <summary>Number of the first origin that is learnt from.</summary>
     public long LearnFrom { get; set; }
 
+    /// <summary>The series' own cycles, in the order in which they are removed from its values.</summary>
+    public IReadOnlyList<Cycle> Cycles { get; set; } = [];
+
+    /// <summary>Number of the step before which no weak cycle is tried, because the last one did not improve the forecast.</summary>
+    public long NextCycleTrial { get; set; }
+
     /// <summary>c of z = ln(y + c), above 0.</summary>
     public double Offset { get; set; } = 1;
 
@@ -109,7 +116,7 @@ internal sealed class SeriesState
 
     /// <summary>Bytes that the arrays take.</summary>
     public long SizeBytes => (4L * (Values.Length + Gram.Length + Cross.Length + Issued.Length + Memory.Length)) + (2L * Residuals.Length)
-        + (8L * (Beta.Length + Huber.Length + ErrorSum.Length + ErrorCount.Length + 8)) + 400;
+        + (8L * (Beta.Length + Huber.Length + ErrorSum.Length + ErrorCount.Length + 8)) + (Cycle.SizeBytes * Cycles.Count) + 400;
 
     /// <summary>What one expert remembers.</summary>
     public Span<float> MemoryOf(int expert) => Memory.AsSpan(memoryAt[expert], memoryAt[expert + 1] - memoryAt[expert]);
@@ -145,15 +152,22 @@ internal sealed class SeriesState
         }
 
         writer.Write(MemoryMarshal.AsBytes(Residuals.AsSpan()));
+        writer.Write(NextCycleTrial);
+        writer.Write((byte)Cycles.Count);
+        foreach (var cycle in Cycles)
+        {
+            cycle.Write(writer);
+        }
     }
 
     /// <summary>Reads what <see cref="Write"/> wrote for the same cadence. Throws <see cref="EndOfStreamException"/> or <see cref="InvalidDataException"/> on anything else.</summary>
-    public static SeriesState Read(BinaryReader reader, Cadence cadence)
+    /// <param name="hasCycles">False for format 3, which has neither cycles nor the errors of their expert.</param>
+    public static SeriesState Read(BinaryReader reader, Cadence cadence, bool hasCycles = true)
     {
         var length = reader.ReadInt64();
         if (length < 0 || length > cadence.Kept)
         {
-            throw new InvalidDataException($"A series of {length} values cannot be: at most {cadence.Kept} are kept.");
+            throw new InvalidDataException($"A series has {length} values; the limit is {cadence.Kept}.");
         }
 
         var state = new SeriesState(cadence)
@@ -169,9 +183,17 @@ internal sealed class SeriesState
             Values = new float[Math.Max(length, Math.Min(cadence.Kept, 64))],
         };
         reader.BaseStream.ReadExactly(MemoryMarshal.AsBytes(state.Values.AsSpan(0, (int)length)));
-        foreach (var values in new[] { state.Centre, state.Scale, state.Low, state.High, state.Beta, state.Huber, state.ErrorSum, state.ErrorCount })
+        foreach (var values in new[] { state.Centre, state.Scale, state.Low, state.High, state.Beta, state.Huber })
         {
             reader.BaseStream.ReadExactly(MemoryMarshal.AsBytes(values.AsSpan()));
+        }
+
+        foreach (var values in new[] { state.ErrorSum, state.ErrorCount })
+        {
+            for (var at = 0; at < values.Length; at++)
+            {
+                values[at] = hasCycles || at % Experts.Judged != Experts.Cycle ? reader.ReadDouble() : 0;
+            }
         }
 
         foreach (var values in new[] { state.Gram, state.Cross, state.Issued, state.Memory })
@@ -180,6 +202,14 @@ internal sealed class SeriesState
         }
 
         reader.BaseStream.ReadExactly(MemoryMarshal.AsBytes(state.Residuals.AsSpan()));
+        state.NextCycleTrial = hasCycles ? reader.ReadInt64() : 0;
+        var cycles = hasCycles ? reader.ReadByte() : 0;
+        if (cycles > Cycle.MaxPerSeries)
+        {
+            throw new InvalidDataException($"A series has {cycles} cycles; the limit is {Cycle.MaxPerSeries}.");
+        }
+
+        state.Cycles = [.. Enumerable.Range(0, cycles).Select(_ => Cycle.Read(reader, cadence.Week))];
         return state;
     }
 

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Combining;
+using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -26,6 +27,7 @@ internal sealed class StreamCore
 
     private readonly StreamOptions options;
     private readonly Workspace work = new();
+    private readonly CycleSelector cycles;
     private readonly IExpert[] experts;
     private readonly ExpertWeights weigher;
     private readonly Judgement judgement;
@@ -43,7 +45,11 @@ internal sealed class StreamCore
         weigher = new ExpertWeights(options);
         judgement = new Judgement(options, experts, weigher);
         errors = new ErrorQuantiles(options);
+        cycles = new CycleSelector(Train);
     }
+
+    // A forced model forecasts alone, without the cycles.
+    private bool UsesCycles => options.Forced is null or Experts.Cycle;
 
     /// <summary>A path of this core to be filled and read; the next call with the same horizon returns the same one.</summary>
     public ForecastPath PathOf(int horizon) => reused is { } path && path.Horizon == horizon ? path : reused = new ForecastPath(horizon);
@@ -66,11 +72,13 @@ internal sealed class StreamCore
             return;
         }
 
-        if (state.FittedAt > 0)
+        if (UsesCycles && cycles.MaybeUpdate(state))
         {
-            work.Load(state);
-            Step(state, state.Length - 1, state.First + state.Length > state.LearnFrom);
+            return;
         }
+
+        work.Load(state);
+        Step(state, state.Length - 1, state.First + state.Length > state.LearnFrom);
     }
 
     /// <summary>
@@ -86,25 +94,14 @@ internal sealed class StreamCore
     /// <summary>Learns everything anew from the values that are kept, as if they had just come one by one.</summary>
     public void Fit(SeriesState state)
     {
-        state.Reset();
-        Prepare(state);
-        work.Transform(state);
-        foreach (var scale in work.Scales)
+        if (UsesCycles)
         {
-            scale.FillProfiles(state.Length);
+            cycles.Fit(state);
+            return;
         }
 
-        var n = state.Length;
-        var d = state.Cadence.Day;
-        var from = n > 3 * d ? d : Math.Max(4, n / 8);
-        state.LearnFrom = state.First + from;
-        state.FittedAt = state.First + n;
-        // Errors that are older than those kept for the quantiles weigh nothing any more: what would have been forecast then is not asked.
-        var judged = Math.Max(from, n - (JudgedDays * d));
-        for (var i = 0; i < n; i++)
-        {
-            Step(state, i, i >= judged);
-        }
+        state.Cycles = [];
+        Train(state, long.MaxValue);
     }
 
     /// <summary>The forecast of the steps 1..horizon after the newest value.</summary>
@@ -113,7 +110,7 @@ internal sealed class StreamCore
     /// <param name="fleet">What a series younger than a day borrows; null: nothing.</param>
     public void Forecast(SeriesState state, ForecastPath path, FleetShape? fleet = null)
     {
-        work.Load(state);
+        work.Load(state, path.Horizon);
         var cadence = state.Cadence;
         var (grid, levels) = (cadence.Grid.Length, ForecastPath.Levels.Length);
         Span<double> quantiles = stackalloc double[grid * levels];
@@ -172,6 +169,8 @@ internal sealed class StreamCore
 
         NewLevel.Of(work, state).Bend(work, state, path);
         fleet?.Bend(state, path);
+        work.Cycles.Restore(state, path);
+        path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of([state]) : [];
     }
 
     /// <summary>Quantiles ([grid][level]) and spread per horizon of the grid of what a fitted series' forecasts have erred by, in units of √(forecast + c).</summary>
@@ -252,8 +251,35 @@ internal sealed class StreamCore
         }
     }
 
+    // Returns the combination's summed errors per grid horizon, from a step number on.
+    private double[] Train(SeriesState state, long tallyFrom)
+    {
+        state.Reset();
+        Prepare(state);
+        work.Transform(state);
+        foreach (var scale in work.Scales)
+        {
+            scale.FillProfiles(state.Length);
+        }
+
+        var n = state.Length;
+        var d = state.Cadence.Day;
+        var from = n > 3 * d ? d : Math.Max(4, n / 8);
+        state.LearnFrom = state.First + from;
+        state.FittedAt = state.First + n;
+        // Errors that are older than those kept for the quantiles weigh nothing any more: what would have been forecast then is not asked.
+        var judged = Math.Max(from, n - (JudgedDays * d));
+        var tally = new double[state.Cadence.Grid.Length];
+        for (var i = 0; i < n; i++)
+        {
+            Step(state, i, i >= judged, state.First + i >= tallyFrom ? tally : null);
+        }
+
+        return tally;
+    }
+
     // What happens when the value at index i has become known.
-    private void Step(SeriesState state, int i, bool judged)
+    private void Step(SeriesState state, int i, bool judged, double[]? tally = null)
     {
         for (var transform = 0; transform < SeriesState.Transforms; transform++)
         {
@@ -264,7 +290,7 @@ internal sealed class StreamCore
 
         if (judged && work.Known[i])
         {
-            judgement.Judge(work, state, i);
+            judgement.Judge(work, state, i, tally);
         }
 
         for (var e = 0; e < experts.Length; e++)

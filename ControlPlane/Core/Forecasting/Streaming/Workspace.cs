@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 /// <summary>Working memory of one thread: what is derived from a series' values while it is worked on. Holds nothing between two series.</summary>
@@ -14,9 +16,8 @@ internal sealed class Workspace
 
     private readonly SinglePeaks peaks = new();
     private readonly SingleBursts bursts = new();
-    private int[] highest = [];
 
-    /// <summary>Values, index 0 the oldest; what rises out of nothing is limited, see <see cref="Limit"/>.</summary>
+    /// <summary>Values without their <see cref="Cycles"/>, index 0 the oldest; what rises out of nothing is limited, see <see cref="Limit"/>.</summary>
     public float[] Values { get; private set; } = [];
 
     /// <summary>Values as they are expected to come again: without <see cref="SinglePeaks"/> and <see cref="SingleBursts"/>.</summary>
@@ -28,6 +29,9 @@ internal sealed class Workspace
     /// <summary>Flat exponential means of <see cref="Usual"/>, α 0.5, 0.2 and 0.05.</summary>
     public float[][] Levels { get; private set; } = [[], [], []];
 
+    /// <summary>The series' own cycles, which were removed from <see cref="Values"/>.</summary>
+    public CycleAdjustment Cycles { get; } = new();
+
     /// <summary>The two transforms.</summary>
     public Scale[] Scales { get; } = [new(), new()];
 
@@ -38,14 +42,15 @@ internal sealed class Workspace
     public float[] Weights { get; } = new float[8192];
 
     /// <summary>Derives everything from the values that the state keeps.</summary>
-    public void Load(SeriesState state)
+    /// <param name="ahead">Steps that will be forecast.</param>
+    public void Load(SeriesState state, int ahead = 0)
     {
-        Unpack(state);
+        Unpack(state, ahead);
         Transform(state);
     }
 
     /// <summary>Values and the flat means, which need no scale.</summary>
-    public void Unpack(SeriesState state)
+    public void Unpack(SeriesState state, int ahead = 0)
     {
         var n = state.Length;
         if (Values.Length < n)
@@ -54,7 +59,6 @@ internal sealed class Workspace
             Values = new float[size];
             Usual = new float[size];
             Known = new bool[size];
-            highest = new int[size];
             Levels = [new float[size], new float[size], new float[size]];
         }
 
@@ -64,49 +68,43 @@ internal sealed class Workspace
             Known[i] = !float.IsNegative(state.Values[i]);
         }
 
+        Cycles.Remove(state, Values.AsSpan(0, n), Known.AsSpan(0, n), ahead);
         Limit(state.Cadence, n);
         peaks.Cut(state.Cadence, Values.AsSpan(0, n), Usual.AsSpan(0, n));
         bursts.Cut(state.Cadence, Values.AsSpan(0, n), Usual.AsSpan(0, n));
-        for (var a = 0; a < Alphas.Length; a++)
+
+        // One loop for the three means, so that their chains of dependent additions overlap.
+        var (usual, fast, medium, slow) = (Usual, Levels[0], Levels[1], Levels[2]);
+        double first = usual[0], second = first, third = first;
+        for (var i = 0; i < n; i++)
         {
-            var (level, alpha, levels) = ((double)Usual[0], Alphas[a], Levels[a]);
-            for (var i = 0; i < n; i++)
-            {
-                level += alpha * (Usual[i] - level);
-                levels[i] = (float)level;
-            }
+            fast[i] = (float)(first += Alphas[0] * (usual[i] - first));
+            medium[i] = (float)(second += Alphas[1] * (usual[i] - second));
+            slow[i] = (float)(third += Alphas[2] * (usual[i] - third));
         }
     }
 
     // One wild value must not bend tomorrow, a new level must be followed: the limit grows with what it let through, so a level a thousand times as high is reached in
-    // six steps. What comes again after a week passes whole. The largest of the last day comes from a queue of falling values (each enters and leaves once).
+    // six steps. What comes again after a week passes whole. The search for the last day's largest value nearly always ends at its first step.
     private void Limit(Cadence cadence, int n)
     {
-        var (d, w) = (cadence.Day, cadence.Week);
-        var (head, tail) = (0, 0);
-        for (var i = 0; i < n; i++)
+        var (values, d, w) = (Values, cadence.Day, cadence.Week);
+        for (var i = FewValues; i < n; i++)
         {
-            var raw = Values[i];
-            if (i >= FewValues && head < tail && Values[highest[head]] > 0)
+            var (raw, most) = (values[i], values[i - 1]);
+            for (var k = i - 2; raw > MaxGrowth * most && k >= Math.Max(0, i - d); k--)
             {
-                var most = Values[highest[head]];
+                most = Math.Max(most, values[k]);
+            }
+
+            if (raw > MaxGrowth * most && most > 0)
+            {
                 for (var k = Math.Max(0, i - w - 2); k <= i - w + 2 && raw > MaxGrowth * most; k++)
                 {
-                    most = Math.Max(most, Values[k]);
+                    most = Math.Max(most, values[k]);
                 }
 
-                Values[i] = Math.Min(raw, MaxGrowth * most);
-            }
-
-            while (tail > head && Values[highest[tail - 1]] <= Values[i])
-            {
-                tail--;
-            }
-
-            highest[tail++] = i;
-            while (highest[head] <= i - d)
-            {
-                head++;
+                values[i] = Math.Min(raw, MaxGrowth * most);
             }
         }
     }

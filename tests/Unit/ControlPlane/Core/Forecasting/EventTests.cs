@@ -269,9 +269,9 @@ public sealed class EventTests
 
     [Theory]
     [InlineData("keys user:*", "lie in every segment")]
-    [InlineData("segments 1024", "they are 0..1023")]
-    [InlineData("segments 9-3", "they are 0..1023")]
-    [InlineData("some", "it is 'all', 'segments 3,7-9'")]
+    [InlineData("segments 1024", "use 0..1023")]
+    [InlineData("segments 9-3", "use 0..1023")]
+    [InlineData("some", "use 'all', 'segments 3,7-9'")]
     public void A_scope_that_names_none_says_what_to_do(string text, string expected)
     {
         var (scope, problem) = EventScope.Parse(text, 1024);

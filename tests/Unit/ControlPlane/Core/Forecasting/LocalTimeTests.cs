@@ -92,7 +92,7 @@ public sealed class LocalTimeTests
 
         var refusal = Assert.Throws<InvalidDataException>(() => Restore(fleet, new StreamOptions()));
 
-        Assert.Equal("It was learnt in the time zone Europe/Berlin; UTC is in force.", refusal.Message);
+        Assert.Equal("The models were trained in time zone Europe/Berlin, but UTC is configured.", refusal.Message);
     }
 
     [Theory]

@@ -104,7 +104,7 @@ public sealed class BacktestTests : IDisposable
         Assert.True((await desk.ViewAsync(default)).Running);
         Assert.True(desk.Cancel().Done);
         await desk.Ended;
-        Assert.Equal("It was cancelled.", (await desk.ViewAsync(default)).Failure);
+        Assert.Equal("The backtest was cancelled.", (await desk.ViewAsync(default)).Failure);
 
         slow.Gate = null;
         Assert.True(desk.Start(LoadMetric.Cpu, 1, 60, Test).Done);
