@@ -51,6 +51,7 @@ internal static class ForecastCommand
         }
 
         var options = new StreamOptions { Forced = forced, Zone = zone };
+        var cycles = new CycleSummary();
         var calendar = events is null ? CalendarFile.None : CalendarFile.Read(events);
         using var reader = SeriesFile.Open(input);
         if (Path.GetFullPath(input) == Path.GetFullPath(output))
@@ -64,7 +65,7 @@ internal static class ForecastCommand
         {
             using (var writer = Create(output, partial))
             {
-                Write(reader, writer, horizon, options, calendar, cancellation);
+                Write(reader, writer, horizon, options, calendar, cycles, cancellation);
             }
 
             if (partial != output)
@@ -93,10 +94,16 @@ internal static class ForecastCommand
             error.WriteLine($"{input}: {reader.Refused} values were negative or not a finite number (the first in line {reader.FirstRefused}); they are taken as gaps.");
         }
 
+        if (partial != output)
+        {
+            // A stream may be the standard output itself.
+            cycles.WriteTo(Console.Out);
+        }
+
         return 0;
     }
 
-    private static void Write(SeriesFile reader, StreamWriter writer, int horizon, StreamOptions options, CalendarFile calendar, CancellationToken cancellation)
+    private static void Write(SeriesFile reader, StreamWriter writer, int horizon, StreamOptions options, CalendarFile calendar, CycleSummary cycles, CancellationToken cancellation)
     {
         writer.WriteLine("series_id,step,forecast,q05,q10,q25,q50,q75,q90,q95");
         foreach (var batch in reader.Read(horizon).Chunk(BatchSeries))
@@ -119,6 +126,7 @@ internal static class ForecastCommand
                         LocalForecast.Fill(core, state, last, step, options.Zone, path);
                     }
 
+                    cycles.Add(name, path.Cycles);
                     texts[i] = Text(name, path);
                     return core;
                 },

@@ -97,11 +97,11 @@ internal sealed record HostSettings(
     /// <summary>Defaults that follow from other options: they give way to everything that was said. Demo and game day have folders of their own, so that neither meets the other's history, nor one's own data.</summary>
     private static Dictionary<string, string?> Derived(ControlPlaneOptions control, JobsOptions jobs, FleetOptions fleet, SimulatedOptions simulated)
     {
-        var period = JobSchedule.Seconds(jobs.ForecastMinutes, Math.Max(1, control.ClockFactor), jobs.ForecastMinSeconds);
+        var minutes = Prediction.Forecasts.ForecastSchedule.IntervalMinutes(jobs, Math.Max(1, control.ClockFactor));
         var derived = new Dictionary<string, string?>
         {
             // A forecast is old after two turns and the time that one takes.
-            ["Scoring:ForecastMaxAgeMinutes"] = Text(Math.Max(15, ((2 * period) + 10) * control.ClockFactor / 60)),
+            ["Scoring:ForecastMaxAgeMinutes"] = Text(Math.Max(15, (2 * minutes) + (10 * control.ClockFactor / 60))),
         };
         if (control.Demo)
         {

@@ -15,6 +15,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     GossipBench.Create(),
     ForecastBench.Create(),
     AccuracyBench.Create(),
+    CycleBench.Create(),
     ScoreBench.Create(),
     EventBench.Create(),
     PatternBench.Create(),

@@ -13,7 +13,7 @@ internal static class HorizonEndpoints
     public static void Map(RouteGroupBuilder api) =>
         api.MapGet("/forecasts/horizons", HorizonsAsync).WithTags("forecasts").WithName("GetForecastHorizons").WithSummary("How good forecasts were at every horizon, and what is in them")
             .WithDescription($"metric: cpu, or one of those that are learnt beside it (--forecast-metrics). {SegmentScope.Words} segment: the same for one number. skill: the one of an hour ahead, as the console tells it. Per horizon: error, skill against repeating yesterday, weight and own skill of each model, coverage of the 50, 80 and 90 % bands. "
-                + "With it: seasons seen, values refused (negative or infinite), gaps. Null: not known yet.")
+                + "With it: seasons seen, values refused (negative or infinite), gaps. cycles: detected periods other than the day and the week. Null: not known yet.")
             .Produces<HorizonReport>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> HorizonsAsync(string? metric, string? scope, int? segment, IHorizonQueries horizons, IClusterQueries queries, CancellationToken cancellation)

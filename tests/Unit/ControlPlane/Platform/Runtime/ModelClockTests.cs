@@ -67,18 +67,4 @@ public sealed class ModelClockTests
 
         Assert.Contains(file, error.Message, StringComparison.Ordinal);
     }
-
-    [Theory]
-    [InlineData(5, 1, 15, 300, "0 */5 * * * *")]
-    [InlineData(5, 144, 15, 15, "*/15 * * * * *")]
-    [InlineData(5, 20, 5, 15, "*/15 * * * * *")]
-    [InlineData(5, 7, 5, 60, "0 */1 * * * *")]
-    [InlineData(7, 1, 15, 360, "0 */6 * * * *")]
-    [InlineData(120, 1, 15, 7200, "0 0 */2 * * *")]
-    [InlineData(1440, 1, 15, 86400, "0 0 0 * * *")]
-    public void An_interval_of_model_time_becomes_a_schedule_of_real_time(double minutes, double factor, int least, int seconds, string cron)
-    {
-        Assert.Equal(seconds, JobSchedule.Seconds(minutes, factor, least));
-        Assert.Equal(cron, JobSchedule.Cron(seconds));
-    }
 }
