@@ -88,6 +88,7 @@ internal static class ForecastCommand
         });
         using var file = UserFile.Read(input, () => new InputFile(source, SeriesFile.MaxBytes, cancellation));
         var reader = new SeriesFile(file, reading, warnings);
+        var cycles = new CycleSummary();
 
         // Written beside its place and moved there when it is whole: whoever finds the output finds all of it.
         var partial = IsStream(output) ? output : output + ".part";
@@ -100,7 +101,7 @@ internal static class ForecastCommand
                 foreach (var batch in reader.Read(horizon).Chunk(BatchSeries))
                 {
                     var known = calendar is null ? null : UserFile.Read(events!, () => calendar.Of(batch, horizon));
-                    Array.ForEach(Forecast(batch, known, horizon, options, cancellation), writer.Write);
+                    Array.ForEach(Forecast(batch, known, horizon, options, cycles, cancellation), writer.Write);
                 }
             }
 
@@ -136,13 +137,15 @@ internal static class ForecastCommand
         {
             // A stream may be the standard output itself.
             Console.WriteLine($"Read {reader.Summary}");
+            cycles.WriteTo(Console.Out);
         }
 
         return 0;
     }
 
     private static string[] Forecast(
-        ReadSeries[] batch, IReadOnlyList<CalendarEvent>[]? events, int horizon, StreamOptions options, CancellationToken cancellation)
+        ReadSeries[] batch, IReadOnlyList<CalendarEvent>[]? events, int horizon, StreamOptions options, CycleSummary cycles,
+        CancellationToken cancellation)
     {
         var texts = new string[batch.Length];
         Parallel.For(
@@ -161,6 +164,7 @@ internal static class ForecastCommand
                     LocalForecast.Fill(core, state, last, step, options.Zone, path);
                 }
 
+                cycles.Add(name, path.Cycles);
                 texts[i] = Text(name, path);
                 return core;
             },

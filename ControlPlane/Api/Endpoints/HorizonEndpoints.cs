@@ -15,7 +15,7 @@ internal static class HorizonEndpoints
             .WithDescription($"metric: cpu, or one of --forecast-metrics. {SegmentScope.Words} segment: a segment number, instead of "
                 + "scope. skill: the forecast skill one hour ahead. Each horizon has its error, its skill against the previous-day "
                 + "baseline, each model's weight and skill, and the coverage of the 50, 80 and 90 % intervals. The report also counts "
-                + "seasons seen, rejected values (negative or infinite) and gaps. Null means not known yet.")
+                + "seasons seen, rejected values (negative or infinite) and gaps, and lists detected cycles other than the day and the week. Null means not known yet.")
             .Produces<HorizonReport>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
 
     private static async Task<IResult> HorizonsAsync(string? metric, string? scope, int? segment, IHorizonQueries horizons, IClusterQueries queries, CancellationToken cancellation)

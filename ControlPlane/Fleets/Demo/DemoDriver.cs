@@ -74,6 +74,13 @@ internal sealed partial class DemoDriver(
         forecasts.AwaitsHistory = false;
         await forecasts.RunNowAsync(stopping);
         Ready(log);
+
+        // On the slow clock, the next scheduled forecast would be minutes away if this one led to no plan.
+        using var retry = new PeriodicTimer(TimeSpan.FromSeconds(15), realTime);
+        while (await retry.WaitForNextTickAsync(stopping) && director.Current.Stage == DemoStage.Preparing)
+        {
+            await forecasts.RunNowAsync(stopping);
+        }
     }
 
     // A copy rate that an operator chose stays.

@@ -49,6 +49,9 @@ internal sealed class ModelClock(TimeProvider realTime, ModelClockAnchor anchor)
         return known[last].ToModel(real);
     }
 
+    /// <summary>The model time that it was a real while ago.</summary>
+    public DateTimeOffset Ago(TimeSpan real) => ToModel(realTime.GetUtcNow() - real);
+
     /// <summary>The model length of a real one.</summary>
     public TimeSpan ToModel(TimeSpan real) => real * CurrentFactor;
 
