@@ -256,7 +256,7 @@ public sealed class TrustTests : ConsoleContext
     {
         var page = RenderAs<QualityPage>("viewer");
         Assert.Contains("is 31 % below the previous-day baseline. The 90 % interval covered 91.0 %", TextOf(page), StringComparison.Ordinal);
-        Assert.Contains("9 of 28 daily, 1 of 4 weekly seasons seen", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("9 of up to 28 days", TextOf(page), StringComparison.Ordinal);
         Assert.Equal("Skill by horizon: 42 % at 5 min, 31 % at 1 h, 17 % at 22.5 h.", page.Find("[aria-labelledby=byhorizon] [role=img]").GetAttribute("aria-label")!.Replace('\u00A0', ' ').Replace('\u202F', ' '));
         Assert.Contains("91 % at 5 min", page.Find("[aria-labelledby=coverage] [role=img]").GetAttribute("aria-label")!.Replace('\u00A0', ' ').Replace('\u202F', ' '), StringComparison.Ordinal);
         Assert.Equal(["Theta", "Naive (last value)", "Other models"], page.FindAll("#advanced:not([open]) [aria-labelledby=weights] .legend").Select(l => l.TextContent));

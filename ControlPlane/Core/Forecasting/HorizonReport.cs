@@ -17,5 +17,5 @@ internal sealed record HorizonReport(int Segments, double DaysSeen, int DaysKept
     public double Skill => Horizons.FirstOrDefault(h => h.LeadMinutes == HourMinutes)?.Skill ?? double.NaN;
 
     /// <summary>Whole days and whole weeks seen, in words.</summary>
-    public string Seasons => FormattableString.Invariant($"{(int)DaysSeen} of {DaysKept} daily, {(int)DaysSeen / 7} of {DaysKept / 7} weekly seasons seen");
+    public string Seasons => FormattableString.Invariant($"{(int)DaysSeen} of up to {DaysKept} days");
 }

@@ -13,7 +13,7 @@ public sealed class HorizonEndpointTests
         var fleet = (await server.SendAsync("GET", "/api/v1/forecasts/horizons")).Body;
         var segment = (await server.SendAsync("GET", "/api/v1/forecasts/horizons?segment=7")).Body;
 
-        Assert.Equal("9 of 28 daily, 1 of 4 weekly seasons seen", fleet.GetProperty("seasons").GetString());
+        Assert.Equal("9 of up to 28 days", fleet.GetProperty("seasons").GetString());
         Assert.Equal(0.6, fleet.GetProperty("horizons")[0].GetProperty("weights").GetProperty("Theta").GetDouble());
         Assert.Equal(3, segment.GetProperty("refused").GetInt64());
         Assert.Equal(0.31, fleet.GetProperty("skill").GetDouble());

@@ -46,7 +46,7 @@ public sealed class HorizonQualityTests
 
         var (whole, one) = (fleet.Report(null)!, fleet.Report([1])!);
 
-        Assert.Equal(("15 of 28 daily, 2 of 4 weekly seasons seen", "3 of 28 daily, 0 of 4 weekly seasons seen"), (whole.Seasons, one.Seasons));
+        Assert.Equal(("15 of up to 28 days", "3 of up to 28 days"), (whole.Seasons, one.Seasons));
         Assert.Equal((2, 3), (one.Refused, one.Gaps));
         Assert.Null(fleet.Report([2]));
     }
