@@ -169,7 +169,7 @@ internal sealed class AccessSketch
     {
         if (reader.ReadInt64() != Magic || reader.ReadInt32() != segments)
         {
-            throw new InvalidDataException("The saved patterns are of another format or of another number of segments.");
+            throw new InvalidDataException("The saved patterns have a different format or segment count.");
         }
 
         var sketch = new AccessSketch(segments, options) { Total = reader.ReadDouble() };

@@ -193,7 +193,7 @@ internal sealed class HeavyTable
             var place = reader.ReadInt32();
             if (place < 0 || place >= Buckets * Ways)
             {
-                throw new InvalidDataException($"A saved entry has the place {place}; they are 0..{(Buckets * Ways) - 1}.");
+                throw new InvalidDataException($"A saved entry has index {place}, outside 0..{(Buckets * Ways) - 1}.");
             }
 
             Of(place / Ways).Set(place % Ways, new HeavyEntry(reader.ReadUInt64(), reader.ReadDouble(), reader.ReadSingle()));

@@ -116,7 +116,7 @@ internal sealed class HotKeyTable
         for (var left = reader.ReadInt32(); left > 0; left--)
         {
             var place = reader.ReadInt32();
-            Name(place >= 0 && place < names.Length ? place : throw new InvalidDataException($"A saved key has the place {place}; they are 0..{names.Length - 1}."), reader.ReadString());
+            Name(place >= 0 && place < names.Length ? place : throw new InvalidDataException($"A saved key has index {place}, outside 0..{names.Length - 1}."), reader.ReadString());
         }
     }
 

@@ -123,9 +123,9 @@ internal sealed partial class PatternDriver(
 
     private void Unread(string reason) => Unusable(log, reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The saved access patterns are not used ({Reason}); they are gathered anew")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Discarded the saved access patterns ({Reason}); collecting them again")]
     private static partial void Unusable(ILogger logger, string reason);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The access patterns could not be kept ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not save the access patterns ({Reason}); will retry")]
     private static partial void NotKept(ILogger logger, string reason);
 }

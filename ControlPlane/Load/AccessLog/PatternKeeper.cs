@@ -203,7 +203,11 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<SegmentLink> Links() => [.. found.Links.Select(l => new SegmentLink(Id(l.One), Id(l.Other), l.Weight * PerSecond()))];
+    public IReadOnlyList<SegmentLink> Links()
+    {
+        var perSecond = PerSecond();
+        return [.. found.Costs.Select(c => new SegmentLink(Id(c.One), Id(c.Other), c.Weight * perSecond))];
+    }
 
     /// <inheritdoc/>
     public IReadOnlyList<IReadOnlyList<SegmentId>> ClumpsOfSegments() => [.. found.Clumps.Select(c => Ids(c.Segments))];
@@ -234,5 +238,8 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
 
     private static double Finite(double lift) => double.IsFinite(lift) ? lift : double.NaN;
 
-    private sealed record Findings(IReadOnlyList<AccessLink> Links, IReadOnlyList<Clump> Clumps, IReadOnlyList<AccessChain> Chains, DateTimeOffset? At);
+    private sealed record Findings(IReadOnlyList<AccessLink> Links, IReadOnlyList<Clump> Clumps, IReadOnlyList<AccessChain> Chains, DateTimeOffset? At)
+    {
+        public IReadOnlyList<(int One, int Other, double Weight)> Costs { get; } = SeparationCosts.Of(Links, Chains);
+    }
 }

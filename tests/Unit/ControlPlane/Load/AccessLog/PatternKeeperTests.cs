@@ -84,6 +84,7 @@ public sealed class PatternKeeperTests : IDisposable
         Assert.Equal([Id(4), Id(6)], Assert.Single(keeper.ChainViews(6)).Segments);
         Assert.Empty(keeper.ChainViews(63));
         Assert.Equal((Id(4), Id(6)), (Assert.Single(keeper.LinkViews(4)).One, keeper.Links().Single().Other));
+        Assert.Equal(clump.PerSecond + keeper.ChainViews(6)[0].PerSecond, keeper.Links().Single().PerSecond, 6);
         Assert.Equal((Id(6), 1.0), (keeper.Transitions(4).Single().To, keeper.Transitions(4).Single().Probability));
         Assert.Equal("key 4", keeper.HotKeys(4, 5).Single().Key);
         Assert.Equal([[Id(4), Id(6)]], keeper.ClumpsOfSegments());
