@@ -39,13 +39,13 @@ internal sealed class PlanConstraints
     /// <summary>"pinned by the constraint “billing”"; null where nothing pins the segment.</summary>
     public string? WhyPinned(SegmentId segment) => pinned.TryGetValue(segment, out var name) ? $"pinned by the constraint “{name}”" : null;
 
-    /// <summary>"takes nothing on by the constraint “repairs”"; null where nothing excludes the node.</summary>
-    public string? WhyExcluded(NodeId node) => excluded.TryGetValue(node, out var name) ? $"takes nothing on by the constraint “{name}”" : null;
+    /// <summary>"is excluded by the constraint “repairs”"; null where nothing excludes the node.</summary>
+    public string? WhyExcluded(NodeId node) => excluded.TryGetValue(node, out var name) ? $"is excluded by the constraint “{name}”" : null;
 
     /// <summary>Whether a segment is to be apart from others.</summary>
     public bool IsApart(SegmentId segment) => apart.ContainsKey(segment);
 
-    /// <summary>"the constraint “hot pair” keeps it apart from segment 7, which is there"; null where nothing is against the segment in a place.</summary>
+    /// <summary>"the constraint “hot pair” keeps it apart from segment 7"; null where nothing is against the segment in a place.</summary>
     /// <param name="isThere">Whether another segment is in that place.</param>
     public string? WhyApart(SegmentId segment, Func<SegmentId, bool> isThere)
     {
@@ -55,7 +55,7 @@ internal sealed class PlanConstraints
             {
                 if (other != segment && isThere(other))
                 {
-                    return $"the constraint “{constraint.Name}” keeps it apart from segment {other}, which is there";
+                    return $"the constraint “{constraint.Name}” keeps it apart from segment {other}";
                 }
             }
         }

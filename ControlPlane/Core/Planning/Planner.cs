@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Core.Planning;
 
 /// <summary>
 /// Makes a whole plan. In this order: it removes predicted load above the limits (sharding thresholds and comfort zones); it copies little and keeps segments together that are
-/// used together; it prefers empty and near targets. It never pushes a shard or a node over a limit.
+/// used together; it prefers empty and near targets. It never pushes a node over a limit, and a shard only by a <see cref="Separation"/>.
 /// </summary>
 internal static class Planner
 {
@@ -152,6 +152,28 @@ internal static class Planner
 
         var input = Bundles.Join(whole);
         var search = new PlanSearch(input, options);
+        new Separation(search, input, options).Run();
+        var separates = search.Moves.Count > 0;
+        if (!separates)
+        {
+            search = Search(search, input, options);
+        }
+        else if (search.HasRoom)
+        {
+            // The rest of the search may not take any shard over its threshold, so it starts from the separated placement.
+            var shards = input.Scores.Map.Shards;
+            var done = search.Moves.Select(m => new MoveUnderWay(new SegmentId((ushort)m.Segment), shards[m.From].Id, shards[m.To].Id));
+            var rest = input with { UnderWay = [.. input.UnderWay, .. done] };
+            var budget = options with { MaxMoves = options.MaxMoves - search.Moves.Count, MaxBytes = options.MaxBytes - search.Bytes };
+            search.Append(Search(new PlanSearch(rest, budget), rest, budget));
+        }
+
+        var isWorthIt = separates || (!IsEmpty(search) && PlanReport.GainMinutes(search.Layout) >= options.MinGainMinutes);
+        return new Found(input, whole, until, search, isWorthIt, PlanReport.SoonLeft(input, search.Layout, planned: isWorthIt));
+    }
+
+    private static PlanSearch Search(PlanSearch search, PlanningInput input, PlanningOptions options)
+    {
         search.TransferLeaders();
         var frugal = search.PerByte();
         search.Run();
@@ -166,8 +188,7 @@ internal static class Planner
             ExactSearch.MaybeImprove(search, input, options);
         }
 
-        var isWorthIt = !IsEmpty(search) && PlanReport.GainMinutes(search.Layout) >= options.MinGainMinutes;
-        return new Found(input, whole, until, search, isWorthIt, PlanReport.SoonLeft(input, search.Layout, planned: isWorthIt));
+        return search;
     }
 
     // Puts a result into words, with reasons and refusals. That takes as long as the search, so it is done only for the result that is used.
@@ -182,27 +203,27 @@ internal static class Planner
         DateTimeOffset? leadAt = found.NotBefore > input.Now ? PlanTimetable.AfterFreezes(input, found.NotBefore) : null;
         var figures = PlanReport.Figures(input, options, search, [.. starts, .. search.Transfers.Select(_ => leadAt ?? input.Now)]);
         var wording = new PlanWording(input, options, search);
-        var basis = input.Scores.Unforeseen is { } unforeseen ? $"Not foreseen: {unforeseen} now; its load of the last minutes is taken to go on for an hour where that is above the forecast. "
-            : input.Scores.Reactive is null ? "" : $"Reactive, because {input.Scores.Reactive}: the recent peak is taken to go on, with its trend. ";
+        var basis = input.Scores.Unforeseen is { } unforeseen ? $" Not forecast: {unforeseen}. This load is assumed to last an hour."
+            : input.Scores.Reactive is null ? "" : $" Based on current load, because {input.Scores.Reactive}.";
         if (IsEmpty(search))
         {
-            return Nothing(input, search, figures, refusals, basis + nothingToDo) with { TransferRefusals = wording.TransferRefusals() };
+            return Nothing(input, search, figures, refusals, nothingToDo + basis) with { TransferRefusals = wording.TransferRefusals() };
         }
 
         if (!found.IsWorthIt)
         {
             var little = string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Words.Actions(search.Moves.Count, search.Transfers.Count)} would save {figures.GainMinutes:0} minutes over the limits, the least that is worth a plan is {options.MinGainMinutes:0}");
+                $"{Words.Actions(search.Moves.Count, search.Transfers.Count)} would save {figures.GainMinutes:0} min over the limit (minimum benefit {options.MinGainMinutes:0} min)");
 
             // No move of this search is made, so refusals are judged without them.
             search.Clear();
             searched.Clear();
-            refusals = new PlanWording(found.Input, options, searched) { Asked = found.Whole.Only, TooLittle = $"it would help, but {little}" }.Refusals();
-            return Nothing(input, search, figures, refusals, $"{basis}Nothing to do: {little}.");
+            refusals = new PlanWording(found.Input, options, searched) { Asked = found.Whole.Only, TooLittle = $"benefit too small: {little}" }.Refusals();
+            return Nothing(input, search, figures, refusals, $"Nothing to do: {little}.{basis}");
         }
 
-        var reason = basis + wording.PlanReason() + (until is { } end && basis.Length == 0 ? Only(end, whole, searched) : "") + WiderMargin(input.Scores);
+        var reason = new HotSpotReason(input, search).Reason() + basis + (until is { } end && basis.Length == 0 ? Only(end, whole, searched) : "") + WiderMargin(input.Scores);
         var moves = InTime(search, wording, input, starts);
         var plan = new Plan(
             input.Scores.Reactive is null ? Predictive : Reactive, input.Now, input.Scores.Map.Epoch, reason, moves, Preconditions(input, options, search), wording.Transfers(moves.Length, _ => leadAt));
@@ -230,10 +251,10 @@ internal static class Planner
     private static string Only(DateTimeOffset end, PlanningInput input, PlanSearch search)
     {
         var later = search.LaterHarm(end) is not { } harm ? ""
-            : $" After that {harm.Limited.Name} would pass its limit by it, at {Words.Time(harm.Limited.Field.Starts[harm.Step], input.Now)}, if nothing else were done.";
+            : $" After that, it would take {harm.Limited.Name} over its limit at {Words.Time(harm.Limited.Field.Starts[harm.Step], input.Now)} unless another plan follows.";
         return end == input.Now + Near
-            ? $" That is for the time until {Words.Time(end, input.Now)}; what comes later is planned when this is decided.{later}"
-            : $" Planned until {Words.Time(end, input.Now)} only, because no placement helps as much for longer.{later}";
+            ? $" The plan covers the time until {Words.Time(end, input.Now)}.{later}"
+            : $" The plan covers only the time until {Words.Time(end, input.Now)}, because no placement works as well for longer.{later}";
     }
 
     /// <summary>What exactly these moves and transfers would do, on the newest forecast: the plan that consists of them, with its figures. A plan without any is null.</summary>
@@ -254,6 +275,7 @@ internal static class Planner
             return Nothing(input, search, figures, [], "Nothing is left to move.");
         }
 
+        reason = new HotSpotReason(input, search).WithOverloadLeft(reason);
         var wording = new PlanWording(input, options, search);
         var moves = InTime(search, wording, input, starts);
         var plan = new Plan(
@@ -321,7 +343,8 @@ internal static class Planner
         return search.Excess;
     }
 
-    private static PlanPreconditions Preconditions(PlanningInput input, PlanningOptions options, PlanSearch search)
+    /// <summary>What must still hold when the actions of a search start.</summary>
+    public static PlanPreconditions Preconditions(PlanningInput input, PlanningOptions options, PlanSearch search)
     {
         var layout = search.Layout;
         var used = search.Moves.SelectMany(m => new[] { m.From, m.To }).Concat(search.Transfers.Select(t => t.Shard)).Distinct().OrderBy(i => layout.Map.Shards[i].Id).ToArray();

@@ -72,6 +72,11 @@ internal sealed record PlanningOptions
     /// <summary>How much better a new plan must be to replace a waiting one, in overload or in split co-access groups, 0..1.</summary>
     public double ReplaceGain { get; init; } = 0.2;
 
+    /// <summary>
+    /// How long imbalance or split co-access groups must persist before a low-priority plan is proposed, 0..720. 0 disables such plans.
+    /// </summary>
+    public double RebalanceAfterHours { get; init; } = 6;
+
     /// <summary>Rejected candidate moves that a result lists.</summary>
     public int MaxRefusals { get; init; } = 200;
 
@@ -117,6 +122,11 @@ internal sealed record PlanningOptions
         if (MaxEvaluations is < 1000 or > 10_000_000 || ExactAssignments is < 0 or > 1_000_000_000)
         {
             problems.Add($"Planning:MaxEvaluations is {MaxEvaluations} and ExactAssignments {ExactAssignments}; they must be 1000..10000000 and 0..1000000000.");
+        }
+
+        if (RebalanceAfterHours is not (>= 0 and <= 720))
+        {
+            problems.Add($"Planning:RebalanceAfterHours is {RebalanceAfterHours}; it must be 0..720 (0 disables low-priority plans).");
         }
 
         if (ReplaceGain is not (>= 0 and <= 1))

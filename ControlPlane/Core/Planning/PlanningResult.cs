@@ -64,6 +64,9 @@ internal sealed record PlanFigures(
     double NodeMinutesOverBefore, double NodeMinutesOverAfter, double Confidence,
     DateTimeOffset? CrossesAt, DateTimeOffset? LatestStart, DateTimeOffset? SuggestedStart)
 {
+    /// <summary>The part of <see cref="MinutesOverAfter"/> that a shard takes on with a separated segment. It is not a loss.</summary>
+    public double InheritedMinutes { get; init; }
+
     /// <summary>Minutes over a limit that the plan saves, shards and nodes together.</summary>
-    public double GainMinutes => MinutesOverBefore - MinutesOverAfter + NodeMinutesOverBefore - NodeMinutesOverAfter;
+    public double GainMinutes => MinutesOverBefore - MinutesOverAfter + NodeMinutesOverBefore - NodeMinutesOverAfter + InheritedMinutes;
 }

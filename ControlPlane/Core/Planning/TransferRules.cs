@@ -12,24 +12,24 @@ internal static class TransferRules
     {
         if (input.TransfersUnderWay.Any(t => t.Shard == shard.Id))
         {
-            return "its leadership is on its way already";
+            return "a leader transfer is already pending";
         }
 
         if (leader < 0 || input.Scores.Members[leader].Member.Id != shard.PreferredLeader)
         {
-            return "its preferred leader is away; leadership returns to it";
+            return "its preferred leader is down and takes over again when it returns";
         }
 
         if (input.ReplicasChanging.Contains(shard.Id))
         {
-            return "its replicas are being changed";
+            return "a replica change is in progress";
         }
 
         var (member, score) = (input.Scores.Members[to], input.Scores.Nodes[to]);
-        return !member.Alive ? $"{member.Member.Name} is not alive"
-            : input.Excluded.Contains(member.Member.Id) ? $"{member.Member.Name} takes nothing on"
+        return !member.Alive ? $"{member.Member.Name} is down"
+            : input.Excluded.Contains(member.Member.Id) ? $"{member.Member.Name} is draining"
             : constraints.WhyExcluded(member.Member.Id) is { } excluded ? $"{member.Member.Name} {excluded}"
-            : score.DiskHeadroom < 0 || score.NetworkHeadroom < 0 ? $"{member.Member.Name} is outside its comfort zone in {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}"
+            : score.DiskHeadroom < 0 || score.NetworkHeadroom < 0 ? $"{member.Member.Name} exceeds its comfort zone for {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}"
             : null;
     }
 }

@@ -32,7 +32,8 @@ internal static class WaitingPlan
         }
 
         var figures = PlanReport.Figures(input, options, search, [input.Now]);
-        if (search.Layout.All.Any(l => l.FirstHarm(l.Scores) >= 0) || figures.GainMinutes < options.MinGainMinutes)
+        var separates = search.Moves.Any(m => Separation.Is(search.Layout, m));
+        if (search.Layout.All.Any(l => IsHarmed(search, l)) || (!separates && figures.GainMinutes < options.MinGainMinutes))
         {
             return null;
         }
@@ -43,9 +44,12 @@ internal static class WaitingPlan
         return search.Excess - left <= options.ReplaceGain * saved && !TearsMore(search, newer.Plan, input, options)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"Plan {waiting.Hash[..4]} still waits and still saves {figures.GainMinutes:0} minutes over the limits; a newer one would save {newer.Figures.GainMinutes:0}, which is not clearly better.")
+                $"Plan {waiting.Hash[..4]} is still awaiting approval. It saves {figures.GainMinutes:0} min over the limit, and a new plan ({newer.Figures.GainMinutes:0} min) is not clearly better.")
             : null;
     }
+
+    private static bool IsHarmed(PlanSearch search, Limited limited) => Enumerable.Range(0, limited.Before.Length)
+        .Any(k => limited.IsHarm(k, limited.Scores[k]) && !Separation.Allows(search.Layout, search.Moves, limited, k));
 
     // What is used together is found in the course of hours: a plan that was made before may take it apart.
     private static bool TearsMore(PlanSearch waiting, Plan? newer, PlanningInput input, PlanningOptions options)
@@ -54,8 +58,8 @@ internal static class WaitingPlan
         return newer is not null && TryTake(newer, other, input, options) && waiting.CutCost - other.CutCost > options.ReplaceGain * Math.Abs(waiting.Cost);
     }
 
-    // False where something of the plan is not possible (any more).
-    private static bool TryTake(Plan plan, PlanSearch search, PlanningInput input, PlanningOptions options)
+    /// <summary>Takes the plan's actions; false if one is no longer possible.</summary>
+    public static bool TryTake(Plan plan, PlanSearch search, PlanningInput input, PlanningOptions options)
     {
         foreach (var transfer in plan.Transfers)
         {

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
@@ -21,6 +22,7 @@ internal sealed partial class PlanJob(
     public const string By = "planner";
 
     private readonly SemaphoreSlim due = new(0, 1);
+    private readonly RebalanceWatch rebalancing = new(maker, plans, settings, clock);
     private int hasNews;
     private DateTimeOffset nextLook = DateTimeOffset.MinValue;
 
@@ -103,10 +105,13 @@ internal sealed partial class PlanJob(
             // One that waits for a person since before may say that something is due by now; what policies go by is the newest look.
             var since = clock.GetUtcNow();
             var made = await maker.MakeAsync(By, null, stopping);
-            if (made.Id is not null && await plans.FindAsync(made.Id, stopping) is { State: PlanState.Proposed } plan && plan.Plan.MadeAt >= since)
+            if (made.Id is not null && await plans.FindAsync(made.Id, stopping) is { State: PlanState.Proposed } plan && plan.Plan.MadeAt >= since
+                && plan.Plan.Kind != RebalancePlanner.Kind)
             {
                 await AutoApplyAsync(plan, stopping);
             }
+
+            await RebalanceAsync(stopping);
         }
         catch (Exception e) when (IsOfDatabase(e))
         {
@@ -125,7 +130,17 @@ internal sealed partial class PlanJob(
         catch (Exception e) when (OwnFault.Is(e, stopping))
         {
             Unchecked(log, waiting.Id, e);
-            return [$"whether it still holds could not be found out ({OwnFault.Words(e)})"];
+            return [$"its preconditions could not be checked ({OwnFault.Words(e)})"];
+        }
+    }
+
+    // A policy schedules a low-priority plan whole, and only when it is new: an operator who unschedules it is not overruled.
+    private async Task RebalanceAsync(CancellationToken stopping)
+    {
+        if (await rebalancing.CheckAsync(stopping) is { } id && await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan
+            && AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow()) is { Approves: true } verdict)
+        {
+            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, $"policy {verdict.Policy}", verdict.Verdict, stopping);
         }
     }
 
@@ -141,7 +156,7 @@ internal sealed partial class PlanJob(
         var part = DuePart.Of(plan.Plan, clock.GetUtcNow(), TimeSpan.FromMinutes(settings.Now.Scoring.ForecastMaxAgeMinutes));
         if (part.Count < plan.Plan.Moves.Length + plan.Plan.Transfers.Length)
         {
-            var made = await maker.MakeFromAsync(By, plan, part.Moves, part.Transfers, $"What is due of plan {plan.Id[..4]}; newer forecasts decide on the rest ({Words.Actions(plan.Plan.Moves.Length - part.Moves.Count, plan.Plan.Transfers.Length - part.Transfers.Count)}). {plan.Plan.Reason}", stopping);
+            var made = await maker.MakeFromAsync(By, plan, part.Moves, part.Transfers, $"The part of plan {plan.Id[..4]} that is due now. Deferred to later forecasts: {Words.Actions(plan.Plan.Moves.Length - part.Moves.Count, plan.Plan.Transfers.Length - part.Transfers.Count)}. Plan {plan.Id[..4]}: {plan.Plan.Reason.Split(". ")[0].TrimEnd('.')}.", stopping);
             if (made.Id is null || await plans.FindAsync(made.Id, stopping) is not { State: PlanState.Proposed } due)
             {
                 return;
@@ -174,9 +189,9 @@ internal sealed partial class PlanJob(
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Plan {Plan} could not be checked and is stale; planning goes on")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not check plan {Plan}; marking it stale")]
     private static partial void Unchecked(ILogger logger, string plan, Exception exception);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A plan could not be kept; the next forecast makes a new one")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not save a plan; planning resumes after the next forecast")]
     private static partial void Failed(ILogger logger, Exception exception);
 }

@@ -6,6 +6,8 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -22,7 +24,7 @@ internal sealed class PlanMaker(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns, ApprovalOptions options, ModelClock clock)
 {
     /// <summary>The answer before the cluster has reported.</summary>
-    public static readonly Outcome NothingMeasured = new("unavailable", "Nothing was measured yet: the cluster has not reported. Try again in some seconds.");
+    public static readonly Outcome NothingMeasured = new("unavailable", "The cluster has not reported any load yet. Try again in a few seconds.");
 
     private readonly SemaphoreSlim one = new(1, 1);
 
@@ -34,6 +36,21 @@ internal sealed class PlanMaker(
         try
         {
             return await MakeAloneAsync(by, only, refreshes, cancellation);
+        }
+        finally
+        {
+            one.Release();
+        }
+    }
+
+    /// <summary>Proposes a low-priority plan and returns its id; null if none is worthwhile, or another plan is open.</summary>
+    public async Task<string?> RebalanceAsync(Actor by, CancellationToken cancellation)
+    {
+        await one.WaitAsync(cancellation);
+        try
+        {
+            return await InputAsync(settings.Now.Scoring, null, cancellation) is { } input
+                ? (await ProposeRebalanceAsync(input, by, null, cancellation))?.Hash : null;
         }
         finally
         {
@@ -54,7 +71,8 @@ internal sealed class PlanMaker(
                 return NothingMeasured;
             }
 
-            var result = Planner.Evaluate(input, inForce.Planning, moves, transfers, reason);
+            var result = (IsLowPriority(from) ? RebalancePlanner.Part(input, inForce.Planning, from.Plan, moves, transfers, reason) : null)
+                ?? Planner.Evaluate(input, inForce.Planning, moves, transfers, reason);
             if (result.Plan is not { } plan)
             {
                 return new Outcome("invalid", $"drop: {result.Reason} Reject the plan instead.");
@@ -97,7 +115,7 @@ internal sealed class PlanMaker(
         var planning = settings.Now.Planning;
         var rests = Math.Max(60 * options.PastHours, new[] { planning.CoolDownMinutes, planning.ReturnCoolDownMinutes, planning.ReturnTransferMinutes }.Max());
         var since = now.AddMinutes(-rests);
-        var past = await plans.PastAsync(since, cancellation);
+        var past = await PastAsync(since, cancellation);
         return new PlanningInput(now, board, Bytes(live, board.Map.SegmentCount))
         {
             UnderWay = await UnderWayAsync(null, cancellation),
@@ -126,13 +144,13 @@ internal sealed class PlanMaker(
         };
     }
 
-    /// <summary>Moves that run or wait: of the cluster, and of plans that are going. Those of <paramref name="but"/> are left out.</summary>
+    /// <summary>Moves that run or wait: of the cluster, and of plans that are going. Those of <paramref name="but"/> are left out, and those that a low-priority plan has yet to start.</summary>
     public async Task<IReadOnlyList<MoveUnderWay>> UnderWayAsync(string? but, CancellationToken cancellation)
     {
         var running = ClusterMoves.UnderWay(fleet.State.Migrations, but).ToList();
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
         {
-            if (plan.Id != but)
+            if (plan.Id != but && !IsLowPriority(plan))
             {
                 running.AddRange(plan.Plan.Moves.Where(m => plan.Moves.Any(r => r.Number == m.Number && r.MigrationId == 0 && r.Outcome is null))
                     .Select(m => new MoveUnderWay(m.Segment, m.From, m.To)));
@@ -145,9 +163,21 @@ internal sealed class PlanMaker(
     // From the moment when the map names the new leader on, the map tells it.
     private async Task<IReadOnlyList<TransferUnderWay>> TransfersUnderWayAsync(CancellationToken cancellation) =>
     [
-        .. (await plans.InAsync(PlanStates.Going, cancellation)).SelectMany(p => p.Plan.Transfers.Where(t => p.Moves.Any(r => r.Number == t.Number && r.Outcome is null)))
+        .. (await plans.InAsync(PlanStates.Going, cancellation)).Where(p => !IsLowPriority(p)).SelectMany(p => p.Plan.Transfers.Where(t => p.Moves.Any(r => r.Number == t.Number && r.Outcome is null)))
             .Where(t => fleet.State.Map.Find(t.Shard)?.PreferredLeader != t.To).Select(t => new TransferUnderWay(t.Shard, t.To)).DistinctBy(t => t.Shard),
     ];
+
+    // Actions of low-priority plans start no cooldown, or they could block the remedy for a hot spot.
+    private async Task<(IEnumerable<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(DateTimeOffset since, CancellationToken cancellation)
+    {
+        var (moves, transfers) = await plans.PastAsync(since, cancellation);
+        var exempt = (await plans.ListAsync(cancellation)).Where(IsLowPriority)
+            .SelectMany(p => p.Moves.Where(r => r.Outcome == MoveOutcome.Done).Select(r => (
+                Segment: p.Plan.Moves.ElementAtOrDefault(r.Number - 1)?.Segment, p.Plan.TransferOf(r.Number)?.Shard, r.EndedAt))).ToHashSet();
+        return (
+            moves.Where(m => !exempt.Contains((m.Segment, null, m.EndedAt))),
+            [.. transfers.Where(t => !exempt.Contains((null, t.Shard, t.EndedAt)))]);
+    }
 
     private async Task<Outcome> MakeAloneAsync(Actor by, IReadOnlyList<SegmentId>? only, string? refreshes, CancellationToken cancellation)
     {
@@ -163,6 +193,11 @@ internal sealed class PlanMaker(
             inForce.Values,
             result.Plan is { } made ? PolicyFacts.Of(made, result.Figures.Bytes, result.Figures.Confidence, result.Figures.GainMinutes) : PolicyFacts.Nothing, input.Now);
 
+        if (result.Plan is null && only is null && await KeepLowPriorityAsync(input, by, refreshes, cancellation) is { } lowPriority)
+        {
+            return lowPriority;
+        }
+
         // Nobody has to get used to a plan that a policy is about to begin: it takes the newest.
         var begins = verdict.Approves && result.Plan is { } due && IsDue(due, inForce.Scoring, input.Now);
         if (!begins && only is null && (await plans.InAsync([PlanState.Proposed], cancellation)).LastOrDefault(p => p.Plan.Kind != PlanKinds.Membership) is { } kept
@@ -177,15 +212,67 @@ internal sealed class PlanMaker(
             return new Outcome(null, result.Reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation));
         }
 
-        var waiting = (await plans.InAsync([PlanState.Proposed], cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan));
+        var waiting = (await plans.InAsync([PlanState.Proposed], cancellation)).FirstOrDefault(p => !IsLowPriority(p) && SameMoves(p.Plan, plan));
         if (waiting is not null && !begins)
         {
-            return new Outcome(null, $"Plan {waiting.Id[..4]} says the same and still waits.", waiting.Id);
+            return new Outcome(null, $"Plan {waiting.Id[..4]} has the same actions and is still awaiting approval.", waiting.Id);
+        }
+
+        // One that is running already gives way by SecondLook, which lets its migrations in flight finish.
+        foreach (var scheduled in (await plans.InAsync([PlanState.Approved, PlanState.Scheduled], cancellation)).Where(IsLowPriority))
+        {
+            await plans.ChangeAsync(scheduled, PlanState.Stale, input.Now, PlanJob.By, RebalancePlanner.GivesWay, null, cancellation);
         }
 
         await plans.ProposeAsync(plan, findings, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
+
+    // With no plan for a hot spot, a low-priority plan is recomputed on request, keeps waiting, or expires. Null: none is waiting now.
+    private async Task<Outcome?> KeepLowPriorityAsync(PlanningInput input, Actor by, string? refreshes, CancellationToken cancellation)
+    {
+        if (refreshes is not null && await plans.FindAsync(refreshes, cancellation) is { } old && IsLowPriority(old))
+        {
+            return await ProposeRebalanceAsync(input, by, refreshes, cancellation) is { } fresh ? new Outcome(null, fresh.Reason, fresh.Hash) : null;
+        }
+
+        if ((await plans.InAsync([PlanState.Proposed], cancellation)).LastOrDefault(IsLowPriority) is not { } waiting)
+        {
+            return null;
+        }
+
+        if (RebalancePlanner.WhyWithdrawn(waiting.Plan, input, settings.Now.Planning) is not { } why)
+        {
+            return new Outcome(null, $"No hot spot needs a plan. Low-priority plan {waiting.Id[..4]} is still awaiting approval.", waiting.Id);
+        }
+
+        await plans.ChangeAsync(waiting, PlanState.Expired, input.Now, PlanJob.By, why, null, cancellation);
+        return null;
+    }
+
+    private async Task<Plan?> ProposeRebalanceAsync(PlanningInput input, Actor by, string? refreshes, CancellationToken cancellation)
+    {
+        var inForce = settings.Now;
+        if ((await plans.InAsync(PlanStates.Open, cancellation)).Any(p => p.Id != refreshes && p.Plan.Kind != SteeringPlanner.Kind)
+            || await ComputeThreads.RunAsync(() => RebalancePlanner.Run(input, inForce.Planning), cancellation) is not { } found)
+        {
+            return null;
+        }
+
+        var result = PlanVerifier.WithoutBrokenPlan(input, found, inForce.Planning);
+        var findings = PlanFindings.Of(result, "") with { MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
+        if (result.Plan is not { } plan)
+        {
+            await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation);
+            return null;
+        }
+
+        var verdict = AutoApply.Decide(inForce.Values, PolicyFacts.Of(plan, result.Figures.Bytes, result.Figures.Confidence, 0), input.Now);
+        await plans.ProposeAsync(plan, findings with { PolicyVerdict = verdict.Verdict }, by, cancellation);
+        return plan;
+    }
+
+    private static bool IsLowPriority(StoredPlan plan) => plan.Plan.Kind == RebalancePlanner.Kind;
 
     /// <summary>Whether something of a plan begins while the newest forecast is in use; see <see cref="DuePart"/>.</summary>
     public static bool IsDue(Plan plan, ScoringOptions scoring, DateTimeOffset now) =>

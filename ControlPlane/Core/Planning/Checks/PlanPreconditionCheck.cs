@@ -64,7 +64,7 @@ internal static class PlanPreconditionCheck
         {
             if (!alive.Contains(member))
             {
-                failures.Add($"node {member} is not alive");
+                failures.Add($"node {member} is down");
             }
         }
 
@@ -85,7 +85,7 @@ internal static class PlanPreconditionCheck
         }
         else if (!shard.Replicas.Contains(transfer.To))
         {
-            failures.Add($"epoch {epoch}: {transfer.To} holds no replica of {shard.Id} any more");
+            failures.Add($"epoch {epoch}: {transfer.To} no longer has a replica of {shard.Id}");
         }
     }
 
@@ -93,17 +93,17 @@ internal static class PlanPreconditionCheck
     {
         if (!shard.Replicas.Contains(one.From))
         {
-            yield return $"epoch {epoch}: {one.From} holds no replica of {shard.Id} any more";
+            yield return $"epoch {epoch}: {one.From} no longer has a replica of {shard.Id}";
         }
 
         if (shard.Replicas.Contains(one.To))
         {
-            yield return $"epoch {epoch}: {one.To} holds a replica of {shard.Id} already";
+            yield return $"epoch {epoch}: {one.To} already has a replica of {shard.Id}";
         }
 
         if (one.Cause == ReplacementCause.Dead && alive.Contains(one.From))
         {
-            yield return $"node {one.From} is alive again";
+            yield return $"node {one.From} is up again";
         }
     }
 
@@ -117,7 +117,7 @@ internal static class PlanPreconditionCheck
             var coming = plan.Moves.Where(m => !begun.Contains(m.Number) && board.Map.Find(m.To)?.Replicas.Contains(member.Member.Id) == true).Sum(m => m.Bytes);
             if (coming > 0 && coming > score.MemoryHeadroomBytes)
             {
-                yield return $"{member.Member.Name} has {Words.Bytes((long)Math.Max(0, score.MemoryHeadroomBytes))} of memory left in its comfort zone, the plan brings {Words.Bytes(coming)}";
+                yield return $"{member.Member.Name} has {Words.Bytes((long)Math.Max(0, score.MemoryHeadroomBytes))} of memory left in its comfort zone, but the plan adds {Words.Bytes(coming)}";
             }
         }
     }
@@ -150,7 +150,7 @@ internal static class PlanPreconditionCheck
         ShardId? Then(SegmentId other) => plan.Moves.FirstOrDefault(m => m.Segment == other)?.To ?? (other.Value < map.SegmentCount ? map.OwnerOf(other) : null);
         if (forbidden.WhyApart(move.Segment, other => Then(other) == move.To) is { } apart)
         {
-            failures.Add($"segment {move.Segment} can not go to {move.To}: {apart}");
+            failures.Add($"segment {move.Segment} cannot move to {move.To}: {apart}");
         }
 
         foreach (var constraint in forbidden.All.Where(c => c.Kind == ConstraintKind.Together && c.Segments.Contains(move.Segment)))
@@ -158,7 +158,7 @@ internal static class PlanPreconditionCheck
             // Who stays behind; one that the plan takes along may have gone already.
             foreach (var other in constraint.Segments.Order().Where(o => o != move.Segment && o.Value < map.SegmentCount && map.OwnerOf(o) == move.From && !plan.Moves.Any(m => m.Segment == o && m.To == move.To)).Take(1))
             {
-                failures.Add($"segment {move.Segment} can not leave {move.From} alone: the constraint “{constraint.Name}” keeps it together with segment {other}, which stays there");
+                failures.Add($"segment {move.Segment} cannot leave {move.From} alone: the constraint “{constraint.Name}” keeps it together with segment {other}");
             }
         }
 
@@ -182,7 +182,7 @@ internal static class PlanPreconditionCheck
         var other = underWay.FirstOrDefault(m => m.Segment == move.Segment);
         if (other is not null)
         {
-            failures.Add(other.HasArrived ? $"segment {move.Segment} was moved from {other.From} to {other.To}, which keeps it while {other.From} has its copy"
+            failures.Add(other.HasArrived ? $"segment {move.Segment} has moved from {other.From} to {other.To} and is in its rollback window"
                 : $"segment {move.Segment} is already moving from {other.From} to {other.To}");
         }
     }
@@ -207,10 +207,9 @@ internal static class PlanPreconditionCheck
             var wrong = byThreshold ? (takes.Contains(shard) && newest - planned > allowed) || (gives.Contains(shard) && planned - newest > allowed) : Math.Abs(newest - planned) > allowed;
             if (wrong)
             {
-                var of = byThreshold ? $"of the threshold {Words.Number(preconditions.ThresholdMillicores)} " : "";
                 failures.Add(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"the forecast of {shard} went from {planned:0} to {newest:0} mcore, more than the {100 * preconditions.ForecastTolerance:0} % {of}that the plan allows"));
+                    $"the predicted peak of {shard} changed from {planned:0} to {newest:0} millicores (tolerance {allowed:0})"));
             }
         }
     }

@@ -1,5 +1,6 @@
 using MathNet.Numerics.Distributions;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
@@ -55,11 +56,11 @@ internal static class PlanVerifier
         return result with
         {
             Plan = null,
-            Reason = $"A plan of {Words.Actions(plan)} was found and is not offered, for it breaks {broken.Count} of the rules that hold here: {first}. This is a fault of the planner: please report it.",
+            Reason = $"Discarded an invalid plan ({Words.Actions(plan)}). It failed {broken.Count} of the safety checks, first: {first}. This is a bug in the planner; please report it.",
             Figures = figures with
             {
                 Moves = 0, Bytes = 0, BalanceAfter = figures.BalanceBefore, MinutesOverAfter = figures.MinutesOverBefore, NodeMinutesOverAfter = figures.NodeMinutesOverBefore,
-                LatestStart = null, SuggestedStart = null,
+                LatestStart = null, SuggestedStart = null, InheritedMinutes = 0,
             },
             Shards = [.. result.Shards.Select(s => s with { AfterMillicores = s.BeforeMillicores })],
             Nodes = [.. result.Nodes.Select(n => n with { After = n.Before })],
@@ -97,27 +98,27 @@ internal static class PlanVerifier
             }
 
             Require(move.Number == i + 1, "out of order");
-            Require(map.OwnerOf(move.Segment) == move.From, "it does not own it");
-            Require(move.To != move.From && map.Find(move.To) is not null, "no other shard of the map");
+            Require(map.OwnerOf(move.Segment) == move.From, "the source does not own it");
+            Require(move.To != move.From && map.Find(move.To) is not null, "the target is not another shard of the map");
             Require(move.Bytes == input.SegmentBytes[move.Segment.Value], "wrong size");
             Require(!string.IsNullOrWhiteSpace(move.Reason), "no reason");
-            Require(move.StartAt is null == (input.Scores.Reactive is not null), "only moves that rest on a forecast have a start of their own");
-            Require(move.StartAt is null || (move.StartAt >= input.Now && (i == 0 || move.StartAt >= plan.Moves[i - 1].StartAt)), "it begins before now or before the move before it");
-            Require(move.StartAt is null || move.StartAt == input.Now || !input.Frozen.Any(f => f.Start <= move.StartAt && move.StartAt < f.End), "it begins in a freeze");
+            Require(move.StartAt is null == (input.Scores.Reactive is not null), "only forecast-based moves have a start time");
+            Require(move.StartAt is null || (move.StartAt >= input.Now && (i == 0 || move.StartAt >= plan.Moves[i - 1].StartAt)), "it starts in the past or before the previous move");
+            Require(move.StartAt is null || move.StartAt == input.Now || !input.Frozen.Any(f => f.Start <= move.StartAt && move.StartAt < f.End), "it starts in a freeze window");
             Require(!input.Pinned.Contains(move.Segment), "pinned");
             Require(!input.Constraints.Any(c => c.Kind == ConstraintKind.Pin && c.Segments.Contains(move.Segment)), "pinned by a constraint");
-            Require(input.Only?.Contains(move.Segment) != false, "not asked for");
-            Require(input.UnderWay.All(m => m.Segment != move.Segment), "already under way");
+            Require(input.Only?.Contains(move.Segment) != false, "not among the selected segments");
+            Require(input.UnderWay.All(m => m.Segment != move.Segment), "already migrating");
             var target = map.Find(move.To)?.Replicas ?? [];
-            Require(target.Count(alive.Contains) * 2 > target.Length, "the target has no living majority");
+            Require(target.Count(alive.Contains) * 2 > target.Length, "the target has no quorum");
             Require(!target.Any(input.Excluded.Contains), "the target is excluded");
             Require(zones.GetValueOrDefault(move.To) >= zones.GetValueOrDefault(move.From), "the target is in fewer zones");
             Require(!input.Constraints.Any(c => c.Kind == ConstraintKind.Exclude && target.Any(c.Nodes.Contains)), "the target is excluded by a constraint");
             foreach (var past in input.Past.Where(p => p.Segment == move.Segment))
             {
                 var minutes = (input.Now - past.EndedAt).TotalMinutes;
-                Require(minutes >= options.CoolDownMinutes, "it rests");
-                Require(past.From != move.To || past.WasCancelled || minutes >= options.ReturnCoolDownMinutes, "it goes back");
+                Require(minutes >= options.CoolDownMinutes, "in cooldown");
+                Require(past.From != move.To || past.WasCancelled || minutes >= options.ReturnCoolDownMinutes, "it returns to a shard that it left recently");
             }
         }
     }
@@ -134,7 +135,7 @@ internal static class PlanVerifier
         foreach (var constraint in input.Constraints.Where(c => c.Kind == ConstraintKind.Apart))
         {
             found.AddRange(plan.Moves.Where(m => constraint.Segments.Contains(m.Segment)
-                && constraint.Segments.Any(o => o != m.Segment && o.Value < owners.Length && owners[o.Value] == m.To)).Select(m => $"move {m.Number} of segment {m.Segment}: not apart"));
+                && constraint.Segments.Any(o => o != m.Segment && o.Value < owners.Length && owners[o.Value] == m.To)).Select(m => $"move {m.Number} of segment {m.Segment}: breaks an apart constraint"));
         }
     }
 
@@ -152,7 +153,7 @@ internal static class PlanVerifier
             foreach (var move in plan.Moves.Where(m => constraint.Segments.Contains(m.Segment)))
             {
                 found.AddRange(constraint.Segments.Where(o => o.Value < before.Length && o != move.Segment && before[o.Value] == move.From && !plan.Moves.Any(m => m.Segment == o && m.To == move.To && m.StartAt == move.StartAt))
-                    .Select(o => $"move {move.Number} of segment {move.Segment}: not together with segment {o}"));
+                    .Select(o => $"move {move.Number} of segment {move.Segment}: separated from segment {o} despite a constraint"));
             }
         }
     }
@@ -177,7 +178,7 @@ internal static class PlanVerifier
     {
         if (plan.Transfers.Select(t => t.Shard).Distinct().Count() != plan.Transfers.Length)
         {
-            found.Add("the leadership of a shard goes twice");
+            found.Add("a shard has two leader transfers");
         }
 
         for (var i = 0; i < plan.Transfers.Length; i++)
@@ -233,8 +234,20 @@ internal static class PlanVerifier
             after[move.Segment.Value] = move.To;
         }
 
+        var separations = plan.Moves.Where(m => IsOversized(m.Segment.Value) && after.Where((owner, s) => owner == m.From && IsOversized(s)).Any()).ToArray();
+        bool IsOversized(int segment)
+        {
+            var alone = new LoadSum(board.Field);
+            alone.Add(LoadRole.Lead, segment);
+            return alone.Scores().Max() > (board.Field.Deviations > 0 ? 1 : 1 - options.Hysteresis) * board.ThresholdMillicores;
+        }
+
+        // The target of a separation may get as hot as its source was.
+        double Inherited(ShardId? shard, int step) => separations.Where(m => m.To == shard)
+            .Select(m => Score(board.Field, board.Quantile, before, id => id == m.From ? LoadRole.Lead : null, step, 0)).DefaultIfEmpty().Max();
+
         double minutesBefore = 0, minutesAfter = 0;
-        void Compare(string name, LoadField field, double limit, double fixedLoad, Func<ShardId, LoadRole?> oldRole, Func<ShardId, LoadRole?> newRole)
+        void Compare(string name, LoadField field, double limit, double fixedLoad, Func<ShardId, LoadRole?> oldRole, Func<ShardId, LoadRole?> newRole, ShardId? shard = null)
         {
             var room = field.Deviations > 0 ? limit : (1 - options.Hysteresis) * limit;
             for (var k = 0; k < board.Field.StepCount; k++)
@@ -243,7 +256,7 @@ internal static class PlanVerifier
                 var now = Score(field, board.Quantile, after, newRole, k, fixedLoad);
                 minutesBefore += old > limit ? board.Field.Spans[k].TotalMinutes : 0;
                 minutesAfter += now > limit ? board.Field.Spans[k].TotalMinutes : 0;
-                if (now > (room * (1 + 1e-5)) + 1e-3 && now > (old * (1 + 1e-5)) + 1e-3)
+                if (now > (room * (1 + 1e-5)) + 1e-3 && now > (Math.Max(old, Inherited(shard, k)) * (1 + 1e-5)) + 1e-3)
                 {
                     found.Add($"the plan pushes {name} from {old:0.###} to {now:0.###} in step {k}, limit {limit:0.###}");
                 }
@@ -253,7 +266,7 @@ internal static class PlanVerifier
         foreach (var shard in board.Map.Shards)
         {
             LoadRole? Own(ShardId id) => id == shard.Id ? LoadRole.Lead : null;
-            Compare(shard.Id.ToString(), board.Field, board.ThresholdMillicores, 0, Own, Own);
+            Compare(shard.Id.ToString(), board.Field, board.ThresholdMillicores, 0, Own, Own, shard.Id);
         }
 
         var alive = board.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
@@ -275,10 +288,10 @@ internal static class PlanVerifier
         if (Math.Abs(claimed.MinutesOverBefore + claimed.NodeMinutesOverBefore - minutesBefore) > 0.01
             || Math.Abs(claimed.MinutesOverAfter + claimed.NodeMinutesOverAfter - minutesAfter) > 0.01)
         {
-            found.Add($"minutes over the limits are {minutesBefore:0} and {minutesAfter:0}, the figures say something else");
+            found.Add($"minutes over the limits are {minutesBefore:0} and {minutesAfter:0}, but the figures differ");
         }
 
-        if (minutesBefore - minutesAfter < options.MinGainMinutes - 1e-6)
+        if (separations.Length == 0 && plan.Kind != RebalancePlanner.Kind && minutesBefore - minutesAfter < options.MinGainMinutes - 1e-6)
         {
             found.Add($"the plan saves {minutesBefore - minutesAfter:0} minutes, less than {options.MinGainMinutes:0}");
         }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.Shared.Plans;
 
@@ -21,6 +22,13 @@ internal static class SecondLook
     /// <param name="basis">What the plan was made for: it is judged by the same, or it would be refused for what it was never to prevent.</param>
     public static IReadOnlyDictionary<int, Objection> At(PlanningInput input, PlanningOptions options, Plan plan, IReadOnlySet<int> left, PlanBasis basis)
     {
+        // Other plans do not count as done here: a hot spot that one of them is still removing needs the migration slots.
+        var isLowPriority = plan.Kind == RebalancePlanner.Kind;
+        if (isLowPriority && RebalancePlanner.HasHotSpot(input, new Layout(input with { UnderWay = [], TransfersUnderWay = [] }, options)))
+        {
+            return left.ToDictionary(number => number, _ => new Objection(true, RebalancePlanner.GivesWay));
+        }
+
         var present = input.Scores.Present is { } measured ? input with { Scores = input.Scores with { Field = measured } } : null;
         var search = new PlanSearch(basis.IsMeasured && present is not null ? present : input, options);
         var layout = search.Layout;
@@ -29,7 +37,7 @@ internal static class SecondLook
         var objections = new Dictionary<int, Objection>();
 
         // Without a forecast nothing is known of the time that a plan on one is for: what it relieves may still come.
-        var mayBeNeedless = input.Scores.Reactive is null || plan.Kind == Planner.Reactive;
+        var mayBeNeedless = !isLowPriority && (input.Scores.Reactive is null || plan.Kind == Planner.Reactive);
 
         // Who is over a limit by what is measured is relieved whatever the forecast says of the time ahead.
         Layout[] judged = [new Layout(input, options), .. present is null ? Array.Empty<Layout>() : [new Layout(present, options)]];
@@ -52,7 +60,7 @@ internal static class SecondLook
         while (FirstHarm(layout, [.. moves.Select(m => m.Move)], [.. transfers.Select(t => t.Transfer)], input.Now + basis.Ahead) is { } harm)
         {
             // The last that brings something there: those before it may fit.
-            var reason = $"{harm.Limited.Name} would reach {Words.Figure(harm.Limited, harm.Limited.Scores[harm.Step], input.Scores.ComfortZone)} at {Words.Time(harm.Limited.Field.Starts[harm.Step], input.Now)}, {Words.Limit(harm.Limited, input.Scores.ComfortZone)}";
+            var reason = $"{harm.Limited.Name} would reach {Words.Figure(harm.Limited, harm.Limited.Scores[harm.Step], input.Scores.ComfortZone)} at {Words.Time(harm.Limited.Field.Starts[harm.Step], input.Now)} ({Words.Limit(harm.Limited, input.Scores.ComfortZone)})";
             if (moves.FindLastIndex(m => Brings(layout, m.Move, harm.Limited)) is >= 0 and var at)
             {
                 search.Undo(moves[at].Move);
@@ -121,7 +129,7 @@ internal static class SecondLook
         {
             for (var k = 0; k < limited.Before.Length && limited.Field.Starts[k] < until; k++)
             {
-                if (limited.IsLikelyHarmed(k))
+                if (limited.IsLikelyHarmed(k) && !Separation.Allows(layout, moves, limited, k))
                 {
                     return (limited, k);
                 }
@@ -147,6 +155,6 @@ internal static class SecondLook
     private static string WhyNeedless(PlanningInput input, Layout layout, Func<Layout, IReadOnlyList<Limited>> relieved)
     {
         var fullest = relieved(layout).Where(l => double.IsFinite(l.Limit)).MaxBy(l => l.Before.Max() / l.Limit) ?? layout.Shards[0];
-        return $"{fullest.Name} is now predicted to reach {Words.Figure(fullest, fullest.Before.Max(), input.Scores.ComfortZone)} without it, {Words.Limit(fullest, input.Scores.ComfortZone)}";
+        return $"{fullest.Name} is now predicted to reach only {Words.Figure(fullest, fullest.Before.Max(), input.Scores.ComfortZone)} ({Words.Limit(fullest, input.Scores.ComfortZone)})";
     }
 }

@@ -27,7 +27,10 @@ internal static class PlanReport
         return new PlanFigures(
             search.Moves.Count, search.Bytes, Balance(input, layout, after: false), Balance(input, layout, after: true),
             Minutes(layout.Shards, false), Minutes(layout.Shards, true), Minutes(layout.Nodes, false), Minutes(layout.Nodes, true),
-            Confidence(input, search), crosses, latest, suggested);
+            Confidence(input, search), crosses, latest, suggested)
+        {
+            InheritedMinutes = Separation.InheritedMinutes(search),
+        };
     }
 
     /// <summary>Minutes over a limit that the moves taken so far save, shards and nodes together.</summary>
@@ -84,18 +87,21 @@ internal static class PlanReport
     }
 
     // Highest use of a node ÷ highest mean use of all: moves hardly change the second, so whatever lowers the highest peak lowers this.
-    private static double Balance(PlanningInput input, Layout layout, bool after)
+    private static double Balance(PlanningInput input, Layout layout, bool after) =>
+        Utilisation(input, layout, after) is { Mean: > 0 } use ? use.Peak / use.Mean : double.NaN;
+
+    /// <summary>The highest CPU utilisation of any node, and of the nodes' average; NaN if no node has a capacity.</summary>
+    public static (double Peak, double Mean) Utilisation(PlanningInput input, Layout layout, bool after)
     {
         var nodes = layout.Members.Select((n, i) => (Node: n, Capacity: (double)input.Scores.Members[i].Member.Capacity.CpuMillicores))
             .Where((n, i) => double.IsFinite(n.Node.Limit) && input.Scores.Members[i].TakesLoad).ToArray();
         if (nodes.Length == 0)
         {
-            return double.NaN;
+            return (double.NaN, double.NaN);
         }
 
         double[][] ratios = [.. Enumerable.Range(0, input.Scores.Field.StepCount).Select(k => nodes.Select(n => (after ? n.Node.Sum.Score(k) : n.Node.Before[k]) / n.Capacity).ToArray())];
-        var mean = ratios.Max(step => step.Average());
-        return mean > 0 ? ratios.Max(step => step.Max()) / mean : double.NaN;
+        return (ratios.Max(step => step.Max()), ratios.Max(step => step.Average()));
     }
 
     // How far the scores of those that the plan relieves can be trusted, by what they carry; of all shards when it relieves nobody.

@@ -15,9 +15,6 @@ internal sealed class PlanWording
     /// <summary>Targets looked at for a refusal: the emptiest.</summary>
     private const int ExplainedTargets = 64;
 
-    /// <summary>Shards and nodes that a plan's reason names as still over their limits.</summary>
-    private const int NamedLeft = 8;
-
     private readonly PlanningInput input;
     private readonly PlanningOptions options;
     private readonly PlanSearch search;
@@ -39,31 +36,15 @@ internal sealed class PlanWording
     /// <summary>The segments that the plan was asked for; null: all. They are not those of the input where some are kept together.</summary>
     public IReadOnlySet<SegmentId>? Asked { get; init; }
 
-    /// <summary>Why there is a plan: who would pass which limit, when, and where the plan brings them.</summary>
-    public string PlanReason()
-    {
-        var relieved = layout.All.Where(l => l.Triggered && l.ExcessNow < ExcessBefore(l) - 1e-6).OrderBy(FirstOver).ToArray();
-        var sentences = relieved.Take(3).Select(l =>
-        {
-            var after = l.PeakStep(l.Sum.Score);
-            return $"{Over(l)}; with the plan {Figure(l, l.Sum.Score(after))}.";
-        });
-        var more = relieved.Length > 3 ? $" {relieved.Length - 3} more are relieved too." : "";
-        var count = search.Transfers.Count > 0 ? Words.Actions(search.Moves.Count, search.Transfers.Count) : search.Moves.Count == 1 ? "One move" : $"{search.Moves.Count} moves";
-        var left = layout.All.Where(l => l.MinutesOver(l.Sum.Score) > 0).Select(l => l.Resource is null ? l.Name : $"{l.Name} ({Words.Of(l.Resource)})").ToArray();
-        var rest = left.Length == 0 ? "" : $" Still over the limit: {string.Join(", ", left.Take(NamedLeft))}{(left.Length > NamedLeft ? $" and {left.Length - NamedLeft} more" : "")}{(search.StoppedBy is null ? "" : ", because " + search.StoppedBy)}.";
-        return $"{string.Join(' ', sentences)}{more} {count}, {(search.Moves.Count == 0 ? "nothing is copied" : Words.Bytes(search.Bytes))}.{rest}";
-    }
-
     /// <summary>Why there is no plan.</summary>
     public string NothingToDo()
     {
         var nothing = Asked is null ? "Nothing to do" : $"Nothing to do for {(Asked.Count == 1 ? $"segment {Asked.First()}" : $"these {Asked.Count} segments")}";
-        var over = layout.All.Where(l => l.Triggered && IsAsked(l)).OrderBy(FirstOver).ToArray();
+        var over = layout.All.Where(l => l.Triggered && IsAsked(l)).OrderBy(HotSpotReason.FirstOver).ToArray();
         if (over.Length > 0)
         {
-            var why = Refusals(namesKeys: false).Select(r => $"segment {r.Segment}: {r.Reason}").FirstOrDefault() ?? search.StoppedBy ?? "no segment there carries load";
-            return $"{nothing}: {string.Join("; ", over.Take(3).Select(Over))}, but no move helps ({why}).";
+            var why = Refusals(namesKeys: false).Select(r => $"segment {r.Segment}: {r.Reason}").FirstOrDefault() ?? search.StoppedBy ?? "none of its segments has load";
+            return $"{(Asked is null ? "" : $"{nothing}: ")}{string.Join("; ", over.Take(3).Select(Over))}, but no move helps ({why}).";
         }
 
         var shards = layout.Shards.Where(IsAsked).ToArray();
@@ -73,23 +54,19 @@ internal sealed class PlanWording
         }
 
         var shard = shards.MaxBy(s => s.Before.Max())!;
-        var text = $"{nothing}: {(shards.Length == 1 && Asked is not null ? $"{shard.Name} peaks at" : $"{shard.Name} peaks highest{(Asked is null ? "" : " of their shards")},")} {Figure(shard, shard.Before.Max())} at {At(shard.PeakStep(k => shard.Before[k]))}, threshold {Words.Number(shard.Limit)}{Unlikely(shard)}";
-        var nodes = layout.Nodes.Where(n => double.IsFinite(n.Limit) && IsAsked(n)).ToArray();
-        if (nodes.Length == 0)
-        {
-            return text + ".";
-        }
+        var node = layout.Nodes.Where(n => double.IsFinite(n.Limit) && IsAsked(n)).MaxBy(n => n.Before.Max() / n.Limit);
+        var verdict = shard.Before.Max() > shard.Limit || node?.Before.Max() > node?.Limit ? "overload too unlikely to justify a migration"
+            : input.Scores.Reactive is null ? "no overload is predicted" : "no limit is exceeded";
+        return $"{nothing}: {verdict}. {Busiest(shard)}{(node is null ? "" : $" {Busiest(node)}")}";
 
-        var node = nodes.MaxBy(n => n.Before.Max() / n.Limit)!;
-        return $"{text}; the busiest node {(Asked is null ? "" : Asked.Count == 1 ? "that carries it " : "that carries them ")}is {node.Name}, {Figure(node, node.Before.Max())} at {At(node.PeakStep(k => node.Before[k]))}, comfort zone {Words.Percent(input.Scores.ComfortZone)}{Unlikely(node)}.";
+        string Busiest(Limited limited) =>
+            $"Busiest {(limited.IsNode ? "node" : "shard")}{(Asked is null ? "" : " involved")}: {limited.Name}, {Peak(limited)}.";
     }
 
     // Whether a shard or node carries something that was asked for: of the others nothing was to be said.
     private bool IsAsked(Limited limited) => Asked is null || layout.CarriedBy(limited).Any(s => IsAsked(s.Segment));
 
     private bool IsAsked(int segment) => Asked is null || (input.Bundles.TryGetValue(segment, out var bundle) ? bundle.Segments : [segment]).Any(s => Asked.Contains(new SegmentId((ushort)s)));
-
-    private static string Unlikely(Limited limited) => limited.Before.Max() > limited.Limit ? " (that it comes to this is too unlikely to copy data for)" : "";
 
     /// <summary>The move with its reason: why it moves, and why there.</summary>
     /// <param name="startAt">When it begins; null: with the plan.</param>
@@ -106,12 +83,14 @@ internal sealed class PlanWording
         var share = source.Field.Means(role, move.Segment)[step];
         var target = layout.Shards[move.To];
         var targetStep = target.PeakStep(target.Sum.Score);
-        var why = $"Segment {move.Segment} is {Words.Amount(source.Resource, share)} of the {Words.Amount(source.Resource, source.Before[step])} that {source.Name} is predicted to have at {At(step)} ({Limit(source)}).{MakesRoom(move, source)}";
-        var leader = layout.LeaderOf(move.To);
-        var node = layout.Nodes[leader];
-        var there = $"{target.Name} on {node.Name} then carries at most {Words.Millicores(target.Sum.Score(targetStep))}"
-            + (double.IsFinite(node.Limit) ? $" and {node.Name} {Figure(node, node.Sum.Scores().Max())}" : "")
-            + $"; {Near(move)}.";
+        var (total, use) = (source.Before[step], source.Resource is null ? "load" : $"{Words.Of(source.Resource)} use");
+        var of = total >= source.Before.Max() ? $"peak {use}" : $"{use} at {At(step)}";
+        var why = $"{Words.Percent(total > 0 ? share / total : 0)} of {source.Name}'s {of}. Segment {move.Segment} accounts for "
+            + $"{Words.Amount(source.Resource, share)} of {Words.Amount(source.Resource, total)} at {At(step)} ({Limit(source)})."
+            + $"{Separates(move)}{MakesRoom(move, source)}";
+        var node = layout.Nodes[layout.LeaderOf(move.To)];
+        var there = $"Target {target.Name} on {node.Name} ({Near(move)}) then peaks at {Words.Millicores(target.Sum.Score(targetStep))}"
+            + (double.IsFinite(node.Limit) ? $", and {node.Name} at {Figure(node, node.Sum.Scores().Max())}." : ".");
         return new Move(
             number, new SegmentId((ushort)move.Segment), layout.Map.Shards[move.From].Id, layout.Map.Shards[move.To].Id, score.Peak,
             input.SegmentBytes[move.Segment], $"{why} {there}{Together(move)}", startAt, clump > 0 ? clump : null);
@@ -127,12 +106,12 @@ internal sealed class PlanWording
         var leading = layout.SegmentsOf(t.Shard).Sum(s => (double)from.Field.Means(LoadRole.Lead, s)[step]);
         var other = from.Triggered ? null : search.Transfers.Where(o => o.To == t.From).Select(o => layout.Shards[o.Shard].Name).FirstOrDefault();
         var why = other is null
-            ? $"{from.Name} is predicted to reach {Figure(from, from.Before[step])} at {At(step)} ({Limit(from)}); leading {shard.Name} is {Words.Amount(from.Resource, leading)} of it."
-            : $"{from.Name} is to lead {other} and makes room for it; leading {shard.Name} costs it {Words.Amount(from.Resource, leading)}.";
+            ? $"Offloads {Words.Amount(from.Resource, leading)} from {from.Name}, which peaks at {Figure(from, from.Before[step])} at {At(step)} ({Limit(from)})."
+            : $"Makes room for {from.Name} to lead {other}. Leading {shard.Name} takes {Words.Amount(from.Resource, leading)}.";
         return new LeaderTransfer(
             moves + i + 1, layout.Map.Shards[t.Shard].Id, input.Scores.Members[t.From].Member.Id, input.Scores.Members[t.To].Member.Id, Limited.PeakOf(shard.Scores),
-            $"{why} {to.Name} follows {shard.Name} already, so nothing is copied"
-            + (double.IsFinite(to.Limit) ? $", and then carries at most {Figure(to, Limited.PeakOf(to.Scores))}." : "."),
+            $"{why} {to.Name} already has a replica of {shard.Name}, so no data is copied."
+            + (double.IsFinite(to.Limit) ? $" It then peaks at {Figure(to, Limited.PeakOf(to.Scores))}." : ""),
             startOf(layout.Map.Shards[t.Shard].Id));
     })];
 
@@ -158,28 +137,34 @@ internal sealed class PlanWording
 
     private string WhyNoRelief(int shard, int to) => search.WhyFull is { } full ? full
         : layout.TryTransfer(shard, to) is { Harmed: { } harmed } effect
-        ? $"{harmed.Name} would reach {Figure(harmed, effect.HarmScore)} at {At(effect.HarmStep)}, above {Figure(harmed, harmed.Relief)} ({Limit(harmed)}{Words.Kept(harmed)})"
-        : "following costs the node as much as leading does";
+        ? WouldReach(harmed, effect)
+        : "no benefit: the node has as much load as a follower";
+
+    private string WouldReach(Limited harmed, MoveEffect effect) =>
+        $"{harmed.Name} would reach {Figure(harmed, effect.HarmScore)} at {At(effect.HarmStep)} ({Limit(harmed)}{Words.Kept(harmed)})";
+
+    private string Separates(PickedMove move) => !Separation.Is(layout, move) ? ""
+        : $" Separates it from {Words.Segments([.. layout.SegmentsOf(move.From).Where(s => Separation.IsOversized(layout, s)).Order().Take(ExplainedPerLimited)])}"
+            + ": each is too hot for any shard, so the target exceeds its threshold too.";
 
     // Of a swap or a chain: who takes something on that would not fit beside what it has.
     private string MakesRoom(PickedMove move, Limited source) => source.Triggered ? ""
         : search.Moves.Where(m => m.To == move.From).Select(m => m.Segment).Order().ToArray() is { Length: > 0 } coming
-            ? $" It makes room for {(coming.Length == 1 ? "segment" : "segments")} {string.Join(", ", coming)}."
-        : search.Transfers.Where(t => t.To == layout.LeaderOf(move.From)).ToArray() is [var led, ..] ? $" It makes room for {layout.Nodes[led.To].Name} to lead {layout.Shards[led.Shard].Name}."
+            ? $" Makes room for {Words.Segments(coming)}."
+        : search.Transfers.Where(t => t.To == layout.LeaderOf(move.From)).ToArray() is [var led, ..] ? $" Makes room for {layout.Nodes[led.To].Name} to lead {layout.Shards[led.Shard].Name}."
         : "";
 
     private string Together(PickedMove move)
     {
         if (input.Constraints.FirstOrDefault(c => c.Kind == ConstraintKind.Together && KeptWith(c).Any()) is { } kept)
         {
-            return $" {Goes([.. KeptWith(kept)])}, as the constraint “{kept.Name}” demands.";
+            return $" Moves with {Words.Segments([.. KeptWith(kept)])} (constraint “{kept.Name}”).";
         }
 
         var with = input.Links.Select(l => l.One.Value == move.Segment ? l.Other.Value : l.Other.Value == move.Segment ? l.One.Value : -1)
-            .Where(s => s >= 0 && search.Moves.Any(m => m.Segment == s && m.To == move.To)).Distinct().Order().ToArray();
-        return with.Length == 0 ? "" : $" {Goes(with)}, asked for together with it.";
+            .Where(s => s >= 0 && layout.OwnerOf(s) == move.To).Distinct().Order().Take(ExplainedPerLimited).ToArray();
+        return with.Length == 0 ? "" : $" Shares the target with co-accessed {Words.Segments(with)}.";
 
-        string Goes(int[] others) => $"It goes with {(others.Length == 1 ? "segment" : "segments")} {string.Join(", ", others)}";
         IEnumerable<int> KeptWith(PlanConstraint constraint) => !constraint.Segments.Contains(new SegmentId((ushort)move.Segment)) ? []
             : search.Moves.Where(m => m.Segment != move.Segment && m.From == move.From && m.To == move.To && constraint.Segments.Contains(new SegmentId((ushort)m.Segment))).Select(m => m.Segment).Order();
     }
@@ -224,7 +209,7 @@ internal sealed class PlanWording
 
         if (limited.ExcessNow <= 1e-9)
         {
-            return new Refusal(id, from, null, WhyHopeless(limited) ?? $"not needed: {limited.Name} stays inside its limit without this move");
+            return new Refusal(id, from, null, WhyHopeless(limited) ?? $"not needed: {limited.Name} stays within its limit without this move");
         }
 
         return search.WhyNoRoomFor(segment) is { } full ? new Refusal(id, from, null, full) : NoTarget(segment, id, from, limited);
@@ -235,10 +220,10 @@ internal sealed class PlanWording
         : bundle.Segments.Select(s => refusal with { Segment = new SegmentId((ushort)s), Reason = $"{bundle.With(s)}: {refusal.Reason}" });
 
     private string? WhyHopeless(Limited limited) => Enumerable.Range(0, field.StepCount).Any(k => !limited.IsJudged(k) && limited.Sum.Score(k) > limited.Limit)
-        ? $"not worth it: what cannot leave {limited.Name} keeps it over its threshold with or without this segment" : null;
+        ? $"no benefit: segments that cannot move keep {limited.Name} over its threshold anyway" : null;
 
     private string Heating(SegmentId segment) => input.HotKeys.FirstOrDefault(k => k.Segment == segment) is { } hot
-        ? $". Its key {hot.Key} is {Words.Percent(hot.Share)} of its requests: keep a copy in the clients, or split it into several keys" : "";
+        ? $". Hot key {hot.Key} gets {Words.Percent(hot.Share)} of its requests: cache it in the clients, or split it" : "";
 
     // The target that comes nearest to taking it, and what stands against it.
     private Refusal NoTarget(int segment, SegmentId id, ShardId from, Limited limited)
@@ -260,17 +245,17 @@ internal sealed class PlanWording
             {
                 least = effect.HarmScore / harmed.Limit;
                 nearest = layout.Map.Shards[to].Id;
-                obstacle = $"{harmed.Name} would reach {Figure(harmed, effect.HarmScore)} at {At(effect.HarmStep)}, above {Figure(harmed, harmed.Relief)} ({Limit(harmed)}{Words.Kept(harmed)})";
+                obstacle = WouldReach(harmed, effect);
             }
             else if (effect.Harmed is null)
             {
                 least = 0;
                 nearest = layout.Map.Shards[to].Id;
-                obstacle = effect.Gain > 1e-6 ? TooLittle ?? (effect.Gain <= search.WorthOfCopying(segment) ? $"it would help, but too little to be worth copying {Words.Bytes(input.SegmentBytes[segment])}"
-                    : search.IsSpent ? $"it would help, but the search has looked at {options.MaxEvaluations} moves, its limit" : "it would help, and is left to the next plan")
-                    : limited.IsNode && layout.Roles[to].Any(r => ReferenceEquals(layout.Nodes[r.Node], limited)) ? $"{limited.Name} would not be relieved: it carries {layout.Shards[to].Name} too"
-                    : WhyHopeless(limited) ?? (layout.LeavingGain(segment) > 1e-6 ? $"it would only shift the load: {layout.Shards[to].Name}, or a node that carries it, would be over its limit by as much"
-                    : $"{limited.Name} would not be relieved: the segment weighs next to nothing while it is over its limit");
+                obstacle = effect.Gain > 1e-6 ? TooLittle ?? (effect.Gain <= search.WorthOfCopying(segment) ? $"benefit too small to justify copying {Words.Bytes(input.SegmentBytes[segment])}"
+                    : search.IsSpent ? $"the search reached its limit of {options.MaxEvaluations} evaluations" : "deferred to the next plan")
+                    : limited.IsNode && layout.Roles[to].Any(r => ReferenceEquals(layout.Nodes[r.Node], limited)) ? $"would not offload {limited.Name}, which also hosts {layout.Shards[to].Name}"
+                    : WhyHopeless(limited) ?? (layout.LeavingGain(segment) > 1e-6 ? $"would only shift the overload to {layout.Shards[to].Name} or one of its nodes"
+                    : $"would not offload {limited.Name}: the segment is nearly idle during the overload");
                 if (effect.Gain > 1e-6)
                 {
                     break;
@@ -297,35 +282,20 @@ internal sealed class PlanWording
     private LoadRole RoleIn(int shard, Limited node) =>
         layout.Roles[shard].First(r => ReferenceEquals(layout.Nodes[r.Node], node)).Role;
 
-    private string Over(Limited limited)
-    {
-        var peak = limited.PeakStep(k => limited.Before[k]);
-        return $"{limited.Name} is predicted to reach {Figure(limited, limited.Before[peak])} at {At(peak)}, {Limit(limited)} passed from {At(FirstOver(limited))} for {Words.Number(limited.MinutesOver(k => limited.Before[k]))} minutes";
-    }
+    private string Over(Limited limited) => $"{limited.Name} is predicted to reach {Peak(limited)}";
 
-    // Step in which it first passes its limit. Who passes first is named first: by then the plan has to be approved.
-    private int FirstOver(Limited limited) => Enumerable.Range(0, field.StepCount).First(k => limited.Before[k] > limited.Limit);
-
-    private double ExcessBefore(Limited limited)
-    {
-        double excess = 0;
-        for (var k = 0; k < field.StepCount; k++)
-        {
-            excess += limited.IsJudged(k) ? field.Spans[k].TotalMinutes * Math.Max(0, (limited.Before[k] / limited.Relief) - 1) : 0;
-        }
-
-        return excess;
-    }
+    private string Peak(Limited limited) =>
+        $"{Figure(limited, limited.Before.Max())} at {At(limited.PeakStep(k => limited.Before[k]))} ({Limit(limited)})";
 
     private string Near(PickedMove move)
     {
         if (layout.LeaderOf(move.From) == layout.LeaderOf(move.To))
         {
-            return "the same node leads it";
+            return "same node";
         }
 
         var micros = search.Eligibility.Distance(move.From, move.To);
-        return $"{Words.Number(micros / 1000.0)} ms away";
+        return $"round trip {Words.Number(micros / 1000.0)} ms";
     }
 
     private string Figure(Limited limited, double score) => Words.Figure(limited, score, input.Scores.ComfortZone);

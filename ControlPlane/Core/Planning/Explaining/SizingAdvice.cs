@@ -31,17 +31,17 @@ internal static class SizingAdvice
         var resource = need.Resource is { } other ? $" of {Words.Of(other)}" : "";
         var figures = string.Create(
             CultureInfo.InvariantCulture,
-            $"the nodes together are predicted to need {Amount(need.Highest)}{resource} at {Words.Time(need.At, board.MadeAt)}; inside the comfort zone of {Words.Percent(board.ComfortZone)} a node carries {(need.Resource is null ? $"{need.Each:0}" : Amount(need.Each))}");
+            $"Predicted demand is {Amount(need.Highest)}{resource} at {Words.Time(need.At, board.MadeAt)}, and one {one} provides {Amount(need.Each)} within its comfort zone ({Words.Percent(board.ComfortZone)}).");
         if (needed > need.Alive)
         {
-            return $"Too small: {figures}, so {needed} {many} are needed and {need.Alive} {(need.Alive == 1 ? "is" : "are")} alive: add {needed - need.Alive}. No move can make up for that.";
+            return $"Too small: the cluster needs {needed} {many} and has {need.Alive} up. Add {needed - need.Alive}; rebalancing cannot fix this. {figures}";
         }
 
         return need.Alive > replicas && needed <= Roomy * need.Alive
-            ? $"Too large: {figures}, so {needed} {(needed == 1 ? one : many)} would do and {need.Alive} are alive."
+            ? $"Too large: the cluster needs {needed} {(needed == 1 ? one : many)} and has {need.Alive} up. {figures}"
             : null;
 
-        string Amount(double value) => need.Resource is null ? string.Create(CultureInfo.InvariantCulture, $"{value:0} mcore") : Words.Amount(need.Resource, value);
+        string Amount(double value) => need.Resource is null ? string.Create(CultureInfo.InvariantCulture, $"{value:0} millicores") : Words.Amount(need.Resource, value);
     }
 
     // How many nodes one resource asks for at its highest; null where no living node has a limit. The nodes' own quantiles are not added: their peaks seldom meet.

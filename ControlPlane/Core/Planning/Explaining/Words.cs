@@ -21,39 +21,39 @@ internal static class Words
         };
     }
 
-    /// <summary>"137 mcore", one digit below 10.</summary>
-    public static string Millicores(double value) => Number(value) + " mcore";
+    /// <summary>"137 millicores", one digit below 10.</summary>
+    public static string Millicores(double value) => Number(value) + " millicores";
 
     /// <summary>"CPU", "memory", "disk I/O", "network".</summary>
     /// <param name="resource">Null: CPU.</param>
     public static string Of(NodeResource? resource) => resource switch { null => "CPU", NodeResource.Memory => "memory", NodeResource.Disk => "disk I/O", _ => "network" };
 
-    /// <summary>"137 mcore", "2.1 GB", "8.0 MB/s": so much of a resource.</summary>
+    /// <summary>"137 millicores", "2.1 GB", "8.0 MB/s": so much of a resource.</summary>
     /// <param name="resource">Null: CPU.</param>
     public static string Amount(NodeResource? resource, double value) =>
         resource switch { null => Millicores(value), NodeResource.Memory => Bytes((long)value), _ => Bytes((long)value) + "/s" };
 
-    /// <summary>A load of a shard ("137 mcore") or of a node ("83 % of its CPU").</summary>
+    /// <summary>A load of a shard ("137 millicores") or of a node ("83 % of its CPU").</summary>
     public static string Figure(Limited limited, double score, double comfortZone) =>
         limited.IsNode ? $"{Percent(score / limited.Limit * comfortZone)} of its {Of(limited.Resource)}" : Millicores(score);
 
     /// <summary>"threshold 250", "comfort zone 70 %".</summary>
     public static string Limit(Limited limited, double comfortZone) => limited.IsNode ? $"comfort zone {Percent(comfortZone)}" : $"threshold {Number(limited.Limit)}";
 
-    /// <summary>" less 5 %": what is kept free below the limit; empty where nothing is.</summary>
-    public static string Kept(Limited limited) => 1 - (limited.Relief / limited.Limit) is >= 0.005 and var kept ? $" less {Percent(kept)}" : "";
+    /// <summary>" minus a 5 % margin": what is kept free below the limit; empty where nothing is.</summary>
+    public static string Kept(Limited limited) => 1 - (limited.Relief / limited.Limit) is >= 0.005 and var kept ? $" minus a {Percent(kept)} margin" : "";
 
     /// <summary>Whole from 10 on, one digit below.</summary>
     public static string Number(double value) => value.ToString(Math.Abs(value) < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
 
-    /// <summary>"3 moves", "1 transfer of leadership", "1 transfer of leadership, 3 moves and 2 replacements of replicas".</summary>
+    /// <summary>"3 moves", "1 leader transfer", "1 leader transfer, 3 moves and 2 replica replacements".</summary>
     public static string Actions(int moves, int transfers, int replacements = 0)
     {
         var c = CultureInfo.InvariantCulture;
         List<string> parts = [];
         if (transfers > 0)
         {
-            parts.Add(string.Create(c, $"{transfers} {(transfers == 1 ? "transfer" : "transfers")} of leadership"));
+            parts.Add(string.Create(c, $"{transfers} leader {(transfers == 1 ? "transfer" : "transfers")}"));
         }
 
         if (moves > 0 || transfers + replacements == 0)
@@ -63,7 +63,7 @@ internal static class Words
 
         if (replacements > 0)
         {
-            parts.Add(replacements == 1 ? "1 replacement of a replica" : string.Create(c, $"{replacements} replacements of replicas"));
+            parts.Add(replacements == 1 ? "1 replica replacement" : string.Create(c, $"{replacements} replica replacements"));
         }
 
         return parts.Count == 1 ? parts[0] : $"{string.Join(", ", parts[..^1])} and {parts[^1]}";
@@ -71,6 +71,19 @@ internal static class Words
 
     /// <summary>What a whole plan does.</summary>
     public static string Actions(Plan plan) => Actions(plan.Moves.Length, plan.Transfers.Length, plan.Replacements.Length);
+
+    /// <summary>"3 moves, 2.1 GB", "1 leader transfer, no data copied".</summary>
+    public static string Work(int moves, int transfers, long bytes) =>
+        $"{Actions(moves, transfers)}, {(moves == 0 ? "no data copied" : Bytes(bytes))}";
+
+    /// <summary>"45 min", "2.5 h".</summary>
+    public static string Minutes(double minutes) => minutes < 120
+        ? string.Create(CultureInfo.InvariantCulture, $"{minutes:0} min")
+        : string.Create(CultureInfo.InvariantCulture, $"{minutes / 60:0.#} h");
+
+    /// <summary>"segment 3", "segments 3, 4".</summary>
+    public static string Segments(IReadOnlyList<int> segments) =>
+        $"{(segments.Count == 1 ? "segment" : "segments")} {string.Join(", ", segments)}";
 
     /// <summary>"73 %".</summary>
     public static string Percent(double ratio) => (100 * ratio).ToString("0", CultureInfo.InvariantCulture) + " %";

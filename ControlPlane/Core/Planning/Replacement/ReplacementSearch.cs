@@ -74,41 +74,41 @@ internal static class ReplacementSearch
     }
 
     private static string? WhyNone(ReplacementInput input, ShardInfo shard, IReadOnlySet<NodeId> alive) =>
-        input.Changing.ContainsKey(shard.Id) ? "its replicas are being changed already"
+        input.Changing.ContainsKey(shard.Id) ? "a replica change is already in progress"
         : 2 * shard.Replicas.Count(alive.Contains) <= shard.Replicas.Length
-            ? $"{shard.Replicas.Count(alive.Contains)} of its {shard.Replicas.Length} replicas live: no majority can decide on another one"
+            ? $"no quorum: {shard.Replicas.Count(alive.Contains)} of {shard.Replicas.Length} replicas up"
         : null;
 
     private static string? WhyNot(ReplacementInput input, PlanConstraints constraints, ShardInfo shard, MemberLoad member, long coming)
     {
         var (name, left) = (member.Member.Name, input.Scores?.Nodes.FirstOrDefault(n => n.Node == member.Member.Id)?.MemoryHeadroomBytes - coming);
-        return !member.Alive ? $"{name} is not alive"
-            : input.Draining.Contains(member.Member.Id) ? $"{name} is being emptied"
+        return !member.Alive ? $"{name} is down"
+            : input.Draining.Contains(member.Member.Id) ? $"{name} is draining"
             : constraints.WhyExcluded(member.Member.Id) is { } excluded ? $"{name} {excluded}"
             : left < input.BytesOf(shard.Id)
-                ? $"{name} has {Words.Bytes((long)Math.Max(0, left.Value))} of memory left in its comfort zone{(coming > 0 ? " beside the replicas that it is to get" : "")}, {shard.Id} needs {Words.Bytes(input.BytesOf(shard.Id))}"
+                ? $"{name} has {Words.Bytes((long)Math.Max(0, left.Value))} of memory left in its comfort zone{(coming > 0 ? " after its planned replicas" : "")}, but {shard.Id} needs {Words.Bytes(input.BytesOf(shard.Id))}"
             : null;
     }
 
     private static string WhyWorse(ReplacementInput input, ShardInfo shard, Candidate c, Candidate? best, double limit) =>
-        c.Ratio > limit ? $"{c.Member.Name} would reach {Words.Percent(c.Ratio)} > {Words.Percent(limit)}"
-        : best is null || !KeepsZones(input, shard, c) ? $"{c.Member.Name} is in zone {c.Member.Zone}, where {shard.Id} has another replica: it would stand in fewer zones"
+        c.Ratio > limit ? $"{c.Member.Name} would reach {Words.Percent(c.Ratio)} (comfort zone {Words.Percent(limit)})"
+        : best is null || !KeepsZones(input, shard, c) ? $"{c.Member.Name} is in zone {c.Member.Zone}, where {shard.Id} has another replica, so it would span fewer zones"
         : best.BringsZone && !c.BringsZone ? $"{c.Member.Name} is in zone {c.Member.Zone}, where {shard.Id} has another replica"
-        : c.Held > best.Held ? $"{c.Member.Name} holds {c.Held} replicas, {best.Member.Name} {best.Held}"
-        : c.Ratio > best.Ratio ? $"{c.Member.Name} would reach {Words.Percent(c.Ratio)}, {best.Member.Name} {Words.Percent(best.Ratio)}"
+        : c.Held > best.Held ? $"{c.Member.Name} has more replicas than {best.Member.Name} ({c.Held} vs {best.Held})"
+        : c.Ratio > best.Ratio ? $"{c.Member.Name} would be busier than {best.Member.Name} ({Words.Percent(c.Ratio)} vs {Words.Percent(best.Ratio)})"
         : $"{c.Member.Name} is no better than {best.Member.Name}";
 
     private static string Reason(ReplacementInput input, ShardInfo shard, IReadOnlySet<NodeId> alive, Candidate best, double limit)
     {
         var living = shard.Replicas.Count(r => alive.Contains(r));
         var without = input.Cause == ReplacementCause.Dead
-            ? string.Create(CultureInfo.InvariantCulture, $"{input.Why}; {shard.Id} lives with {living} of {shard.Replicas.Length} replicas until it gets another.")
+            ? string.Create(CultureInfo.InvariantCulture, $"{input.Why}; {shard.Id} has {living} of {shard.Replicas.Length} replicas up.")
             : $"{input.Why}; {shard.Id} has a replica there.";
-        var zone = best.Member.Zone.Length == 0 ? "" : best.BringsZone ? $" is in zone {best.Member.Zone}, where {shard.Id} has no other replica," : $" is in zone {best.Member.Zone} as another replica is, since no other zone has a place,";
+        var zone = best.Member.Zone.Length == 0 ? "" : best.BringsZone ? $" It is in zone {best.Member.Zone}, where {shard.Id} has no other replica." : $" It shares zone {best.Member.Zone} with another replica, because no other zone has room.";
         var load = double.IsNaN(best.Ratio) ? "" : best.Ratio > limit
-            ? $"; it would reach {Words.Percent(best.Ratio)} of its CPU, more than the comfort zone of {Words.Percent(limit)}: nobody better is left, and the missing copy weighs more"
-            : $" and is predicted to reach {Words.Percent(best.Ratio)} of its CPU with it";
-        return string.Create(CultureInfo.InvariantCulture, $"{without} {best.Member.Name}{zone} holds {best.Held} {(best.Held == 1 ? "replica" : "replicas")}{load}.");
+            ? $" and would reach {Words.Percent(best.Ratio)} of its CPU (comfort zone {Words.Percent(limit)}), but no node is better and redundancy comes first"
+            : $" and is predicted to reach {Words.Percent(best.Ratio)} of its CPU";
+        return string.Create(CultureInfo.InvariantCulture, $"{without} Target {best.Member.Name} holds {best.Held} {(best.Held == 1 ? "replica" : "replicas")}{load}.{zone}");
     }
 
     private static ShardInfo With(ShardInfo shard, NodeId from, NodeId to) => shard with

@@ -51,6 +51,6 @@ internal static class AllowedMoves
         // Who has not been looked at yet is where it is.
         string? WhyNotTo(SegmentId[] unit, ShardId to) =>
             (map.Find(to)?.Replicas ?? []).Select(r => forbidden.WhyExcluded(r) is { } no ? $"node {r}, which holds a replica of {to}, {no}" : null).FirstOrDefault(w => w is not null)
-            ?? unit.Select(s => forbidden.WhyApart(s, o => unit.Contains(o) || (o.Value < map.SegmentCount && allowed.GetValueOrDefault(o, map.OwnerOf(o)) == to)) is { } no ? $"segment {s} can not go to {to}: {no}" : null).FirstOrDefault(w => w is not null);
+            ?? unit.Select(s => forbidden.WhyApart(s, o => unit.Contains(o) || (o.Value < map.SegmentCount && allowed.GetValueOrDefault(o, map.OwnerOf(o)) == to)) is { } no ? $"segment {s} cannot move to {to}: {no}" : null).FirstOrDefault(w => w is not null);
     }
 }

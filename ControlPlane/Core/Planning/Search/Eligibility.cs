@@ -81,12 +81,12 @@ internal sealed class Eligibility
         var id = new SegmentId((ushort)segment);
         if (layout.OwnerOf(segment) < 0)
         {
-            return "the map names no shard for it";
+            return "not assigned to any shard";
         }
 
         if (underWay.TryGetValue(id, out var running))
         {
-            return running.HasArrived ? $"moved to {running.To}; it stays there while {running.From} keeps its copy" : $"already moving to {running.To}; that counts as done";
+            return running.HasArrived ? $"in its rollback window after moving to {running.To}" : $"already migrating to {running.To}";
         }
 
         if (Constraints.WhyPinned(id) is { } constraint)
@@ -101,14 +101,14 @@ internal sealed class Eligibility
 
         if (input.Only is not null && !input.Only.Contains(id))
         {
-            return "not among the segments that this plan is for";
+            return "not among the selected segments";
         }
 
         if (past.TryGetValue(id, out var last) && (input.Now - last.EndedAt).TotalMinutes < options.CoolDownMinutes)
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{(last.WasCancelled ? "its move" : "moved")} to {last.To} {(last.WasCancelled ? "was cancelled " : "")}{(input.Now - last.EndedAt).TotalMinutes:0} minutes ago; it rests for {options.CoolDownMinutes:0} minutes");
+                $"in its {options.CoolDownMinutes:0} min cooldown: {(last.WasCancelled ? $"a move to {last.To} was cancelled" : $"moved to {last.To}")} {(input.Now - last.EndedAt).TotalMinutes:0} min ago");
         }
 
         return null;
@@ -159,8 +159,8 @@ internal sealed class Eligibility
         var limit = any.Relief;
         var score = input.Scores.Segments[segment];
         return score.Peak > limit
-            ? $"moving it would not help: alone it is predicted to reach {Words.Millicores(score.Peak)} at {Words.Time(score.PeakAt, input.Now)}, "
-                + $"and no shard may carry more than {Words.Millicores(limit)} (threshold {Words.Number(any.Limit)}{Words.Kept(any)}); spread its keys or cache them"
+            ? $"too hot for any shard: alone it reaches {Words.Millicores(score.Peak)} at {Words.Time(score.PeakAt, input.Now)} "
+                + $"(threshold {Words.Number(any.Limit)}{Words.Kept(any)}), so spread its keys or cache them"
             : null;
     }
 
@@ -169,7 +169,7 @@ internal sealed class Eligibility
     {
         if (layout.OwnerOf(segment) == shard)
         {
-            return "it is there already";
+            return "already on that shard";
         }
 
         if (targetRefusals[shard] is { } refusal)
@@ -180,14 +180,12 @@ internal sealed class Eligibility
         var id = layout.Map.Shards[shard].Id;
         if (!KeepsZones(segment, shard))
         {
-            return $"{id} stands in {zones[shard]} failure {(zones[shard] == 1 ? "zone" : "zones")}, its present shard in {zones[layout.OwnerOf(segment)]}";
+            return $"{id} spans {zones[shard]} failure {(zones[shard] == 1 ? "zone" : "zones")}, the current shard {zones[layout.OwnerOf(segment)]}";
         }
 
         if (LeftAt(segment, shard) is { } leftAt)
         {
-            return string.Create(
-                CultureInfo.InvariantCulture,
-                $"it left {id} {(input.Now - leftAt).TotalMinutes:0} minutes ago and does not go back for {options.ReturnCoolDownMinutes:0}");
+            return $"left {id} {Words.Minutes((input.Now - leftAt).TotalMinutes)} ago (return cooldown {Words.Minutes(options.ReturnCoolDownMinutes)})";
         }
 
         return WhyApart(segment, shard) ?? WhyNoRoom(segment, shard);
@@ -237,14 +235,14 @@ internal sealed class Eligibility
         var alive = shard.Replicas.Count(layout.Alive.Contains);
         if (alive * 2 <= shard.Replicas.Length)
         {
-            return $"{shard.Id} has {alive} of {shard.Replicas.Length} replicas alive";
+            return $"{shard.Id} has {alive} of {shard.Replicas.Length} replicas up";
         }
 
         foreach (var replica in shard.Replicas)
         {
             if (input.Excluded.Contains(replica))
             {
-                return $"{shard.Id} has a replica on {NameOf(replica)}, which takes nothing on";
+                return $"{shard.Id} has a replica on {NameOf(replica)}, which is draining";
             }
 
             if (Constraints.WhyExcluded(replica) is { } excluded)
@@ -256,13 +254,13 @@ internal sealed class Eligibility
         var leader = layout.LeaderOf(index);
         if (leader < 0)
         {
-            return $"the leader of {shard.Id} is no member";
+            return $"the leader of {shard.Id} is not a cluster member";
         }
 
         var score = input.Scores.Nodes[leader];
         if (score.DiskHeadroom < 0 || score.NetworkHeadroom < 0)
         {
-            return $"{NameOf(score.Node)}, which leads {shard.Id}, is outside its comfort zone in {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}";
+            return $"{NameOf(score.Node)}, which leads {shard.Id}, exceeds its comfort zone for {(score.DiskHeadroom < 0 ? "disk I/O" : "network")}";
         }
 
         return null;
@@ -299,7 +297,7 @@ internal sealed class Eligibility
             var left = room[node] - incoming[node];
             if (bytes > left)
             {
-                return $"{input.Scores.Members[node].Member.Name} has {Words.Bytes((long)Math.Max(0, left))} of memory left in its comfort zone, it needs {Words.Bytes(bytes)}";
+                return $"{input.Scores.Members[node].Member.Name} has {Words.Bytes((long)Math.Max(0, left))} of memory left in its comfort zone, but the segment needs {Words.Bytes(bytes)}";
             }
         }
 

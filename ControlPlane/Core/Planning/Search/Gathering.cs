@@ -25,7 +25,7 @@ internal static class Gathering
         var places = wanted.GroupBy(search.Layout.OwnerOf).OrderByDescending(g => g.Sum(s => joined.SegmentBytes[s])).ThenBy(g => g.Key).Select(g => g.Key).ToList();
         if (places.Count < 2)
         {
-            return new Gathered([], default, "They are in one shard already.");
+            return new Gathered([], default, "These segments are already on one shard.");
         }
 
         var refusals = new List<string>();
@@ -40,7 +40,7 @@ internal static class Gathering
             search.Clear();
         }
 
-        return new Gathered([], default, $"None of their shards takes all of them: {string.Join("; ", refusals)}.");
+        return new Gathered([], default, $"No shard of these segments can take them all: {string.Join("; ", refusals)}.");
     }
 
     // Null when all are there and nobody is harmed.
@@ -51,7 +51,7 @@ internal static class Gathering
         {
             if ((search.Eligibility.WhyStays(segment) ?? search.Eligibility.WhyNotTo(segment, to) ?? search.WhyNoRoomFor(segment)) is { } no)
             {
-                return $"segment {segment} cannot go to {layout.Shards[to].Name}, {no}";
+                return $"segment {segment} cannot move to {layout.Shards[to].Name} ({no})";
             }
 
             search.Take(new PickedMove(segment, layout.OwnerOf(segment), to));
@@ -61,7 +61,7 @@ internal static class Gathering
         {
             if (limited.FirstHarm(limited.Scores) is >= 0 and var step)
             {
-                return $"{limited.Name} would reach {Words.Figure(limited, limited.Scores[step], input.Scores.ComfortZone)} at {Words.Time(input.Scores.Field.Starts[step], input.Now)}, {Words.Limit(limited, input.Scores.ComfortZone)}";
+                return $"{limited.Name} would reach {Words.Figure(limited, limited.Scores[step], input.Scores.ComfortZone)} at {Words.Time(input.Scores.Field.Starts[step], input.Now)} ({Words.Limit(limited, input.Scores.ComfortZone)})";
             }
         }
 

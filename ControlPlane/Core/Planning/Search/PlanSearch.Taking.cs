@@ -74,17 +74,7 @@ internal sealed partial class PlanSearch
         }
 
         var unjoined = new PlanSearch(whole, options, perByte, new Layout(whole, options), null) { Evaluations = Evaluations, hasLeftOut = hasLeftOut };
-        for (var i = 0; i < Layout.Shards.Length; i++)
-        {
-            for (var k = 0; k < input.Scores.Field.StepCount; k++)
-            {
-                if (!Layout.Shards[i].IsJudged(k))
-                {
-                    unjoined.Layout.Shards[i].GiveUp(k);
-                }
-            }
-        }
-
+        unjoined.GiveUpLike(this);
         transfers.ForEach(unjoined.Take);
         foreach (var move in moves)
         {
@@ -95,6 +85,16 @@ internal sealed partial class PlanSearch
         }
 
         return unjoined;
+    }
+
+    /// <summary>Adds the result of a search that counted the moves taken here as done.</summary>
+    public void Append(PlanSearch rest)
+    {
+        GiveUpLike(rest);
+        rest.transfers.ForEach(Take);
+        rest.moves.ForEach(Take);
+        (Evaluations, hasLeftOut) = (Evaluations + rest.Evaluations, rest.hasLeftOut);
+        Order();
     }
 
     /// <summary>The segments that a move takes along, its own first.</summary>
@@ -152,5 +152,19 @@ internal sealed partial class PlanSearch
         }
 
         Order();
+    }
+
+    private void GiveUpLike(PlanSearch other)
+    {
+        for (var i = 0; i < Layout.Shards.Length; i++)
+        {
+            for (var k = 0; k < input.Scores.Field.StepCount; k++)
+            {
+                if (!other.Layout.Shards[i].IsJudged(k))
+                {
+                    Layout.Shards[i].GiveUp(k);
+                }
+            }
+        }
     }
 }

@@ -60,6 +60,12 @@ internal sealed partial class PlanSearch
         later = Excess > 0 ? LaterLoads.Of(input, options, MoveOverhead) : null;
     }
 
+    /// <summary>A search against limits other than the real ones.</summary>
+    public PlanSearch(PlanningInput input, PlanningOptions options, PricedFrom limits)
+        : this(input, options, perByte: false, new Layout(input, options, limits), null)
+    {
+    }
+
     private PlanSearch(PlanningInput input, PlanningOptions options, bool perByte, Layout layout, LaterLoads? later)
     {
         this.later = later;
@@ -117,15 +123,15 @@ internal sealed partial class PlanSearch
     public bool IsSpent => Evaluations >= options.MaxEvaluations;
 
     /// <summary>Which limit of the plan ended the search before everything was relieved; null where none did.</summary>
-    public string? StoppedBy => WhyFull ?? (hasLeftOut ? $"more moves would copy more than {Words.Bytes(options.MaxBytes)}, the limit of a plan" : null);
+    public string? StoppedBy => WhyFull ?? (hasLeftOut ? $"a plan may copy at most {Words.Bytes(options.MaxBytes)}" : null);
 
     /// <summary>Why the plan takes no further action at all; null where it has room.</summary>
-    public string? WhyFull => HasRoom ? null : $"the plan already has {options.MaxMoves} moves, its limit";
+    public string? WhyFull => HasRoom ? null : $"the plan has reached its limit of {options.MaxMoves} moves";
 
     /// <summary>Why the plan has no room for a segment, wherever it would go; null where it has.</summary>
     public string? WhyNoRoomFor(int segment) =>
-        WhyFull ?? (copies + transfers.Count + SizeOf(segment) > options.MaxMoves ? $"with its {SizeOf(segment)} moves the plan would have more than {options.MaxMoves}, its limit"
-        : MayCopy(input.SegmentBytes[segment]) ? null : $"with its {Words.Bytes(input.SegmentBytes[segment])} the plan would copy more than {Words.Bytes(options.MaxBytes)}, its limit");
+        WhyFull ?? (copies + transfers.Count + SizeOf(segment) > options.MaxMoves ? $"its {SizeOf(segment)} moves would exceed the plan's limit of {options.MaxMoves}"
+        : MayCopy(input.SegmentBytes[segment]) ? null : $"copying {Words.Bytes(input.SegmentBytes[segment])} would exceed the plan's limit of {Words.Bytes(options.MaxBytes)}");
 
     /// <summary>Takes the transfers of leadership that help: the first part of a search.</summary>
     public void TransferLeaders() => new TransferSearch(this, input, options).Run();

@@ -66,13 +66,13 @@ internal sealed class TransferSearch(PlanSearch search, PlanningInput input, Pla
         var member = input.Scores.Members[to];
         if (unrelieved?.HasNoRoomYet(shard, to) == true)
         {
-            return $"{member.Member.Name} has no room for it before the moves under way have ended";
+            return $"{member.Member.Name} has no headroom until the running migrations finish";
         }
 
         var last = PastOf(info.Id).MaxBy(p => p.EndedAt);
         var minutes = last is null ? double.MaxValue : (input.Now - last.EndedAt).TotalMinutes;
-        return minutes < options.CoolDownMinutes ? $"its leadership was moved {Words.Number(minutes)} minutes ago; it rests for {Words.Number(options.CoolDownMinutes)} minutes"
-            : LedAgo(info.Id, member.Member.Id) is { } ago && ago < options.ReturnTransferMinutes ? $"{member.Member.Name} led it {Words.Number(ago)} minutes ago; it does not go back for {Words.Number(options.ReturnTransferMinutes)}"
+        return minutes < options.CoolDownMinutes ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: the leader changed {Words.Minutes(minutes)} ago"
+            : LedAgo(info.Id, member.Member.Id) is { } ago && ago < options.ReturnTransferMinutes ? $"{member.Member.Name} was its leader {Words.Minutes(ago)} ago (return cooldown {Words.Minutes(options.ReturnTransferMinutes)})"
             : null;
     }
 

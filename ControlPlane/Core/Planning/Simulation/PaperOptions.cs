@@ -63,12 +63,12 @@ internal sealed record PaperOptions
         var problems = new List<string>();
         if (TickSeconds is < 1 or > 3600)
         {
-            problems.Add($"A step of {TickSeconds} s cannot be; it must be 1..3600 s.");
+            problems.Add($"The step is {TickSeconds} s; it must be 1..3600 s.");
         }
 
         if (MovesAtOnce is < 1 or > 1024 || MovesPerNode is < 1 or > 64)
         {
-            problems.Add($"{MovesAtOnce} moves at once and {MovesPerNode} per node cannot be; they must be 1..1024 and 1..64.");
+            problems.Add($"Concurrent migrations are {MovesAtOnce} per cluster and {MovesPerNode} per node; they must be 1..1024 and 1..64.");
         }
 
         if (!(NodeBytesPerSecond > 0) || !(ClusterBytesPerSecond > 0) || !(LeastBytesPerSecond > 0) || !(SecondsPerMove >= 0) || !(CopyMillisecondsPerMegabyte >= 0))
@@ -78,7 +78,7 @@ internal sealed record PaperOptions
 
         if (ComfortZone is not (>= 0.05 and <= 1))
         {
-            problems.Add($"A comfort zone of {ComfortZone} cannot be; it must be 0.05..1 (0.7 is 70 %).");
+            problems.Add($"The comfort zone is {ComfortZone}; it must be 0.05..1 (0.7 is 70 %).");
         }
 
         if (!(Queue.ServiceMs > 0) || !(Queue.LargestUtilisation > 0))

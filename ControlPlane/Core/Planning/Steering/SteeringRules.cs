@@ -20,7 +20,7 @@ internal sealed class SteeringRules(PlanningInput input, PlanningOptions options
         {
             var info = input.Scores.Map.Shards[shard];
             known[(shard, to)] = why = TransferRules.WhyNot(input, constraints, info, leaders[shard], to)
-                ?? (resting.Contains(info.Id) ? $"its leadership was moved less than {Words.Number(options.SteeringRestMinutes)} minutes ago" : null);
+                ?? (resting.Contains(info.Id) ? $"in cooldown: the leader changed less than {Words.Number(options.SteeringRestMinutes)} min ago" : null);
         }
 
         return why;

@@ -18,9 +18,9 @@ internal sealed class SteeringWording(ScoreBoard board, NodeRisks before, NodeRi
     public string Reason()
     {
         int[] relieved = [.. before.AtRisk().Where(n => after.Overload(n) < before.Overload(n))];
-        var sentences = relieved.Take(Named).Select(n => $"{Risk(n)}; with the plan {Use(after.Measured(n))}. ");
-        var more = relieved.Length > Named ? $"{relieved.Length - Named} more are relieved too. " : "";
-        return $"{string.Concat(sentences)}{more}{Words.Actions(0, picked.Count)}, nothing is copied.";
+        var sentences = relieved.Take(Named).Select(n => $"{Risk(n)}. The plan lowers it to {Use(after.Measured(n))}. ");
+        var more = relieved.Length > Named ? $"It offloads {relieved.Length - Named} more. " : "";
+        return $"{string.Concat(sentences)}{more}{Words.Work(0, picked.Count, 0)}.";
     }
 
     /// <summary>The transfers with their reasons.</summary>
@@ -28,11 +28,11 @@ internal sealed class SteeringWording(ScoreBoard board, NodeRisks before, NodeRi
     {
         var (shard, leading) = (board.Map.Shards[t.Shard].Id, board.Nowcast!.Leading[t.Shard]);
         var why = before.Reach(t.From) <= 1 && picked.Where(o => o.To == t.From).ToArray() is [var other, ..]
-            ? $"{Name(t.From)} is to lead {board.Map.Shards[other.Shard].Id} and makes room for it" : Risk(t.From);
-        var there = after.Measured(t.To) > 0 ? $", and then carries {Use(after.Measured(t.To))}." : ".";
+            ? $"Makes room for {Name(t.From)} to lead {board.Map.Shards[other.Shard].Id}" : Risk(t.From);
+        var there = after.Measured(t.To) > 0 ? $" It then uses {Use(after.Measured(t.To))} of its CPU." : "";
         return new LeaderTransfer(
             i + 1, shard, board.Members[t.From].Member.Id, board.Members[t.To].Member.Id, leading.Expected,
-            $"{why}; leading {shard} costs it {Words.Millicores(leading.Measured)}. {Name(t.To)} follows {shard} already, so nothing is copied{there}");
+            $"{why}. Leading {shard} takes {Words.Millicores(leading.Measured)}. {Name(t.To)} already has a replica, so no data is copied.{there}");
     })];
 
     /// <summary>Of the nodes that are still at risk, each shard that they lead, with its emptiest follower and what stands against that.</summary>
@@ -49,15 +49,15 @@ internal sealed class SteeringWording(ScoreBoard board, NodeRisks before, NodeRi
         var saved = after.Transfer(transfer.Shard, transfer.To);
         var (isHarmed, use) = (after.IsHarmed(transfer.To), Use(after.Expected(transfer.To)));
         after.Transfer(transfer.Shard, transfer.From);
-        return isHarmed ? $"{Name(transfer.To)} would reach {use}, comfort zone {Words.Percent(board.ComfortZone)}"
-            : rules.Short([.. picked, transfer]) is { } other ? $"{other.Name} would leave its comfort zone in {Words.Of(other.Resource)}"
-            : saved <= 0 ? $"it would only shift the risk: {Name(transfer.To)} would reach {use}"
-            : "it would help, but too little for one more transfer";
+        return isHarmed ? $"{Name(transfer.To)} would reach {use} (comfort zone {Words.Percent(board.ComfortZone)})"
+            : rules.Short([.. picked, transfer]) is { } other ? $"{other.Name} would exceed its comfort zone for {Words.Of(other.Resource)}"
+            : saved <= 0 ? $"would only shift the risk: {Name(transfer.To)} would reach {use}"
+            : "benefit too small for another transfer";
     }
 
     private string Risk(int node) => before.Measured(node) > 1
-        ? $"{Name(node)} carries {Use(before.Measured(node))} of its CPU, comfort zone {Words.Percent(board.ComfortZone)}"
-        : $"{Name(node)} carries {Use(before.Measured(node))} of its CPU and may reach {Use(before.Reach(node))} within {Nowcast.Span.Minutes} minutes, comfort zone {Words.Percent(board.ComfortZone)}";
+        ? $"{Name(node)} uses {Use(before.Measured(node))} of its CPU (comfort zone {Words.Percent(board.ComfortZone)})"
+        : $"{Name(node)} uses {Use(before.Measured(node))} of its CPU and may reach {Use(before.Reach(node))} within {Nowcast.Span.Minutes} minutes (comfort zone {Words.Percent(board.ComfortZone)})";
 
     private string Use(double ofLimit) => Words.Percent(ofLimit * board.ComfortZone);
 

@@ -23,7 +23,7 @@ public sealed class AllowedMovesTests
     {
         var apart = On("far", ConstraintKind.Apart, 0, 4);
         Assert.Equal("0>s-03 1>s-03 2>s-02 3>s-03", Of([Shard(2), Shard(3)], apart));
-        Assert.Equal("1>s-03 2>s-02 3>s-03; segment 0 can not go to s-02: the constraint “far” keeps it apart from segment 4, which is there", Of([], apart));
+        Assert.Matches("^1>s-03 2>s-02 3>s-03; segment 0 .*s-02.*“far”.*segment 4", Of([], apart));
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class ClumpTests
         var moves = Run(Case(50)).Plan!.Moves;
 
         Assert.Equal([(0, 1), (1, 1)], moves.Select(m => ((int)m.Segment.Value, m.Clump ?? 0)).Order());
-        Assert.Contains("It goes with segment 1, asked for together with it.", moves.Single(m => m.Segment.Value == 0).Reason, StringComparison.Ordinal);
+        Assert.Contains("co-accessed segment 1", moves.Single(m => m.Segment.Value == 0).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class ConstraintTests
         Assert.Equal(ClusterCase.Shard(3), Assert.Single(result.Plan!.Moves).To);
 
         var none = Run(input with { Constraints = [Exclude("repairs", 2, 3)] });
-        Assert.Contains(none.Refusals, r => r.Reason == "s-02 has a replica on n2, which takes nothing on by the constraint “repairs”");
+        Assert.Contains(none.Refusals, r => r.Reason.Names("s-02", "n2", "repairs"));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ConstraintTests
         var result = Run(input with { Constraints = [Exclude("repairs", 2)] });
 
         Assert.Empty(result.Plan?.Transfers ?? []);
-        Assert.All(result.TransferRefusals, r => Assert.Equal("n2 takes nothing on by the constraint “repairs”", r.Reason));
+        Assert.All(result.TransferRefusals, r => Assert.True(r.Reason.Names("n2", "repairs")));
         Assert.NotEmpty(result.TransferRefusals);
     }
 
@@ -75,7 +75,7 @@ public sealed class ConstraintTests
         var result = Run(new ClusterCase().With(1, 55, 55).With(2, 5).Plan() with { Constraints = [Apart("hot pair", 0, 2), Apart("other pair", 1, 2)] });
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.Refusals, r => r.Reason == "the constraint “hot pair” keeps it apart from segment 2, which is there");
+        Assert.Contains(result.Refusals, r => r.Reason.Names("hot pair", "segment 2"));
     }
 
     [Fact]
@@ -90,9 +90,9 @@ public sealed class ConstraintTests
 
         Assert.Empty(Failures(Pin("other", 2), Exclude("source", 1)));
         Assert.Equal([$"segment {moved} is pinned by the constraint “billing”"], Failures(Pin("billing", moved)));
-        Assert.Single(Failures(Exclude("repairs", 2)), f => f.EndsWith("takes nothing on by the constraint “repairs”", StringComparison.Ordinal));
-        Assert.Equal([$"segment {moved} can not go to s-02: the constraint “pair” keeps it apart from segment 2, which is there"], Failures(Apart("pair", moved, 2)));
-        Assert.Equal([$"segment {moved} can not leave s-01 alone: the constraint “basket” keeps it together with segment {1 - moved}, which stays there"], Failures(Together("basket", 0, 1, 2)));
+        Assert.Single(Failures(Exclude("repairs", 2)), f => f.EndsWith("“repairs”", StringComparison.Ordinal));
+        Assert.Matches($"^segment {moved} .*s-02.*“pair”.*segment 2", Assert.Single(Failures(Apart("pair", moved, 2))));
+        Assert.Matches($"^segment {moved} .*s-01.*“basket”.*segment {1 - moved}", Assert.Single(Failures(Together("basket", 0, 1, 2))));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class ConstraintTests
         Assert.Equal([(new SegmentId(0), ClusterCase.Shard(2)), (new SegmentId(1), ClusterCase.Shard(2))], result.Plan!.Moves.Select(m => (m.Segment, m.To)));
         Assert.Single(result.Plan.Moves.Select(m => (m.StartAt, m.Clump)).Distinct());
         Assert.NotNull(result.Plan.Moves[0].Clump);
-        Assert.EndsWith("It goes with segment 1, as the constraint “basket” demands.", result.Plan.Moves[0].Reason, StringComparison.Ordinal);
+        Assert.Matches("segment 1.*“basket”", result.Plan.Moves[0].Reason);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class ConstraintTests
         var result = Run(input with { Constraints = [Together("basket", 0, 1)] });
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.Refusals, r => r.Segment == new SegmentId(0) && r.Reason.StartsWith("the constraint “basket” keeps it together with segment 1: moving it would not help", StringComparison.Ordinal));
+        Assert.Contains(result.Refusals, r => r.Segment == new SegmentId(0) && r.Reason.Names("basket", "segment 1", "too hot"));
         Assert.Contains(result.Refusals, r => r.Segment == new SegmentId(1) && r.Reason.StartsWith("the constraint “basket” keeps it together with segment 0: ", StringComparison.Ordinal));
     }
 

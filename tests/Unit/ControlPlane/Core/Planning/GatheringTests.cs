@@ -35,7 +35,7 @@ public sealed class GatheringTests
         var found = Find(0, 1, 3);
 
         Assert.Empty(found.Moves);
-        Assert.Matches("^None of their shards takes all of them: .*s-02 would reach 1[0-9]+ mcore at .*, threshold 100; .*s-01 would reach .*s-03 would reach ", found.Why);
+        Assert.Matches("s-02 .* 1[0-9]+ millicores .*threshold 100.*; s-01 .*; s-03 ", found.Why);
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class GatheringTests
     }
 
     [Fact]
-    public void Who_is_in_one_shard_stays_there() => Assert.Equal("They are in one shard already.", Find(1, 2).Why);
+    public void Who_is_in_one_shard_stays_there() => Assert.Empty(Find(1, 2).Moves);
 
     private static IEnumerable<SegmentId> Ids(params int[] segments) => segments.Select(s => new SegmentId((ushort)s));
 

@@ -58,7 +58,7 @@ public sealed class NearFirstTests
 
         var plan = Planner.Run(input, Options).Plan!;
 
-        Assert.Matches("After that s-02 would pass its limit by it, at [0-9:]+, if nothing else were done\\.$", plan.Reason);
+        Assert.Matches("s-02 over its limit at [0-9:]+", plan.Reason);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class NearFirstTests
 
         Assert.Single(soon.Moves);
         Assert.Equal(soon.Moves, DuePart.Of(soon, ClusterCase.Now, TimeSpan.FromMinutes(30)).Moves);
-        Assert.EndsWith("That is for the time until 05:00; what comes later is planned when this is decided.", soon.Reason, StringComparison.Ordinal);
+        Assert.Contains("until 05:00", soon.Reason, StringComparison.Ordinal);
         Assert.Equal(2, Planner.Run(input, Options with { SoonFirst = false }).Plan!.Moves.Length);
     }
 

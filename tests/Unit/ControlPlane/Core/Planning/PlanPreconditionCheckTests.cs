@@ -30,8 +30,8 @@ public sealed class PlanPreconditionCheckTests
             [
                 "epoch 8: segment 0 belongs to s-02, the plan moves it from s-01",
                 "segment 0 is already moving from s-01 to s-02",
-                $"node {ClusterCase.Node(2)} is not alive",
-                "the forecast of s-01 went from 120 to 40 mcore, more than the 35 % of the threshold 100 that the plan allows",
+                $"node {ClusterCase.Node(2)} is down",
+                "the predicted peak of s-01 changed from 120 to 40 millicores (tolerance 35)",
             ],
             PlanPreconditionCheck.Failures(
                 Plan, map, new HashSet<NodeId> { ClusterCase.Node(1) }, peaks, [new MoveUnderWay(new SegmentId(0), ClusterCase.Shard(1), ClusterCase.Shard(2))]));
@@ -61,7 +61,7 @@ public sealed class PlanPreconditionCheckTests
         IEnumerable<string> With(double room, params int[] begun) => PlanPreconditionCheck.WithoutRoom(
             plan, input.Scores with { Nodes = [.. input.Scores.Nodes.Select(n => n with { MemoryHeadroomBytes = room })] }, begun.ToHashSet());
 
-        Assert.Equal(["n2 has 3.0 MB of memory left in its comfort zone, the plan brings 4.0 MB"], With(3_000_000));
+        Assert.Matches("n2 .*3.0 MB.*4.0 MB", Assert.Single(With(3_000_000)));
         Assert.Empty(With(4_000_000));
         Assert.Empty(With(double.NaN));
         Assert.Empty(With(0, 1));
@@ -73,7 +73,7 @@ public sealed class PlanPreconditionCheckTests
         var old = new Plan(Plan.Kind, Plan.MadeAt, Plan.Epoch, Plan.Reason, Plan.Moves, Plan.Preconditions with { ThresholdMillicores = 0 });
 
         Assert.Equal(
-            ["the forecast of s-02 went from 10 to 16 mcore, more than the 35 % that the plan allows"],
+            ["the predicted peak of s-02 changed from 10 to 16 millicores (tolerance 5)"],
             PlanPreconditionCheck.Failures(old, Cluster.Map(), BothAlive, new Dictionary<ShardId, double> { [ClusterCase.Shard(1)] = 120, [ClusterCase.Shard(2)] = 16 }, []));
     }
 

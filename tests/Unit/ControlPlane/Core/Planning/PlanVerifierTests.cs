@@ -14,14 +14,14 @@ public sealed class PlanVerifierTests
 
     public static TheoryData<string, string> Faults => new()
     {
-        { "wrong owner", "it does not own it" },
+        { "wrong owner", "does not own" },
         { "twice", "a segment moves twice" },
-        { "to itself", "no other shard of the map" },
+        { "to itself", "not another shard" },
         { "to a full shard", "the plan pushes s-03" },
-        { "unknown shard", "no other shard of the map" },
+        { "unknown shard", "not another shard" },
         { "no reason", "no reason" },
-        { "in the past", "it begins before now" },
-        { "no start", "have a start of their own" },
+        { "in the past", "in the past" },
+        { "no start", "start time" },
         { "wrong size", "wrong size" },
         { "numbering", "out of order" },
     };
@@ -60,8 +60,8 @@ public sealed class PlanVerifierTests
         string Found(PlanningInput input) => string.Join('\n', PlanVerifier.Violations(input, sound, Options));
 
         Assert.Contains("pinned", Found(Input with { Pinned = new HashSet<SegmentId> { segment } }));
-        Assert.Contains("already under way", Found(Input with { UnderWay = [new MoveUnderWay(segment, ClusterCase.Shard(1), ClusterCase.Shard(2))] }));
-        Assert.Contains("it rests", Found(Input with { Past = [new PastMove(segment, ClusterCase.Shard(3), ClusterCase.Shard(1), ClusterCase.Now)] }));
+        Assert.Contains("already migrating", Found(Input with { UnderWay = [new MoveUnderWay(segment, ClusterCase.Shard(1), ClusterCase.Shard(2))] }));
+        Assert.Contains("cooldown", Found(Input with { Past = [new PastMove(segment, ClusterCase.Shard(3), ClusterCase.Shard(1), ClusterCase.Now)] }));
         Assert.Contains("the target is excluded", Found(Input with { Excluded = new HashSet<NodeId> { ClusterCase.Node(2) } }));
     }
 
@@ -86,6 +86,6 @@ public sealed class PlanVerifierTests
 
         Assert.Contains(
             PlanVerifier.Violations(Input, sound with { Figures = sound.Figures with { MinutesOverAfter = 33 } }, Options),
-            v => v.Contains("the figures say something else", StringComparison.Ordinal));
+            v => v.Contains("figures differ", StringComparison.Ordinal));
     }
 }

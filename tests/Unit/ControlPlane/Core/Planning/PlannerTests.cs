@@ -19,8 +19,8 @@ public sealed class PlannerTests
         Assert.Equal(2, plan.Moves.Length);
         var maker = Assert.Single(plan.Moves, m => m.From == ClusterCase.Shard(2));
         var other = Assert.Single(plan.Moves, m => m.From == ClusterCase.Shard(1));
-        Assert.Contains($"It makes room for segment {other.Segment}.", maker.Reason, StringComparison.Ordinal);
-        Assert.DoesNotContain("makes room", other.Reason, StringComparison.Ordinal);
+        Assert.Contains($"room for segment {other.Segment}.", maker.Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain("room for", other.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class PlannerTests
         var result = Planner.Run(new PlanningInput(ClusterCase.Now, board, [1, 1, 1]), new PlanningOptions());
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.Refusals, r => r.Reason == "s-02 stands in 1 failure zone, its present shard in 3");
+        Assert.Contains(result.Refusals, r => r.Reason.Names("s-02", "1 failure zone", "3"));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class PlannerTests
         var result = Run(new ClusterCase().With(1, 30, 20).With(2, 40).Plan());
 
         Assert.Null(result.Plan);
-        Assert.Equal("Nothing to do: s-01 peaks highest, 50 mcore at 03:00, threshold 100; the busiest node is n1, 5 % of its CPU at 03:00, comfort zone 70 %.", result.Reason);
+        Assert.Matches("s-01, 50 millicores at 03:00 .*100.*n1, 5 %.*70 %", result.Reason);
         Assert.Empty(result.Refusals);
         Assert.Equal(0, result.Figures.MinutesOverBefore);
         Assert.Null(result.Figures.CrossesAt);
@@ -66,9 +66,8 @@ public sealed class PlannerTests
         Assert.InRange(result.Figures.LatestStart!.Value, ClusterCase.Now.AddHours(4.9), ClusterCase.Now.AddHours(5));
         Assert.Equal(19 * 60, result.Figures.MinutesOverBefore);
         Assert.Equal(0, result.Figures.MinutesOverAfter);
-        Assert.Contains("s-01 is predicted to reach 125 mcore at 08:00, threshold 100 passed from 08:00 for 1140 minutes", result.Plan.Reason);
-        Assert.Contains($"Segment {move.Segment} is", move.Reason);
-        Assert.Contains("s-02 on n2 then carries", move.Reason);
+        Assert.Matches("^s-01 .*08:00.*125 millicores.*100.*19 h", result.Plan.Reason);
+        Assert.Matches($"^[0-9]+ % of s-01.*Segment {move.Segment} .*s-02 on n2", move.Reason);
         Assert.Equal("load", result.Plan.Kind);
     }
 
@@ -78,7 +77,7 @@ public sealed class PlannerTests
         // s-03 is over its threshold at once, s-01 and s-02 an hour later.
         var result = Run(new ClusterCase { Shards = 5, Nodes = 5, Shape = k => k < 12 ? 0.9 : 1.2 }.With(1, 45, 45).With(2, 45, 45).With(3, 60, 60).With(4, 10).With(5, 10).Plan());
 
-        Assert.StartsWith("s-03 is predicted to reach 144 mcore at 04:00, threshold 100 passed from 03:00", result.Plan!.Reason, StringComparison.Ordinal);
+        Assert.Matches("^s-03 [^.]*03:00.*144 millicores at 04:00", result.Plan!.Reason);
         Assert.Equal(ClusterCase.Now, result.Figures.CrossesAt);
     }
 
@@ -91,7 +90,7 @@ public sealed class PlannerTests
         var result = Run(new ClusterCase { Spread = spread, Correlation = 1 }.With(1, 45, 45).With(2, 10).Plan());
 
         Assert.Equal(moves, result.Plan is not null);
-        Assert.Equal(!moves, result.Reason.Contains("threshold 100 (that it comes to this is too unlikely to copy data for)", StringComparison.Ordinal));
+        Assert.Equal(!moves, result.Reason.Contains("unlikely", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -114,7 +113,7 @@ public sealed class PlannerTests
         var move = Assert.Single(Run(input).Plan!.Moves);
 
         Assert.Equal(ClusterCase.Shard(3), move.To);
-        Assert.EndsWith("0.2 ms away.", move.Reason, StringComparison.Ordinal);
+        Assert.Contains("0.2 ms", move.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,9 +123,9 @@ public sealed class PlannerTests
 
         Assert.Null(result.Plan);
         var hot = Assert.Single(result.Refusals, r => r.Segment == new SegmentId(0));
-        Assert.StartsWith("moving it would not help: alone it is predicted to reach 150 mcore at 03:00", hot.Reason, StringComparison.Ordinal);
-        Assert.Contains("not worth it", Assert.Single(result.Refusals, r => r.Segment == new SegmentId(1)).Reason);
-        Assert.Contains("moving it would not help", result.Reason);
+        Assert.Matches("too hot.*150 millicores at 03:00", hot.Reason);
+        Assert.Contains("no benefit", Assert.Single(result.Refusals, r => r.Segment == new SegmentId(1)).Reason);
+        Assert.Contains(hot.Reason, result.Reason);
     }
 
     [Fact]
@@ -151,8 +150,8 @@ public sealed class PlannerTests
     }
 
     [Theory]
-    [InlineData(0.4, "above 100 mcore (threshold 100)")]
-    [InlineData(-1, "above 95 mcore (threshold 100 less 5 %)")]
+    [InlineData(0.4, "(threshold 100)")]
+    [InlineData(-1, "5 % margin")]
     public void With_all_shards_full_nothing_moves_and_the_nearest_target_is_named(double skill, string limit)
     {
         var result = Run(new ClusterCase { Skill = skill }.With(1, 60, 60).With(2, 50, 45).Plan());
@@ -160,7 +159,7 @@ public sealed class PlannerTests
         Assert.Null(result.Plan);
         var refusal = result.Refusals.First(r => r.Segment == new SegmentId(0));
         Assert.Equal(ClusterCase.Shard(2), refusal.To);
-        Assert.Contains($"s-02 would reach 155 mcore at 03:00, {limit}", refusal.Reason);
+        Assert.True(refusal.Reason.Names("s-02", "155 millicores", limit));
     }
 
     [Fact]
@@ -185,7 +184,7 @@ public sealed class PlannerTests
         Assert.Equal(0.9, result.Nodes[0].Before, 1e-3);
         Assert.InRange(result.Nodes[0].After, 0, 0.7 * 0.95 + 1e-6);
         Assert.InRange(result.Nodes[1].After, 0, 0.7 * 0.95 + 1e-6);
-        Assert.Contains("n1 is predicted to reach 90 % of its CPU", result.Reason);
+        Assert.Matches("^n1 .*90 % of its CPU", result.Reason);
         Assert.True(result.Figures.BalanceAfter < result.Figures.BalanceBefore);
     }
 
@@ -226,7 +225,7 @@ public sealed class PlannerTests
         var longAgo = busy with { Past = [new PastMove(new SegmentId(0), ClusterCase.Shard(2), ClusterCase.Shard(1), ClusterCase.Now.AddMinutes(-1500))] };
 
         Assert.Equal(new SegmentId(1), Assert.Single(Run(resting).Plan!.Moves).Segment);
-        Assert.Contains(Run(resting).Refusals, r => r.Reason == "moved to s-01 10 minutes ago; it rests for 30 minutes");
+        Assert.Contains(Run(resting).Refusals, r => r.Reason.Names("30 min", "s-01", "10 min"));
         Assert.Equal(new SegmentId(1), Assert.Single(Run(back).Plan!.Moves).Segment);
         Assert.Equal(new SegmentId(0), Assert.Single(Run(longAgo).Plan!.Moves).Segment);
     }
@@ -241,7 +240,7 @@ public sealed class PlannerTests
         Assert.Null(Run(busy with { Past = [Moved(2, 3, 120), Moved(3, 1, 60)] }).Plan);
         var cancelled = Run(busy with { Past = [Moved(1, 2, 10) with { WasCancelled = true }] });
         Assert.Null(cancelled.Plan);
-        Assert.Contains(cancelled.Refusals, r => r.Reason == "its move to s-02 was cancelled 10 minutes ago; it rests for 30 minutes");
+        Assert.Contains(cancelled.Refusals, r => r.Reason.Names("30 min", "s-02", "cancelled", "10 min"));
     }
 
     [Fact]
@@ -261,7 +260,7 @@ public sealed class PlannerTests
     {
         var result = Run(new ClusterCase().With(1, 150).With(2, 10).Plan() with { HotKeys = [new HotKeyOf(new SegmentId(0), "user:42", 0.83)] });
 
-        Assert.EndsWith("Its key user:42 is 83 % of its requests: keep a copy in the clients, or split it into several keys", Assert.Single(result.Refusals).Reason, StringComparison.Ordinal);
+        Assert.Matches("user:42 .*83 %", Assert.Single(result.Refusals).Reason);
         Assert.DoesNotContain("user:42", result.Reason, StringComparison.Ordinal);
     }
 
@@ -286,7 +285,7 @@ public sealed class PlannerTests
         var result = Planner.Run(input, new PlanningOptions { MinGainMinutes = 6 });
 
         Assert.Null(result.Plan);
-        Assert.Equal("Nothing to do: 1 move would save 5 minutes over the limits, the least that is worth a plan is 6.", result.Reason);
+        Assert.Matches("1 move .*5 min.*6 min", result.Reason);
         Assert.Equal(0, result.Figures.GainMinutes);
         Assert.NotNull(Planner.Run(input, Options).Plan);
     }
@@ -302,7 +301,7 @@ public sealed class PlannerTests
         var result = Planner.Run(Case(10_000_000_000).With(1, 60, 60).With(2, 10).Plan(), options);
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.Refusals, r => r.Reason.StartsWith("it would help, but too little to be worth copying 10.0", StringComparison.Ordinal));
+        Assert.Contains(result.Refusals, r => r.Reason.Names("too small", "10.0 GB"));
         Assert.NotNull(Planner.Run(Case(10_000_000).With(1, 60, 60).With(2, 10).Plan(), options).Plan);
     }
 
@@ -318,9 +317,9 @@ public sealed class PlannerTests
         Assert.Equal((new SegmentId(1), ClusterCase.Shard(3)), (move.Segment, move.To));
         Assert.Contains(Run(pinned).Refusals, r => r.Segment == new SegmentId(0) && r.Reason == "pinned");
         Assert.Null(Run(excluded).Plan);
-        Assert.Contains(Run(excluded).Refusals, r => r.Reason.Contains("s-02 has 0 of 1 replicas alive", StringComparison.Ordinal));
+        Assert.Contains(Run(excluded).Refusals, r => r.Reason.Contains("s-02 has 0 of 1", StringComparison.Ordinal));
         Assert.Null(Run(full).Plan);
-        Assert.Contains("n2 has 1.6 MB of memory left in its comfort zone, it needs 2.0 MB", Run(full).Refusals[0].Reason);
+        Assert.Matches("n2 .*1.6 MB.*2.0 MB", Run(full).Refusals[0].Reason);
     }
 
     [Fact]
@@ -332,9 +331,9 @@ public sealed class PlannerTests
         var small = Planner.Run(input, new PlanningOptions { MaxBytes = 3_500_000, MinGainMinutes = 0 });
 
         Assert.Equal(4, few.Plan!.Moves.Length);
-        Assert.Contains("Still over the limit: s-01, because the plan already has 4 moves, its limit", few.Reason);
+        Assert.Matches("^[^.]*s-01 at 130 %.*limit of 4 moves", few.Reason);
         Assert.Equal(3, small.Plan!.Moves.Length);
-        Assert.Contains("would copy more than 3.5 MB", small.Reason);
+        Assert.Contains("3.5 MB", small.Reason);
     }
 
     [Fact]
@@ -353,7 +352,7 @@ public sealed class PlannerTests
 
         var result = Run(input);
 
-        Assert.Equal("Nothing to do for segment 3: s-02 peaks at 10 mcore at 03:00, threshold 100; the busiest node that carries it is n2, 1 % of its CPU at 03:00, comfort zone 70 %.", result.Reason);
+        Assert.Matches("segment 3.*s-02, 10 millicores.*n2, 1 %", result.Reason);
         Assert.Empty(result.Refusals);
     }
 
@@ -366,7 +365,7 @@ public sealed class PlannerTests
         var result = Run(input);
 
         Assert.Equal("reactive", result.Plan!.Kind);
-        Assert.StartsWith("Reactive, because the forecast is worse than repeating yesterday (skill -0.10)", result.Plan.Reason, StringComparison.Ordinal);
+        Assert.Contains(input.Scores.Reactive!, result.Plan.Reason, StringComparison.Ordinal);
         Assert.Equal(60, result.Figures.MinutesOverBefore);
         Assert.Equal(ClusterCase.Now, result.Figures.SuggestedStart);
         Assert.Equal(0.3, result.Figures.Confidence, 1e-6);

@@ -25,9 +25,9 @@ public sealed partial class RefusalTruthTests
         Assert.True(lies.Length == 0, lies);
 
         string? Lie(Refusal refusal) =>
-            refusal.Reason.StartsWith("with its", StringComparison.Ordinal)
+            refusal.Reason.StartsWith("copying", StringComparison.Ordinal)
                 ? (result.Plan?.Moves.Sum(m => m.Bytes) ?? 0) + input.SegmentBytes[refusal.Segment.Value] > options.MaxBytes ? null : $"{refusal} would fit"
-            : refusal.Reason.StartsWith("the plan already has", StringComparison.Ordinal) ? result.Plan?.ActionCount == options.MaxMoves ? null : $"{refusal}: it has {result.Plan?.ActionCount}"
+            : refusal.Reason.StartsWith("the plan has reached", StringComparison.Ordinal) ? result.Plan?.ActionCount == options.MaxMoves ? null : $"{refusal}: it has {result.Plan?.ActionCount}"
             : WrongFigure(refusal) ?? (SaysNoPlaceHelps().IsMatch(refusal.Reason) ? Helping(refusal) : null);
 
         // Where it says that no place takes the segment or that none helps, there is none.
@@ -42,7 +42,7 @@ public sealed partial class RefusalTruthTests
             }
 
             var (_, limit, scores) = recount.Of(Moved(refusal.Segment, to)).First(o => o.Name == claim.Groups[1].Value);
-            var unit = claim.Groups[3].Value == " mcore" ? 1 : 100 * input.Scores.ComfortZone / limit;
+            var unit = claim.Groups[3].Value == " millicores" ? 1 : 100 * input.Scores.ComfortZone / limit;
             var said = double.Parse(claim.Groups[2].Value, CultureInfo.InvariantCulture);
             return scores.Any(s => Math.Abs((unit * s) - said) <= 0.51) ? null : $"{refusal}, but it reaches {unit * scores.Max():0}";
         }
@@ -50,9 +50,9 @@ public sealed partial class RefusalTruthTests
         ShardId[] Moved(SegmentId segment, ShardId to) => [.. recount.After.Select((owner, s) => s == segment.Value ? to : owner)];
     }
 
-    [GeneratedRegex(@"^(\S+) would reach ([\d.]+)( mcore| % of its CPU) at")]
+    [GeneratedRegex(@"^(\S+) would reach ([\d.]+)( millicores| % of its CPU) at")]
     private static partial Regex WouldReach();
 
-    [GeneratedRegex("would reach|not be relieved|not needed|only shift")]
+    [GeneratedRegex("would reach|not offload|not needed|only shift")]
     private static partial Regex SaysNoPlaceHelps();
 }

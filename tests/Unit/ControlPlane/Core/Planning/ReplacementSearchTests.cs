@@ -21,9 +21,9 @@ public sealed class ReplacementSearchTests
 
         Assert.Equal([(1, N(5)), (2, N(6)), (3, N(5))], result.Replacements.Select(r => (r.Number, r.To)));
         Assert.All(result.Replacements, r => Assert.Equal((N(3), ReplacementCause.Drain), (r.From, r.Cause)));
-        Assert.Equal("n3 is to be empty; s-01 has a replica there. n5 is in zone c, where s-01 has no other replica, holds 0 replicas.", result.Replacements[0].Reason);
-        Assert.Contains(result.Refusals, r => r == new ReplacementRefusal(S(1), N(3), N(4), "n4 is in zone b, where s-01 has another replica: it would stand in fewer zones"));
-        Assert.Contains(result.Refusals, r => r == new ReplacementRefusal(S(2), N(3), N(5), "n5 holds 1 replicas, n6 0"));
+        Assert.Matches("^n3 .*s-01 .*n5 .*0 replicas.*zone c", result.Replacements[0].Reason);
+        Assert.Contains(result.Refusals, r => (r.Shard, r.To) == (S(1), N(4)) && r.Reason.Names("zone b", "fewer zones"));
+        Assert.Contains(result.Refusals, r => (r.Shard, r.To) == (S(2), N(5)) && r.Reason.Names("n6", "1 vs 0"));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ReplacementSearchTests
         Assert.Empty(Run(zones, leaving: 3, ReplacementCause.Drain).Replacements);
         var dead = Run(zones, leaving: 3, ReplacementCause.Dead, dead: [3]);
         Assert.All(dead.Replacements, r => Assert.Equal(N(4), r.To));
-        Assert.StartsWith("n3 is dead; s-01 lives with 2 of 3 replicas until it gets another. n4 is in zone b as another replica is, since no other zone has a place,", dead.Replacements[0].Reason, StringComparison.Ordinal);
+        Assert.Matches("^n3 .*s-01 .*2 of 3 .*n4 .*shares zone b", dead.Replacements[0].Reason);
     }
 
     [Fact]
@@ -49,13 +49,13 @@ public sealed class ReplacementSearchTests
 
         var drained = Loaded(board, ReplacementCause.Drain, []);
         Assert.Empty(drained.Replacements);
-        Assert.Equal(["n2 would reach 110 % > 70 %", "n3 would reach 90 % > 70 %"], drained.Refusals.Select(r => r.Reason));
+        Assert.Equal(["n2 would reach 110 % (comfort zone 70 %)", "n3 would reach 90 % (comfort zone 70 %)"], drained.Refusals.Select(r => r.Reason));
 
         // Two replicas live: the third is dead and led.
         var two = board with { Map = board.Map with { Shards = [.. board.Map.Shards.Select(s => s.Id == S(1) ? s with { Replicas = [N(1), N(7), N(8)] } : s)] } };
         var dead = Assert.Single(Loaded(two, ReplacementCause.Dead, [1]).Replacements);
         Assert.Equal((N(3), true), (dead.To, dead.TakesLead));
-        Assert.Contains("it would reach 90 % of its CPU, more than the comfort zone of 70 %", dead.Reason, StringComparison.Ordinal);
+        Assert.Contains("90 % of its CPU (comfort zone 70 %)", dead.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class ReplacementSearchTests
         var result = ReplacementSearch.Run(input);
 
         Assert.Equal((S(1), N(4)), (Assert.Single(result.Replacements).Shard, result.Replacements[0].To));
-        Assert.Equal("n4 has 100.6 MB of memory left in its comfort zone beside the replicas that it is to get, s-02 needs 300.0 MB", result.Refusals.First(r => r.Shard == S(2)).Reason);
+        Assert.Matches("n4 .*100.6 MB.*planned replicas.*s-02 .*300.0 MB", result.Refusals.First(r => r.Shard == S(2)).Reason);
 
         // What a change under way brings is there as good as already.
         Assert.Empty(ReplacementSearch.Run(input with { Changing = new Dictionary<ShardId, IReadOnlyList<NodeId>> { [S(2)] = [N(1), N(2), N(4)] } }).Replacements);
@@ -93,7 +93,7 @@ public sealed class ReplacementSearchTests
         var result = Run(["", "", "", "", ""], leaving: 3, ReplacementCause.Dead, dead: [2, 3]);
 
         Assert.Empty(result.Replacements);
-        Assert.All(result.Refusals, r => Assert.Equal(((NodeId?)null, "1 of its 3 replicas live: no majority can decide on another one"), (r.To, r.Reason)));
+        Assert.All(result.Refusals, r => Assert.Equal(((NodeId?)null, "no quorum: 1 of 3 replicas up"), (r.To, r.Reason)));
     }
 
     [Fact]
@@ -110,8 +110,8 @@ public sealed class ReplacementSearchTests
 
         Assert.Equal([(S(1), N(7)), (S(3), N(7))], result.Replacements.Select(r => (r.Shard, r.To)));
         Assert.Equal(
-            ["n4 is not alive", "n5 is being emptied", "n6 takes nothing on by the constraint “repairs”"], result.Refusals.Where(r => r.Shard == S(1)).Select(r => r.Reason));
-        Assert.Contains(result.Refusals, r => r == new ReplacementRefusal(S(2), N(3), null, "its replicas are being changed already"));
+            ["n4 is down", "n5 is draining", "n6 is excluded by the constraint “repairs”"], result.Refusals.Where(r => r.Shard == S(1)).Select(r => r.Reason));
+        Assert.Contains(result.Refusals, r => r == new ReplacementRefusal(S(2), N(3), null, "a replica change is already in progress"));
         Assert.Contains("holds 1 replica.", result.Replacements[0].Reason, StringComparison.Ordinal);
     }
 
@@ -136,10 +136,10 @@ public sealed class ReplacementSearchTests
         Assert.Equal((plan.Replacements[1], (ReplicaReplacement?)null, 3), (plan.ReplacementOf(2), plan.ReplacementOf(4), plan.ActionCount));
         Assert.Equal([PlanActions.Replica], PlanActions.Of(plan));
         Assert.Empty(Failures(state.Map, alive));
-        Assert.Equal(["node 0000000000000004 is not alive"], Failures(state.Map, new HashSet<NodeId> { N(1), N(2) }));
-        Assert.Equal(3, Failures(state.Map, new HashSet<NodeId> { N(1), N(2), N(3), N(4) }).Count(f => f == "node 0000000000000003 is alive again"));
+        Assert.Equal(["node 0000000000000004 is down"], Failures(state.Map, new HashSet<NodeId> { N(1), N(2) }));
+        Assert.Equal(3, Failures(state.Map, new HashSet<NodeId> { N(1), N(2), N(3), N(4) }).Count(f => f == "node 0000000000000003 is up again"));
         Assert.Equal(
-            ["epoch 2: 0000000000000003 holds no replica of s-01 any more", "epoch 2: 0000000000000004 holds a replica of s-01 already"],
+            ["epoch 2: 0000000000000003 no longer has a replica of s-01", "epoch 2: 0000000000000004 already has a replica of s-01"],
             Failures(state.Map.Apply(new ReplicasChanged(S(1), [N(1), N(2), N(4)], N(1))), alive));
     }
 

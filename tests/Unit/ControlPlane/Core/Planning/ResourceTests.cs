@@ -13,9 +13,9 @@ public sealed class ResourceTests
     private static readonly PlanningOptions Options = new();
 
     [Theory]
-    [InlineData(nameof(NodeResource.Memory), "n1 is predicted to reach 80 % of its memory at 03:00, comfort zone 70 % passed from 03:00 for 120 minutes; with the plan 60 % of its memory.", "Segment 0 is 200.0 MB of the 800.0 MB that n1 is predicted to have at 03:00 (comfort zone 70 %).")]
-    [InlineData(nameof(NodeResource.Disk), "n1 is predicted to reach 80 % of its disk I/O", "Segment 0 is 200.0 MB/s of the 800.0 MB/s that n1")]
-    [InlineData(nameof(NodeResource.Network), "n1 is predicted to reach 80 % of its network", "Segment 0 is 200.0 MB/s of the 800.0 MB/s that n1")]
+    [InlineData(nameof(NodeResource.Memory), "^n1 .*80 % of its memory.*70 %.*60 %", "^25 % of n1.*memory.*200.0 MB of 800.0 MB")]
+    [InlineData(nameof(NodeResource.Disk), "^n1 .*80 % of its disk I/O", "^25 % of n1.*200.0 MB/s of 800.0 MB/s")]
+    [InlineData(nameof(NodeResource.Network), "^n1 .*80 % of its network", "^25 % of n1.*200.0 MB/s of 800.0 MB/s")]
     public void A_node_that_will_run_short_of_any_resource_is_relieved_and_the_plan_says_so(string resource, string reason, string move)
     {
         var input = Input(Enum.Parse<NodeResource>(resource), [200, 200, 200, 200], [50, 50], [50, 50], [50, 50]);
@@ -23,8 +23,8 @@ public sealed class ResourceTests
         var result = Planner.Run(input, Options);
 
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
-        Assert.StartsWith(reason, result.Reason, StringComparison.Ordinal);
-        Assert.StartsWith(move, Assert.Single(result.Plan!.Moves).Reason, StringComparison.Ordinal);
+        Assert.Matches(reason, result.Reason);
+        Assert.Matches(move, Assert.Single(result.Plan!.Moves).Reason);
         // Two hours are planned first.
         Assert.Equal((120.0, 0.0), (result.Figures.NodeMinutesOverBefore, result.Figures.NodeMinutesOverAfter));
     }
@@ -46,7 +46,7 @@ public sealed class ResourceTests
     {
         var result = Planner.Run(Input(NodeResource.Memory, [400, 400], [800], [800], [800]), Options);
 
-        Assert.StartsWith("Too small: the nodes together are predicted to need 3.2 GB of memory at 03:00; inside the comfort zone of 70 % a node carries 700.0 MB, so 5 nodes are needed and 4 are alive: add 1.", result.Sizing, StringComparison.Ordinal);
+        Assert.Matches("^Too small: .*5 nodes.* 4 .*Add 1.*3.2 GB of memory.*700.0 MB", result.Sizing);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class ResourceTests
 
         var result = Planner.Run(input, Options);
 
-        Assert.Contains("n1 is predicted to reach 78 % of its memory at 3 Mar 02:00", result.Reason, StringComparison.Ordinal);
+        Assert.Contains("78 % of its memory at 3 Mar 02:00", result.Reason, StringComparison.Ordinal);
         Assert.NotNull(result.Plan);
     }
 

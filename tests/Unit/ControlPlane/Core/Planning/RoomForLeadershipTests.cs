@@ -20,7 +20,7 @@ public sealed class RoomForLeadershipTests
     {
         var plan = Planner.Run(Input, Options).Plan!;
 
-        Assert.Contains($"It makes room for n2 to lead {Assert.Single(plan.Transfers).Shard}.", Assert.Single(plan.Moves).Reason, StringComparison.Ordinal);
+        Assert.Contains($"room for n2 to lead {Assert.Single(plan.Transfers).Shard}.", Assert.Single(plan.Moves).Reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -24,7 +24,7 @@ public sealed class SecondLookTests
         var objections = Look(Cluster(20, 15, 25, 20).Plan());
 
         Assert.Equal(plan.Moves.Select(m => m.Number), objections.Keys.Order());
-        Assert.All(objections.Values, o => Assert.Equal(new Objection(true, "s-01 is now predicted to reach 80 mcore without it, threshold 100"), o));
+        Assert.All(objections.Values, o => Assert.True(o.IsNeedless && o.Reason.Names("s-01", "80 millicores")));
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class SecondLookTests
 
         Assert.Equal(plan.Moves.Where(m => m.To == to).Select(m => m.Number), objections.Keys.Order());
         Assert.All(objections.Values, o => Assert.False(o.IsNeedless));
-        Assert.Matches($"^{to} would reach 1[0-9]+ mcore at 03:00, threshold 100$", objections.Values.First().Reason);
+        Assert.Matches($"^{to} .* 1[0-9]+ millicores at 03:00", objections.Values.First().Reason);
     }
 
     [Fact]

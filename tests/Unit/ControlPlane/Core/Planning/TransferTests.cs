@@ -25,9 +25,9 @@ public sealed class TransferTests
         Assert.Equal((1, ClusterCase.Node(1), ClusterCase.Node(2)), (transfer.Number, transfer.From, transfer.To));
         Assert.Equal((0L, 0.0), (result.Figures.Bytes, result.Figures.NodeMinutesOverAfter));
         Assert.True(result.Figures.NodeMinutesOverBefore > 0);
-        Assert.StartsWith("n1 is predicted to reach 87 % of its CPU at 03:00 (comfort zone 70 %); leading", transfer.Reason, StringComparison.Ordinal);
-        Assert.Contains("n2 follows", transfer.Reason, StringComparison.Ordinal);
-        Assert.Contains("1 transfer of leadership, nothing is copied.", result.Plan.Reason, StringComparison.Ordinal);
+        Assert.Matches("n1.* 87 %.* 03:00.* 70 %", transfer.Reason);
+        Assert.Contains("n2 already has a replica", transfer.Reason, StringComparison.Ordinal);
+        Assert.Contains("1 leader transfer", result.Plan.Reason, StringComparison.Ordinal);
         Assert.Equal([transfer.Shard], result.Plan.Preconditions.ShardsUsed);
     }
 
@@ -40,8 +40,8 @@ public sealed class TransferTests
 
         Assert.Empty(result.Plan!.Moves);
         Assert.Equal([(ClusterCase.Node(2), ClusterCase.Node(3)), (ClusterCase.Node(1), ClusterCase.Node(2))], result.Plan.Transfers.Select(t => (t.From, t.To)));
-        Assert.StartsWith("n2 is to lead s-0", result.Plan.Transfers[0].Reason, StringComparison.Ordinal);
-        Assert.StartsWith("n1 is predicted to reach", result.Plan.Transfers[1].Reason, StringComparison.Ordinal);
+        Assert.Contains("n2 to lead s-0", result.Plan.Transfers[0].Reason, StringComparison.Ordinal);
+        Assert.Contains("from n1", result.Plan.Transfers[1].Reason, StringComparison.Ordinal);
         Assert.Equal(0, result.Figures.NodeMinutesOverAfter);
     }
 
@@ -92,7 +92,7 @@ public sealed class TransferTests
         var refused = Run(Busy().Plan() with { PastTransfers = [Before(1, 10), Before(3, 100)], Pinned = All() });
         Assert.Null(refused.Plan);
         Assert.Equal(
-            ["s-01: its leadership was moved 10 minutes ago; it rests for 30 minutes", "s-03: n2 led it 100 minutes ago; it does not go back for 120"],
+            ["s-01: in its 30 min cooldown: the leader changed 10 min ago", "s-03: n2 was its leader 100 min ago (return cooldown 2 h)"],
             refused.TransferRefusals.Select(r => $"{r.Shard}: {r.Reason}").Order(StringComparer.Ordinal));
     }
 
@@ -120,7 +120,7 @@ public sealed class TransferTests
         var result = Planner.Run(input with { PastTransfers = [Past(1, 2, 3, 62), Past(1, 3, 1, 31), Past(4, 3, 1, 5)], Pinned = Enumerable.Range(0, 4).Select(s => new SegmentId((ushort)s)).ToHashSet() }, Options);
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.TransferRefusals, r => r.Reason == "n2 led it 62 minutes ago; it does not go back for 120");
+        Assert.Contains(result.TransferRefusals, r => r.Reason.Names("n2", "62 min", "2 h"));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class TransferTests
         var changing = Run(Busy().Plan() with { ReplicasChanging = new HashSet<ShardId> { ClusterCase.Shard(1), ClusterCase.Shard(3) } });
 
         Assert.Empty(excluded.Plan?.Transfers ?? []);
-        Assert.Contains(excluded.TransferRefusals, r => r.Reason == "n2 takes nothing on");
+        Assert.Contains(excluded.TransferRefusals, r => r.Reason.Names("n2", "draining"));
         Assert.Empty(full.Plan?.Transfers ?? []);
         Assert.Contains(full.TransferRefusals, r => r.Reason.StartsWith("n2 would reach ", StringComparison.Ordinal));
         Assert.Empty(changing.Plan?.Transfers ?? []);
@@ -161,7 +161,7 @@ public sealed class TransferTests
             [$"epoch 8: {shard.Id} is led by {ClusterCase.Node(2)}, the plan takes it from {ClusterCase.Node(1)}"],
             Failures(map.Apply(new ReplicasChanged(shard.Id, shard.Replicas, ClusterCase.Node(2)))));
         Assert.Equal(
-            [$"epoch 8: {ClusterCase.Node(2)} holds no replica of {shard.Id} any more"],
+            [$"epoch 8: {ClusterCase.Node(2)} no longer has a replica of {shard.Id}"],
             Failures(map.Apply(new ReplicasChanged(shard.Id, [ClusterCase.Node(1)], ClusterCase.Node(1)))));
     }
 

@@ -12,7 +12,7 @@ public sealed class UnrelievedNodesTests
         var result = Planner.Run(Input(hasArrived: false), new PlanningOptions());
 
         Assert.Null(result.Plan);
-        Assert.Contains(result.TransferRefusals, r => r.Shard == ClusterCase.Shard(4) && r.Reason == "n2 has no room for it before the moves under way have ended");
+        Assert.Contains(result.TransferRefusals, r => r.Shard == ClusterCase.Shard(4) && r.Reason.Names("n2", "running migrations"));
     }
 
     [Fact]

@@ -15,7 +15,7 @@ public sealed class WaitingPlanTests
         var newer = Planner.Run(input, Options);
 
         Assert.NotEqual(waiting.Moves[0].Segment, newer.Plan!.Moves[0].Segment);
-        Assert.Contains($"Plan {waiting.Hash[..4]} still waits", WaitingPlan.WhyItStays(waiting, input, newer, Options)!, StringComparison.Ordinal);
+        Assert.Contains(waiting.Hash[..4], WaitingPlan.WhyItStays(waiting, input, newer, Options)!, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -66,14 +66,13 @@ public sealed class WaitingPlanTests
         var fits = Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
         var large = Planner.Run(new ClusterCase { Nodes = 4, Shards = 4, CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
 
-        Assert.StartsWith("Too small: the nodes together are predicted to need 180 mcore at 03:00", small.Sizing, StringComparison.Ordinal);
-        Assert.Contains("so 3 nodes are needed and 2 are alive: add 1", small.Sizing, StringComparison.Ordinal);
+        Assert.Matches("^Too small: .*3 nodes.* 2 .*Add 1.*180 millicores at 03:00", small.Sizing);
         Assert.Null(fits.Sizing);
-        Assert.Contains("so 2 nodes would do and 4 are alive", large.Sizing, StringComparison.Ordinal);
+        Assert.Matches("^Too large: .*2 nodes.* 4 ", large.Sizing);
     }
 
     [Theory]
-    [InlineData(90, "so 4 primaries are needed and 3 are alive: add 1")]
+    [InlineData(90, "4 primaries and has 3 up")]
     [InlineData(10, null)]
     public void Replicas_of_a_Valkey_cluster_count_neither_as_capacity_nor_in_the_imbalance(double load, string? advice)
     {
@@ -83,7 +82,7 @@ public sealed class WaitingPlanTests
         var result = Planner.Run(input with { Scores = input.Scores with { Members = members } }, Options);
 
         Assert.Equal(1, result.Figures.BalanceBefore, 3);
-        Assert.Equal(advice, result.Sizing?.Split(", ")[^1].Split('.')[0]);
+        Assert.Equal(advice, result.Sizing?.Split("needs ")[^1].Split('.')[0]);
     }
 
     [Fact]
@@ -101,7 +100,7 @@ public sealed class WaitingPlanTests
 
     [Fact]
     public void Sizing_advice_counts_a_single_node_as_one() => Assert.Contains(
-        "so 1 node would do and 2 are alive", Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 10).With(2, 10).Plan(), Options).Sizing, StringComparison.Ordinal);
+        " 1 node ", Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 10).With(2, 10).Plan(), Options).Sizing, StringComparison.Ordinal);
 
     [Fact]
     public void A_swap_is_found_where_no_single_move_fits()

@@ -25,7 +25,7 @@ public sealed class PlanJobTests : IDisposable
 
         var begun = Assert.Single(await world.Plans.InAsync([PlanState.Scheduled, PlanState.Approved], default));
         Assert.Single(begun.Plan.Moves);
-        Assert.Contains("newer forecasts decide on the rest (1 move).", begun.Plan.Reason, StringComparison.Ordinal);
+        Assert.Equal(2, begun.Findings.CutFrom.Actions);
         Assert.Empty(await world.Plans.InAsync([PlanState.Proposed], default));
     }
 

@@ -21,9 +21,8 @@ public sealed class SteeringPlannerTests
 
         Assert.Null(Planner.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
-        Assert.Equal(
-            "n1 carries 67 % of its CPU and may reach 74 % within 5 minutes, comfort zone 70 %; with the plan 56 %. 1 transfer of leadership, nothing is copied.", result.Reason);
-        Assert.EndsWith("leading s-04 costs it 110 mcore. n2 follows s-04 already, so nothing is copied, and then carries 21 %.", result.Plan!.Transfers[0].Reason, StringComparison.Ordinal);
+        Assert.Matches("^n1 .*67 %.*74 %.*70 %.*56 %.*1 leader transfer", result.Reason);
+        Assert.Matches("s-04 .*110 millicores.*n2 .*21 %", result.Plan!.Transfers[0].Reason);
         Assert.Equal(0, result.Figures.GainMinutes);
     }
 
@@ -67,7 +66,7 @@ public sealed class SteeringPlannerTests
         var result = SteeringPlanner.Run(Case().Loaded(600, 450, 100, 150, 160, 0).Plan(), Options)!;
 
         Assert.Equal([(5, 3), (4, 2)], Led(result));
-        Assert.StartsWith("n2 is to lead s-04 and makes room for it", result.Plan!.Transfers[0].Reason, StringComparison.Ordinal);
+        Assert.Contains("n2 to lead s-04", result.Plan!.Transfers[0].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -79,7 +78,7 @@ public sealed class SteeringPlannerTests
     {
         var result = SteeringPlanner.Run(Case().Loaded(720, 100, 100, 150, 0, 0).Plan(), Options)!;
 
-        Assert.Equal([new TransferRefusal(Shard(1), ClusterCase.Node(1), ClusterCase.Node(2), "n2 would reach 97 %, comfort zone 70 %")], result.TransferRefusals);
+        Assert.Equal([new TransferRefusal(Shard(1), ClusterCase.Node(1), ClusterCase.Node(2), "n2 would reach 97 % (comfort zone 70 %)")], result.TransferRefusals);
     }
 
     [Theory]
