@@ -65,7 +65,7 @@ internal sealed record PlanSummary(
     /// <summary>The plan that this one was made from by an edit or a refresh, or that it takes back.</summary>
     public string? MadeFrom { get; init; }
 
-    /// <summary>"load"; "reactive", made from what is measured; "none", nothing to do; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
+    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
     /// <summary>"Too small: …" or "Too large: …", with figures, where the whole cluster was so for its forecast when this was made; null where the size fits.</summary>
@@ -157,7 +157,7 @@ internal sealed record MigrationRow(
 internal sealed record MoveRate(DateTimeOffset At, double CopyBytesPerSecond, double ClientP99Ms);
 
 /// <summary>A named rule that approves plans by itself. Off by default; the first one that approves counts.</summary>
-/// <param name="Kinds">Kinds of plan that it may approve ("load", "reactive", "membership"); null or empty: all.</param>
+/// <param name="Kinds">Kinds of plan that it may approve ("load", "reactive", "membership", "rebalance"); null or empty: all but "rebalance".</param>
 /// <param name="Window">Name of the maintenance window in which alone its plans may move anything: each move's own start has to lie in it; empty: always.</param>
 /// <param name="Actions">Kinds of action that its plans may be made of ("transfer", "move", "swap", "clump", "replica"); null or empty: all.</param>
 internal sealed record AutoApplyPolicy(

@@ -38,6 +38,9 @@ internal sealed record PlanFindings(
     /// <summary>The slots of each move, in the moves' order; null where the slots of a segment never change.</summary>
     public IReadOnlyList<SlotSet>? Slots { get; init; }
 
+    /// <inheritdoc cref="PlanFigures.InheritedMinutes"/>
+    public double InheritedMinutes { get; init; }
+
     /// <inheritdoc cref="PolicyFacts.CutFrom"/>
     public PlanSize CutFrom { get; init; }
 
@@ -50,6 +53,7 @@ internal sealed record PlanFindings(
             f.MinutesOverAfter + f.NodeMinutesOverAfter, double.IsNaN(f.Confidence) ? 0 : f.Confidence, f.CrossesAt, f.SuggestedStart,
             [.. result.Nodes.Select(n => new NodeFinding(n.Node.ToString(), Known(n.Before), Known(n.After)))], result.Refusals, policyVerdict)
         {
+            InheritedMinutes = f.InheritedMinutes,
             Sizing = result.Sizing,
             PlannedUntil = result is { PlannedFor: not null, Plan: { } plan } ? plan.MadeAt + result.Basis.Ahead : null,
             Basis = result.Basis,

@@ -19,7 +19,7 @@ internal sealed record StoredPlan(
     string? RequestedBy = null, string? Held = null, PlanAftermath? Aftermath = null)
 {
     /// <summary>What policies decide by.</summary>
-    public PolicyFacts Facts => PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter) with { CutFrom = Findings.CutFrom };
+    public PolicyFacts Facts => PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes) with { CutFrom = Findings.CutFrom };
 
     /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
     public PlanSize Largest => new(Math.Max(Plan.ActionCount, Findings.CutFrom.Actions), Math.Max(Findings.Bytes, Findings.CutFrom.Bytes));

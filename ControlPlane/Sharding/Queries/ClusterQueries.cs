@@ -3,12 +3,14 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.Shared.Cluster;
@@ -201,6 +203,7 @@ internal sealed class ClusterQueries(
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
+        waiting.RemoveAll(p => PlanRecord.Contents(p).Plan.Kind == RebalancePlanner.Kind);
         var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning));
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);

@@ -69,7 +69,7 @@ internal sealed record LoopRun(
     // A plan for an unforeseen overload has the kind "load" too, but only the reason says that it rests on measurements.
     private static string BasisOf(JsonElement plan) => plan.ValueKind != JsonValueKind.Object ? "none"
         : plan.GetProperty("kind").GetString() == Planner.Predictive
-            && !plan.GetProperty("reason").GetString()!.StartsWith("Not foreseen", StringComparison.Ordinal) ? "forecast" : "measured";
+            && !plan.GetProperty("reason").GetString()!.Contains("Not forecast:", StringComparison.Ordinal) ? "forecast" : "measured";
 
     private static async Task<double> LeadAsync(LoopCluster cluster, LoopSettings settings, JsonElement plan, List<JsonElement> done, TimeProvider time)
     {

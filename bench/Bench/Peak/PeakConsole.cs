@@ -115,7 +115,7 @@ internal sealed class PeakConsole(ConsoleClient client)
 
     // A plan for an unforeseen overload has the predictive kind too; only its reason tells.
     private static string BasisOf(JsonElement plan) =>
-        Text(plan, "kind") == Planner.Predictive && !Text(plan, "reason").Contains("Not foreseen", StringComparison.Ordinal)
+        Text(plan, "kind") == Planner.Predictive && !Text(plan, "reason").Contains("Not forecast:", StringComparison.Ordinal)
             ? "a forecast"
             : "measured load";
 

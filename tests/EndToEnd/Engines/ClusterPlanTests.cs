@@ -71,7 +71,7 @@ public sealed class ClusterPlanTests
                 ? refusal.Value.GetProperty("reason").GetString() : null;
         });
 
-        Assert.Contains("moving it would not help", reason, StringComparison.Ordinal);
+        Assert.Contains("too hot", reason, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal static class SettingsCatalog
     public const int MaxConstraints = 200;
 
     private const double Large = 1e15;
-    private static readonly string[] KnownKinds = ["load", "reactive", "membership"];
+    private static readonly string[] KnownKinds = ["load", "reactive", "membership", "rebalance"];
     private static readonly JsonSerializerOptions Json = SettingsJson.Options;
 
     private static readonly SettingField[] Fields =

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Plans;
 
@@ -106,6 +107,12 @@ internal static class AutoApply
             return "nothing moves";
         }
 
+        // Policies that are older than low-priority plans must not begin to move data for them.
+        if (facts.Kind == RebalancePlanner.Kind && policy.Kinds?.Contains(facts.Kind) != true)
+        {
+            return "a low-priority plan needs a policy that lists the kind \"rebalance\"";
+        }
+
         if (policy.Kinds is { Count: > 0 } kinds && !kinds.Contains(facts.Kind))
         {
             return $"kind {facts.Kind} is not {string.Join(" or ", kinds)}";
@@ -137,7 +144,7 @@ internal static class AutoApply
             return $"confidence {Beside(facts.Confidence, '<', policy.MinConfidence, 2)}";
         }
 
-        return facts.GainMinutes >= policy.MinGainMinutes
+        return facts.Kind == RebalancePlanner.Kind || facts.GainMinutes >= policy.MinGainMinutes
             ? null
             : $"gain {Beside(facts.GainMinutes, '<', policy.MinGainMinutes, 0)} minutes";
     }

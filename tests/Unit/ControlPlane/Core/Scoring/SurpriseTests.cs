@@ -21,7 +21,7 @@ public sealed class SurpriseTests
         Assert.Equal("s-01 carries 120 mcore, threshold 100", board.Unforeseen);
         Assert.Equal(120, board.Shards[0].PerStep[0], 1e-3);
         Assert.Equal(42, board.Shards[0].PerStep[12], 1e-3);
-        Assert.StartsWith("Not foreseen: s-01 carries 120 mcore", result.Reason, StringComparison.Ordinal);
+        Assert.Contains(board.Unforeseen!, result.Reason, StringComparison.Ordinal);
         Assert.Equal(ClusterCase.Now, Assert.Single(result.Plan!.Moves).StartAt);
     }
 

@@ -218,7 +218,7 @@ public sealed class MembershipPlansTests : IDisposable
         await world.Membership.LookAsync(default);
 
         var plan = Assert.Single(await world.Plans.ListAsync(default));
-        Assert.Equal((PlanKinds.Membership, "Replaces the replicas of n3: 12 replacements of replicas on 1 others."), (plan.Plan.Kind, plan.Plan.Reason));
+        Assert.Equal((PlanKinds.Membership, "Replaces the replicas of n3: 12 replica replacements on 1 others."), (plan.Plan.Kind, plan.Plan.Reason));
         Assert.All(plan.Plan.Replacements, r => Assert.Equal((N(3), N(4), ReplacementCause.Dead), (r.From, r.To, r.Cause)));
         Assert.StartsWith("n3 has been dead for 60 s; ", plan.Plan.Replacements[0].Reason, StringComparison.Ordinal);
 

@@ -128,7 +128,7 @@ public sealed class PlanDeskTests : IDisposable
         Assert.Equal(new SegmentId(4), Assert.Single(plan.Plan.Moves).Segment);
         Assert.StartsWith("Brings segments 4, 6 together in s-01", plan.Plan.Reason, StringComparison.Ordinal);
         Assert.Contains("says the same", (await world.Desk.RefreshAsync(plan.Id, "ann", default)).Detail, StringComparison.Ordinal);
-        Assert.Equal(new Outcome("nothing-to-do", "They are in one shard already."), await world.Desk.GatherAsync("ann", [new SegmentId(2), new SegmentId(6)], default));
+        Assert.Equal(new Outcome("nothing-to-do", "These segments are already on one shard."), await world.Desk.GatherAsync("ann", [new SegmentId(2), new SegmentId(6)], default));
         Assert.Equal("invalid", (await world.Desk.GatherAsync("ann", [new SegmentId(2), new SegmentId(64)], default)).Code);
     }
 
@@ -154,7 +154,7 @@ public sealed class PlanDeskTests : IDisposable
         var outcome = await world.Desk.ApproveAsync(plan.Id, null, null, "ann", "", default);
 
         Assert.Equal("stale", outcome.Code);
-        Assert.Contains("node n2 is not alive", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("node n2 is down", outcome.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class SteeringDeskTests : IDisposable
         await SteerAsync();
         await RollOutAsync();
 
-        Assert.StartsWith("s-01 led by 12, not 11, by policy steering: n1 carries 80 % of its CPU, comfort zone 70 %", Assert.Single(world.Fleet.Asked), StringComparison.Ordinal);
+        Assert.StartsWith("s-01 led by 12, not 11, by policy steering: n1 uses 80 %", Assert.Single(world.Fleet.Asked), StringComparison.Ordinal);
         Assert.Equal(PlanState.Proposed, (await world.FindAsync(waiting.Plan)).State);
         Assert.Null(EventFinder.Of(Assert.Single(await world.Audit.ListAsync(new AuditFilter(What: "steering-approved"), 0, 9, default))));
     }

@@ -33,7 +33,7 @@ public sealed class ReplacementRolloutTests
 
         Assert.InRange(most, 1, new RolloutOptions().MaxReplicaChanges);
         var ended = (await world.Plans.FindAsync(plan.Id, default))!;
-        Assert.Equal((PlanState.Done, $"{plan.Plan.Replacements.Length} replacements of replicas done"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((PlanState.Done, $"{plan.Plan.Replacements.Length} replica replacements done"), (ended.State, ended.Log[^1].Reason));
         Assert.DoesNotContain(Replicas(fleet), r => r.Value.Contains(node));
         Assert.All(Replicas(fleet), r => Assert.Equal(before[r.Key].Count, r.Value.Distinct().Count()));
         Assert.Contains(fleet.State.ReplicaChanges[0].Log, l => l.By == "bob");

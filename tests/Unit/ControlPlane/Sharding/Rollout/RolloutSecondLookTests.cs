@@ -17,7 +17,7 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (plan, ended) = await RunAsync(Planner.Reactive, first: 120, second: 10);
 
         Assert.Empty(World.Fleet.Started);
-        Assert.Equal((PlanState.Done, "0 of 3 moves done; move 1 not needed: s-01 is now predicted to reach 120 mcore without it, threshold 250"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((PlanState.Done, "0 of 3 moves done; move 1 not needed: s-01 is now predicted to reach only 120 millicores (threshold 250)"), (ended.State, ended.Log[^1].Reason));
         Assert.Equal((0, 0), (PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesDone, PlanViews.Summary(ended, World.Fleet.State, World.Settings.Now, TestClock.Start).MovesFailed));
         Assert.Equal(3, (await World.Audit.ListAsync(0, 20, default)).Count(a => a.Action == "move-spared" && a.Plan == plan.Hash));
     }
@@ -28,7 +28,7 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (_, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
-        Assert.Equal([null, "refused: s-02 would reach 300 mcore at 12:00, threshold 250", "refused: s-02 would reach 300 mcore at 12:00, threshold 250"], ended.Moves.Select(m => m.Outcome));
+        Assert.Equal([null, "refused: s-02 would reach 300 millicores at 12:00 (threshold 250)", "refused: s-02 would reach 300 millicores at 12:00 (threshold 250)"], ended.Moves.Select(m => m.Outcome));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (_, ended) = await RunAsync(Planner.Reactive, first: 270, second: 10);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
-        Assert.Equal("not needed: s-01 is now predicted to reach 180 mcore without it, threshold 250", ended.Moves[1].Outcome);
+        Assert.Equal("not needed: s-01 is now predicted to reach only 180 millicores (threshold 250)", ended.Moves[1].Outcome);
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class TransferRolloutTests : IDisposable
 
         world.Fleet.Show(plan, 1, MigrationPhase.Done);
         await TurnsAsync(driver, 1);
-        Assert.Equal((PlanState.Done, "1 transfer of leadership and 1 move done"), await EndAsync());
+        Assert.Equal((PlanState.Done, "1 leader transfer and 1 move done"), await EndAsync());
         var past = await world.Plans.PastAsync(TestClock.Start.AddHours(-1), default);
         Assert.Equal((1, new PastTransferOf(Reports.S1, Reports.N1, Reports.N2)), (past.Moves.Count, Of(Assert.Single(past.Transfers))));
         Assert.Single((await world.Audit.ListAsync(0, 100, default)), r => r.Action == "leader-transferred");
