@@ -113,6 +113,7 @@ internal sealed record HostSettings(
             derived["ControlPlane:Data"] = Path.Combine(control.Data, "demo");
             derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.DefaultThresholdMillicores);
             derived["Intake:LiveSeconds"] = "5";
+            derived["Planning:RebalanceAfterHours"] = "24";
             derived["Scoring:HorizonHours"] = Text(DemoOptions.HorizonHours);
         }
 

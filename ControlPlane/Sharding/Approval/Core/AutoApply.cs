@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Plans;
 
@@ -106,6 +107,12 @@ internal static class AutoApply
             return "the plan has no moves";
         }
 
+        // Policies that are older than low-priority plans must not begin to move data for them.
+        if (facts.Kind == RebalancePlanner.Kind && policy.Kinds?.Contains(facts.Kind) != true)
+        {
+            return "a low-priority plan needs a policy that lists the kind \"rebalance\"";
+        }
+
         if (policy.Kinds is { Count: > 0 } kinds && !kinds.Contains(facts.Kind))
         {
             return $"{Named(policy)} does not cover {facts.Kind} plans";
@@ -137,7 +144,7 @@ internal static class AutoApply
             return $"below the minimum confidence of {Named(policy)} ({Beside(facts.Confidence, "", policy.MinConfidence, 2)})";
         }
 
-        return facts.GainMinutes >= policy.MinGainMinutes
+        return facts.Kind == RebalancePlanner.Kind || facts.GainMinutes >= policy.MinGainMinutes
             ? null
             : $"below the minimum benefit of {Named(policy)} ({Beside(facts.GainMinutes, " minutes", policy.MinGainMinutes, 0)})";
     }

@@ -29,7 +29,7 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (_, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
-        Assert.Equal([null, "refused: s-02 would reach 300 mcore at 12:00, threshold 250", "refused: s-02 would reach 300 mcore at 12:00, threshold 250"], ended.Moves.Select(m => m.Outcome));
+        Assert.Equal([null, "refused: s-02 would reach 300 millicores at 12:00 (threshold 250)", "refused: s-02 would reach 300 millicores at 12:00 (threshold 250)"], ended.Moves.Select(m => m.Outcome));
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class RolloutSecondLookTests : RolloutCase
         var (_, ended) = await RunAsync(Planner.Reactive, first: 270, second: 10);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
-        Assert.Equal("not needed: s-01 is now predicted to reach 180 mcore without it, threshold 250", ended.Moves[1].Outcome);
+        Assert.Equal("not needed: s-01 is now predicted to reach only 180 millicores (threshold 250)", ended.Moves[1].Outcome);
     }
 
     [Fact]
