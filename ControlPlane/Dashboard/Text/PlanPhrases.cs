@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
@@ -14,6 +15,7 @@ internal static class PlanPhrases
     {
         PlanKinds.Membership or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
         SteeringPlanner.Kind => "leader balancing",
+        RebalancePlanner.Kind => "low priority",
         _ => null,
     };
 
