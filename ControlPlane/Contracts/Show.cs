@@ -55,13 +55,18 @@ internal static class Show
             return Nothing;
         }
 
-        return Math.Abs(value) switch
-        {
-            >= 999_500 => Number(value / 1e6) + Nbsp + "M" + Nbsp + unit,
-            >= 9_995 => Number(value / 1e3) + Nbsp + "k" + Nbsp + unit,
-            _ => Number(value) + Nbsp + unit,
-        };
+        return Compact(value) + Nbsp + unit;
     }
+
+    /// <summary>A large number with k, M or G: "24.6 M".</summary>
+    public static string Compact(double value) => Math.Abs(value) switch
+    {
+        double.PositiveInfinity => Nothing,
+        >= 999_500_000 => Number(value / 1e9) + Nbsp + "G",
+        >= 999_500 => Number(value / 1e6) + Nbsp + "M",
+        >= 9_995 => Number(value / 1e3) + Nbsp + "k",
+        _ => Number(value),
+    };
 
     /// <summary>Decimal bytes: "2.1 GB" is 2.1 × 10⁹.</summary>
     public static string Bytes(double value)
@@ -73,6 +78,11 @@ internal static class Show
 
         string[] units = ["B", "kB", "MB", "GB", "TB", "PB"];
         var size = Math.Abs(value);
+        if (size is > 0 and <= 0.5)
+        {
+            return "<" + Nbsp + "1" + Nbsp + units[0];
+        }
+
         var unit = 0;
         while (size >= 999.5 && unit < units.Length - 1)
         {
@@ -119,7 +129,7 @@ internal static class Show
         return (whole > 0 ? "+" : "") + Count(whole) + Nbsp + "%";
     }
 
-    /// <summary>A load score: "137 mcore", from 1000 on "3.5 cores".</summary>
+    /// <summary>A load score: "137 millicores", from 1000 on "3.5 cores".</summary>
     public static string Score(double millicores)
     {
         if (!double.IsFinite(millicores))
@@ -127,7 +137,8 @@ internal static class Show
             return Nothing;
         }
 
-        return Math.Abs(millicores) >= 999.5 ? Number(millicores / 1000) + Nbsp + "cores" : Number(millicores) + Nbsp + "mcore";
+        var (number, unit) = Math.Abs(millicores) >= 999.5 ? (Number(millicores / 1000), "core") : (Number(millicores), "millicore");
+        return number + Nbsp + unit + (number == "1" ? "" : "s");
     }
 
     /// <summary>A length of time: "3.1 ms", "20 s", "4 min", "1 h 05 min", "2 d 03 h".</summary>
@@ -174,23 +185,23 @@ internal static class Show
     /// <summary>A state as pages and REST spell it: "alive", "leader".</summary>
     public static string Word(Enum state) => state.ToString().ToLowerInvariant();
 
-    /// <summary>One of the things that a plan does: "move", "leader" or "replica" where it does only that, else "action".</summary>
+    /// <summary>One of the things that a plan does: "move", "leader transfer" or "replica move" where it does only that, else "action".</summary>
     public static string OneOf(PlanSummary plan) => (plan.Moves > 0, plan.Transfers > 0, plan.Replacements > 0) switch
     {
         (true, false, false) => "move",
-        (false, true, false) => "leader",
-        (false, false, true) => "replica",
+        (false, true, false) => "leader transfer",
+        (false, false, true) => "replica move",
         _ => "action",
     };
 
-    /// <summary>"12 moves", "1 leader and 12 moves", "2 leaders", "3 replicas": what a plan does.</summary>
+    /// <summary>"12 moves", "1 leader transfer and 12 moves", "3 replica moves": what a plan does.</summary>
     public static string Actions(PlanSummary plan)
     {
         string[] parts =
         [
-            .. plan.Transfers > 0 ? new[] { Of(plan.Transfers, "leader") } : [],
+            .. plan.Transfers > 0 ? new[] { Of(plan.Transfers, "leader transfer") } : [],
             .. plan.Moves > 0 || plan.Transfers + plan.Replacements == 0 ? new[] { Of(plan.Moves, "move") } : [],
-            .. plan.Replacements > 0 ? new[] { Of(plan.Replacements, "replica") } : [],
+            .. plan.Replacements > 0 ? new[] { Of(plan.Replacements, "replica move") } : [],
         ];
         return string.Join(" and ", parts);
     }

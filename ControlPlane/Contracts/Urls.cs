@@ -9,6 +9,7 @@ internal static class Urls
     public const string Overview = "./";
     public const string Heatmap = "heatmap";
     public const string Fleet = "fleet";
+    public const string Shards = "fleet?view=shards";
     public const string Plans = "plans";
     public const string WhatIf = "what-if";
     public const string Migrations = "migrations";
@@ -24,6 +25,7 @@ internal static class Urls
     public const string Access = "access";
     public const string Patterns = "patterns";
     public const string Calls = "api-calls";
+    public const string Concepts = "concepts";
     public const string SignIn = "sign-in";
     public const string Forbidden = "forbidden";
     public const string Error = "error";
@@ -76,9 +78,6 @@ internal static class Urls
     /// <summary>A day in an address, "2026-11-19", or a month, "2026-11", as its first; null: none, or one that is too far away to reckon with in every zone.</summary>
     public static DateOnly? Day(string? text) =>
         DateOnly.TryParseExact(text, ["yyyy-MM-dd", "yyyy-MM"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var day) && day.Year is >= 1970 and < 9000 ? day : null;
-
-    /// <summary>The members, with one of them opened.</summary>
-    public static string Member(string name) => $"{Fleet}?view=members&node={Uri.EscapeDataString(name)}";
 
     /// <summary>The nodes, with one of them opened.</summary>
     public static string Node(string name) => $"{Fleet}?node={Uri.EscapeDataString(name)}";

@@ -20,7 +20,7 @@ public sealed class HealthTests : ConsoleContext
     {
         const string Reason = "12 of 12 shards are unavailable. Nodes n1, n2 are down.";
         Cluster.Shape = s => s with { Status = ClusterStatus.Down, StatusReason = Reason, NodesDown = 2, ShardsUnavailable = 12 };
-        Cluster.Needs.Add(new NeedsYou("outage", "The cluster is down", Reason, Urls.Fleet, "See the nodes", null));
+        Cluster.Needs.Add(new NeedsYou("outage", "The cluster is down", Reason, Urls.Fleet, "View nodes", null));
 
         var (bar, page) = (RenderAs<GlobalBar>("operator"), RenderAs<OverviewPage>("operator"));
 

@@ -19,17 +19,17 @@ public sealed class IntegrityTests : ConsoleContext
     {
         var page = RenderAs<IntegrityPage>("viewer");
 
-        Assert.Contains("All 12 shards were compared, the oldest 11 min ago, all copies equal.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("12 of 12 shards checked in the last 11 min; no mismatches.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(12, page.FindAll("table.grid:not(.compact) > tbody > tr").Count);
-        Assert.All(page.FindAll("table.grid:not(.compact) > tbody > tr"), r => Assert.Equal("equal", r.QuerySelector(".chip")!.TextContent));
-        Assert.Contains("1024 equal", page.Find(".checked-map").GetAttribute("aria-label"), StringComparison.Ordinal);
+        Assert.All(page.FindAll("table.grid:not(.compact) > tbody > tr"), r => Assert.Equal("in sync", r.QuerySelector(".chip")!.TextContent));
+        Assert.Contains("1024 in sync", page.Find(".checked-map").GetAttribute("aria-label"), StringComparison.Ordinal);
         Assert.Contains("in 49 min", TextOf(page), StringComparison.Ordinal);
-        Assert.DoesNotContain("Compare", TextOf(page).Replace("Comparisons", "", StringComparison.Ordinal).Replace("Replicas compare", "", StringComparison.Ordinal), StringComparison.Ordinal);
+        Assert.Empty(page.FindAll(".btn.filled, .btn.small"));
     }
 
     [Theory]
-    [InlineData(12, "1 of 12 shards was compared")]
-    [InlineData(1, "The shard was compared")]
+    [InlineData(12, "1 of 12\u00A0shards checked")]
+    [InlineData(1, "1 of 1\u00A0shard checked")]
     public void One_shard_is_told_in_the_singular(int shards, string expected)
     {
         Members.View = Members.Equal();
@@ -49,7 +49,7 @@ public sealed class IntegrityTests : ConsoleContext
         Services.GetRequiredService<NavigationManager>().NavigateTo("/integrity?state=differs&shard=s-07");
         var page = RenderAs<IntegrityPage>("viewer");
 
-        Assert.Contains("1 shard differs and could not be repaired. All 12 shards were compared", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("1 shard is inconsistent and could not be repaired. 12 of 12 shards checked", TextOf(page), StringComparison.Ordinal);
         Assert.Contains("1 bucket repaired since the nodes started", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(2, page.FindAll("table.grid:not(.compact) > tbody > tr").Count);
         Assert.Equal(["segment 427 bucket 3 of 8 n2 repaired", "segment 430 state n2 no majority holds one state"], page.FindAll(".phase-log tbody tr").Select(r => string.Join(' ', r.QuerySelectorAll("td").Where((_, i) => i != 3).Select(d => d.TextContent))));
@@ -64,26 +64,26 @@ public sealed class IntegrityTests : ConsoleContext
         Show(s => s.Shard.Value == 8, s => s with { Last = null, Leader = "", NextAt = null });
         var page = RenderAs<IntegrityPage>("operator");
 
-        Assert.Contains("11 of 12 shards were compared", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("11 of 12 shards checked", TextOf(page), StringComparison.Ordinal);
         var (seven, eight) = (page.FindAll("table.grid:not(.compact) > tbody > tr")[6], page.FindAll("table.grid:not(.compact) > tbody > tr")[7]);
-        Assert.Equal(("comparing", true), (seven.QuerySelector(".chip")!.TextContent, seven.QuerySelector(".btn.small")!.HasAttribute("disabled")));
-        Assert.Contains("nobody", eight.TextContent, StringComparison.Ordinal);
+        Assert.Equal(("checking", true), (seven.QuerySelector(".chip")!.TextContent, seven.QuerySelector(".btn.small")!.HasAttribute("disabled")));
+        Assert.Equal("none", eight.QuerySelector(".warn")!.TextContent);
         Assert.Contains("never", eight.TextContent, StringComparison.Ordinal);
         Assert.Contains("on demand", eight.TextContent, StringComparison.Ordinal);
         Assert.NotEmpty(page.FindAll(".checked-map .c-unknown"));
     }
 
     [Theory]
-    [InlineData(".head-actions .btn.filled", "Compare all 12 shards now", "compare all by ops-1: sure?")]
-    [InlineData(".btn.small[title='Compare the replicas of s-07 now']", "Compare s-07 now", "compare s-07 by ops-1: sure?")]
+    [InlineData(".head-actions .btn.filled", "Check all 12 shards now", "compare all by ops-1: sure?")]
+    [InlineData(".btn.small[title='Check the replicas of s-07 now']", "Check s-07 now", "compare s-07 by ops-1: sure?")]
     public async Task Compare_now_says_what_it_costs_shows_its_call_and_needs_a_reason(string button, string verb, string asked)
     {
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<IntegrityPage>("operator");
         var opening = page.Find(button).ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("Where digests agree no data are read", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.Contains("Show call", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("no data is read", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Single(dialogs.FindAll(".mud-dialog-actions .btn.quiet"));
         Assert.Contains(verb, dialogs.Find(".btn.filled").TextContent, StringComparison.Ordinal);
         dialogs.Find("textarea").Input("sure?");
         await dialogs.Find(".btn.filled").ClickAsync(new());
@@ -102,11 +102,11 @@ public sealed class IntegrityTests : ConsoleContext
         Assert.Empty(RenderAs<IntegrityPage>("operator").FindAll(".btn.danger"));
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<IntegrityPage>("administrator");
-        Assert.Contains("2 orphan segments are held, 1 member has another map.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("2 orphan segments, 1 shard map mismatch.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal([false, true], page.FindAll(".btn.danger").Select(b => b.HasAttribute("disabled")));
         var opening = page.FindAll(".btn.danger")[0].ClickAsync(new());
         dialogs.WaitForElement("textarea");
-        Assert.Contains("It cannot be undone.", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("cannot be undone", TextOf(dialogs), StringComparison.Ordinal);
         dialogs.Find("textarea").Input("seen");
         await dialogs.Find(".btn.danger").ClickAsync(new());
         await opening;
@@ -120,10 +120,10 @@ public sealed class IntegrityTests : ConsoleContext
         Members.View = Members.Equal();
         Show(s => s.Shard == Seven, s => s with { Step = "Roots" });
         Cluster.RaiseChanged();
-        page.WaitForAssertion(() => Assert.Contains("1 are being compared now", TextOf(page), StringComparison.Ordinal));
+        page.WaitForAssertion(() => Assert.Contains("1 check running", TextOf(page), StringComparison.Ordinal));
 
         Members.View = new IntegrityView([], [], [], 0, 0, 0);
-        Assert.Contains("No shard yet", TextOf(RenderAs<IntegrityPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("No shards yet", TextOf(RenderAs<IntegrityPage>("viewer")), StringComparison.Ordinal);
         Members.Failure = new InvalidOperationException("The fleet is away.");
         Assert.Contains("The fleet is away.", TextOf(RenderAs<IntegrityPage>("viewer")), StringComparison.Ordinal);
     }

@@ -18,11 +18,13 @@ public sealed class MembersTests : ConsoleContext
     {
         var page = Page("operator");
 
-        Assert.Contains("All 6 members are alive, nobody suspects anybody, and nothing is being moved.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("All 6 nodes are healthy.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(6, page.FindAll("table.grid.tall > tbody > tr").Count);
+        Assert.Equal(6 * 4, page.FindAll("table.nodes .use .bullet").Count);
+        Assert.All(page.FindAll("table.nodes .chip"), chip => Assert.Equal("up", chip.TextContent));
         Assert.Equal(6, page.FindAll("table.trips > tbody > tr").Count);
         Assert.Equal("", page.Find("table.trips > tbody > tr td.num").TextContent.Trim());
-        Assert.Contains("No change yet", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("No replica changes", TextOf(page), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -33,10 +35,11 @@ public sealed class MembersTests : ConsoleContext
         Members.Rows.Add(FakeMembers.Row(7, MemberStage.Joining) with { RoundTrips = new Dictionary<string, int>() });
         var page = Page("viewer");
 
-        Assert.Contains("n2 is suspected; n3 is being emptied: 4 of 9 groups done, leaves then; n7 joins.", TextOf(page), StringComparison.Ordinal);
-        Assert.Contains("n1, n4", page.Find("td.warn").TextContent, StringComparison.Ordinal);
+        Assert.Contains("n2 is suspected; n3 is being decommissioned: 4 of 9 replicas moved; n7 is joining.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("n1, n4", page.Find(".under-way .under.warn").TextContent, StringComparison.Ordinal);
+        Assert.Equal(["up", "suspect", "decommissioning", "up", "up", "up", "joining"], page.FindAll("table.nodes .chip").Select(c => c.TextContent));
         var bar = page.Find(".under-way [role=progressbar]");
-        Assert.Equal("n3 is being emptied: 4 of 9\u00A0groups done, leaves then", bar.GetAttribute("aria-label"));
+        Assert.Equal("n3 is being decommissioned: 4 of 9\u00A0replicas moved", bar.GetAttribute("aria-label"));
         Assert.Contains("s-07: n5 lacks 300 entries", TextOf(page), StringComparison.Ordinal);
     }
 
@@ -60,17 +63,17 @@ public sealed class MembersTests : ConsoleContext
             FakeMembers.Row(6, MemberStage.Left)]);
 
         Assert.Equal(
-            ["Drain|Drain and let leave", "Give it its share|Drain|Drain and let leave", "End the drain", "Let it leave|End the drain", "Remove", ""],
+            ["Drain|Decommission", "Fill|Drain|Decommission", "Cancel drain", "Remove|Cancel drain", "Force remove", ""],
             Page("operator").FindAll("table.grid.tall > tbody > tr").Select(r => string.Join('|', r.QuerySelectorAll(".btn.small").Select(b => b.TextContent))));
     }
 
     [Theory]
     [InlineData("Drain n2", "Serving", "alive", ".btn.filled", "drain 2 by ops-1: old machine")]
-    [InlineData("Drain n2 and let it leave", "Serving", "alive", ".btn.danger", "drain 2 and leave by ops-1: old machine")]
-    [InlineData("End the drain of n2", "Draining", "alive", ".btn.filled", "end drain 2 by ops-1: old machine")]
-    [InlineData("Let n2 leave", "Drained", "alive", ".btn.danger", "leave 2 by ops-1: old machine")]
-    [InlineData("Remove n2", "Serving", "dead", ".btn.danger", "remove 2 by ops-1: old machine")]
-    [InlineData("Give n2 its share", "Empty", "alive", ".btn.filled", "fill 2 by ops-1: old machine")]
+    [InlineData("Decommission n2", "Serving", "alive", ".btn.danger", "drain 2 and leave by ops-1: old machine")]
+    [InlineData("Cancel the drain of n2", "Draining", "alive", ".btn.filled", "end drain 2 by ops-1: old machine")]
+    [InlineData("Remove n2", "Drained", "alive", ".btn.danger", "leave 2 by ops-1: old machine")]
+    [InlineData("Force remove n2", "Serving", "dead", ".btn.danger", "remove 2 by ops-1: old machine")]
+    [InlineData("Fill n2 with replicas", "Empty", "alive", ".btn.filled", "fill 2 by ops-1: old machine")]
     public async Task Each_action_says_what_happens_shows_its_call_and_needs_a_reason(string title, string stage, string state, string button, string asked)
     {
         Members.Rows[1] = FakeMembers.Row(2, Enum.Parse<MemberStage>(stage), Enum.Parse<NodeHealth>(state, ignoreCase: true));
@@ -78,8 +81,8 @@ public sealed class MembersTests : ConsoleContext
         var page = Page("operator");
         var opening = page.Find($".btn.small[title='{title}']").ClickAsync(new());
         dialogs.WaitForElement(button);
-        Assert.Contains("Show call", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.Contains("What clients notice", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Single(dialogs.FindAll(".mud-dialog-actions .btn.quiet"));
+        Assert.Contains("n2", dialogs.Find("ol").TextContent, StringComparison.Ordinal);
         Assert.True(dialogs.Find(button).HasAttribute("disabled"));
         dialogs.Find("textarea").Input("old machine");
         await dialogs.Find(button).ClickAsync(new());
@@ -98,7 +101,7 @@ public sealed class MembersTests : ConsoleContext
         dialogs.Find("textarea").Input("old machine");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         Assert.Contains("Node 2 has left already.", dialogs.Markup, StringComparison.Ordinal);
-        await dialogs.FindAll("button").Single(b => b.TextContent == "Back").ClickAsync(new());
+        await dialogs.Find(".mud-dialog-actions .btn:not(.quiet, .filled)").ClickAsync(new());
         await opening;
     }
 
@@ -144,7 +147,7 @@ public sealed class MembersTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         _ = Page("administrator").FindAll(".head-actions .btn").Single(b => b.TextContent == "Add node").ClickAsync(new());
         dialogs.WaitForElement("input");
-        IElement Make() => dialogs.FindAll(".btn").Single(b => b.TextContent == "Make a join token");
+        IElement Make() => dialogs.FindAll(".btn").Single(b => b.TextContent == "Create join token");
         dialogs.Find("input").Input("169");
         Assert.True(Make().HasAttribute("disabled"));
         dialogs.Find("input").Input("2");
@@ -156,8 +159,8 @@ public sealed class MembersTests : ConsoleContext
         await Make().ClickAsync(new());
         Assert.Equal("token for 2 h at http://localhost by ops-1", Members.Asked[^1]);
         Assert.StartsWith("SHARDCONSOLE_JOIN_TOKEN=scj_secret dotnet", dialogs.Find("pre").TextContent, StringComparison.Ordinal);
-        Assert.Contains("ADDRESS stands for the IP address of its machine", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.Contains("Copy the command", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("ADDRESS replaced by its IP address", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("Copy command", TextOf(dialogs), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -167,8 +170,8 @@ public sealed class MembersTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         _ = Page("administrator").FindAll(".head-actions .btn").Single(b => b.TextContent == "Add node").ClickAsync(new());
         dialogs.WaitForElement(".btn.filled");
-        Assert.Contains("This fleet is simulated: no real node can join it.", TextOf(dialogs), StringComparison.Ordinal);
-        Assert.DoesNotContain("Make a join token", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("cannot join a simulated cluster", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.DoesNotContain("Create join token", TextOf(dialogs), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -182,7 +185,7 @@ public sealed class MembersTests : ConsoleContext
         Assert.Equal(["", "n3", "n4", "n5", "n6"], dialogs.FindAll("select")[1].QuerySelectorAll("option").Select(o => o.GetAttribute("value")));
         dialogs.FindAll("select")[0].Change("n2");
         dialogs.FindAll("select")[1].Change("n5");
-        Assert.Contains("votes in the place of n2", TextOf(dialogs), StringComparison.Ordinal);
+        Assert.Contains("replaces n2", TextOf(dialogs), StringComparison.Ordinal);
         dialogs.Find("textarea").Input("n2 is slow");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;
@@ -197,8 +200,25 @@ public sealed class MembersTests : ConsoleContext
         Cluster.RaiseChanged();
         page.WaitForAssertion(() => Assert.Contains("draining", TextOf(page), StringComparison.Ordinal));
 
-        Members.Rows.Clear();
-        Assert.Contains("No member yet", TextOf(Page("viewer")), StringComparison.Ordinal);
+        Members.Failure = new InvalidOperationException("No members.");
+        Assert.Contains("No members.", Page("viewer").Find(".face-error").TextContent, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_old_link_to_a_member_opens_its_row_from_which_its_replicas_are_planned_away()
+    {
+        var address = Services.GetRequiredService<NavigationManager>();
+        address.NavigateTo("/fleet?view=members&node=n2");
+        var dialogs = Render<MudDialogProvider>();
+        var page = RenderAs<FleetPage>("operator");
+        Assert.Equal("n2", page.Find("table.nodes tr.open b").TextContent);
+
+        var opening = page.Find(".detail button").ClickAsync(new());
+        dialogs.WaitForElement("textarea").Input("old machine");
+        await dialogs.Find(".btn.filled").ClickAsync(new());
+        await opening;
+
+        Assert.EndsWith("/plans/8f03", address.Uri, StringComparison.Ordinal);
     }
 
     private IRenderedComponent<FleetPage> Page(string role)

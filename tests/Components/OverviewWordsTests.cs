@@ -1,4 +1,6 @@
 using Bunit;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Pages.Home;
 using ShardConsole.ControlPlane.Dashboard.Pages.Integrity;
@@ -11,33 +13,83 @@ namespace ShardConsole.Components;
 public sealed class OverviewWordsTests : ConsoleContext
 {
     [Fact]
-    public void Where_a_node_is_the_reason_the_answer_names_it()
+    public void A_node_is_the_hot_spot_with_its_peak_before_and_after_the_plan()
     {
         Cluster.Threshold = 1e6;
-        Cluster.Needs.RemoveAt(1);
+        Cluster.ShapeNode = n => n with { CpuPeaksAfterPlan = [.. n.CpuPeaks.Select(p => Math.Min(p, 0.69 * 5600))] };
 
-        Assert.Equal(
-            "One thing needs you: n3 leaves its comfort zone in CPU with a peak of 105 % at 09:10. A plan is ready. Review plan",
-            Answer());
+        var page = RenderAs<OverviewPage>("operator");
+
+        Assert.StartsWith("n3 is predicted to exceed its CPU comfort zone at ", page.Find("[data-tour=hot-spot] b").TextContent, StringComparison.Ordinal);
+        Assert.Equal(("105 %", "69 % within limit"), (FigureOf(page, "peak"), FigureOf(page, "after")));
+        var chart = page.FindComponents<Chart>()[0].Instance.Model!;
+        Assert.Equal([1.05, 0.69], chart.Series.Select(s => Math.Round(s.Values.Max()!.Value, 2)));
+        Assert.Equal(0.7, Assert.Single(chart.Limits).Value);
     }
 
     [Theory]
-    [InlineData(2700, "A plan is ready. Review plan")]
-    [InlineData(2900, "A plan is ready, but does not end that. Review plan")]
-    public void A_plan_passes_for_the_answer_only_where_it_is_one(double peakAfterPlan, string expected)
+    [InlineData(2700, "96 % within limit", "A plan is waiting for approval.")]
+    [InlineData(2900, "104 % over limit", "does not resolve")]
+    public void A_plan_passes_for_the_answer_only_where_it_is_one(double peakAfterPlan, string figure, string answer)
     {
-        Cluster.PeakAfterPlan = peakAfterPlan;
+        (Cluster.PeakAfterPlan, Cluster.ShapeNode) = (peakAfterPlan, WithoutLimits);
 
-        Assert.EndsWith(expected, Answer(), StringComparison.Ordinal);
+        var page = RenderAs<OverviewPage>("operator");
+
+        Assert.Equal(figure, FigureOf(page, "after"));
+        Assert.Contains(answer, page.Find(".answer").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void Where_nothing_is_over_a_limit_the_answer_says_what_the_plan_does()
+    public void The_hottest_shard_comes_first_and_has_one_peak_figure()
     {
-        (Cluster.Threshold, Cluster.Forecast) = (1e6, null);
-        Cluster.Needs.RemoveAt(1);
+        Cluster.ShapeNode = WithoutLimits;
 
-        Assert.Equal("One thing needs you: Approve plan 7c1e. 12 moves, 2.1 GB, 4 min at 04:05. n3 peaks at 70 % instead of 91 %. Review plan", Answer());
+        var page = RenderAs<OverviewPage>("viewer");
+
+        var rows = page.FindComponent<Strips>().Instance.Model!.Rows;
+        Assert.Equal((8, "s-07", FigureOf(page, "peak")), (rows.Count, rows[0].Name, rows[0].Peak.Replace('\u00A0', ' ')));
+    }
+
+    [Fact]
+    public void The_tour_finds_one_link_to_the_waiting_plan_also_when_it_is_snoozed()
+    {
+        var page = RenderAs<OverviewPage>("operator");
+        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll("[data-tour=plan]")).GetAttribute("href"));
+
+        page.Find(".need .icon-btn").Click();
+
+        Assert.Equal("plans/7c1e", Assert.Single(page.FindAll("[data-tour=plan]")).GetAttribute("href"));
+    }
+
+    [Fact]
+    public void A_node_that_is_busy_starting_is_no_hot_spot_while_the_cluster_is_empty()
+    {
+        Cluster.ShapeNode = n => n with { Dimensions = [new("cpu", 0.9, double.NaN, null, double.NaN, 0.7)] };
+        (Cluster.Forecast, Cluster.Threshold) = (null, 1e6);
+        Assert.Single(RenderAs<OverviewPage>("viewer").FindAll(".hot-spot.hot"));
+
+        Cluster.CurrentMap = Cluster.CurrentMap with { Shards = [] };
+
+        Assert.Single(RenderAs<OverviewPage>("viewer").FindAll(".hot-spot:not(.hot)"));
+    }
+
+    [Fact]
+    public void The_tiles_sum_memory_and_keys()
+    {
+        var tiles = RenderAs<OverviewPage>("viewer").FindAll(".figure .value b").Select(b => b.TextContent.Replace('\u00A0', ' '));
+
+        Assert.Equal(["Healthy", "156 GB", "24.6 M"], tiles.Take(3));
+    }
+
+    [Theory]
+    [InlineData(false, "accent")]
+    [InlineData(true, "warn")]
+    public void Planning_without_a_forecast_is_a_warning_only_once_there_has_been_one(bool hadForecast, string tone)
+    {
+        var summary = Cluster.Summary() with { ForecastAt = hadForecast ? Cluster.Now.AddHours(-1) : null, PlanningReactive = "why" };
+
+        Assert.Equal(tone, Assert.Single(Banners.Of(summary, new DisplayZone(), TimeSpan.Zero, TimeSpan.FromMinutes(5))).Tone);
     }
 
     [Fact]
@@ -47,7 +99,7 @@ public sealed class OverviewWordsTests : ConsoleContext
         Assert.Equal("In sync", IntegrityWords.Figure(all, Cluster.Now).Value);
 
         var some = all with { Shards = [.. all.Shards.Select((s, i) => i < 2 ? s : s with { Last = i < 4 ? s.Last! with { Outcome = CheckOutcome.Incomplete } : null })] };
-        Assert.Equal(("2 of 12", "", "shards compared so far"), IntegrityWords.Figure(some, Cluster.Now));
+        Assert.Equal(("2 of 12", "", "shards checked so far"), IntegrityWords.Figure(some, Cluster.Now));
     }
 
     [Theory]
@@ -63,5 +115,7 @@ public sealed class OverviewWordsTests : ConsoleContext
         Assert.False(Banners.IsStale(summary with { ClockFactor = 144 }, TimeSpan.FromMinutes(5)));
     }
 
-    private string Answer() => RenderAs<OverviewPage>("operator").Find(".answer").TextContent.Replace('\u00A0', ' ').Trim();
+    private static NodeRow WithoutLimits(NodeRow node) => node with { Dimensions = [.. node.Dimensions.Select(d => d with { ComfortZone = 9 })] };
+
+    private static string FigureOf(IRenderedComponent<OverviewPage> page, string name) => page.Find($"[data-figure={name}]").TextContent.Replace('\u00A0', ' ').Trim();
 }

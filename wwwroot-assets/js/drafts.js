@@ -101,9 +101,9 @@ function tell(left) {
   const files = left.filter((was) => was.file).map((was) => was.file).join(", ");
   const lost = isLate ? left.filter((was) => !was.dialog && !was.file).map((was) => was.label).join(", ") : "";
   const text = [
-    names && `This page was loaded again. What you had typed in ${names} is kept: open it again, and it is filled in.`,
-    files && `${files} was not sent: choose it again.`,
-    lost && `This page was loaded again, and these have no field any more: ${lost}.`,
+    names && `The page was reloaded. Your input in ${names} is kept: reopen the dialog to continue.`,
+    files && `${files} was not uploaded. Select the file again.`,
+    lost && `The page was reloaded, and this input could not be restored: ${lost}.`,
   ].filter(Boolean).join(" ");
   const words = notice.querySelector("span");
   if (words.textContent !== text) words.textContent = text;
@@ -124,7 +124,7 @@ export function keptForm(name) {
   return form?.who === person() ? form.text : null;
 }
 
-notice.querySelector("[data-copy]").addEventListener("click", async (e) => { e.target.textContent = await window.shardConsole.copy(asText()) ? "Copied" : "The browser forbids it"; });
+notice.querySelector("[data-copy]").addEventListener("click", async (e) => { e.target.textContent = await window.shardConsole.copy(asText()) ? "Copied" : "The browser blocked copying"; });
 notice.querySelector("[data-forget]").addEventListener("click", () => { waiting = []; tell([]); });
 for (const event of ["input", "change", "click"]) document.addEventListener(event, (e) => { if (event !== "click" || e.target.closest?.("form [aria-pressed]")) onTyped(e); });
 document.addEventListener("submit", (e) => { if (e.target.matches(".signout")) { typed.clear(); forms.clear(); waiting = []; } });

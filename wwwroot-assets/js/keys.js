@@ -67,7 +67,7 @@ function onTab(e) {
 }
 
 // Where a dialog begins: at what it names, else at its first field.
-const begin = (dialog) => (dialog.querySelector("[data-first]") ?? stops(dialog).find(e => !e.matches(".mud-button-close")) ?? dialog).focus();
+const begin = (dialog) => (dialog.querySelector("[data-first]") ?? stops(dialog).find(e => !e.matches(".mud-button-close, .term")) ?? dialog).focus();
 
 // Who opened a dialog or a form goes on in it.
 const met = new WeakSet();

@@ -104,7 +104,7 @@ public sealed partial class PageHead : IDisposable
     private async Task CopyAsync()
     {
         var copied = await Js.InvokeAsync<bool>("shardConsole.copy", Navigation.Uri);
-        Snackbar.Tell(copied ? "Copied the link to this view" : "The browser did not allow to copy: " + Navigation.Uri, copied ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(copied ? "Link copied" : "The browser blocked copying. The link is " + Navigation.Uri, copied ? Severity.Normal : Severity.Warning);
     }
 
     /// <inheritdoc/>

@@ -43,9 +43,9 @@ internal static class Banners
         var hasPrimaries = summary.Capabilities.HasPrimaries;
         if (summary.ClusterId.Length == 0)
         {
-            banners.Add(!hasPrimaries ? new Banner("warn", "No cluster yet.", "It is founded as soon as enough nodes have joined.")
+            banners.Add(!hasPrimaries ? new Banner("accent", "Waiting for nodes.", "A new cluster is bootstrapped as soon as enough nodes have joined.")
                 : summary.Alerts is [var first, ..] ? new Banner("err", "Not connected to the cluster.", first.Detail)
-                : new Banner("warn", "Not connected to the cluster.", "ShardConsole keeps trying."));
+                : new Banner("warn", "Not connected to the cluster.", "Retrying."));
         }
         else if (summary.Status == ClusterStatus.Down)
         {
@@ -54,14 +54,14 @@ internal static class Banners
 
         if (summary.Halted)
         {
-            var still = summary.MovesRunning == 0 || !summary.Capabilities.RetainsCopies ? "Nothing begins to move" : $"{Show.Of(summary.MovesRunning, "move")} {(summary.MovesRunning == 1 ? "stands" : "stand")} still";
-            var waiting = summary.MovesWaiting == 0 ? "" : $", {summary.MovesWaiting} {(summary.MovesWaiting == 1 ? "waits" : "wait")}";
-            banners.Add(new Banner("err", $"Halted{(summary.HaltedBy.Length > 0 ? " by " + summary.HaltedBy : "")}.", $"{still}{waiting}, plans are not applied. Settings are kept."));
+            var paused = summary.Capabilities.RetainsCopies ? summary.MovesRunning : 0;
+            var counts = paused + summary.MovesWaiting == 0 ? "" : $" Migrations: {paused} paused, {summary.MovesWaiting} queued.";
+            banners.Add(new Banner("err", $"Rebalancing paused{(summary.HaltedBy.Length > 0 ? " by " + summary.HaltedBy : "")}.", $"No plan or migration starts until it is resumed.{counts}"));
         }
 
         if (!hasPrimaries && summary.Reachable && summary.MetaLeader.Length == 0 && leaderless >= Election)
         {
-            banners.Add(new Banner("err", "The meta group has no leader.", "No migration can start, commit or be cancelled until a majority of its voters answers."));
+            banners.Add(new Banner("err", "The meta group has no leader.", "No migration can start, commit or be cancelled until a majority of its replicas is up."));
         }
 
         if (summary.Status == ClusterStatus.Degraded)
@@ -71,23 +71,28 @@ internal static class Banners
 
         if (summary.PlanningReactive is { } why)
         {
-            banners.Add(new Banner("warn", "Planning is reactive:", why + "."));
+            // Every new cluster starts without a forecast, so that is no warning.
+            banners.Add(summary.ForecastAt is null ? new Banner("accent", "No forecast yet.", "Planning uses current load.")
+                : new Banner("warn", "Planning uses current load.", Show.Sentence(why) + "."));
         }
         else if (IsStale(summary, forecastEvery))
         {
-            banners.Add(new Banner("warn", $"The forecast is {Show.Duration(summary.Now - summary.ForecastAt!.Value)} old.", $"One is due every {Show.Duration(forecastEvery)}. Until the next one comes, plans rest on this one."));
+            banners.Add(new Banner("warn", $"The forecast is {Show.Duration(summary.Now - summary.ForecastAt!.Value)} old.", $"It should be renewed every {Show.Duration(forecastEvery)}. Plans use it until then."));
         }
 
         if (!summary.Capabilities.ServesClients)
         {
-            banners.Add(new Banner("accent", $"Game day: simulated fleet, {Show.Number(summary.ClockFactor)}× clock.", $"Nothing here is a real node. Model time is {zone.Full(summary.Now)}."));
+            banners.Add(new Banner("accent", "Simulated cluster.", $"No real nodes or data. {Clock(summary, zone)}"));
         }
 
         if (summary.Demo)
         {
-            banners.Add(new Banner("accent", "Demo: the load is generated,", $"{Show.Number(summary.ClockFactor)}× clock. Model time is {zone.Full(summary.Now)}."));
+            banners.Add(new Banner("accent", "Demo.", $"The load is generated. {Clock(summary, zone)}"));
         }
 
         return banners;
     }
+
+    private static string Clock(ClusterSummary summary, DisplayZone zone) =>
+        $"Model time is {zone.Full(summary.Now)}{(summary.ClockFactor == 1 ? "" : $", running at {Show.Number(summary.ClockFactor)}× speed")}.";
 }

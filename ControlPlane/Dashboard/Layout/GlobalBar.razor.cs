@@ -17,35 +17,33 @@ public sealed partial class GlobalBar
     [Inject]
     private ISettingsDesk Settings { get; set; } = null!;
 
-    // A freeze goes before everything; then the open window, then the next one.
-    private (string Label, string When, bool Frozen, string Hint) Window
+    // A freeze goes before everything; then the open window, then the next one. Null: there is none.
+    private (string Label, string When, bool Frozen, string Hint)? Window
     {
         get
         {
             var (rules, now) = (Settings.Current().Values.Windows, Queries.Summary().Now);
             if (WindowCalendar.Open(rules, WindowKind.Freeze, now) is { } freeze)
             {
-                return freeze.Unknown is not null ? ("Frozen", "time zone missing", true, $"{freeze.Rule.Name}: nothing begins {freeze.Lasts}.")
-                    : ("Frozen until", Zone.When(freeze.End, now), true, $"{freeze.Rule.Name}: nothing begins before {DisplayZone.Utc(freeze.End)}.");
+                return freeze.Unknown is not null ? ("Frozen", "time zone missing", true, $"{freeze.Rule.Name}: no migration starts {freeze.Lasts}.")
+                    : ("Frozen until", Zone.When(freeze.End, now), true, $"{freeze.Rule.Name}: no migration starts before {DisplayZone.Utc(freeze.End)}.");
             }
 
             if (WindowCalendar.WhyClosed(rules) is { } closed)
             {
-                return ("Window", "time zone missing", true, $"{Show.Sentence(closed)}.");
+                return ("Maintenance", "time zone missing", true, $"{Show.Sentence(closed)}.");
             }
 
             if (WindowCalendar.Open(rules, WindowKind.Maintenance, now) is { } open)
             {
-                return ("Window until", Zone.When(open.End, now), false, $"{open.Rule.Name} is open until {DisplayZone.Utc(open.End)}.");
+                return ("Maintenance until", Zone.When(open.End, now), false, $"{open.Rule.Name} is open until {DisplayZone.Utc(open.End)}.");
             }
 
             return WindowCalendar.Next(rules, now) is { } next
-                ? ("Next window", $"{Zone.When(next.Start, now)}–{Zone.Clock(next.Span.End)}", false, $"{next.Span.Rule.Name}, from {DisplayZone.Utc(next.Start)} to {DisplayZone.Utc(next.Span.End)}.")
-                : ("Window", Show.Nothing, false, "No maintenance window is set: approved plans may start at any time.");
+                ? ("Maintenance", $"{Zone.When(next.Start, now)}–{Zone.Clock(next.Span.End)}", false, $"Next maintenance window: {next.Span.Rule.Name}, from {DisplayZone.Utc(next.Start)} to {DisplayZone.Utc(next.Span.End)}.")
+                : null;
         }
     }
-
-    private string NodesUp => Queries.Nodes() is { Count: > 0 } nodes ? $"{nodes.Count(n => n.State == NodeHealth.Alive)} of {nodes.Count}" : Show.Nothing;
 
     private string Initials => string.Concat(UserName.Split('.', '-', ' ').Where(p => p.Length > 0).Take(2).Select(p => char.ToUpperInvariant(p[0])));
 

@@ -57,7 +57,7 @@ public sealed partial class HaltControl
     {
         open = false;
         await ShowCallDialog.OpenAsync(
-            Dialogs, new ApiCall("POST", "/api/v1/halt", """{"reason":"…"}"""), new NamedCall("Resume", new ApiCall("DELETE", "/api/v1/halt?reason=why")), new NamedCall("Is it halted?", new ApiCall("GET", "/api/v1/halt")));
+            Dialogs, new ApiCall("POST", "/api/v1/halt", """{"reason":"…"}"""), new NamedCall("Resume rebalancing", new ApiCall("DELETE", "/api/v1/halt?reason=why")), new NamedCall("Get the pause state", new ApiCall("GET", "/api/v1/halt")));
     }
 
     private async Task SetAsync(bool halted)
@@ -65,8 +65,8 @@ public sealed partial class HaltControl
         // The button that was pressed goes. The focus stays near, but not on the one that comes: a second Enter would take it back.
         open = false;
         await place.FocusAsync();
-        var outcome = await Rollout.SetHaltAsync(halted, UserName, halted ? "Halt all in the console" : "Resumed in the console", Gone);
-        Snackbar.Tell(outcome.Done ? (halted ? "Halted all moves" : "Resumed with the former settings") : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
+        var outcome = await Rollout.SetHaltAsync(halted, UserName, halted ? "Paused in the console" : "Resumed in the console", Gone);
+        Snackbar.Tell(outcome.Done ? (halted ? "Rebalancing paused" : "Rebalancing resumed") : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
     }
 
     /// <inheritdoc/>

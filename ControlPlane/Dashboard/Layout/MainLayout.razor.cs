@@ -117,7 +117,7 @@ public sealed partial class MainLayout
         }
         else if (key == "?")
         {
-            await Dialogs.ShowAsync<KeysDialog>("Keys", new DialogOptions { CloseOnEscapeKey = true, CloseButton = true });
+            await Dialogs.ShowAsync<KeysDialog>("Keyboard shortcuts", new DialogOptions { CloseOnEscapeKey = true, CloseButton = true });
         }
     }
 

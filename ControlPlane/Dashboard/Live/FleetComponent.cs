@@ -23,9 +23,9 @@ public abstract class FleetComponent : LiveComponent
     private protected bool IsForecast => Nodes.Any(n => n.Dimensions.Any(d => double.IsFinite(d.Peak)));
 
     /// <summary>Why there is no forecast to show: none was ever made, the first one is on its way, or the next one after a restart.</summary>
-    private protected string NoForecast => Queries.Summary().ForecastAt is not null ? "No forecast since the restart yet: the next one is being made."
-        : Trigger.LearntShare is var share and < 1 ? $"No forecast yet: the history is being learnt, {Show.Percent(share)} of the segments so far."
-        : "No forecast yet: it needs a few minutes of load, or an imported query log.";
+    private protected string NoForecast => Queries.Summary().ForecastAt is not null ? "The first forecast since the restart is being computed."
+        : Trigger.LearntShare is var share and < 1 ? $"No forecast yet: the models are training on the history ({Show.Percent(share)} done)."
+        : "No forecast yet: it needs a few minutes of load or an imported query log.";
 
     /// <summary>Takes nodes and shards of this moment.</summary>
     private protected void TakeFleet()
@@ -35,8 +35,8 @@ public abstract class FleetComponent : LiveComponent
         names = Nodes.Select((n, i) => (n.Id, n.Name, i)).ToDictionary(x => x.Id, x => (x.Name, x.i));
     }
 
-    /// <summary>Name of a node; "nobody" for the absent one.</summary>
-    private protected string NameOf(NodeId node) => node.IsNone ? "nobody" : names.TryGetValue(node, out var found) ? found.Name : node.ToString()[..6];
+    /// <summary>Name of a node; "none" for the absent one.</summary>
+    private protected string NameOf(NodeId node) => node.IsNone ? "none" : names.TryGetValue(node, out var found) ? found.Name : node.ToString()[..6];
 
     /// <summary>Source or target of a move: its primary where the cluster has primaries and the shard still exists, otherwise the shard.</summary>
     private protected string EndOf(ShardId shard, NodeId node) => Can.HasPrimaries && !node.IsNone ? NameOf(node) : shard.ToString();

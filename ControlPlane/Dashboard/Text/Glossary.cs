@@ -38,6 +38,10 @@ public static class Glossary
     public static readonly GlossaryEntry RollbackWindow =
         new("rollback window", "The time after the cut-over in which a move can be undone without copying.");
 
+    /// <summary>The owner of the cluster's metadata.</summary>
+    public static readonly GlossaryEntry MetaGroup =
+        new("meta group", "The Raft group that stores the shard map, the member list and the state of every migration.");
+
     /// <summary>Segments that belong in one shard.</summary>
     public static readonly GlossaryEntry CoAccessGroup =
         new("co-access group", "Segments that clients use together. The planner tries to keep them in one shard.");

@@ -29,6 +29,6 @@ internal static class HealthWords
             (summary.ShardsUnderReplicated, "shard", "under-replicated"),
         ];
         var text = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => $"{Show.Of(c.Count, c.Noun)} {c.State}"));
-        return text.Length > 0 ? text : summary.Status == ClusterStatus.Ok ? "all nodes up, all shards served" : summary.StatusReason;
+        return text.Length > 0 ? text : summary.Status == ClusterStatus.Ok ? "all nodes and shards up" : summary.StatusReason;
     }
 }

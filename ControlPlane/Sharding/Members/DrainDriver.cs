@@ -21,7 +21,7 @@ internal sealed partial class DrainDriver(IFleet fleet, DrainStore drains, IMemb
         });
         foreach (var drain in leaving)
         {
-            if (await desk.LeaveAsync(drain.Node, drain.By, $"Empty: {drain.Reason}", cancellation) is { Done: false } refused)
+            if (await desk.LeaveAsync(drain.Node, drain.By, $"Drain complete: {drain.Reason}", cancellation) is { Done: false } refused)
             {
                 // The snapshot was ahead of the meta group, or behind it: the next look asks again.
                 NotYet(log, refused.Id ?? "", refused.Detail);
@@ -48,9 +48,9 @@ internal sealed partial class DrainDriver(IFleet fleet, DrainStore drains, IMemb
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Node} does not leave yet: {Detail}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Node} cannot be removed yet: {Detail}")]
     private static partial void NotYet(ILogger logger, string node, string detail);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The drains could not be kept ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not save the drain state ({Reason}); retrying")]
     private static partial void NotKept(ILogger logger, string reason);
 }

@@ -53,11 +53,11 @@ internal sealed class DrainStore
         try
         {
             return JsonSerializer.Deserialize<Content>(File.ReadAllText(path), Json) is { Format: CurrentFormat, Drains: { } drains } ? drains
-                : throw new StartupException($"{path} is of another format. Remove it: drains go on, and members that were to leave after one wait to be asked again.");
+                : throw new StartupException($"{path} has an unsupported format. Delete it. Running drains continue, but nodes being decommissioned must then be removed manually.");
         }
         catch (JsonException e)
         {
-            throw new StartupException($"{path} cannot be read ({e.Message}). Remove it: drains go on, and members that were to leave after one wait to be asked again.");
+            throw new StartupException($"{path} cannot be read ({e.Message}). Delete it. Running drains continue, but nodes being decommissioned must then be removed manually.");
         }
     }
 

@@ -21,12 +21,12 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
 
         if (starter is null)
         {
-            return new Outcome("not-local", "The control plane starts nodes of a local cluster only. Start one on its machine: POST /join-tokens gives an administrator a token and the command.");
+            return new Outcome("not-local", "The control plane can only start nodes of a local cluster. Start the node on its own machine; POST /join-tokens (administrator) returns a token and the command.");
         }
 
         var (name, problem) = await starter.AddNodeAsync(zone, cancellation);
         await audit.AddAsync(by, "node-added", name ?? "", problem is null ? reason : $"refused ({problem}): {reason}", cancellation);
-        return name is null ? new Outcome("limit", problem!) : new Outcome(null, $"{name} starts and joins by itself.", name);
+        return name is null ? new Outcome("limit", problem!) : new Outcome(null, $"{name} is starting and will join automatically.", name);
     }
 
     /// <inheritdoc/>
@@ -43,7 +43,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
             drains.Change(known => [.. known.Where(d => d.Node != node)]);
         }
 
-        return await DoneAsync(answer, by, "drain-ended", name, reason, $"{name} stays: what was under way goes back, what has moved stays where it is.", cancellation);
+        return await DoneAsync(answer, by, "drain-ended", name, reason, $"The drain of {name} is cancelled. Running replica changes are rolled back; finished ones stay.", cancellation);
     }
 
     /// <inheritdoc/>
@@ -52,7 +52,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         var name = MemberRows.Name(fleet.State, node);
         var answer = await fleet.WithMembers(m => m.ChangeMemberAsync(node, MemberChange.Leave, by, reason, cancellation));
         var stopped = answer.Accepted && starter is not null && await starter.RetireNodeAsync(name, cancellation);
-        return await DoneAsync(answer, by, "member-left", name, reason, stopped ? $"{name} has left and is stopped." : $"{name} has left. Its process may be stopped now.", cancellation);
+        return await DoneAsync(answer, by, "member-left", name, reason, stopped ? $"{name} has been removed and stopped." : $"{name} has been removed. You can stop its process now.", cancellation);
     }
 
     /// <inheritdoc/>
@@ -60,7 +60,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     {
         if (fleet.State.Find(node) is { IsServing: true } alive)
         {
-            return new Outcome("alive", $"{alive.Member.Name} answers: only a dead member is removed. Drain it, and let it leave then.", alive.Member.Name);
+            return new Outcome("alive", $"{alive.Member.Name} is up, and only a dead node can be removed by force. Decommission it instead (drain, then leave).", alive.Member.Name);
         }
 
         // Its shards stay: they are led by others already, and want their replicas back rather than a plan.
@@ -75,16 +75,16 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         var plan = queries.FillPlan(node);
         if (plan.Moves.Count == 0)
         {
-            return new Outcome("nothing-to-do", $"{name} holds its share of replicas and leaders already, is being emptied, or does not answer.", name);
+            return new Outcome("nothing-to-do", $"Nothing to move: {name} already has its share of replicas and leaders, is draining, or is down.", name);
         }
 
         var begun = 0;
         foreach (var move in plan.Moves)
         {
-            var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(GroupId.Of(move.Shard), new ReplaceReplica(IdOf(state, move.From), node, by, $"{name} is filled: {move.Reason}"), cancellation));
+            var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(GroupId.Of(move.Shard), new ReplaceReplica(IdOf(state, move.From), node, by, $"Filling {name}: {move.Reason}"), cancellation));
             if (!answer.Accepted)
             {
-                var refused = answer with { Detail = $"{begun} of {plan.Moves.Count} replicas are on their way; that of {move.Shard} was refused: {answer.Detail}" };
+                var refused = answer with { Detail = $"{begun} of {plan.Moves.Count} replica moves started; the one for {move.Shard} was refused: {answer.Detail}" };
                 return await DoneAsync(refused, by, "fill-started", name, reason, "", cancellation);
             }
 
@@ -93,7 +93,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
 
         return await DoneAsync(
             FleetAnswer.Accept(), by, "fill-started", name, $"{plan.Moves.Count} replicas, {plan.Moves.Count(m => m.TakesLead)} of them leaders: {reason}",
-            $"{name} takes over {plan.Moves.Count} replicas, {plan.Moves.Count(m => m.TakesLead)} of them leaders.", cancellation);
+            $"Moving {plan.Moves.Count} replicas to {name}, {plan.Moves.Count(m => m.TakesLead)} of them leaders.", cancellation);
     }
 
     /// <inheritdoc/>
@@ -101,8 +101,8 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     {
         var state = fleet.State;
         var answer = await fleet.WithReplicas(r => r.ReplaceReplicaAsync(group, new ReplaceReplica(from, to, by, reason), cancellation));
-        var what = from.IsNone ? $"A replica at {MemberRows.Name(state, to)} is added."
-            : to.IsNone ? $"The replica at {MemberRows.Name(state, from)} is removed." : $"The replica at {MemberRows.Name(state, from)} goes to {MemberRows.Name(state, to)}.";
+        var what = from.IsNone ? $"Adding a replica on {MemberRows.Name(state, to)}."
+            : to.IsNone ? $"Removing the replica on {MemberRows.Name(state, from)}." : $"Moving the replica from {MemberRows.Name(state, from)} to {MemberRows.Name(state, to)}.";
         var outcome = await DoneAsync(answer, by, "replicas-changed", $"{group}", $"{what} {reason}", what, cancellation);
         return answer.Accepted ? outcome with { Id = $"{answer.Id}" } : outcome;
     }
@@ -111,7 +111,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> CancelReplicasAsync(ulong change, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.WithReplicas(r => r.CancelReplicasAsync(change, by, reason, cancellation));
-        return await DoneAsync(answer, by, "replicas-cancelled", $"{change}", reason, $"The change {change} goes back.", cancellation);
+        return await DoneAsync(answer, by, "replicas-cancelled", $"{change}", reason, $"Rolling back replica change {change}.", cancellation);
     }
 
     /// <inheritdoc/>
@@ -122,10 +122,10 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         {
             begun = await integrity.CompareAsync(shard, by, reason, cancellation);
             return begun.Count > 0 ? FleetAnswer.Accept()
-                : FleetAnswer.Refuse(FleetRefusal.Unavailable, shard is null ? "No node that leads a shard could be asked. Try again when nodes answer." : $"Nobody who leads {shard} could be asked. Try again when it is led.");
+                : FleetAnswer.Refuse(FleetRefusal.Unavailable, shard is null ? "No shard leader is reachable. Retry when the nodes are up." : $"The leader of {shard} is not reachable. Retry when the shard has a leader.");
         });
         var outcome = await DoneAsync(
-            answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, begun.Count == 1 ? $"The replicas of {begun[0]} are compared." : $"The replicas of {begun.Count} shards are compared.", cancellation);
+            answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, begun.Count == 1 ? $"Consistency check of {begun[0]} started." : $"Consistency checks of {begun.Count} shards started.", cancellation);
         return answer.Accepted ? outcome with { Id = string.Join(',', begun) } : outcome;
     }
 
@@ -133,7 +133,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.WithIntegrity(i => i.DropOrphanAsync(segment, by, reason, cancellation));
-        return await DoneAsync(answer, by, "orphan-dropped", $"segment {segment}", reason, $"The orphan of segment {segment} goes when the meta group has confirmed that it is one.", cancellation);
+        return await DoneAsync(answer, by, "orphan-dropped", $"segment {segment}", reason, $"The copy of segment {segment} will be dropped once the meta group confirms that it is an orphan.", cancellation);
     }
 
     private async Task<Outcome> EmptyAsync(NodeId node, MemberChange how, bool thenLeave, string by, string reason, CancellationToken cancellation)
@@ -155,7 +155,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         }
 
         var name = MemberRows.Name(state, node);
-        return await DoneAsync(answer, by, "drain-started", name, thenLeave ? $"{reason} (leaves when it is empty)" : reason, $"{name} is being emptied{(thenLeave ? " and leaves then" : "")}.", cancellation);
+        return await DoneAsync(answer, by, "drain-started", name, thenLeave ? $"{reason} (decommission)" : reason, $"{name} is draining{(thenLeave ? " and will then be removed" : "")}.", cancellation);
     }
 
     private static NodeId IdOf(FleetState state, string name) => state.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id ?? default;
@@ -163,6 +163,6 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     private async Task<Outcome> DoneAsync(FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)
     {
         await audit.AddAsync(by, action, subject, answer.Accepted ? detail : $"refused ({answer.Code}): {detail}", cancellation);
-        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused it.", subject);
+        return answer.Accepted ? new Outcome(null, done, subject) : new Outcome(answer.Code!, answer.Detail ?? "The cluster refused the request.", subject);
     }
 }

@@ -14,9 +14,12 @@ internal static class MemberRows
     private const long SameBatchMs = 60_000;
 
     /// <summary>Members in the order of the snapshot, then the nodes beside them.</summary>
-    public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains, bool hasPrimaries = false) =>
-        [.. state.Nodes.Select(n => Row(state, n, drains)).Select(m => hasPrimaries ? BySlots(state, m) : m), .. state.Strangers.Select(s => new MemberRow(
+    public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains, bool hasPrimaries = false)
+    {
+        var leads = state.Map.Shards.CountBy(s => state.ActingLeaderOf(s.Id)).ToDictionary();
+        return [.. state.Nodes.Select(n => Row(state, n, drains, leads.GetValueOrDefault(n.Id))).Select(m => hasPrimaries ? BySlots(state, m) : m), .. state.Strangers.Select(s => new MemberRow(
             s.Id, s.Name, "", "", NodeHealth.Alive, s.KnowsMap ? MemberStage.Left : MemberStage.Joining, [], 0, 0, new Dictionary<string, int>(), 0, 0, false, false, 0, "", null, null))];
+    }
 
     /// <summary>Name of a node; the beginning of its id where it is no member.</summary>
     public static string Name(FleetState state, NodeId node) =>
@@ -52,7 +55,7 @@ internal static class MemberRows
             DateTimeOffset.FromUnixTimeMilliseconds(c.Log[0].UnixMs), isEnded ? DateTimeOffset.FromUnixTimeMilliseconds(c.Log[^1].UnixMs) : null, c);
     }
 
-    private static MemberRow Row(FleetState state, FleetNode node, IReadOnlyList<Drain> drains)
+    private static MemberRow Row(FleetState state, FleetNode node, IReadOnlyList<Drain> drains, int leads)
     {
         var trips = state.Nodes.Where(n => n.Id != node.Id).Select(n => n.RoundTripMicros.GetValueOrDefault(node.Id)).Concat(node.RoundTripMicros.Values).Where(t => t > 0).Order().ToList();
         var inMeta = state.MetaReplicas.Contains(node.Id);
@@ -68,7 +71,7 @@ internal static class MemberRows
             node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, held, progress),
             [.. node.Opinions.Where(o => o.State is NodeHealth.Suspect or NodeHealth.Dead).Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
             node.Opinions.Count == 0 ? 0 : node.Opinions.Max(o => o.Incarnation), trips.Count == 0 ? 0 : trips[trips.Count / 2],
-            node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, state.Map.Shards.Count(s => state.ActingLeaderOf(s.Id) == node.Id), inMeta,
+            node.RoundTripMicros.ToDictionary(r => Name(state, r.Key), r => r.Value), held, leads, inMeta,
             state.ActingMetaLeader?.Id == node.Id, share, node.Version, progress, node.HeardAt);
     }
 
@@ -83,7 +86,7 @@ internal static class MemberRows
             return row;
         }
 
-        var waiting = segments == 0 ? "" : $"{Show.Of(segments, "segment")} must move. Approve the plan of kind membership.";
+        var waiting = segments == 0 ? "" : $"{Show.Of(segments, "segment")} must move. Approve the drain plan.";
         return row with
         {
             Stage = segments == 0 ? MemberStage.Drained : MemberStage.Draining,
@@ -115,17 +118,17 @@ internal static class MemberRows
 
         if (state.Map.Owners.Count(o => state.Retiring.Contains(o) && state.Map.Find(o)?.PreferredLeader == node) is > 0 and var left)
         {
-            return $"{left} segments have to move from the shards that go with it, by a plan of kind membership: see that it is approved.";
+            return $"{Show.Of(left, "segment")} must move off the node's shards. Approve the drain plan.";
         }
 
         if (state.Migrations.FirstOrDefault(m => !m.Phase.IsEnded() && state.Retiring.Contains(m.From) && state.Map.Find(m.From)?.PreferredLeader == node) is { } kept)
         {
-            return $"{kept.From} goes when the former copies of what it owned are no longer kept (migration {kept.Id}, {kept.Phase.Label()}).";
+            return $"{kept.From} is removed after its migrations and their rollback windows end (migration {kept.Id}, {kept.Phase.Label()}).";
         }
 
         var takers = state.Nodes.Where(n => n.IsServing && n.Id != node && !state.Draining.Contains(n.Id)).Select(n => n.Id).ToList();
         var stuck = held.Where(g => g == GroupId.Meta || !state.Retiring.Contains(g.Shard)).Where(g => open.TrueForAll(c => c.Group != g)).Where(g => takers.TrueForAll(t => Nodes(state, g).Contains(t))).ToList();
-        return stuck.Count == 0 ? "" : $"No other member can take a replica of {string.Join(", ", stuck.Take(5))}{(stuck.Count > 5 ? " and others" : "")}: each has one already. Add a node, or end the drain.";
+        return stuck.Count == 0 ? "" : $"No other node can take a replica of {string.Join(", ", stuck.Take(5))}{(stuck.Count > 5 ? " and others" : "")}: each already has one. Add a node or cancel the drain.";
     }
 
     private static IReadOnlyList<NodeId> Nodes(FleetState state, GroupId group) =>

@@ -47,7 +47,7 @@ internal sealed class ClusterQueries(
         var beginning = Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
         return new ClusterSummary(
             state.ClusterId, options.Name, health.Status != ClusterStatus.Down, state.ActingMetaLeader?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
-            forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "nothing was measured yet",
+            forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "no load has been measured yet",
             busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.Factor, options.Demo)
         {
             Status = health.Status,
@@ -201,15 +201,15 @@ internal sealed class ClusterQueries(
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
-        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning));
+        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow()));
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })
         {
-            found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "Look at it", null));
+            found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "View import", null));
         }
 
-        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || forecasts.Latest(LoadMetric.Cpu) is null));
+        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || forecasts.Latest(LoadMetric.Cpu) is null));
         var learned = db.EventProposals.AsNoTracking().Where(p => p.State == EventDesk.Open);
         found.AddRange(Needs.OfEvents(await learned.CountAsync(cancellation), await learned.OrderByDescending(p => p.Id).FirstOrDefaultAsync(cancellation)));
         var soon = realTime.GetUtcNow().AddDays(7);
@@ -218,7 +218,7 @@ internal sealed class ClusterQueries(
 
         // The outage names the nodes that are down.
         return monitor.Settled is { Status: ClusterStatus.Down } outage
-            ? [new NeedsYou("outage", "The cluster is down", outage.Reason, Urls.Fleet, "See the nodes", null), .. found.Where(n => n.Kind != "node")] : found;
+            ? [new NeedsYou("outage", "The cluster is down", outage.Reason, Urls.Fleet, "View nodes", null), .. found.Where(n => n.Kind != "node")] : found;
     }
 
     private sealed record PlanCounts(int Waiting, int MovesWaiting);

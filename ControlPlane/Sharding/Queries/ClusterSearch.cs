@@ -21,7 +21,7 @@ internal static partial class ClusterSearch
             yield break;
         }
 
-        foreach (var page in SiteMap.For(administrator: false, controls).Where(p => p.Title.Split(' ').Any(w => w.StartsWith(text, StringComparison.OrdinalIgnoreCase))))
+        foreach (var page in SiteMap.For(administrator: false, controls).Append(SiteMap.Concepts).Where(p => p.Matches(text)))
         {
             yield return new SearchHit("page", page.Title, "Page", page.Url);
         }
@@ -58,7 +58,7 @@ internal static partial class ClusterSearch
         }
 
         // A key may be called so too.
-        var none = isSlot && number >= Slot.Count ? $"there is no slot {number}, the last one is {Slot.Count - 1}; as a key " : "";
+        var none = isSlot && number >= Slot.Count ? $"slot {number} is out of range (0–{Slot.Count - 1}); as a key: " : "";
         var slot = Slot.Of(Encoding.UTF8.GetBytes(text));
         yield return Segment("key", $"Key {text}", state.Layout.SegmentOf(slot), state, $"{none}slot {slot.ToString(CultureInfo.InvariantCulture)}, ");
     }

@@ -74,6 +74,6 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
 
     private void OnForecast() => Volatile.Write(ref forecastChanged, 1);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The database could not be read ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Could not read the database ({Reason}); retrying")]
     private static partial void NotRead(ILogger logger, string reason);
 }

@@ -1,10 +1,8 @@
-using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
@@ -13,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal static class PlanNeed
 {
     /// <summary>What is asked of a person.</summary>
-    public static NeedsYou Of(PlanRow row, FleetState state, PlanningOptions planning)
+    public static NeedsYou Of(PlanRow row, FleetState state, PlanningOptions planning, DateTimeOffset now)
     {
         var (plan, findings, damage) = PlanRecord.Contents(row);
         if (damage is not null)
@@ -22,8 +20,8 @@ internal static class PlanNeed
         }
 
         var work = Actions(plan);
-        var size = findings.Bytes > 0 ? $", {Show.Bytes(findings.Bytes)}, {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
-        return new NeedsYou("plan", $"Approve plan {row.Hash[..4]}", $"{work}{size}.{Gain(findings, state)}", Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
+        var size = findings.Bytes > 0 ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
+        return new NeedsYou("plan", $"Approve plan {row.Hash[..4]}", $"{work}{size}.{(row.UsefulUntil <= now ? "" : Gain(findings))}", Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
         {
             Plan = row.Hash,
             StartAt = row.StartAt,
@@ -35,24 +33,16 @@ internal static class PlanNeed
     {
         string[] parts =
         [
-            plan.Transfers.Length > 0 ? Show.Of(plan.Transfers.Length, "new leader") : "",
-            plan.Replacements.Length > 0 ? Show.Of(plan.Replacements.Length, "new replica") : "",
+            plan.Transfers.Length > 0 ? Show.Of(plan.Transfers.Length, "leader transfer") : "",
+            plan.Replacements.Length > 0 ? Show.Of(plan.Replacements.Length, "replica move") : "",
             plan.Moves.Length > 0 ? Show.Of(plan.Moves.Length, "move") : "",
         ];
         return string.Join(", ", parts.Where(p => p.Length > 0));
     }
 
-    // The busiest node's peak where the plan lowers it; else what it saves over the limits.
-    private static string Gain(PlanFindings findings, FleetState state)
-    {
-        if (findings.Nodes.Where(n => n is { Before: not null, After: not null }).MaxBy(n => n.Before) is { } busiest && busiest.Before - busiest.After >= 0.01)
-        {
-            var name = NodeId.TryParse(busiest.Node, out var id) ? state.Find(id)?.Member.Name ?? busiest.Node : busiest.Node;
-            return $" {name} peaks at {Show.Percent(busiest.After!.Value)} instead of {Show.Percent(busiest.Before!.Value)}.";
-        }
+    // No peak is quoted: the overview shows the current one, and the plan's is of an older forecast.
+    private static string Gain(PlanFindings findings) =>
+        findings.MinutesOverBefore > findings.MinutesOverAfter ? $" Time over limit: {Minutes(findings.MinutesOverBefore)}\u00A0→\u00A0{Minutes(findings.MinutesOverAfter)}." : "";
 
-        return findings.MinutesOverBefore > findings.MinutesOverAfter
-            ? string.Create(CultureInfo.InvariantCulture, $" {Show.Number(findings.MinutesOverBefore)} → {Show.Number(findings.MinutesOverAfter)} minutes over the limits.")
-            : "";
-    }
+    private static string Minutes(double minutes) => minutes > 0 ? Show.Seconds(60 * minutes) : "0";
 }

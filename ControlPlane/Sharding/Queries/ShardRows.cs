@@ -28,7 +28,7 @@ internal static class ShardRows
         }
 
         var scores = board is { Reactive: null } ? board.Shards.ToDictionary(s => s.Shard) : [];
-        var planned = board is { Reactive: null } && after is not null ? after.Shards.ToDictionary(s => s.Shard, s => s.Peak) : [];
+        var planned = board is { Reactive: null } && after is not null ? after.Shards.ToDictionary(s => s.Shard) : [];
         foreach (var shard in state.Map.Shards)
         {
             var segments = owned[shard.Id];
@@ -39,7 +39,8 @@ internal static class ShardRows
                 Zero(Sum(reads, segments)) + Zero(Sum(writes, segments)), Sum(cpu, segments), score?.Peak ?? double.NaN, score?.PeakAt, threshold, score?.CrossesAt)
             {
                 OverUntil = score is null ? null : OverUntil(board!, score),
-                PeakAfterPlan = planned.GetValueOrDefault(shard.Id, double.NaN),
+                PeakAfterPlan = planned.GetValueOrDefault(shard.Id)?.Peak ?? double.NaN,
+                PerStepAfterPlan = planned.GetValueOrDefault(shard.Id)?.PerStep ?? [],
                 SlotCount = slots.GetValueOrDefault(shard.Id),
             });
         }

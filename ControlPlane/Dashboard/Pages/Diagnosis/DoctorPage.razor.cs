@@ -25,11 +25,11 @@ public sealed partial class DoctorPage
 
     private string Answer => report switch
     {
-        null => "Checking every node.",
-        { Nodes.Count: 0 } => "No node was found.",
-        { CanWatch: false } => $"Load cannot be measured in full: {Affected(FindingLevel.Watching)}.",
+        null => "Checking all nodes…",
+        { Nodes.Count: 0 } => "No nodes found.",
+        { CanWatch: false } => $"Load cannot be fully measured: {Affected(FindingLevel.Watching)}.",
         { CanMove: false } => $"Load can be measured, but slots cannot be moved: {Affected(FindingLevel.Moves)}.",
-        _ => $"{Show.Of(report.Nodes.Count, "node")} checked: no server lacks anything for watching or for moves.",
+        _ => $"{Show.Of(report.Nodes.Count, "node")} checked: all are ready for monitoring and migrations.",
     };
 
     // A check contacts every server, so it runs on request and not with every change of the cluster.
@@ -57,16 +57,16 @@ public sealed partial class DoctorPage
     private async Task CopyAsync(string fix)
     {
         var copied = await Js.InvokeAsync<bool>("shardConsole.copy", fix);
-        Snackbar.Tell(copied ? "Copied" : "The browser did not allow copying", copied ? Severity.Normal : Severity.Warning);
+        Snackbar.Tell(copied ? "Copied" : "The browser blocked copying", copied ? Severity.Normal : Severity.Warning);
     }
 
     private string Affected(FindingLevel level) =>
-        $"see {report!.Nodes.Count(n => n.Findings.Any(f => f.Level == level))} of {Show.Of(report.Nodes.Count, "node")} below";
+        $"{report!.Nodes.Count(n => n.Findings.Any(f => f.Level == level))} of {Show.Of(report.Nodes.Count, "node")} affected";
 
     private static (string Text, string Tone) LevelOf(Finding finding) => finding.Level switch
     {
-        FindingLevel.Watching => ("affects watching", "err"),
-        FindingLevel.Moves => ("prevents moves", "warn"),
+        FindingLevel.Watching => ("affects monitoring", "err"),
+        FindingLevel.Moves => ("blocks migrations", "warn"),
         _ => ("note", "plain"),
     };
 }

@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
 
 /// <summary>One thing that a new cluster has to come to before the console can say what will be hot.</summary>
-/// <param name="Name">"A forecast".</param>
+/// <param name="Name">"Forecast".</param>
 /// <param name="Detail">What there is, or what it waits for.</param>
 internal sealed record FirstStep(string Name, bool Done, string Detail)
 {
@@ -18,10 +18,10 @@ internal sealed record FirstStep(string Name, bool Done, string Detail)
         loaded |= polled && founded;
         return
         [
-            new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} of {summary.Name}" : polled ? "waits for a server to respond" : "waits for the first nodes to join"),
-            new("Load", loaded || forecast, loaded && polled ? "polled from the servers" : loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "seen before" : "waits for a client, or for a log of the past"),
-            new("A forecast", forecast, forecast ? "made, and made anew every few minutes" : learnt < 1 ? $"the history is being learnt, {Show.Percent(learnt)} of it so far" : loaded ? "waits for some minutes of load" : "waits for load"),
-            new("A look at the plan", looked, looked ? "the planner looks after each forecast" : "follows the first forecast"),
+            new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} up" : polled ? "waiting for a server to respond" : "waiting for the first nodes to join"),
+            new("Load", loaded || forecast, loaded && polled ? "polled from the servers" : loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "history available" : "connect a client or import a query log"),
+            new("Forecast", forecast, forecast ? "renewed every few minutes" : learnt < 1 ? $"training on the history, {Show.Percent(learnt)} done" : "needs a few minutes of load"),
+            new("Planning", looked, looked ? "the planner runs after each forecast" : "starts after the first forecast"),
         ];
     }
 }

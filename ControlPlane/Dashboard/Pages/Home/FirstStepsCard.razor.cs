@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
 /// <summary>What is still missing until a new cluster can be planned for, followed as it comes. Not there once all is.</summary>
 public sealed partial class FirstStepsCard
 {
-    private const string Title = "First steps";
+    private const string Title = "Getting started";
     private IReadOnlyList<FirstStep> steps = [];
 
     [Inject]
@@ -33,6 +33,6 @@ public sealed partial class FirstStepsCard
         var nodes = Queries.Nodes();
         var looked = (await Plans.ListAsync(cancellation)).Count > 0;
         var operations = looked || nodes.Count == 0 ? 0 : (await Queries.OverviewAsync(cancellation)).OpsPerSecond;
-        steps = FirstStep.Of(Queries.Summary(), nodes.Count, operations, Trigger.LearntShare, looked);
+        steps = FirstStep.Of(Queries.Summary(), nodes.Count(n => n.State == NodeHealth.Alive), operations, Trigger.LearntShare, looked);
     }
 }

@@ -14,13 +14,15 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
 public sealed partial class OverviewPage
 {
     /// <summary>Rows of the strips and of the nodes: what fits on a screen; the pages behind show all.</summary>
-    private const int MostRows = 12;
-    private const int MostNodes = 8;
+    private const int MostRows = 8;
+    private const int MostNodes = 6;
 
     private Overview? overview;
     private List<NeedsYou> needs = [];
     private int later;
     private (string Value, string Tone, string Note) copies = (Show.Nothing, "", "");
+    private IReadOnlyList<HotSpot> ranked = [];
+    private ChartModel? spotChart;
     private ChartModel? fan;
     private StripModel? strips;
 
@@ -53,72 +55,22 @@ public sealed partial class OverviewPage
     // By name while they fit, as everywhere; else those that will be fullest.
     private IEnumerable<NodeRow> ShownNodes => Nodes.Count <= MostNodes ? Nodes : Nodes.OrderByDescending(n => Height(CpuOf(n))).Take(MostNodes);
 
-    private ShardRow? Crossing => ThresholdWords.Crossing(Shards) is [var first, ..] ? first : null;
+    private string MemoryCapacity => Nodes.All(n => n.Capacity.MemoryBytes > 0) ? $"of {Show.Bytes(Nodes.Sum(n => (double)n.Capacity.MemoryBytes))}" : "";
 
-    private string Quiet => overview is { PeakNode.Length: > 0 } o ? $"Next peak {Show.Percent(o.PeakRatio)} on {o.PeakNode} {Zone.AtAhead(o.PeakAt, Queries.Summary().Now)}." : NoForecast;
+    private int HotCount => ranked.Count(s => s.IsHot);
 
-    private string StripSpan
+    // Without a hot spot the card shows what comes closest to its limit, which needs a forecast.
+    private HotSpot? Spot => ranked.FirstOrDefault(s => s.IsHot || double.IsFinite(s.Peak));
+
+    // The most urgent one, as in the list; a snoozed plan still waits.
+    private NeedsYou? WaitingPlan => needs.Concat(overview?.Needs ?? []).FirstOrDefault(n => n.Kind == "plan");
+
+    private string? Headline => needs.Find(n => n.Kind is "outage" or "alert" or "node")?.Title.TrimEnd('.') ?? (ranked.Count(s => s.IsOverNow), HotCount) switch
     {
-        get
-        {
-            var times = overview?.Strips.Times ?? [];
-            var now = Queries.Summary().Now;
-            return times.Count == 0 ? "no history yet" : $"{Hours(now - times[0])} back{(times[^1] > now ? $" and {Hours(times[^1] - now)} ahead" : ", no forecast ahead")}";
-        }
-    }
-
-    private string NodesInWords
-    {
-        get
-        {
-            var parts = new[] { ComfortWords.Away(Nodes), ComfortWords.Leaving(Nodes), IsForecast ? ComfortWords.Inside(Nodes) : NoForecast.TrimEnd('.') };
-            return string.Join(". ", parts.Where(p => p.Length > 0)) + ".";
-        }
-    }
-
-    private RenderFragment Answer => builder =>
-    {
-        if (overview is null)
-        {
-            builder.AddContent(0, "Reading the cluster.");
-            return;
-        }
-
-        var now = Queries.Summary().Now;
-
-        // The one that is most urgent, as in the list: a plan that fills a new node is not the answer to a shard that gets hot.
-        var plan = needs.Concat(overview.Needs).FirstOrDefault(n => n.Kind == "plan");
-        var reason = Reason(now);
-        if (reason is { } why)
-        {
-            builder.AddContent(1, needs.Count > 0 ? $"{Show.Sentence(Show.Word(needs.Count))} {(needs.Count == 1 ? "thing needs" : "things need")} you: " : "Ahead: ");
-            builder.OpenElement(2, "b");
-            builder.AddContent(3, why.What);
-            builder.CloseElement();
-            builder.AddContent(4, $"{why.How}. ");
-        }
-        else
-        {
-            builder.AddContent(5, $"Nothing needs you. {Quiet}");
-        }
-
-        if (plan is not null)
-        {
-            builder.AddContent(10, reason?.What == plan.Title ? "" : Crossing is { } hot && ThresholdWords.OutlastsPlan(hot) ? "A plan is ready, but does not end that. " : "A plan is ready. ");
-            builder.OpenElement(11, "a");
-            builder.AddAttribute(12, "href", plan.Link);
-            builder.AddContent(13, plan.Action);
-            builder.CloseElement();
-        }
+        (_, 0) => null,
+        (0, var all) => $"{Show.Of(all, "hot spot")} predicted",
+        var (active, all) => $"{Show.Of(active, "active hot spot")}{(all > active ? $", {all - active} more predicted" : "")}",
     };
-
-    // What it is all about: a shard that passes its threshold, else a node that leaves its comfort zone, else the most urgent thing to do.
-    private (string What, string How)? Reason(DateTimeOffset now) =>
-        needs.Find(n => n.Kind is "outage" or "alert") is { } alert ? (alert.Title.TrimEnd('.'), "")
-        : Crossing is { } shard ? (ThresholdWords.Of(shard, now, Zone), shard.CrossesAt > now ? $", in {Show.Duration(shard.CrossesAt!.Value - now)}" : "")
-        : ComfortWords.First(Nodes) is { } node ? ComfortWords.Of(node, now, Zone)
-        : needs is [var first, ..] ? (first.Title, first.Kind == "plan" ? $". {first.Detail.TrimEnd('.')}" : "")
-        : null;
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -141,6 +93,11 @@ public sealed partial class OverviewPage
         TakeNeeds();
         copies = IntegrityWords.Figure(Integrity.Integrity(), Time.GetUtcNow());
         var now = Queries.Summary().Now;
+
+        // A node that has just started is busy with itself. In a new cluster without keys that is no hot spot.
+        var isUnused = !IsForecast && Shards.All(s => s.Keys == 0);
+        ranked = [.. HotSpot.Rank(Nodes, Shards).Where(s => !isUnused || s.Resource != "CPU")];
+        spotChart = Spot is { } spot ? HotSpotChart.Of(spot, overview.Strips, now) : null;
         var fleet = overview.Fleet;
         fan = ChartModels.Fan(fleet, now, $"{now.ToUnixTimeSeconds() / 30}|{fleet.ForecastTimes.FirstOrDefault().ToUnixTimeSeconds()}|{fleet.Times.Count}", FleetWords(fleet), fleet.Unit == "mcore" ? "cores" : fleet.Unit, fleet.Unit == "mcore" ? 1000 : 1) with
         {
@@ -151,7 +108,7 @@ public sealed partial class OverviewPage
             // The fleet's load is a sum whose quantiles are those of a normal distribution, so that the half of it lies within these.
             var ahead = ChartModels.Millis(fleet.ForecastTimes);
             IReadOnlyList<double?> Inner(IReadOnlyList<double> edge) => [.. edge.Select((v, k) => ChartModels.Known((fleet.Q50[k] + (0.5263 * (v - fleet.Q50[k]))) / (fleet.Unit == "mcore" ? 1000 : 1)))];
-            fan = fan with { Bands = [wide, new ChartBand("50 % band", "forecast", ahead, Inner(fleet.Q10), Inner(fleet.Q90))] };
+            fan = fan with { Bands = [wide, new ChartBand("50 % interval", "forecast", ahead, Inner(fleet.Q10), Inner(fleet.Q90))] };
         }
 
         if (overview.Needs.FirstOrDefault(n => n.StartAt > now) is { StartAt: { } start, Plan: not null })
@@ -184,10 +141,10 @@ public sealed partial class OverviewPage
     private string UntilWords(NeedsYou need)
     {
         var now = Queries.Summary().Now;
-        var planned = need.PlannedUntil is { } end ? $" That holds until {Zone.When(end, now)}." : "";
+        var planned = need.PlannedUntil is { } end ? $" The plan covers the time until {Zone.When(end, now)}." : "";
         return need.Until is not { } until ? planned
-            : need.Kind != "plan" ? $" From {Zone.When(until, now)} on."
-            : planned + (until > now ? $" Useful until {Zone.When(until, now)}." : $" What it is for was due at {Zone.When(until, now)}.");
+            : need.Kind != "plan" ? until > now ? $" Predicted for {Zone.When(until, now)}." : ""
+            : planned + (until > now ? $" Approve before {Zone.When(until, now)}." : $" Overdue: the overload was predicted for {Zone.When(until, now)}.");
     }
 
     /// <summary>Opens the dialog that approves a plan: for the moment <paramref name="at"/>, or to begin at once.</summary>
@@ -204,42 +161,33 @@ public sealed partial class OverviewPage
         await ReloadAsync();
     }
 
-    private static string NeedsCount(IReadOnlyList<NeedsYou> all)
-    {
-        var urgent = all.Count(Attention.IsUrgent);
-        return all.Count == 0 ? "nothing now" : urgent == all.Count ? $"{urgent} now" : urgent == 0 ? $"{all.Count} when you have time" : $"{urgent} now, {all.Count - urgent} when you have time";
-    }
-
     private static double Height(DimensionUse cpu) => double.IsFinite(cpu.Peak) ? cpu.Peak : double.IsFinite(cpu.Now) ? cpu.Now : 0;
 
     private string FleetWords(LoadSeries fleet)
     {
         var last = fleet.Measured.LastOrDefault(double.IsFinite, double.NaN);
         var top = fleet.Q50.Count == 0 ? double.NaN : fleet.Q50.Max();
-        return $"Fleet load: now {Show.Score(last)}, forecast to reach {Show.Score(top)} within {Show.Duration(fleet.ForecastTimes.Count == 0 ? TimeSpan.Zero : fleet.ForecastTimes[^1] - fleet.ForecastTimes[0])}.";
+        return $"Cluster load: now {Show.Score(last)}, forecast to reach {Show.Score(top)} within {Show.Duration(fleet.ForecastTimes.Count == 0 ? TimeSpan.Zero : fleet.ForecastTimes[^1] - fleet.ForecastTimes[0])}.";
     }
 
     private StripModel MakeStrips(ShardStrips source, DateTimeOffset now)
     {
         var rows = new List<StripRow>();
-        var hottest = Shards.Count <= MostRows ? null : Shards.OrderByDescending(s => double.IsFinite(s.Peak) ? s.Peak : s.Now).Take(MostRows).Select(s => s.Id).ToHashSet();
-        for (var i = 0; i < source.Shards.Count; i++)
+        var places = source.Shards.Index().ToDictionary(s => s.Item, s => s.Index);
+        foreach (var shard in Shards.Where(s => places.ContainsKey(s.Id)).OrderByDescending(s => double.MaxNumber(s.Now, s.Peak)).Take(MostRows))
         {
-            if (hottest?.Contains(source.Shards[i]) != false && Shards.FirstOrDefault(s => s.Id == source.Shards[i]) is { } shard)
-            {
-                rows.Add(new StripRow(
-                    shard.Id.ToString(), NameOf(shard.Leader), IndexOf(shard.Leader), Show.Percent(shard.Peak / shard.Threshold), shard.PeakAt <= now ? "now" : Zone.Clock(shard.PeakAt), shard.Peak > shard.Threshold,
-                    Urls.HeatmapOf(shard.Id), [.. source.Rows[i].Select(ChartModels.Known)]));
-            }
+            // The same rule as for nodes: the highest load from now on is at least the current one.
+            var (peak, at) = shard.Now > shard.Peak || double.IsNaN(shard.Peak) ? (shard.Now, now) : (shard.Peak, shard.PeakAt ?? now);
+            rows.Add(new StripRow(
+                shard.Id.ToString(), NameOf(shard.Leader), IndexOf(shard.Leader), Show.Percent(peak / shard.Threshold), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
+                Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
 
         return new StripModel(
-            $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.At))}|{source.FirstForecastColumn}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
-            $"Load of {(hottest is null ? "" : "the hottest of ")}{Show.Of(Shards.Count, "shard")} against the sharding threshold. {(Crossing is { } c ? $"{ThresholdWords.Of(c, now, Zone)}." : "None passes it.")}",
+            $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.Peak + r.At))}|{source.FirstForecastColumn}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
+            $"Load of the hottest shards against the sharding threshold. {ranked.FirstOrDefault(s => s is { IsHot: true, Shard: not null })?.Describe(now, Zone) ?? "No shard exceeds it"}.",
             ChartModels.Millis(source.Times), source.FirstForecastColumn, now.ToUnixTimeMilliseconds(), rows);
     }
-
-    private static string Hours(TimeSpan span) => span < TimeSpan.FromHours(1) ? Show.Duration(span) : $"{Math.Round(span.TotalHours)}\u00A0h";
 
     private static DimensionUse CpuOf(NodeRow node) =>
         node.Dimensions.FirstOrDefault(d => d.Name == "cpu") ?? new DimensionUse("cpu", double.NaN, double.NaN, null, double.NaN, 0.7);

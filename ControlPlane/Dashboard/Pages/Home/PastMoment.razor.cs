@@ -41,7 +41,7 @@ public sealed partial class PastMoment
     private double PeakTold => overview!.Fleet.Q50.Where(double.IsFinite).DefaultIfEmpty(double.NaN).Max();
 
     private string Words => strips?.Rows is { Count: > 0 } rows && rows.MaxBy(r => r.Values.Max() ?? 0) is { } hot && hot.Values.Max() > 0
-        ? $"{hot.Name} was the hottest shard around it, {hot.Peak} of its threshold at {hot.At}." : "";
+        ? $"{hot.Name} was the hottest shard: {hot.Peak} of its threshold at {hot.At}." : "";
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -60,13 +60,13 @@ public sealed partial class PastMoment
         done = await Trail.ListAsync(new AuditFilter(From: RealOf(At - Around), To: RealOf(At + Around)), 0, Most, cancellation);
         var fleet = overview.Fleet;
         var key = $"{At.ToUnixTimeSeconds()}|{fleet.Times.Count}|{fleet.ForecastTimes.Count}";
-        chart = ChartModels.Fan(fleet with { Q10 = [], Q90 = [], ForecastTimes = [], Q50 = [] }, At, key, $"Fleet load a day before and after {Zone.Full(At)}.", "cores", 1000) with
+        chart = ChartModels.Fan(fleet with { Q10 = [], Q90 = [], ForecastTimes = [], Q50 = [] }, At, key, $"Cluster load a day before and after {Zone.Full(At)}.", "cores", 1000) with
         {
             NowText = Zone.Clock(At),
             Series =
             [
                 new ChartSeries("measured", "text2", "area", ChartModels.Millis(fleet.Times), [.. fleet.Measured.Select(v => ChartModels.Known(v / 1000))]),
-                new ChartSeries("forecast a day before", "forecast", "line", ChartModels.Millis(fleet.ForecastTimes), [.. fleet.Q50.Select(v => ChartModels.Known(v / 1000))], 2),
+                new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(fleet.ForecastTimes), [.. fleet.Q50.Select(v => ChartModels.Known(v / 1000))], 2),
             ],
         };
         strips = StripsOf(overview.Strips, key);

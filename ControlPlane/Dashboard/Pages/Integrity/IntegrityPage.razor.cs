@@ -54,7 +54,7 @@ public sealed partial class IntegrityPage
         (view, recent, map) = (IntegrityQueries.Integrity(), IntegrityQueries.Comparisons(), Queries.Map());
         states = view.Shards.ToDictionary(s => s.Shard, s => IntegrityWords.Of(s, Time.GetUtcNow()));
         wrong = [.. view.Shards.SelectMany(s => s.Last?.Listed ?? []).Where(d => d.Result != "repaired").Select(d => (int)d.Segment.Value)];
-        spoken = view.Shards.Count(s => s.Step.Length > 0) is > 0 and var running ? $"{running} shards are being compared." : "";
+        spoken = view.Shards.Count(s => s.Step.Length > 0) is > 0 and var running ? $"Checking {Show.Of(running, "shard")}." : "";
         return Task.CompletedTask;
     }
 
@@ -68,7 +68,7 @@ public sealed partial class IntegrityPage
     };
 
     private string FilterText(string filter) =>
-        $"{filter switch { "differs" => "Differed", "unknown" => "Not compared", _ => "All" }} {view.Shards.Count(s => Is(s, filter))}";
+        $"{filter switch { "differs" => "Mismatched", "unknown" => "Not checked", _ => "All" }} {view.Shards.Count(s => Is(s, filter))}";
 
     private int IndexOfName(string name) => Nodes.ToList().FindIndex(n => n.Name == name);
 
@@ -80,21 +80,21 @@ public sealed partial class IntegrityPage
     private async Task CompareAsync(ShardId? shard)
     {
         var what = shard is null ? $"all {view.Shards.Count} shards" : shard.Value.ToString();
-        var title = $"Compare {what} now";
+        var title = $"Check {what} now";
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, title },
             { x => x.IsDestructive, false },
-            { x => x.Happens, (string[])[$"The leader of {(shard is null ? "each shard" : what)} writes one entry to its log; each replica answers with the digest that it has there.", "Where digests agree no data are read: less than 1 kB a shard is exchanged.", "A copy that differs from the majority is repaired, and all is compared again."] },
-            { x => x.Clients, "Nothing while copies are equal. Writes to a segment that is repaired wait for some milliseconds." },
-            { x => x.Undo, "There is nothing to undo." },
+            { x => x.Happens, (string[])[$"The leader of {(shard is null ? "each shard" : what)} writes one log entry, and each replica reports its digest at that entry.", "If the digests match, no data is read and less than 1 kB per shard is transferred.", "A replica that differs from the majority is repaired and checked again."] },
+            { x => x.Clients, "No impact if the replicas match. During a repair, writes to that segment wait a few milliseconds." },
+            { x => x.Undo, "Not needed." },
             { x => x.Call, new ApiCall("POST", "/api/v1/integrity/comparisons", JsonSerializer.Serialize(new { shard = shard?.ToString(), reason = "…" })) },
             { x => x.Do, async reason => await Desk.CompareAsync(shard, UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
         };
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(title, parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"Compares {what}");
+            Snackbar.Tell($"Checking {what}");
         }
 
         await ReloadAsync();
@@ -106,16 +106,16 @@ public sealed partial class IntegrityPage
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, title },
-            { x => x.Happens, (string[])[$"{orphan.Holder} asks the meta group once more whose segment {orphan.Segment} is, and whether a migration explains the copy.", $"If it is {orphan.Owner}'s and none does, {orphan.Holder} deletes {Show.Of(orphan.Keys, "key")}, {Show.Bytes(orphan.Bytes)}, by an entry of its log."] },
-            { x => x.Clients, $"Nothing: {orphan.Owner} serves the segment." },
-            { x => x.Undo, "It cannot be undone." },
+            { x => x.Happens, (string[])[$"{orphan.Holder} confirms with the meta group that {orphan.Owner} owns segment {orphan.Segment} and that no migration needs the copy.", $"{orphan.Holder} then deletes {Show.Of(orphan.Keys, "key")} ({Show.Bytes(orphan.Bytes)})."] },
+            { x => x.Clients, $"No impact: {orphan.Owner} serves the segment." },
+            { x => x.Undo, "This cannot be undone." },
             { x => x.Call, new ApiCall("POST", $"/api/v1/integrity/orphans/{orphan.Segment}/drop", JsonSerializer.Serialize(new { reason = "…" })) },
             { x => x.Do, async reason => await Desk.DropOrphanAsync(orphan.Segment, UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
         };
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(title, parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"Drops the copy of segment {orphan.Segment}");
+            Snackbar.Tell($"Dropping the copy of segment {orphan.Segment}");
         }
 
         await ReloadAsync();

@@ -44,9 +44,9 @@ internal static class IntegrityWords
         var wrong = view.Shards.Count(s => s.Last?.Outcome == CheckOutcome.Unrepaired) + view.Orphans.Count + view.Maps.Count;
         var equal = view.Shards.Count(s => s.Last?.Outcome is CheckOutcome.Equal or CheckOutcome.Repaired);
         var newest = view.Shards.Where(s => s.Last is not null).Select(s => s.Last!.EndedAt).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
-        return wrong > 0 ? (Show.Of(wrong, "difference"), "warn", "that no repair explains")
-            : newest == DateTimeOffset.MinValue ? ("Not compared", "small", "since the nodes started")
-            : equal < view.Shards.Count ? ($"{equal} of {view.Shards.Count}", "", "shards compared so far")
+        return wrong > 0 ? (Show.Of(wrong, "mismatch", "mismatches"), "warn", "not repaired")
+            : newest == DateTimeOffset.MinValue ? ("Not checked", "small", "since the nodes started")
+            : equal < view.Shards.Count ? ($"{equal} of {view.Shards.Count}", "", "shards checked so far")
             : ("In sync", "well", $"last check {Show.Duration(now - newest)} ago");
     }
 
@@ -55,21 +55,21 @@ internal static class IntegrityWords
     {
         if (view.Shards.Count == 0)
         {
-            return "No shard is known yet.";
+            return "No shards yet.";
         }
 
         List<string> wrong = [];
-        Add(view.Shards.Count(s => s.Last?.Outcome == CheckOutcome.Unrepaired), "shard differs and could not be repaired", "shards differ and could not be repaired");
-        Add(view.Orphans.Count, "orphan segment is held", "orphan segments are held");
-        Add(view.Maps.Count, "member has another map", "members have another map");
-        Add(view.Shards.Count(s => s.Last?.Outcome is CheckOutcome.Incomplete or CheckOutcome.HandedOver), "shard was not compared with all its replicas", "shards were not compared with all their replicas");
+        Add(view.Shards.Count(s => s.Last?.Outcome == CheckOutcome.Unrepaired), "shard is inconsistent and could not be repaired", "shards are inconsistent and could not be repaired");
+        Add(view.Orphans.Count, "orphan segment", "orphan segments");
+        Add(view.Maps.Count, "shard map mismatch", "shard map mismatches");
+        Add(view.Shards.Count(s => s.Last?.Outcome is CheckOutcome.Incomplete or CheckOutcome.HandedOver), "incomplete check", "incomplete checks");
         var compared = view.Shards.Where(s => s.Last is not null).ToList();
         var running = view.Shards.Count(s => s.Step.Length > 0);
-        var rest = compared.Count == 0 ? "No shard was compared since the nodes started"
-            : $"{(view.Shards.Count == 1 ? "The shard" : compared.Count == view.Shards.Count ? $"All {view.Shards.Count} shards" : $"{compared.Count} of {view.Shards.Count} shards")} {(compared.Count == 1 ? "was" : "were")} compared, the oldest {Show.Duration(now - compared.Min(s => s.Last!.EndedAt))} ago";
+        var rest = compared.Count == 0 ? "No shard has been checked since the nodes started"
+            : $"{compared.Count} of {Show.Of(view.Shards.Count, "shard")} checked in the last {Show.Duration(now - compared.Min(s => s.Last!.EndedAt))}";
         var repaired = view.Repaired > 0 ? $"; {Show.Of(view.Repaired, "bucket")} repaired since the nodes started" : "";
         return wrong.Count > 0 ? $"{Show.Sentence(string.Join(", ", wrong))}. {rest}{repaired}."
-            : $"{rest}{(compared.Count > 0 && compared.TrueForAll(s => s.Last!.Outcome == CheckOutcome.Equal) ? ", all copies equal" : "")}{repaired}{(running > 0 ? $"; {running} are being compared now" : "")}.";
+            : $"{rest}{(compared.Count > 0 && compared.TrueForAll(s => s.Last!.Outcome == CheckOutcome.Equal) ? "; no mismatches" : "")}{repaired}{(running > 0 ? $"; {Show.Of(running, "check")} running" : "")}.";
 
         void Add(int count, string one, string many)
         {
@@ -83,20 +83,20 @@ internal static class IntegrityWords
     /// <summary>Word and tone of a comparison's outcome.</summary>
     public static (string Text, string Tone) Chip(CheckOutcome outcome) => outcome switch
     {
-        CheckOutcome.Equal => ("equal", "ok"),
+        CheckOutcome.Equal => ("in sync", "ok"),
         CheckOutcome.Repaired => ("repaired", "warn"),
         CheckOutcome.Unrepaired => ("not repaired", "err"),
-        CheckOutcome.HandedOver => ("handed over", "warn"),
+        CheckOutcome.HandedOver => ("leader changed", "warn"),
         _ => ("incomplete", "warn"),
     };
 
     /// <summary>A state in words, for legend and screen readers.</summary>
     public static string Label(CopyState state) => state switch
     {
-        CopyState.Equal => "equal",
-        CopyState.Old => "equal, compared more than two hours ago",
-        CopyState.Repaired => "differed, repaired",
-        CopyState.Wrong => "differs, or not compared with all",
-        _ => "not compared yet",
+        CopyState.Equal => "in sync",
+        CopyState.Old => "in sync, checked over 2 h ago",
+        CopyState.Repaired => "repaired",
+        CopyState.Wrong => "mismatched or check incomplete",
+        _ => "not checked yet",
     };
 }

@@ -12,7 +12,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
 /// <summary>Filling and emptying a primary. Both only propose a plan.</summary>
 public sealed partial class FleetPage
 {
-    private const string NothingMovesYet = "Nothing: no slot moves before the plan is approved.";
+    private const string NothingMovesYet = "No impact: no slot moves until the plan is approved.";
 
     [Inject]
     private IPlanBench Bench { get; set; } = null!;
@@ -48,8 +48,8 @@ public sealed partial class FleetPage
             "The node stays in the cluster, by default as a replica. Remove it with the cluster's own tools.",
         ];
         var call = new ApiCall("POST", DrainPath(node), JsonSerializer.Serialize(new { reason = "…" }));
-        var undo = "Stop emptying it at any time. Slots that have moved return only with a new plan.";
-        if (await ConfirmAsync($"Empty {node.Name}", happens, undo, call, why => Desk.DrainAsync(node.Id, false, UserName, why, Gone)))
+        var undo = "Cancel the drain at any time. Slots that have moved return only with a new plan.";
+        if (await ConfirmAsync($"Drain {node.Name}", happens, undo, call, why => Desk.DrainAsync(node.Id, false, UserName, why, Gone)))
         {
             await ProposeAsync(node);
         }
@@ -57,9 +57,9 @@ public sealed partial class FleetPage
 
     private async Task StopEmptyingAsync(NodeRow node)
     {
-        string[] happens = [$"{node.Name} may receive slots again.", "Slots that have moved stay where they are."];
+        string[] happens = [$"{node.Name} can receive slots again.", "Slots that have moved stay where they are."];
         var call = new ApiCall("DELETE", $"{DrainPath(node)}?reason=why");
-        await ConfirmAsync($"Stop emptying {node.Name}", happens, "Empty it again.", call, Stop);
+        await ConfirmAsync($"Cancel the drain of {node.Name}", happens, "Drain the node again.", call, Stop);
         await ReloadAsync();
 
         Task<Outcome> Stop(string why) => Desk.CancelDrainAsync(node.Id, UserName, why, Gone);

@@ -22,12 +22,15 @@ public sealed partial class FleetPage
     /// <summary>Lines that can be told apart in one chart: as many as there are colours.</summary>
     private const int MostLines = 8;
 
-    private static readonly string[] Views = ["nodes", "shards", ZonesName, MembersName];
+    private static readonly string[] Views = ["nodes", "shards", ZonesName];
     private static readonly string[] DimensionOrder = ["cpu", "memory", "disk", "network"];
-    private ChartModel? ring;
+    private IReadOnlyList<MemberRow> members = [];
+    private Dictionary<NodeId, MemberRow> memberById = [];
+    private IReadOnlyList<HotSpot> hotSpots = [];
+    private ChartModel? slots;
     private ChartModel? comfort;
 
-    /// <summary>"nodes", "shards", "zones" or "members".</summary>
+    /// <summary>"nodes", "shards" or "zones". "members" is an alias of "nodes".</summary>
     [SupplyParameterFromQuery(Name = "view")]
     public string? ViewName { get; set; }
 
@@ -64,13 +67,11 @@ public sealed partial class FleetPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private string[] ShownViews => Can.HasPrimaries ? [.. Views.Where(v => v != MembersName)] : Views;
-
     private IEnumerable<string> ShownDimensions => DimensionOrder.Where(d => d != "disk" || !Can.HasPrimaries);
 
     private bool MayChangeReplicas => CanOperate && Queries.Summary().Controls.ChangesReplicas;
 
-    private string View => ShownViews.Contains(ViewName) ? ViewName! : "nodes";
+    private string View => Views.Contains(ViewName) ? ViewName! : "nodes";
 
     private List<ZoneRow> Zones => [.. Nodes.GroupBy(n => n.Zone.Length > 0 ? n.Zone : "no zone").OrderBy(g => g.Key, StringComparer.Ordinal).Select(g => ZoneOf(g.Key, [.. g]))];
 
@@ -91,11 +92,12 @@ public sealed partial class FleetPage
     private DateTimeOffset? At => AtStep is > 0 and var step ? Steps[step - 1] : null;
 
     // By name, as everywhere; where they do not fit on a screen, those over a limit come before the others.
-    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), n.Role ?? "", .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
+    private List<NodeRow> ListedNodes => [.. Nodes.Where(n => FindBox.Fits(Find, [n.Name, n.Address, n.Zone, Show.Word(n.State), StateOf(n).Text, n.Role ?? "", .. n.Leads.Select(s => s.ToString())])).OrderByDescending(n => Nodes.Count > OneScreen && ComfortWords.Over(n).Count > 0)];
 
     private List<ShardRow> ListedShards => [.. Shards.Where(s => FindBox.Fits(Find, [s.Id.ToString(), .. s.Replicas.Select(NameOf)])).OrderByDescending(s => Shards.Count > OneScreen && s.Peak > s.Threshold)];
 
-    private IReadOnlyList<ShardRow> Crossing => ThresholdWords.Crossing(Shards);
+    // Gossip knows them, but they are not members yet, or no longer.
+    private IEnumerable<MemberRow> Strangers => members.Where(m => m.Stage is MemberStage.Joining or MemberStage.Left && IndexOf(m.Id) < 0);
 
     /// <inheritdoc />
     protected override void OnParametersSet() => Settle();
@@ -103,27 +105,16 @@ public sealed partial class FleetPage
     private protected override Task LoadAsync(CancellationToken cancellation)
     {
         TakeFleet();
-        var map = Queries.Map();
-        ring = Can.HasPrimaries ? MakeSlots(map.Epoch) : MakeRing(map);
+        members = Can.HasPrimaries ? [] : [.. MemberQueries.Members()];
+        memberById = members.DistinctBy(m => m.Id).ToDictionary(m => m.Id);
+        hotSpots = [.. HotSpot.Rank(Nodes, Shards).Where(s => s.IsHot)];
+        slots = Can.HasPrimaries ? MakeSlots(Queries.Map().Epoch) : null;
         comfort = MakeComfort(Forecasts.Latest(LoadMetric.Cpu));
         return Task.CompletedTask;
     }
 
-    private ChartModel MakeRing(ShardMap map)
-    {
-        var moved = map.Exceptions.Where(e => e.Segment.Value < map.SegmentCount && map.OwnerOf(e.Segment) == e.Shard).GroupBy(e => e.Shard).ToDictionary(g => g.Key, g => g.Count());
-        var bound = (1 + PlacementRing.DefaultEpsilon) * map.SegmentCount / Math.Max(1, Shards.Count);
-        return new ChartModel($"ring|{map.Epoch}|{Shards.Count}", $"Segments per shard; {Show.Of(moved.Values.Sum(), "segment")} moved for load.", "count")
-        {
-            Categories = [.. Shards.Select(s => s.Id.ToString())],
-            Series =
-            [
-                new ChartSeries("by ring", "text3", "bar", [], [.. Shards.Select(s => (double?)(s.Segments - moved.GetValueOrDefault(s.Id)))]),
-                new ChartSeries("moved for load", "after", "bar", [], [.. Shards.Select(s => (double?)moved.GetValueOrDefault(s.Id))]),
-            ],
-            Limits = [new ChartLimit(bound, "bound", "text2")],
-        };
-    }
+    private (string Text, string Tone) StateOf(NodeRow node) =>
+        memberById.TryGetValue(node.Id, out var member) ? MemberWords.Chip(member) : MemberWords.Chip(node);
 
     private ChartModel? MakeComfort(ForecastFrame? frame)
     {
@@ -134,7 +125,7 @@ public sealed partial class FleetPage
 
         var limit = Nodes.SelectMany(n => n.Dimensions).Where(d => d.Name == "cpu").Select(d => d.ComfortZone).FirstOrDefault(0.7);
         var highest = Nodes.MaxBy(n => Dimension(n, "cpu").Peak);
-        return new ChartModel($"comfort|{frame.MadeAt.ToUnixTimeSeconds()}|{Nodes.Count}", "Predicted CPU of each node within the planning horizon against the comfort zone.", "percent")
+        return new ChartModel($"comfort|{frame.MadeAt.ToUnixTimeSeconds()}|{Nodes.Count}|{Show.Percent(Dimension(highest!, "cpu").Peak)}", "Predicted CPU of each node within the planning horizon against the comfort zone.", "percent")
         {
             Max = Math.Max(1, Nodes.Max(n => n.CpuPeaks.Count == 0 ? 0 : n.CpuPeaks.Max() / n.Capacity.CpuMillicores)),
             Limits = [new ChartLimit(limit, Show.Percent(limit), "text2")],
@@ -164,17 +155,17 @@ public sealed partial class FleetPage
 
     // A failover needs a replica outside the zone, and the votes of a majority of the primaries that own slots.
     private (bool Warns, string Text) WithoutZone(ZoneRow zone) =>
-        !Can.HasPrimaries ? (zone.Stranded > 0, zone.Stranded > 0 ? $"{Show.Of(zone.Stranded, "shard")} would lose their majority" : "every shard keeps a majority")
+        !Can.HasPrimaries ? (zone.Stranded > 0, zone.Stranded > 0 ? $"{Show.Of(zone.Stranded, "shard")} would lose quorum" : "every shard keeps its quorum")
         : zone.Stranded > 0 ? (true, $"{Show.Of(zone.Stranded, "shard")} would have no node left")
-        : 2 * zone.Nodes.Count(n => n.SlotCount > 0) >= Nodes.Count(n => n.SlotCount > 0) ? (true, "no majority of primaries is left for a failover")
+        : 2 * zone.Nodes.Count(n => n.SlotCount > 0) >= Nodes.Count(n => n.SlotCount > 0) ? (true, "too few primaries remain for a failover")
         : (false, "every shard keeps a node");
 
     private string Helps(NodeRow node)
     {
         var cpu = Dimension(node, "cpu");
-        return cpu.PeakAfterPlan < cpu.Peak ? $"The plan that waits brings its peak from {Show.Percent(cpu.Peak)} to {Show.Percent(cpu.PeakAfterPlan)}."
-            : ComfortWords.Over(node).Count > 0 ? "No plan that waits relieves it: the planner found no better place within the limits, or has not looked yet."
-            : double.IsFinite(cpu.Peak) ? $"Nothing is needed: it stays at {Show.Percent(cpu.Peak)} or less." : "There is no forecast to judge it by.";
+        return cpu.PeakAfterPlan < cpu.Peak ? $"The plan lowers its CPU peak from {Show.Percent(cpu.Peak)} to {Show.Percent(cpu.PeakAfterPlan)}."
+            : ComfortWords.Over(node).Count > 0 ? "No plan reduces its load. The planner has not run yet, or found no better placement within the limits."
+            : double.IsFinite(cpu.Peak) ? $"No action required: its CPU peaks at {Show.Percent(cpu.Peak)}." : "No forecast yet.";
     }
 
     private static string TripsOf(NodeRow node) => node.RoundTripMicros.Count == 0 ? "not measured yet"
@@ -224,7 +215,27 @@ public sealed partial class FleetPage
         var dialog = await Dialogs.ShowAsync<AddNodeDialog>("Add a node", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell("A node starts and joins by itself");
+            Snackbar.Tell("The node is starting and will join automatically");
+        }
+    }
+
+    private MemberDialogs MemberDialogs => new(Dialogs, UserName, Gone);
+
+    private async Task ActAsync(MemberAction action, MemberRow member)
+    {
+        if (await MemberDialogs.ConfirmAsync(action, member, MemberQueries, Desk))
+        {
+            Snackbar.Tell($"{action.Done} {member.Name}");
+        }
+
+        await ReloadAsync();
+    }
+
+    private async Task PlanAwayAsync(MemberRow member)
+    {
+        if (await MemberDialogs.PlanAwayAsync(member, Bench) is { } plan)
+        {
+            Navigation.NavigateTo(Urls.Plan(Labels.ShortId(plan)));
         }
     }
 
@@ -239,7 +250,7 @@ public sealed partial class FleetPage
         var dialog = await Dialogs.ShowAsync<ReplicaDialog>($"Replicas of {shard}", parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"The replicas of {shard} are being changed");
+            Snackbar.Tell($"Changing the replicas of {shard}");
         }
 
         NodeId IdOf(string name) => name.Length > 0 ? MemberQueries.Member(name)?.Id ?? default : default;

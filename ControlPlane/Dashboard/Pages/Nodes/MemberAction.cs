@@ -16,17 +16,17 @@ internal enum MemberVerb
 }
 
 /// <summary>An action on a member in words: when it is offered, what happens, how to undo it.</summary>
-/// <param name="Label">Of the button: "Drain and let leave".</param>
-/// <param name="Done">"Drains".</param>
+/// <param name="Label">Of the button: "Decommission".</param>
+/// <param name="Done">"Draining".</param>
 /// <param name="IsDestructive">It takes something away.</param>
 internal sealed record MemberAction(MemberVerb Verb, string Label, string Done, bool IsDestructive)
 {
-    private static readonly MemberAction Drain = new(MemberVerb.Drain, "Drain", "Drains", false);
-    private static readonly MemberAction DrainAndLeave = new(MemberVerb.DrainAndLeave, "Drain and let leave", "Drains", true);
-    private static readonly MemberAction EndDrain = new(MemberVerb.EndDrain, "End the drain", "Ended the drain of", false);
-    private static readonly MemberAction Leave = new(MemberVerb.Leave, "Let it leave", "Let leave", true);
-    private static readonly MemberAction Remove = new(MemberVerb.Remove, "Remove", "Removes", true);
-    private static readonly MemberAction Fill = new(MemberVerb.Fill, "Give it its share", "Fills", false);
+    private static readonly MemberAction Drain = new(MemberVerb.Drain, "Drain", "Draining", false);
+    private static readonly MemberAction DrainAndLeave = new(MemberVerb.DrainAndLeave, "Decommission", "Decommissioning", true);
+    private static readonly MemberAction EndDrain = new(MemberVerb.EndDrain, "Cancel drain", "Cancelled the drain of", false);
+    private static readonly MemberAction Leave = new(MemberVerb.Leave, "Remove", "Removed", true);
+    private static readonly MemberAction Remove = new(MemberVerb.Remove, "Force remove", "Removing", true);
+    private static readonly MemberAction Fill = new(MemberVerb.Fill, "Fill", "Filling", false);
 
     /// <summary>The actions that a member's stage and state allow, the likely one first.</summary>
     public static IReadOnlyList<MemberAction> Of(MemberRow member) => member switch
@@ -43,11 +43,11 @@ internal sealed record MemberAction(MemberVerb Verb, string Label, string Done, 
     /// <summary>"Drain n3".</summary>
     public string Title(MemberRow m) => Verb switch
     {
-        MemberVerb.DrainAndLeave => $"Drain {m.Name} and let it leave",
-        MemberVerb.EndDrain => $"End the drain of {m.Name}",
-        MemberVerb.Leave => $"Let {m.Name} leave",
-        MemberVerb.Remove => $"Remove {m.Name}",
-        MemberVerb.Fill => $"Give {m.Name} its share",
+        MemberVerb.DrainAndLeave => $"Decommission {m.Name}",
+        MemberVerb.EndDrain => $"Cancel the drain of {m.Name}",
+        MemberVerb.Leave => $"Remove {m.Name}",
+        MemberVerb.Remove => $"Force remove {m.Name}",
+        MemberVerb.Fill => $"Fill {m.Name} with replicas",
         _ => $"Drain {m.Name}",
     };
 
@@ -57,39 +57,39 @@ internal sealed record MemberAction(MemberVerb Verb, string Label, string Done, 
     {
         MemberVerb.Drain or MemberVerb.DrainAndLeave =>
         [
-            $"The {Show.Of(m.Leads, "shard")} that {m.Name} leads go with it: a plan of kind membership that moves their segments to others is proposed, and each is removed when it is empty.",
-            $"{m.Name} gets no new replicas. Those that it follows with{(m.InMetaGroup ? ", and that of the meta group," : "")} go to members of other zones first and to those that hold the fewest; at most 8 groups at a time.",
-            Verb == MemberVerb.Drain ? $"{m.Name} stays a member and may leave when it is empty." : $"When it holds nothing, {m.Name} leaves the cluster by itself.",
+            $"A plan is proposed that empties the {Show.Of(m.Leads, "shard")} led by {m.Name}. Each shard is removed once it is empty.",
+            $"{m.Name} gets no new replicas. Its follower replicas{(m.InMetaGroup ? " and its meta group replica" : "")} move to other nodes, at most 8 at a time, preferring other zones and nodes with the fewest replicas.",
+            Verb == MemberVerb.Drain ? $"{m.Name} stays in the cluster until you remove it." : $"{m.Name} is removed from the cluster once it is empty.",
         ],
-        MemberVerb.EndDrain => [$"What is under way goes back to {m.Name}.", "What has moved already stays where it is.", $"{m.Name} may get replicas again."],
-        MemberVerb.Leave => [$"{m.Name} holds no replica: it is struck from the member list.", "Its process may be stopped then; nodes of a local cluster are stopped by themselves."],
+        MemberVerb.EndDrain => ["Running replica changes are rolled back.", "Replicas that have already moved stay where they are.", $"{m.Name} can receive replicas again."],
+        MemberVerb.Leave => [$"{m.Name} has no replicas and is removed from the cluster.", "You can then stop its process. Nodes of a local cluster are stopped automatically."],
         MemberVerb.Remove =>
         [
-            $"The {Show.Of(m.Replicas, "replica")} of {m.Name} are made anew on other members from those that live, without waiting for the grace time.",
-            $"When it holds nothing, {m.Name} leaves the cluster. If it comes back it gives up its copies.",
+            $"The {Show.Of(m.Replicas, "replica")} of {m.Name} are rebuilt on other nodes from the surviving replicas, without waiting for the grace period.",
+            $"{m.Name} is then removed from the cluster. If it comes back, it discards its data.",
         ],
-        _ => plan is null || plan.Moves.Count == 0 ? [$"{m.Name} holds its share already."] :
+        _ => plan is null || plan.Moves.Count == 0 ? [$"{m.Name} already has its share of replicas."] :
         [
-            $"{m.Name} takes over {Show.Of(plan.Moves.Count, "replica")}, {plan.Moves.Count(x => x.TakesLead)} of them leaders, {Show.Bytes(plan.Bytes)} in all.",
-            .. plan.Moves.Take(6).Select(x => $"{x.Shard}: {x.From} → {x.To}{(x.TakesLead ? ", leads" : "")}. {x.Reason}"),
-            .. plan.Moves.Count > 6 ? new[] { $"{plan.Moves.Count - 6} more; the call below lists all." } : [],
+            $"{m.Name} receives {Show.Of(plan.Moves.Count, "replica")} ({Show.Bytes(plan.Bytes)}) and becomes leader of {plan.Moves.Count(x => x.TakesLead)}.",
+            .. plan.Moves.Take(6).Select(x => $"{x.Shard}: {x.From} → {x.To}{(x.TakesLead ? ", as leader" : "")}. {x.Reason}"),
+            .. plan.Moves.Count > 6 ? new[] { $"And {plan.Moves.Count - 6} more." } : [],
         ],
     };
 
     /// <summary>What clients notice.</summary>
     public string Clients(MemberRow m) => Verb is MemberVerb.Leave or MemberVerb.Remove
-        ? "Nothing."
-        : $"Where a shard changes its leader commands wait for some milliseconds; clients that are sent on (MOVED) ask the new one. Nothing acknowledged is lost.";
+        ? "No impact."
+        : "During a leader change, commands wait a few milliseconds and clients are redirected (MOVED). No acknowledged write is lost.";
 
     /// <summary>How to undo it.</summary>
     public string Undo(MemberRow m) => Verb switch
     {
-        MemberVerb.Drain => "End the drain at any time; what the plan has moved is taken back by a plan of its own.",
-        MemberVerb.DrainAndLeave => $"End the drain until {m.Name} is empty. After that it joins again with an empty folder only.",
-        MemberVerb.EndDrain => "Drain it again.",
-        MemberVerb.Fill => "Cancel its changes one by one while they are under way, or replace replicas back.",
-        MemberVerb.Remove => $"End the drain until {m.Name} is empty.",
-        _ => "It joins again with an empty folder only.",
+        MemberVerb.Drain => "Cancel the drain at any time. To move segments back, revert the plan.",
+        MemberVerb.DrainAndLeave => $"Cancel the drain before {m.Name} is empty. After that it can only rejoin with an empty data folder.",
+        MemberVerb.EndDrain => "Drain the node again.",
+        MemberVerb.Fill => "Cancel the running replica changes, or move the replicas back.",
+        MemberVerb.Remove => $"Cancel the drain before {m.Name} is empty.",
+        _ => "The node can only rejoin with an empty data folder.",
     };
 
     /// <summary>The call that does the same.</summary>

@@ -33,12 +33,12 @@ internal static class FillPlanner
         var moves = new List<ReplicaMove>();
         while (Next(true, leads, g => g.Leader) is { } lead)
         {
-            Take(lead.Group, lead.From, true, $"{Name(state, node)} leads fewer shards than its share of {leads}; {Name(state, lead.From)} leads most.");
+            Take(lead.Group, lead.From, true, $"{Name(state, node)} leads fewer shards than its share of {leads}; {Name(state, lead.From)} leads the most.");
         }
 
         while (Next(false, replicas, null) is { } follow)
         {
-            Take(follow.Group, follow.From, false, $"{Name(state, node)} holds fewer replicas than its share of {replicas}; {Name(state, follow.From)} holds most.");
+            Take(follow.Group, follow.From, false, $"{Name(state, node)} holds fewer replicas than its share of {replicas}; {Name(state, follow.From)} holds the most.");
         }
 
         return moves;

@@ -56,7 +56,7 @@ internal static class RingPlanner
             .OrderBy(s => before[s.Value] == state.Map.OwnerOf(s) ? 0 : 1).ThenBy(s => s)
             .GroupBy(s => after[s.Value]).SelectMany(g => g.Where(s => memory.TryTake(s, g.Key)).Take(mean - waiting[g.Key]));
         var moves = chosen.Select(s => new RingMove(
-            s, state.Map.OwnerOf(s), after[s.Value], $"{after[s.Value]} came with {name} and owns {(waiting[after[s.Value]] == 0 ? "nothing" : "less than its share")}; the placement ring puts the segment there.")).ToList();
+            s, state.Map.OwnerOf(s), after[s.Value], $"{after[s.Value]} on the new node {name} {(waiting[after[s.Value]] == 0 ? "is empty" : "has less than its share")}; consistent hashing assigns the segment to it.")).ToList();
         Relieve(state, shards, waiting, mean, moving, memory, moves);
         return Ordered(moves);
     }
@@ -74,7 +74,7 @@ internal static class RingPlanner
             if (!filled.ContainsKey(from) && counts.GetValueOrDefault(from) > limit && counts[to] < mean && memory.TryTake(segment, to))
             {
                 (counts[from], counts[to]) = (counts[from] - 1, counts[to] + 1);
-                moves.Add(new RingMove(segment, from, to, $"{from} would own more than a tenth above the mean, and {to} has room."));
+                moves.Add(new RingMove(segment, from, to, $"{from} would own over 10 % more segments than the average, and {to} has room."));
             }
         }
     }
@@ -103,8 +103,8 @@ internal static class RingPlanner
             if ((counts[wanted] + 1 <= limit ? places.Prepend(wanted) : places).FirstOrDefault(s => memory.TryTake(segment, s!.Value)) is { } to)
             {
                 counts[to]++;
-                var why = to == wanted ? "the placement ring puts the segment there" : $"{to} has room for the segment";
-                moves.Add(new RingMove(segment, state.Map.OwnerOf(segment), to, $"{state.Map.OwnerOf(segment)} goes with {name}, which is being emptied; {why}."));
+                var why = to == wanted ? $"consistent hashing assigns the segment to {to}" : $"{to} has room for the segment";
+                moves.Add(new RingMove(segment, state.Map.OwnerOf(segment), to, $"{state.Map.OwnerOf(segment)} is retired because {name} is draining; {why}."));
             }
         }
 

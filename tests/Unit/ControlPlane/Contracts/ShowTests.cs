@@ -26,6 +26,8 @@ public sealed class ShowTests
     [InlineData(2_100_000_000, "2.1.GB")]
     [InlineData(312_000_000, "312.MB")]
     [InlineData(999_600, "1.MB")]
+    [InlineData(68_719_476_736, "68.7.GB")]
+    [InlineData(0.3, "<.1.B")]
     [InlineData(double.NaN, "–")]
     public void Bytes_are_decimal(double value, string expected) => Assert.Equal(expected, Plain(Show.Bytes(value)));
 
@@ -33,6 +35,7 @@ public sealed class ShowTests
     [InlineData(96_000, "96.k.ops/s")]
     [InlineData(212, "212.ops/s")]
     [InlineData(1_240_000, "1.24.M.ops/s")]
+    [InlineData(6.8719e10, "68.7.G.ops/s")]
     public void A_rate_takes_k_and_M(double value, string expected) => Assert.Equal(expected, Plain(Show.Rate(value, "ops/s")));
 
     [Theory]
@@ -50,8 +53,10 @@ public sealed class ShowTests
     public void A_change_has_its_sign(double ratio, string expected) => Assert.Equal(expected, Plain(Show.Change(ratio)));
 
     [Theory]
-    [InlineData(137, "137.mcore")]
-    [InlineData(999.4, "999.mcore")]
+    [InlineData(137, "137.millicores")]
+    [InlineData(3e-7, "<.0.01.millicores")]
+    [InlineData(1000, "1.core")]
+    [InlineData(999.4, "999.millicores")]
     [InlineData(3500, "3.5.cores")]
     public void A_load_score_becomes_cores_from_a_thousand_on(double value, string expected) => Assert.Equal(expected, Plain(Show.Score(value)));
 

@@ -9,11 +9,12 @@ public sealed class ThresholdWordsTests
     private static readonly DateTimeOffset Now = new(2026, 11, 19, 3, 10, 0, TimeSpan.Zero);
 
     [Theory]
-    [InlineData(18, 45, "s-07 passes its sharding threshold at 03:55")]
-    [InlineData(18, -5, "s-07 is about to pass its sharding threshold, at 72 % now")]
-    [InlineData(26.5, -5, "s-07 is over its sharding threshold, at 106 %")]
-    [InlineData(double.NaN, -5, "s-07 is about to pass its sharding threshold")]
-    public void Once_the_predicted_moment_has_come_what_is_measured_decides(double measured, int minutesAhead, string expected)
+    [InlineData(18, 45, "s-07 is predicted to exceed its sharding threshold at 03:55")]
+    [InlineData(18, -5, "s-07 is predicted to exceed its sharding threshold shortly (72 % now)")]
+    [InlineData(26.5, -5, "s-07 exceeds its sharding threshold (106 % now)")]
+    [InlineData(33.25, 45, "s-07 exceeds its sharding threshold (133 % now)")]
+    [InlineData(double.NaN, -5, "s-07 is predicted to exceed its sharding threshold shortly")]
+    public void Measured_load_takes_precedence_over_the_forecast(double measured, int minutesAhead, string expected)
     {
         var shard = new ShardRow(new ShardId(7), default, default, [], 90, 0, 0, 0, measured, 45, Now.AddHours(1), 25, Now.AddMinutes(minutesAhead));
 

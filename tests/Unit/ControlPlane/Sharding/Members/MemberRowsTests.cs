@@ -59,7 +59,7 @@ public sealed class MemberRowsTests
     {
         var stuck = Of(["", "", ""], founders: 3) with { Draining = [N(3)] };
 
-        Assert.Contains("No other member can take a replica of meta, s-01", Row(stuck, 3).Progress!.Waiting, StringComparison.Ordinal);
+        Assert.Contains("No other node can take a replica of meta, s-01", Row(stuck, 3).Progress!.Waiting, StringComparison.Ordinal);
         Assert.Equal("", Row(Cluster with { Draining = [N(3)] }, 3).Progress!.Waiting);
     }
 

@@ -14,8 +14,8 @@ public sealed class ComfortNeedsTests
 
         var need = Assert.Single(Needs.Of(Reports.State(), null, board, isPlanned: false));
 
-        Assert.Equal("Node n1 is outside its comfort zone in memory", need.Title);
-        Assert.StartsWith("It uses 84 %, its comfort zone is 70 %.", need.Detail, StringComparison.Ordinal);
+        Assert.Equal("Node n1 exceeds its memory comfort zone", need.Title);
+        Assert.StartsWith("Utilisation is 84 % (limit 70 %).", need.Detail, StringComparison.Ordinal);
         Assert.Empty(Needs.Of(Reports.State(), null, board, isPlanned: true));
     }
 
@@ -24,7 +24,16 @@ public sealed class ComfortNeedsTests
     {
         var board = new ClusterCase { Threshold = 100 }.With(1, 60, 60).With(2, 10).Board();
 
-        Assert.Equal("Shard s-01 passes the sharding threshold", Assert.Single(Needs.Of(Reports.State(), null, board, isPlanned: false)).Title);
+        Assert.Equal("Shard s-01 exceeds its sharding threshold", Assert.Single(Needs.Of(Reports.State(), null, board, isPlanned: false)).Title);
+        Assert.Empty(Needs.Of(Reports.State(), null, board, isPlanned: true));
+    }
+
+    [Fact]
+    public void A_node_over_its_cpu_comfort_zone_is_an_alert_unless_a_plan_is_open()
+    {
+        var board = new ClusterCase { Threshold = 1e6 }.With(1, 1e5).With(2, 10).Board();
+
+        Assert.Contains(Needs.Of(Reports.State(), null, board, isPlanned: false), need => need.Kind == "comfort" && need.Title.StartsWith("Node n1 ", StringComparison.Ordinal));
         Assert.Empty(Needs.Of(Reports.State(), null, board, isPlanned: true));
     }
 }

@@ -1,0 +1,43 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+using ShardConsole.ControlPlane.Dashboard.Text;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
+
+/// <summary>Draws a hot spot against its limit, without and with the open plan.</summary>
+internal static class HotSpotChart
+{
+    /// <summary>Null if there is nothing to draw. Only a shard has measured history.</summary>
+    public static ChartModel? Of(HotSpot spot, ShardStrips strips, DateTimeOffset now)
+    {
+        var row = spot.Shard is { } shard ? strips.Shards.ToList().IndexOf(shard) : -1;
+        List<(DateTimeOffset Start, double Load)> history = row < 0 ? [] : [.. strips.Times.Zip(strips.Rows[row])];
+        var measured = history.Take(strips.FirstForecastColumn).ToList();
+        var predicted = row < 0 ? [.. spot.Steps] : history.Skip(strips.FirstForecastColumn).ToList();
+        var planned = spot.StepsAfterPlan.Count == predicted.Count ? predicted.Select(p => p.Start).Zip(spot.StepsAfterPlan).ToList() : [];
+        ChartSeries[] all =
+        [
+            Series("measured", "text2", "area", measured),
+            Series("predicted", "forecast", "area", predicted),
+            Series("with the plan", "after", "line", planned),
+        ];
+        var series = all.Where(s => s.Values.Count(v => v is not null) > 1).ToList();
+        if (series.Count == 0)
+        {
+            return null;
+        }
+
+        var loads = string.Join(',', series.SelectMany(s => s.Values).Select(v => Show.WholePercent(v ?? double.NaN)));
+        var words = $"Load of {spot.Name}: {Show.Percent(spot.Now)} now, predicted peak {Show.Percent(spot.Peak)}, "
+            + $"limit {Show.Percent(spot.Limit)}.";
+        return new ChartModel($"{spot.Name}|{spot.Resource}|{spot.Limit}|{now.ToUnixTimeSeconds() / 300}|{loads}", words, "percent")
+        {
+            Now = measured.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
+            Series = series,
+            Limits = [new ChartLimit(spot.Limit, $"{spot.LimitTerm.Name} {Show.Percent(spot.Limit)}", "warn")],
+        };
+    }
+
+    private static ChartSeries Series(string name, string colour, string kind, List<(DateTimeOffset Start, double Load)> points) => new(
+        name, colour, kind, ChartModels.Millis([.. points.Select(p => p.Start)]), [.. points.Select(p => ChartModels.Known(p.Load))], 2);
+}

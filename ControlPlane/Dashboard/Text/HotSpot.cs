@@ -1,0 +1,93 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Dashboard.Text;
+
+/// <summary>
+/// A shard or one resource of a node, compared with its limit. Loads are ratios, of a shard's threshold or of a node's capacity, and NaN
+/// where unknown.
+/// </summary>
+/// <param name="ExceedsAt">Start of the first forecast step over the limit; null if there is none.</param>
+internal sealed record HotSpot(
+    string Name, string Link, double Now, double Peak, DateTimeOffset? PeakAt, double Limit, DateTimeOffset? ExceedsAt)
+{
+    /// <summary>Null for a node.</summary>
+    public ShardId? Shard { get; private init; }
+
+    /// <summary>"CPU", "memory", "disk I/O" or "network"; null for a shard.</summary>
+    public string? Resource { get; private init; }
+
+    /// <summary>With the newest open plan; NaN without one.</summary>
+    public double PeakAfterPlan { get; private init; } = double.NaN;
+
+    /// <summary>A node's forecast steps. A shard's are in <see cref="ShardStrips"/>.</summary>
+    public IReadOnlyList<(DateTimeOffset Start, double Load)> Steps { get; private init; } = [];
+
+    /// <summary>The load of each forecast step with the newest open plan; empty without one.</summary>
+    public IReadOnlyList<double> StepsAfterPlan { get; private init; } = [];
+
+    public bool IsOverNow => Now > Limit;
+
+    public bool IsHot => IsOverNow || ExceedsAt is not null;
+
+    public bool OutlastsPlan => PeakAfterPlan > Limit;
+
+    public GlossaryEntry LimitTerm => Shard is null ? Glossary.ComfortZone : Glossary.ShardingThreshold;
+
+    /// <summary>The sentence up to the limit's name: "n3 is predicted to exceed its CPU".</summary>
+    public string Opening => $"{Name} {(IsOverNow ? "exceeds" : "is predicted to exceed")} its {Resource}".TrimEnd();
+
+    private double Severity => double.MaxNumber(Now, Peak) / Limit;
+
+    /// <summary>
+    /// Every shard and live node, most urgent first: over the limit now, then by when the limit is exceeded, then by how close it comes.
+    /// At the same time a node comes before a shard, because its overload affects all its shards.
+    /// </summary>
+    public static IReadOnlyList<HotSpot> Rank(IEnumerable<NodeRow> nodes, IEnumerable<ShardRow> shards) =>
+    [
+        .. ByUrgency(nodes.Where(node => node.State == NodeHealth.Alive)
+            .SelectMany(node => ByUrgency(node.Dimensions.Select(use => Of(node, use))).Take(1))
+            .Concat(shards.Select(Of))),
+    ];
+
+    public static HotSpot Of(ShardRow shard) => new(
+        shard.Id.ToString(), Urls.HeatmapOf(shard.Id), shard.Now / shard.Threshold, shard.Peak / shard.Threshold, shard.PeakAt, 1,
+        shard.CrossesAt)
+    {
+        Shard = shard.Id,
+        PeakAfterPlan = shard.PeakAfterPlan / shard.Threshold,
+        StepsAfterPlan = [.. shard.PerStepAfterPlan.Select(load => load / shard.Threshold)],
+    };
+
+    /// <summary>The sentence after the limit's name. Measured load takes precedence over the forecast.</summary>
+    public string Ending(DateTimeOffset now, DisplayZone zone) =>
+        IsOverNow ? $" ({Show.Percent(Now)} now)"
+        : ExceedsAt > now ? $" at {zone.When(ExceedsAt, now)}"
+        : double.IsFinite(Now) ? $" shortly ({Show.Percent(Now)} now)" : " shortly";
+
+    /// <summary>"s-07 is predicted to exceed its sharding threshold at 08:55". Only for one that <see cref="IsHot"/>.</summary>
+    public string Describe(DateTimeOffset now, DisplayZone zone) => $"{Opening} {LimitTerm.Name}{Ending(now, zone)}";
+
+    private static HotSpot Of(NodeRow node, DimensionUse use)
+    {
+        List<(DateTimeOffset Start, double Load)> steps = [.. node.CpuStarts.Zip(use.PerStep)];
+        var first = steps.FindIndex(step => step.Load > use.ComfortZone);
+        var exceedsAt = first >= 0 ? steps[first].Start : use.Peak > use.ComfortZone ? use.PeakAt : null;
+
+        // Plans are scored for CPU only.
+        var isPlanned = use.Name == "cpu" && node.CpuPeaksAfterPlan.Count > 0;
+        return new HotSpot(node.Name, Urls.Node(node.Name), use.Now, use.Peak, use.PeakAt, use.ComfortZone, exceedsAt)
+        {
+            Resource = ComfortWords.NameOf(use.Name),
+            PeakAfterPlan = isPlanned ? use.PeakAfterPlan : double.NaN,
+            Steps = steps,
+            StepsAfterPlan = isPlanned ? [.. node.CpuPeaksAfterPlan.Select(load => load / node.Capacity.CpuMillicores)] : [],
+        };
+    }
+
+    private static IEnumerable<HotSpot> ByUrgency(IEnumerable<HotSpot> spots) => spots
+        .Where(spot => double.IsFinite(spot.Severity))
+        .OrderBy(spot => spot.IsOverNow ? DateTimeOffset.MinValue : spot.ExceedsAt ?? DateTimeOffset.MaxValue)
+        .ThenBy(spot => spot.IsHot && spot.Shard is not null)
+        .ThenByDescending(spot => spot.Severity);
+}
