@@ -34,6 +34,15 @@ public sealed class HealthTests : ConsoleContext
     }
 
     [Fact]
+    public void A_new_cluster_that_is_starting_raises_no_alarm()
+    {
+        Cluster.Shape = s => s with { Status = ClusterStatus.Down, IsStarting = true };
+
+        Assert.Equal("Starting", RenderAs<GlobalBar>("viewer").Find(".health:not(:has(.err))").TextContent);
+        Assert.Empty(RenderAs<BannerLine>("viewer").FindAll(".banner.err, .banner.warn"));
+    }
+
+    [Fact]
     public void A_degraded_cluster_counts_its_under_replicated_shards()
     {
         Cluster.Shape = s => s with { Status = ClusterStatus.Degraded, StatusReason = "n3", NodesDown = 1, ShardsUnderReplicated = 4 };

@@ -47,7 +47,7 @@ internal static class Banners
                 : summary.Alerts is [var first, ..] ? new Banner("err", "Not connected to the cluster.", first.Detail)
                 : new Banner("warn", "Not connected to the cluster.", "Retrying."));
         }
-        else if (summary.Status == ClusterStatus.Down)
+        else if (summary is { Status: ClusterStatus.Down, IsStarting: false })
         {
             banners.Add(new Banner("err", "The cluster is down.", $"{summary.StatusReason} {(summary.Alerts is [var cause, ..] && hasPrimaries ? cause.Detail : "")}".TrimEnd()));
         }

@@ -5,6 +5,10 @@ namespace ShardConsole.ControlPlane.Dashboard.Text;
 /// <summary>The cluster's status as the top bar and the overview show it.</summary>
 internal static class HealthWords
 {
+    public static string Label(ClusterSummary summary) => summary.IsStarting ? "Starting" : Label(summary.Status);
+
+    public static string Tone(ClusterSummary summary) => summary.IsStarting ? "" : Tone(summary.Status);
+
     public static string Label(ClusterStatus status) => status switch
     {
         ClusterStatus.Ok => "Healthy",

@@ -52,6 +52,9 @@ internal sealed class ClusterQueries(
         {
             Status = health.Status,
             StatusReason = health.Reason,
+
+            // Down only because a new cluster's nodes are still in their startup grace.
+            IsStarting = health.Status == ClusterStatus.Down && monitor.Settled is null && !fleet.Capabilities.HasPrimaries && forecasts.Latest(LoadMetric.Cpu) is null,
             NodesDown = health.NodesDown,
             ShardsUnavailable = health.ShardsUnavailable,
             ShardsUnderReplicated = health.ShardsUnderReplicated,
