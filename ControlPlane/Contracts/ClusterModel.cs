@@ -61,6 +61,8 @@ internal sealed record ClusterSummary(
 
     /// <summary>99th percentile of service time over the last minute, ms; NaN while nothing is served.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
+
+    internal bool IsStarting { get; init; }
 }
 
 /// <summary>One dimension of a node. Use and peaks are ratios of the capacity; NaN where unknown.</summary>
@@ -128,6 +130,8 @@ internal sealed record ShardRow(
 
     /// <summary>"ok", "degraded" (under-replicated) or "down" (unavailable).</summary>
     public ClusterStatus Status { get; init; }
+
+    internal IReadOnlyList<double> PerStepAfterPlan { get; init; } = [];
 }
 
 /// <summary>Something that waits for a person. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>

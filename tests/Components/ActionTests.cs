@@ -50,7 +50,7 @@ public sealed class ActionTests : ConsoleContext
     public void A_viewer_sees_the_plan_but_no_buttons_that_change_it()
     {
         var page = RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Equal(["Show call"], page.FindAll(".head-actions button").Select(b => b.TextContent.Trim()));
+        Assert.Equal(["API request"], page.FindAll(".head-actions button").Select(b => b.TextContent.Trim()));
     }
 
     [Fact]
@@ -256,11 +256,11 @@ public sealed class ActionTests : ConsoleContext
     [Fact]
     public async Task The_bar_names_the_window_in_force_and_a_freeze_before_it()
     {
-        Assert.Contains("Window –", Bar(), StringComparison.Ordinal);
+        Assert.Empty(RenderAs<GlobalBar>("viewer").FindAll(".stat.window"));
         await SetWindowsAsync(new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(4, 0), new TimeOnly(6, 0), "Europe/Berlin"));
-        Assert.Contains("Next window 04:00–06:00", Bar(), StringComparison.Ordinal);
+        Assert.Contains("Maintenance 04:00–06:00", Bar(), StringComparison.Ordinal);
         await SetWindowsAsync(new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(3, 0), new TimeOnly(6, 0), "Europe/Berlin"));
-        Assert.Contains("Window until 06:00", Bar(), StringComparison.Ordinal);
+        Assert.Contains("Maintenance until 06:00", Bar(), StringComparison.Ordinal);
         await SetWindowsAsync(
             new WindowRule("night", WindowKind.Maintenance, true, [], new TimeOnly(3, 0), new TimeOnly(6, 0), "Europe/Berlin"),
             new WindowRule("sale", WindowKind.Freeze, true, [], new TimeOnly(2, 0), new TimeOnly(5, 0), "Europe/Berlin"));
@@ -285,13 +285,13 @@ public sealed class ActionTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(0, 0, "Nothing begins to move, plans are not applied.")]
-    [InlineData(0, 2, "Nothing begins to move, 2 wait, plans are not applied.")]
-    [InlineData(1, 1, "1 move stands still, 1 waits, plans are not applied.")]
+    [InlineData(0, 0, "it is resumed.")]
+    [InlineData(0, 2, "0 paused, 2 queued.")]
+    [InlineData(1, 1, "1 paused, 1 queued.")]
     public void While_all_is_halted_the_banner_counts_what_there_is(int running, int waiting, string expected)
     {
         var summary = Cluster.Summary() with { Halted = true, MovesRunning = running, MovesWaiting = waiting };
-        Assert.StartsWith(expected, Banners.Of(summary, new DisplayZone(), TimeSpan.Zero, TimeSpan.FromMinutes(5))[0].Text.Replace('\u00A0', ' '), StringComparison.Ordinal);
+        Assert.EndsWith(expected, Banners.Of(summary, new DisplayZone(), TimeSpan.Zero, TimeSpan.FromMinutes(5))[0].Text.Replace('\u00A0', ' '), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -299,10 +299,10 @@ public sealed class ActionTests : ConsoleContext
     {
         Render<MudPopoverProvider>();
         var halt = RenderAs<HaltControl>("operator");
-        Assert.Contains("Halt all", halt.Markup, StringComparison.Ordinal);
+        Assert.Contains("Pause rebalancing", halt.Markup, StringComparison.Ordinal);
         Cluster.Halted = true;
         halt.Render();
-        Assert.Matches(@"Halted by ops-1 \d\d:\d\d · Resume", TextOf(halt));
+        Assert.Matches(@"^Paused by ops-1 at \d\d:\d\d$", halt.Find(".halted").GetAttribute("title"));
         await halt.Find("button").ClickAsync(new());
         Assert.Equal(["halt False by ops-1"], Desks.Asked);
         Assert.False(Cluster.Halted);
@@ -319,7 +319,7 @@ public sealed class ActionTests : ConsoleContext
         Assert.Equal(SiteMap.Pages.Select(p => p.Url).Where(url => url != Urls.Doctor), Links("administrator"));
         Assert.DoesNotContain(Urls.Access, Links("operator"));
         var routes = typeof(OverviewPage).Assembly.GetTypes().SelectMany(t => t.GetCustomAttributes(typeof(RouteAttribute), false).Cast<RouteAttribute>()).Select(r => r.Template);
-        Assert.All(SiteMap.Pages.Where(p => !p.Outside), p => Assert.Contains(Urls.Rooted(p.Url), routes));
+        Assert.All(SiteMap.Pages, p => Assert.Contains(Urls.Rooted(p.Url), routes));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class AddressTests : ConsoleContext
 
     [Theory]
     [InlineData("/events?month=2026-99", "2026-99 in the address is no month; today's is shown.")]
-    [InlineData("/integrity?shard=s-9999", "s-9999 in the address is no shard of this cluster; all are shown.")]
+    [InlineData("/integrity?shard=s-9999", "s-9999 in the address is not a shard of this cluster; showing all shards.")]
     [InlineData("/settings?tab=nope", "nope in the address is no part of the settings; Planning is shown.")]
     [InlineData("/migrations?state=nope", "nope in the address is no state of migrations; those that run are shown.")]
     [InlineData("/plans?state=nope", "nope in the address is no state of plans; all are shown.")]
@@ -73,8 +73,8 @@ public sealed class AddressTests : ConsoleContext
     public void A_page_that_a_role_does_not_reach_names_the_role()
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/access?tab=keys");
-        Assert.Equal("Users and API keys needs the role administrator", RenderAs<ForbiddenView>("viewer").Find("h1").TextContent);
-        Assert.Equal("Jobs needs the role administrator", RenderAs<ForbiddenView>("viewer", p => p.Add(x => x.Path, "/jobs")).Find("h1").TextContent);
+        Assert.Equal("Users and API keys requires the administrator role", RenderAs<ForbiddenView>("viewer").Find("h1").TextContent);
+        Assert.Equal("Background jobs requires the administrator role", RenderAs<ForbiddenView>("viewer", p => p.Add(x => x.Path, "/jobs")).Find("h1").TextContent);
     }
 
     /// <summary>What is no text is read by the framework, which fails the page where it cannot.</summary>

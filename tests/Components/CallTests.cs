@@ -15,7 +15,7 @@ public sealed class CallTests : ConsoleContext
     {
         var dialogs = Render<MudDialogProvider>();
         var page = RenderAs<PlansPage>("operator");
-        await page.FindAll(".head-actions button").Single(b => b.TextContent.Trim() == "Show call").ClickAsync(new());
+        await page.FindAll(".head-actions button").Single(b => b.TextContent.Trim() == "API request").ClickAsync(new());
         var choice = dialogs.WaitForElement("select");
         Assert.Equal(["What is shown", "Make a plan now"], dialogs.FindAll("option").Select(o => o.TextContent));
         Assert.StartsWith("curl \"$SHARDCONSOLE_URL/api/v1/plans\"", dialogs.Find("pre").TextContent, StringComparison.Ordinal);
@@ -27,7 +27,7 @@ public sealed class CallTests : ConsoleContext
     public async Task Whoever_may_only_look_is_shown_the_call_of_looking_alone()
     {
         var dialogs = Render<MudDialogProvider>();
-        await RenderAs<PlansPage>("viewer").FindAll(".head-actions button").Single(b => b.TextContent.Trim() == "Show call").ClickAsync(new());
+        await RenderAs<PlansPage>("viewer").FindAll(".head-actions button").Single(b => b.TextContent.Trim() == "API request").ClickAsync(new());
         dialogs.WaitForElement("pre");
         Assert.Empty(dialogs.FindAll("select"));
     }
@@ -42,7 +42,7 @@ public sealed class CallTests : ConsoleContext
         Assert.Equal("false", halt.Find("button").GetAttribute("aria-expanded"));
 
         await halt.Find("button").ClickAsync(new());
-        await popovers.FindAll(".halt-pop button").Single(b => b.TextContent.Trim() == "Show call").ClickAsync(new());
+        await popovers.FindAll(".halt-pop button").Single(b => b.TextContent.Trim() == "API request").ClickAsync(new());
         Assert.StartsWith("curl -X POST \"$SHARDCONSOLE_URL/api/v1/halt\"", dialogs.WaitForElement("pre").TextContent, StringComparison.Ordinal);
         Assert.Empty(Desks.Asked);
     }
@@ -54,11 +54,11 @@ public sealed class CallTests : ConsoleContext
         Desks.Plans.Clear();
         var card = RenderAs<FirstStepsCard>("operator");
         Assert.Equal(["Nodes", "Load"], card.FindAll("li.done b").Select(b => b.TextContent));
-        Assert.Equal(["A forecast", "A look at the plan"], card.FindAll("li:not(.done) b").Select(b => b.TextContent));
+        Assert.Equal(["Forecast", "Planning"], card.FindAll("li:not(.done) b").Select(b => b.TextContent));
         Assert.Contains("redis-cli -c -h 10.0.1.10 -p 6379", TextOf(card), StringComparison.Ordinal);
-        Assert.Contains("waits for some minutes of load", TextOf(card), StringComparison.Ordinal);
+        Assert.Contains("needs a few minutes of load", TextOf(card), StringComparison.Ordinal);
         Cluster.LearntShare = 0.59;
-        Assert.Contains("the history is being learnt, 59 % of it so far", TextOf(RenderAs<FirstStepsCard>("operator")), StringComparison.Ordinal);
+        Assert.Contains("59 % done", TextOf(RenderAs<FirstStepsCard>("operator")), StringComparison.Ordinal);
 
         await card.Find("button").ClickAsync(new());
         Assert.Empty(card.FindAll("section"));

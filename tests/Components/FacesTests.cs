@@ -23,7 +23,7 @@ public sealed class FacesTests : ConsoleContext
     {
         var page = RenderAs<OverviewPage>("operator");
         var text = TextOf(page);
-        Assert.Contains("s-07 passes its sharding threshold at", text, StringComparison.Ordinal);
+        Assert.Contains("is predicted to exceed its", text, StringComparison.Ordinal);
         Assert.Equal(2, page.FindAll(".need").Count);
         Assert.Equal(6, page.FindAll(".figure").Count);
         Assert.Equal(6, page.FindAll(".bars .bullet").Count);
@@ -34,7 +34,7 @@ public sealed class FacesTests : ConsoleContext
     {
         Cluster.Needs[0] = Cluster.Needs[0] with { Until = Cluster.Now.AddMinutes(-5), Plan = Desks.Detail.Summary.Id };
         var need = RenderAs<OverviewPage>("operator").Find(".need").TextContent;
-        Assert.Contains("What it is for was due at 03:05.", need, StringComparison.Ordinal);
+        Assert.Contains("Overdue: the overload was predicted for 03:05.", need, StringComparison.Ordinal);
         Assert.Contains("Approve…", need, StringComparison.Ordinal);
         Assert.DoesNotContain("Approve…", RenderAs<OverviewPage>("viewer").Find(".need").TextContent, StringComparison.Ordinal);
     }
@@ -43,7 +43,7 @@ public sealed class FacesTests : ConsoleContext
     public void What_a_plan_promises_for_a_part_of_the_horizon_says_until_when()
     {
         Cluster.Needs[0] = Cluster.Needs[0] with { PlannedUntil = Cluster.Now.AddHours(2) };
-        Assert.Contains("That holds until 05:10.", RenderAs<OverviewPage>("operator").Find(".need").TextContent, StringComparison.Ordinal);
+        Assert.Contains("until 05:10.", RenderAs<OverviewPage>("operator").Find(".need").TextContent, StringComparison.Ordinal);
 
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { PlannedUntil = Cluster.Now.AddHours(2) } };
         Assert.Contains("n3 peaks at 69 % instead of 91 % until 05:10", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, Desks.Detail.Summary.Id[..4]))), StringComparison.Ordinal);
@@ -75,17 +75,17 @@ public sealed class FacesTests : ConsoleContext
     public void Shards_and_nodes_name_the_shard_that_passes_its_threshold_first()
     {
         var text = TextOf(RenderAs<FleetPage>("viewer"));
-        Assert.Contains("n3 leaves its comfort zone", text, StringComparison.Ordinal);
-        Assert.Contains("s-07 passes its sharding threshold at ", text, StringComparison.Ordinal);
+        Assert.Contains("n3 is predicted to exceed its CPU comfort zone", text, StringComparison.Ordinal);
+        Assert.Contains("s-07 is predicted to exceed its sharding threshold at ", text, StringComparison.Ordinal);
     }
 
     [Fact]
     public void What_is_put_off_on_the_overview_stays_away_until_it_is_asked_for()
     {
         var page = RenderAs<OverviewPage>("operator");
-        page.Find(".need button[aria-label^='Later: Approve']").Click();
+        page.Find(".need button[aria-label^='Snooze: Approve']").Click();
         Assert.DoesNotContain("Approve plan", page.Find(".needs").TextContent, StringComparison.Ordinal);
-        Assert.Contains("One thing needs you", TextOf(page), StringComparison.Ordinal);
+        Assert.Single(page.FindAll(".need"));
         Assert.Single(RenderAs<OverviewPage>("operator").FindAll(".need"));
 
         page.Find(".needs .card-head button").Click();
@@ -98,9 +98,9 @@ public sealed class FacesTests : ConsoleContext
         var at = Cluster.Now.AddHours(-5);
         Services.GetRequiredService<NavigationManager>().NavigateTo($"/?at={at.UtcDateTime:yyyy-MM-ddTHH:mm:ss}Z");
         var page = RenderAs<OverviewPage>("viewer");
-        Assert.Contains($"You see {Zone.Full(at)}, 5 h 00 min ago.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains($"Showing {Zone.Full(at)}, 5 h 00 min ago.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal("./", page.Find(".head-actions .filled").GetAttribute("href"));
-        Assert.Contains("Nothing was changed", page.Find(".needs").TextContent, StringComparison.Ordinal);
+        Assert.Contains("No changes", page.Find(".needs").TextContent, StringComparison.Ordinal);
         Assert.Empty(page.FindAll("article.urgent"));
     }
 
@@ -195,10 +195,10 @@ public sealed class FacesTests : ConsoleContext
     public void Fleet_lists_nodes_and_shards_and_says_when_there_are_none()
     {
         var page = RenderAs<FleetPage>("viewer");
-        Assert.Equal(6, page.FindAll("table.grid > tbody > tr").Count);
-        Assert.Contains("leaves its comfort zone in CPU", TextOf(page), StringComparison.Ordinal);
+        Assert.Equal(6, page.FindAll("table.nodes > tbody > tr").Count);
+        Assert.Contains("exceed its CPU comfort zone", TextOf(page), StringComparison.Ordinal);
         Cluster.CurrentMap = ShardMap.Empty;
-        Assert.Contains("No node yet", TextOf(RenderAs<FleetPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("No nodes yet", TextOf(RenderAs<FleetPage>("viewer")), StringComparison.Ordinal);
     }
 
     [Fact]

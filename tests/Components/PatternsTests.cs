@@ -66,5 +66,5 @@ public sealed class PatternsTests : ConsoleContext
     }
 
     [Fact]
-    public void It_is_in_the_menu() => Assert.Contains(SiteMap.Pages, p => p is { Url: Urls.Patterns, Group: "Forecast" });
+    public void It_is_in_the_menu() => Assert.Contains(SiteMap.Pages, p => p is { Url: Urls.Patterns, Group: "Monitor" });
 }

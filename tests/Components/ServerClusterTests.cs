@@ -129,7 +129,7 @@ public sealed class ServerClusterTests : ConsoleContext
         var dialogs = Render<MudDialogProvider>();
         var page = At<FleetPage>(Urls.Node("[::1]:7001"));
 
-        var opening = ClickAsync(page, "Empty this primary");
+        var opening = ClickAsync(page, "Drain");
         dialogs.WaitForElement("textarea").Input("old machine");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;

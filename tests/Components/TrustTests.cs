@@ -245,7 +245,7 @@ public sealed class TrustTests : ConsoleContext
         var learning = TextOf(RenderAs<QualityPage>("viewer"));
         Assert.Contains("It is made as soon as the history is learnt", learning, StringComparison.Ordinal);
         Assert.DoesNotContain("Import a query log", learning, StringComparison.Ordinal);
-        Assert.Contains("the history is being learnt, 59 % of the segments so far", TextOf(RenderAs<FleetPage>("viewer")), StringComparison.Ordinal);
+        Assert.Contains("(59 % done)", TextOf(RenderAs<FleetPage>("viewer")), StringComparison.Ordinal);
 
         Cluster.LearntShare = 1;
         Assert.Contains("Import a query log", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);

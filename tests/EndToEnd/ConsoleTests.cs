@@ -212,7 +212,7 @@ public sealed class ConsoleTests
         await Assertions.Expect(warning).ToBeHiddenAsync();
         await page.RouteAsync(Pulse, _ => Task.CompletedTask);
         await Assertions.Expect(warning).ToBeVisibleAsync();
-        await Assertions.Expect(warning).ToContainTextAsync("No answer from the server since ");
+        await Assertions.Expect(warning).ToContainTextAsync("No response from the server since ");
         await page.UnrouteAsync(Pulse);
         await Assertions.Expect(warning).ToBeHiddenAsync();
     }
@@ -222,12 +222,12 @@ public sealed class ConsoleTests
     {
         var list = page.Locator(".mud-dialog .keys");
         var singles = page.Locator(".keys-switch input");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Keys" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" }).ClickAsync();
         await singles.UncheckAsync();
         await page.Locator(".mud-dialog .btn").ClickAsync();
         await Assertions.Expect(list).ToHaveCountAsync(0);
         await page.Keyboard.PressAsync("?");
-        await page.GetByRole(AriaRole.Button, new() { Name = "Keys" }).ClickAsync();
+        await page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" }).ClickAsync();
         await Assertions.Expect(list).ToHaveCountAsync(1);
         await Assertions.Expect(singles).Not.ToBeCheckedAsync();
         await singles.CheckAsync();
@@ -239,7 +239,7 @@ public sealed class ConsoleTests
         await Assertions.Expect(list).ToHaveCountAsync(0);
 
         // Closed, a dialog gives the focus back to the button that opened it.
-        var opener = page.GetByRole(AriaRole.Button, new() { Name = "Keys" });
+        var opener = page.GetByRole(AriaRole.Button, new() { Name = "Keyboard shortcuts" });
         await opener.FocusAsync();
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(list).ToHaveCountAsync(1);
@@ -312,13 +312,13 @@ public sealed class ConsoleTests
     private static async Task WalkAsync(IPage page, string site, string replay)
     {
         var pictures = Directory.CreateDirectory(Path.Combine(new DirectoryInfo(AppContext.BaseDirectory).Parent!.Parent!.Parent!.FullName, "screenshots"));
-        var links = await page.Locator(".side-nav a").EvaluateAllAsync<string[]>("links => links.map(a => a.pathname).filter(h => h !== '/jobs')");
+        var links = await page.Locator(".side-nav a").EvaluateAllAsync<string[]>("links => links.map(a => a.pathname)");
         Assert.True(links.Length >= 10, $"The menu has {links.Length} pages.");
         await page.GotoAsync(site + "/plans");
         var plan = "/" + await page.Locator("a[href^='plans/']").First.GetAttributeAsync("href");
         string[] all =
         [
-            .. links, plan!, "/what-if", replay, "/fleet?view=members", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",
+            .. links, plan!, "/what-if", replay, "/fleet?view=shards", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",
         ];
         var faults = new List<string>();
         var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json")).JsonAsync())!.Value;

@@ -34,8 +34,8 @@ public sealed class MemberPagesTests
             "async () => { const shards = await (await fetch('/api/v1/shards')).json(); return shards.length === 12 && shards.every((s) => s.leader === s.preferredLeader); }", null,
             new() { Timeout = Guard, PollingInterval = 250 });
         await page.GotoAsync(site + "/integrity");
-        await ConfirmAsync(page, page.GetByRole(AriaRole.Button, new() { Name = "Compare all now" }));
-        await Assertions.Expect(page.Locator("tbody .chip.ok", new() { HasTextString = "equal" }).Nth(11)).ToBeVisibleAsync();
+        await ConfirmAsync(page, page.GetByRole(AriaRole.Button, new() { Name = "Check all now" }));
+        await Assertions.Expect(page.Locator("tbody .chip.ok", new() { HasTextString = "in sync" }).Nth(11)).ToBeVisibleAsync();
         await PicturesAsync(page, "integrity-compared");
 
         await page.GotoAsync(site + "/fleet?view=members");
@@ -44,20 +44,20 @@ public sealed class MemberPagesTests
 
         // Its four shards are born with it and get their other replicas.
         await Assertions.Expect(page.Locator("table.changes-grid tbody tr", new() { HasTextString = "Done" })).ToHaveCountAsync(4);
-        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("alive");
+        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("up");
         await PicturesAsync(page, "members-joined");
 
-        await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "Give it its share" }));
-        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("alive");
+        await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "Fill", Exact = true }));
+        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("up");
         await Assertions.Expect(page.Locator("table.changes-grid tbody tr", new() { HasTextString = "Done" })).ToHaveCountAsync(12);
         await PicturesAsync(page, "members-filled");
 
         // Three replicas a shard on the three that are left: n4's go to others, so the drain of another one has somewhere to go.
         await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "Drain", Exact = true }));
-        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("empty, may leave");
+        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("drained");
         await PicturesAsync(page, "members-drained");
-        await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "End the drain" }));
-        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("holds nothing");
+        await ConfirmAsync(page, newcomer.GetByRole(AriaRole.Button, new() { Name = "Cancel drain" }));
+        await Assertions.Expect(newcomer.Locator(".chip")).ToHaveTextAsync("empty");
 
         await page.GotoAsync(site + "/audit");
         await Assertions.Expect(page.Locator("tbody td", new() { HasTextString = "Drain ended" }).First).ToBeVisibleAsync();

@@ -55,7 +55,7 @@ public sealed class MemberTests(ITestOutputHelper output)
         await rest.PostAsync($"/api/v1/members/{added}/drain", new { reason = "it goes again", thenLeave = true });
         await Eventually.TrueAsync(
             "the drain waits for the plan to be approved",
-            async () => await MemberAsync(rest, added) is var m && Stage(m) == "Draining" && m.GetProperty("progress").GetProperty("waiting").GetString()!.Contains("plan of kind membership", StringComparison.Ordinal),
+            async () => await MemberAsync(rest, added) is var m && Stage(m) == "Draining" && m.GetProperty("progress").GetProperty("waiting").GetString()!.Contains("drain plan", StringComparison.Ordinal),
             () => console.Output);
         await RunPlanAsync(rest, console, "Empties the shards");
         var seen = new List<string>();

@@ -50,7 +50,7 @@ public sealed class ScheduleAndTablesTests
         var last = await rows.Last.Locator("b").First.InnerTextAsync();
 
         // Typed as by hand: each letter is a page of its own, and none may take a later letter away.
-        var find = page.GetByRole(AriaRole.Searchbox, new() { Name = "Find among the nodes" });
+        var find = page.GetByRole(AriaRole.Searchbox, new() { Name = "Filter nodes" });
         await find.PressSequentiallyAsync(last, new() { Delay = 30 });
         await Assertions.Expect(page).ToHaveURLAsync($"{site}/fleet?find={last}");
         await Assertions.Expect(find).ToHaveValueAsync(last);

@@ -37,7 +37,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     public async Task What_is_typed_while_an_answer_is_on_its_way_is_not_written_over_by_it()
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/fleet").ToString());
-        var find = page.GetByRole(AriaRole.Searchbox, new() { Name = "Find among the nodes" });
+        var find = page.GetByRole(AriaRole.Searchbox, new() { Name = "Filter nodes" });
         await NoteWrittenAsync(find);
 
         line.Hold();

@@ -49,7 +49,7 @@ public sealed class MemberEndpointTests : IAsyncLifetime
         var ended = await server.SendAsync("DELETE", "/api/v1/members/n2/drain?reason=it%20stays");
         Assert.Equal(200, ended.Status);
         Assert.Equal("CancelDrain 12 by test (key operator): it stays", server.World.Fleet.Asked[^1]);
-        Assert.Equal(["drain-ended n2 it stays", "drain-started n2 old machine (leaves when it is empty)"], await AuditAsync(2));
+        Assert.Equal(["drain-ended n2 it stays", "drain-started n2 old machine (decommission)"], await AuditAsync(2));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class MemberEndpointTests : IAsyncLifetime
         Assert.Equal((0, 9, 3), (plan.GetProperty("shares")[3].GetProperty("replicasBefore").GetInt32(), plan.GetProperty("shares")[3].GetProperty("replicasAfter").GetInt32(), plan.GetProperty("shares")[3].GetProperty("leadsAfter").GetInt32()));
 
         Assert.Equal(202, (await server.SendAsync("POST", "/api/v1/members/n4/fill", json: """{"reason":"new"}""")).Status);
-        Assert.Equal(9, server.World.Fleet.Asked.Count(a => a.Contains("to 4 by test (key operator): n4 is filled", StringComparison.Ordinal)));
+        Assert.Equal(9, server.World.Fleet.Asked.Count(a => a.Contains("to 4 by test (key operator): Filling n4", StringComparison.Ordinal)));
         Assert.Equal(["fill-started n4 9 replicas, 3 of them leaders: new"], await AuditAsync(1));
 
         var nothing = await server.SendAsync("POST", "/api/v1/members/n1/fill", json: """{"reason":"new"}""");
@@ -124,7 +124,7 @@ public sealed class MemberEndpointTests : IAsyncLifetime
         var begun = await server.SendAsync("POST", "/api/v1/shards/s-01/replicas", json: """{"from":"n2","reason":"fewer"}""");
         Assert.Equal((202, "/api/v1/replicas/7"), (begun.Status, begun.Header("Location")));
         Assert.Equal("s-01 from 12 to 0 by test (key operator): fewer", server.World.Fleet.Asked[^1]);
-        Assert.Equal(["replicas-changed s-01 The replica at n2 is removed. fewer"], await AuditAsync(1));
+        Assert.Equal(["replicas-changed s-01 Removing the replica on n2. fewer"], await AuditAsync(1));
 
         server.World.Fleet.State = server.World.Fleet.State with { ReplicaChanges = [MemberWorld.Change(7, GroupId.Of(Reports.S1), [0x11, 0x12], [0x11])] };
         var change = (await server.SendAsync("GET", "/api/v1/replicas/7", Roles.Viewer)).Body;

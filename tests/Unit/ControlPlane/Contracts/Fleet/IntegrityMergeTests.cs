@@ -75,14 +75,14 @@ public sealed class IntegrityMergeTests
         IEnumerable<string> After(CheckOutcome outcome) =>
             Needs.Of(state with { Integrity = FleetIntegrity.Unknown with { Shards = [new ShardComparison(Reports.S1, Reports.N1, "", 0, Report(3000, outcome))] } }, null, null, false).Select(n => n.Title);
         Assert.Empty(After(CheckOutcome.Equal));
-        Assert.Equal(["A replica of s-01 was wrong and is repaired"], After(CheckOutcome.Repaired));
+        Assert.Equal(["A replica of s-01 was inconsistent and has been repaired"], After(CheckOutcome.Repaired));
 
         var wrong = FleetIntegrity.Unknown with
         {
             Shards = [new ShardComparison(Reports.S1, Reports.N1, "", 0, Report(3000, CheckOutcome.Unrepaired))],
             Orphans = [new FleetOrphan(Reports.S1, Reports.N1, new OrphanStatus(new SegmentId(3), "Retained", 4, Reports.S2, 1, 2, 3))],
         };
-        Assert.Equal(["The replicas of s-01 differ", "One orphan segment is held"], Needs.Of(state with { Integrity = wrong }, null, null, false).Select(n => n.Title));
+        Assert.Equal(["The replicas of s-01 are inconsistent", "1 orphan segment found"], Needs.Of(state with { Integrity = wrong }, null, null, false).Select(n => n.Title));
     }
 
     private static NodeIntegrity Of(params ShardIntegrity[] shards) => new([.. shards], [], 10, 2, 1, 0);
