@@ -61,6 +61,8 @@ internal sealed record ClusterSummary(
 
     /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
+
+    internal bool IsStarting { get; init; }
 }
 
 /// <summary>A node's utilisation of one resource, as ratios of its capacity; NaN if unknown.</summary>
@@ -128,6 +130,8 @@ internal sealed record ShardRow(
 
     /// <summary>"ok", "degraded" (under-replicated) or "down" (unavailable).</summary>
     public ClusterStatus Status { get; init; }
+
+    internal IReadOnlyList<double> PerStepAfterPlan { get; init; } = [];
 }
 
 /// <summary>An item that requires action. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "integrity", "import", "event", "key".</summary>

@@ -20,7 +20,7 @@ public sealed class HealthTests : ConsoleContext
     {
         const string Reason = "12 of 12 shards are unavailable. Nodes n1, n2 are down.";
         Cluster.Shape = s => s with { Status = ClusterStatus.Down, StatusReason = Reason, NodesDown = 2, ShardsUnavailable = 12 };
-        Cluster.Needs.Add(new NeedsYou("outage", "The cluster is down", Reason, Urls.Fleet, "See the nodes", null));
+        Cluster.Needs.Add(new NeedsYou("outage", "The cluster is down", Reason, Urls.Fleet, "View nodes", null));
 
         var (bar, page) = (RenderAs<GlobalBar>("operator"), RenderAs<OverviewPage>("operator"));
 
@@ -31,6 +31,15 @@ public sealed class HealthTests : ConsoleContext
         Assert.Contains("2 nodes down, 12 shards unavailable", TextOf(page), StringComparison.Ordinal);
         Assert.Equal("The cluster is down", page.Find(".answer b").TextContent);
         Assert.Null(page.Find(".need").QuerySelector("button"));
+    }
+
+    [Fact]
+    public void A_new_cluster_that_is_starting_raises_no_alarm()
+    {
+        Cluster.Shape = s => s with { Status = ClusterStatus.Down, IsStarting = true };
+
+        Assert.Equal("Starting", RenderAs<GlobalBar>("viewer").Find(".health:not(:has(.err))").TextContent);
+        Assert.Empty(RenderAs<BannerLine>("viewer").FindAll(".banner.err, .banner.warn"));
     }
 
     [Fact]

@@ -5,6 +5,10 @@ namespace ShardConsole.ControlPlane.Dashboard.Text;
 /// <summary>The cluster's status as the top bar and the overview show it.</summary>
 internal static class HealthWords
 {
+    public static string Label(ClusterSummary summary) => summary.IsStarting ? "Starting" : Label(summary.Status);
+
+    public static string Tone(ClusterSummary summary) => summary.IsStarting ? "" : Tone(summary.Status);
+
     public static string Label(ClusterStatus status) => status switch
     {
         ClusterStatus.Ok => "Healthy",
@@ -29,6 +33,6 @@ internal static class HealthWords
             (summary.ShardsUnderReplicated, "shard", "under-replicated"),
         ];
         var text = string.Join(", ", counts.Where(c => c.Count > 0).Select(c => $"{Show.Of(c.Count, c.Noun)} {c.State}"));
-        return text.Length > 0 ? text : summary.Status == ClusterStatus.Ok ? "all nodes up, all shards served" : summary.StatusReason;
+        return text.Length > 0 ? text : summary.Status == ClusterStatus.Ok ? "all nodes and shards up" : summary.StatusReason;
     }
 }
