@@ -4,8 +4,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 internal sealed class ScoringOptions
 {
     /// <summary>
-    /// The sharding threshold: the highest load score that a shard should reach. The demo, Valkey, Redis and simulated clusters have
-    /// their own defaults.
+    /// The sharding threshold: the highest load score that a shard should reach. Unless it is set, it is 84 % of a node's CPU
+    /// capacity divided by its shards, as soon as the cluster is known.
     /// </summary>
     public double ThresholdMillicores { get; init; } = 250;
 
@@ -51,7 +51,7 @@ internal sealed class ScoringOptions
 
         if (Quantile is not (>= 0.5 and <= 0.99))
         {
-            problems.Add($"Scoring:Quantile is {Quantile}; it must be 0.5..0.99 (0.9 plans for load that comes one time in ten).");
+            problems.Add($"Scoring:Quantile is {Quantile}; it must be 0.5..0.99 (0.9 plans for the 90th percentile).");
         }
 
         if (HorizonHours is not (>= 1 and <= 48))
