@@ -26,7 +26,7 @@ internal static class ResourceOutlook
         var replicas = ResourcePrices.Replicas(input.Map);
         var (all, near) = (new List<ResourceCourse>(), new List<ResourceLoad>());
         Look(NodeResource.Memory, prices.MemoryBase, m => m.Member.Capacity.MemoryBytes, (_, s, k) => prices.Memory * per.Data(s, k));
-        Look(NodeResource.Disk, 0, m => m.Member.Capacity.DiskBytesPerSecond, (_, s, k) => prices.Disk * per.Received(s, k));
+        Look(NodeResource.Disk, 0, m => m.Member.Capacity.DiskBytesPerSecond, (_, s, k) => prices.Disk * per.Written(s, k));
         Look(NodeResource.Network, 0, m => m.Member.Capacity.NetworkBytesPerSecond,
             (role, s, k) => prices.Network * (role == LoadRole.Lead ? (replicas * per.Received(s, k)) + per.Sent(s, k) : per.Received(s, k)));
         return (all, near);
@@ -86,6 +86,7 @@ internal static class ResourceOutlook
         private readonly MeasuredBytes bytes;
         private readonly LoadField field;
         private readonly double[] daysAhead;
+        private readonly double[] writtenShares;
         private readonly (double In, double Out)[] perMillicore;
 
         public Exchange(ScoreInput input, LoadField field)
@@ -99,12 +100,17 @@ internal static class ResourceOutlook
                 (received, sent, used) = (received + MeasuredBytes.Of(bytes.In, s), sent + MeasuredBytes.Of(bytes.Out, s), used + MeasuredBytes.Of(cpu, s));
             }
 
+            var usualShare = received > 0 ? bytes.Written.Sum(w => w > 0 ? (double)w : 0) / received : 1;
+            writtenShares = [.. Enumerable.Range(0, field.SegmentCount).Select(s => MeasuredBytes.Of(bytes.In, s) is > 0 and var all
+                ? MeasuredBytes.Of(bytes.Written, s) / all : usualShare)];
             var usual = used > 0 ? (received / used, sent / used) : default;
             perMillicore = [.. Enumerable.Range(0, field.SegmentCount).Select(s => MeasuredBytes.Of(cpu, s) is >= LeastMillicores and var own
                 ? (MeasuredBytes.Of(bytes.In, s) / own, MeasuredBytes.Of(bytes.Out, s) / own) : usual)];
         }
 
         public double Received(int segment, int step) => perMillicore[segment].In * field.Means(LoadRole.Lead, segment)[step];
+
+        public double Written(int segment, int step) => writtenShares[segment] * Received(segment, step);
 
         public double Sent(int segment, int step) => perMillicore[segment].Out * field.Means(LoadRole.Lead, segment)[step];
 

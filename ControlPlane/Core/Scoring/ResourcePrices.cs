@@ -10,6 +10,18 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <param name="DayAgo">Keys and values a day ago; empty: not known, and they are taken to stay as they are.</param>
 internal sealed record MeasuredBytes(float[] In, float[] Out, float[] Data, float[] DayAgo)
 {
+    /// <summary>The size assumed for a read's request, where a segment has both reads and writes.</summary>
+    private const float ReadRequestBytes = 64;
+
+    /// <summary>The part of <see cref="In"/> that writes brought, since reads never reach the disk.</summary>
+    public float[] Written { get; init; } = In;
+
+    /// <summary>Estimates <see cref="Written"/> from a segment's rates. Without counts of commands, all that it received counts.</summary>
+    public static float WrittenOf(float received, float reads, float writes) =>
+        !(reads > 0) ? received
+        : !(writes > 0) ? 0
+        : Math.Max(received * writes / (reads + writes), received - (reads * ReadRequestBytes));
+
     /// <summary>A value of a segment; 0 where it is not known.</summary>
     public static double Of(float[] values, int segment) => segment < values.Length && values[segment] > 0 ? values[segment] : 0;
 }
@@ -50,7 +62,7 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
             {
                 var received = MeasuredBytes.Of(bytes.In, segment);
                 data += MeasuredBytes.Of(bytes.Data, segment);
-                written += received;
+                written += MeasuredBytes.Of(bytes.Written, segment);
                 exchanged += role == LoadRole.Lead ? (replicas * received) + MeasuredBytes.Of(bytes.Out, segment) : received;
             }
 
@@ -65,7 +77,7 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
         var memory = Ratio(nodes.Select(n => ((double)n.Use.MemoryBytes, n.Data)), 1, MostMemory);
         return new ResourcePrices(
             memory, Math.Max(0, Median([.. nodes.Select(n => n.Use.MemoryBytes - (memory * n.Data))])),
-            Ratio(nodes.Select(n => (n.Use.DiskBytesPerSecond, n.Written)), 0, MostDisk), Ratio(nodes.Select(n => (n.Use.NetworkBytesPerSecond, n.Exchanged)), 0, MostNetwork));
+            DiskPrice(nodes.Select(n => (n.Use.DiskBytesPerSecond, n.Written))), Ratio(nodes.Select(n => (n.Use.NetworkBytesPerSecond, n.Exchanged)), 0, MostNetwork));
     }
 
     /// <summary>These, moved towards newer ones: one second's writing is not the next one's.</summary>
@@ -80,6 +92,22 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
     {
         double[] ratios = [.. nodes.Where(n => n.Carried > 0).Select(n => n.Use / n.Carried)];
         return ratios.Length == 0 ? Math.Max(1, least) : Math.Clamp(Median(ratios), least, most);
+    }
+
+    // The median by bytes: small commits write many times their size, and must not set the price for the nodes that write most.
+    private static double DiskPrice(IEnumerable<(double Use, double Written)> nodes)
+    {
+        var writing = nodes.Where(n => n.Written > 0).OrderBy(n => n.Use / n.Written).ToList();
+        var rest = writing.Sum(n => n.Written) / 2;
+        foreach (var (use, written) in writing)
+        {
+            if ((rest -= written) <= 0)
+            {
+                return Math.Min(use / written, MostDisk);
+            }
+        }
+
+        return 1;
     }
 
     private static double Median(double[] values)

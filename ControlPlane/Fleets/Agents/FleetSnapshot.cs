@@ -27,6 +27,7 @@ internal static class FleetSnapshot
         IReadOnlyList<ReplicaChangeStatus>? changes = null, IReadOnlyDictionary<NodeId, NodeIntegrity>? integrity = null)
     {
         var nodes = cluster.Members.OrderBy(m => m.Name, StringComparer.Ordinal).ThenBy(m => m.Id).Select(m => Node(m, heard, now, aliveFor)).ToList();
+        nodes = EffectiveCapacity.Apply(nodes, node => heard.GetValueOrDefault(node.Id)?.Status.Measured);
         var state = new FleetState(
             cluster.ClusterId, cluster.Map, nodes, cluster.Limits, cluster.Halted, cluster.HaltedBy, cluster.MetaLeader,
             [.. migrations.OrderBy(m => m.Id)], heard.Count == 0 ? null : heard.Values.Max(h => h.At))

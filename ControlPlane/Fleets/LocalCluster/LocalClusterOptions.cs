@@ -1,3 +1,5 @@
+using ShardConsole.Shared.Startup;
+
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
 /// <summary>The node processes that the control plane starts on its own machine.</summary>
@@ -27,11 +29,17 @@ internal sealed class LocalClusterOptions
     /// <summary>Shards per node at bootstrap, 1..64.</summary>
     public int ShardsPerNode { get; set; } = 4;
 
-    /// <summary>CPU capacity of each node.</summary>
+    /// <summary>CPU capacity of each node. The default is lower where the nodes together would exceed the machine or its cgroup.</summary>
     public int NodeCpuMillicores { get; set; } = 500;
 
-    /// <summary>Memory capacity of each node. 0 divides the machine's memory among the nodes.</summary>
+    /// <summary>Memory capacity of each node. 0 divides the memory of the machine or its cgroup among the nodes.</summary>
     public long NodeMemoryBytes { get; set; }
+
+    /// <summary>Disk I/O capacity of each node. 0 measures it.</summary>
+    public long NodeDiskBytesPerSecond { get; set; }
+
+    /// <summary>Network capacity of each node. 0 leaves the network out of planning.</summary>
+    public long NodeNetworkBytesPerSecond { get; set; }
 
     /// <summary>Path of the node program. If it is empty, the bundled one is used.</summary>
     public string AgentPath { get; set; } = "";
@@ -51,6 +59,10 @@ internal sealed class LocalClusterOptions
     /// <summary>When nodes are restarted for a new control plane address, how long to wait for each to serve, 1..600.</summary>
     public int ServingSeconds { get; set; } = 60;
 
+    /// <summary>The CPU capacity of a node where none is set.</summary>
+    public int DefaultNodeCpu(MachineLimits machine) =>
+        Math.Clamp(machine.CpuMillicores / Math.Max(1, Nodes), 10, new LocalClusterOptions().NodeCpuMillicores);
+
     /// <summary>All that is wrong with these options, one sentence each; empty when they can be used.</summary>
     public IEnumerable<string> Problems()
     {
@@ -61,7 +73,7 @@ internal sealed class LocalClusterOptions
 
         if (BasePort != 0 && BasePort is < 1024 or > 65000)
         {
-            yield return $"--base-port {BasePort} is outside 1024..65000; 0 takes free ports.";
+            yield return $"--base-port {BasePort} is outside 1024..65000; 0 picks free ports.";
         }
 
         if (ShardsPerNode is < 1 or > 64)
@@ -79,9 +91,15 @@ internal sealed class LocalClusterOptions
             yield return $"LocalCluster:NodeCpuMillicores {NodeCpuMillicores} is outside 10..1000000.";
         }
 
-        if (NodeMemoryBytes is < 0)
+        (string Name, long Value)[] capacities =
+        [
+            ("--node-memory (LocalCluster:NodeMemoryBytes)", NodeMemoryBytes),
+            ("--node-disk (LocalCluster:NodeDiskBytesPerSecond)", NodeDiskBytesPerSecond),
+            ("--node-network (LocalCluster:NodeNetworkBytesPerSecond)", NodeNetworkBytesPerSecond),
+        ];
+        foreach (var (name, value) in capacities.Where(c => c.Value < 0))
         {
-            yield return $"LocalCluster:NodeMemoryBytes {NodeMemoryBytes} is below 0.";
+            yield return $"{name} is {value}; it must be positive, or 0 for the default.";
         }
 
         if (StopSeconds is < 1 or > 120)

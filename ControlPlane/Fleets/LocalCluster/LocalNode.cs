@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
@@ -42,13 +43,23 @@ internal sealed record LocalNode(int Number, int ClientPort, int PeerPort, int G
             "--pid-file", PidFile(dataFolder),
             "--cluster-key-file", LocalClusterFile.KeyPath(dataFolder),
             "--cpu-millicores", Text(options.NodeCpuMillicores),
-            "--memory-bytes", Text(options.NodeMemoryBytes > 0 ? options.NodeMemoryBytes : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / Math.Max(1, options.Nodes)),
+            "--memory-bytes", Text(options.NodeMemoryBytes > 0 ? options.NodeMemoryBytes : MachineLimits.Current.MemoryBytes / Math.Max(1, options.Nodes)),
             "--shards-per-node", Text(options.ShardsPerNode),
             "--control-plane", controlPlane,
         };
         if (options.ControlPlaneCertificate.Length > 0)
         {
             arguments.AddRange(["--control-plane-certificate", options.ControlPlaneCertificate]);
+        }
+
+        if (options.NodeDiskBytesPerSecond > 0)
+        {
+            arguments.AddRange(["--disk-bytes-per-second", Text(options.NodeDiskBytesPerSecond)]);
+        }
+
+        if (options.NodeNetworkBytesPerSecond > 0)
+        {
+            arguments.AddRange(["--network-bytes-per-second", Text(options.NodeNetworkBytesPerSecond)]);
         }
 
         if (options.ReplicationFactor is { } factor)

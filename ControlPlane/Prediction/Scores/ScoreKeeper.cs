@@ -198,7 +198,11 @@ internal sealed class ScoreKeeper(
         {
             HasKeptForecast = forecasts.Latest(LoadMetric.Cpu) is not null,
             MeasuredOver = clock.ToModel(TimeSpan.FromSeconds(live.Seconds)),
-            Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), dataDayAgo),
+            Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), dataDayAgo)
+            {
+                Written = [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.Reads), live.Now(LoadMetric.Writes))
+                    .Select(rates => MeasuredBytes.WrittenOf(rates.First, rates.Second, rates.Third))],
+            },
             Prices = prices,
         };
     }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.LocalCluster;
 
@@ -7,6 +8,25 @@ public sealed class LocalClusterFileTests : IDisposable
     private readonly string folder = Directory.CreateTempSubdirectory("local-cluster-test-").FullName;
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
+
+    [Fact]
+    public void Local_nodes_get_the_capacities_that_are_set()
+    {
+        var options = new LocalClusterOptions { BasePort = 0, NodeMemoryBytes = 11, NodeDiskBytesPerSecond = 12, NodeNetworkBytesPerSecond = 13 };
+        var cluster = LocalClusterFile.LoadOrCreate(folder, options);
+
+        var flags = cluster.Nodes[0].Arguments(options, cluster, folder, "").Chunk(2).ToLookup(pair => pair[0], pair => pair[1]);
+
+        Assert.Equal(["11", "12", "13"], [.. flags["--memory-bytes"], .. flags["--disk-bytes-per-second"], .. flags["--network-bytes-per-second"]]);
+        Assert.Contains("--node-disk", Assert.Single(new LocalClusterOptions { NodeDiskBytesPerSecond = -1 }.Problems()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(8000, 500)]
+    [InlineData(600, 200)]
+    [InlineData(1, 10)]
+    public void Local_nodes_share_a_small_quota(int machine, int each) =>
+        Assert.Equal(each, new LocalClusterOptions().DefaultNodeCpu(new MachineLimits(machine, 1)));
 
     [Fact]
     public void A_first_start_that_was_killed_halfway_is_made_up_for()
