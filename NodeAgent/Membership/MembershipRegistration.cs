@@ -20,5 +20,6 @@ internal static class MembershipRegistration
             provider.GetRequiredService<ILogger<GossipDriver>>()))
         .AddSingleton<IMembership>(provider => provider.GetRequiredService<GossipDriver>())
         .AddSingleton<IMetricsSource>(provider => provider.GetRequiredService<GossipDriver>())
+        .AddSingleton<PayloadAges>().AddHostedService(provider => provider.GetRequiredService<PayloadAges>())
         .AddHostedService(provider => provider.GetRequiredService<GossipDriver>());
 }

@@ -21,6 +21,7 @@ internal sealed partial class AgentFleet(
     private ClusterState? cluster;
     private readonly Dictionary<NodeId, NodeIntegrity> integrity = [];
     private IReadOnlyList<MigrationStatus> migrations = [];
+    private MigrationGossip? gossip;
     private IReadOnlyList<ReplicaChangeStatus> changes = [];
     private volatile FleetState state = FleetState.Unknown;
 
@@ -48,8 +49,12 @@ internal sealed partial class AgentFleet(
         var (addresses, settledBefore) = (Addresses(), Volatile.Read(ref settled));
         var answers = await Task.WhenAll(addresses.Select(a => client.GetAsync<NodeState>(a, AdminRoutes.State, cancellation)));
         var answering = addresses.Where((_, i) => answers[i] is not null).ToList();
-        var moves = await FirstAsync<List<MigrationStatus>>(answering, $"{AdminRoutes.Migrations}?after={EndedMigrations.KnownUpTo(migrations)}", m => m.TrueForAll(IsUsable), cancellation);
-        var replicas = await FirstAsync<List<ReplicaChangeStatus>>(answering, AdminRoutes.Replicas, r => r.TrueForAll(IsUsable), cancellation);
+
+        // Other nodes respond with empty lists, which would look as if everything had ended.
+        var known = state;
+        var informed = addresses.Where((_, i) => answers[i] is { } a && MayHoldMetaLog(a, known)).ToList();
+        var moves = await FirstAsync<List<MigrationStatus>>(informed, $"{AdminRoutes.Migrations}?after={EndedMigrations.KnownUpTo(migrations)}", m => m.TrueForAll(IsUsable), cancellation);
+        var replicas = await FirstAsync<List<ReplicaChangeStatus>>(informed, AdminRoutes.Replicas, r => r.TrueForAll(IsUsable), cancellation);
 
         // After the migrations: whoever sees that one is committed finds its segment at the new owner.
         var found = await FirstAsync<ClusterState>(answering, AdminRoutes.Cluster, c => IsUsable(c) && !ClusterLineage.Supersedes(folder.ClusterId, c.ClusterId), cancellation);
@@ -58,6 +63,8 @@ internal sealed partial class AgentFleet(
             return problem;
         }
 
+        var hasLeader = known.Nodes.Count == 0 || (known.ActingMetaLeader is { } leader && answers.Any(a => a?.Node == leader.Id));
+        var gossiped = hasLeader ? null : await GossipAsync(answering, cancellation);
         var compared = await Task.WhenAll(addresses.Select((a, i) => answers[i] is null ? Task.FromResult<NodeIntegrity?>(null) : client.GetAsync<NodeIntegrity>(a, AdminRoutes.Integrity, cancellation)));
         lock (gate)
         {
@@ -74,6 +81,7 @@ internal sealed partial class AgentFleet(
             }
 
             (migrations, changes) = (moves is null ? migrations : EndedMigrations.With(migrations, moves), replicas ?? changes);
+            gossip = hasLeader ? null : gossiped ?? gossip;
             for (var i = 0; i < compared.Length; i++)
             {
                 if (compared[i] is { Shards.IsDefault: false, Maps.IsDefault: false } said)
@@ -177,9 +185,18 @@ internal sealed partial class AgentFleet(
         var taken = await Task.WhenAll(Addresses().Select(a => client.TryPostAsync(a, path, new ChangeMigration(by, reason), cancellation)));
         PollWanted?.Invoke();
         return taken.Contains(true) ? FleetAnswer.Accept()
-            : taken.Contains(false) ? FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard holds segment {segment} as an orphan that can be dropped: look at the list again.")
-            : FleetAnswer.Refuse(FleetRefusal.Unavailable, "No node could be asked. Try again when nodes answer.");
+            : taken.Contains(false) ? FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard has an orphaned copy of segment {segment} that can be dropped. Reload the list.")
+            : FleetAnswer.Refuse(FleetRefusal.Unavailable, "No node is reachable. Try again when the nodes are up.");
     }
+
+    // A node that names itself as leader covers the case that the group has moved since the last poll.
+    private static bool MayHoldMetaLog(NodeState node, FleetState known) =>
+        known.MetaReplicas.Count == 0 || known.MetaReplicas.Contains(node.Node) || node.Status?.MetaLeader == node.Node;
+
+    private async Task<MigrationGossip?> GossipAsync(List<string> addresses, CancellationToken cancellation) =>
+        await FirstAsync<GossipedMigrations>(addresses, GossipedMigrations.Route, g => !g.Migrations.IsDefault, cancellation) is { } status
+            ? new MigrationGossip(realTime.GetUtcNow().AddMilliseconds(-status.AgeMs), status.Migrations)
+            : null;
 
     private static FleetAnswer AnswerOf(MetaAnswer answer) =>
         answer.Accepted ? FleetAnswer.Accept(answer.MigrationId) : FleetAnswer.Refuse(answer.Error ?? "refused", answer.Detail);
@@ -231,7 +248,7 @@ internal sealed partial class AgentFleet(
                 unknown = answer.Refusal == FleetRefusal.Unknown ? answer : unknown;
             }
 
-            failure = reply.Answer?.Detail ?? reply.Failure ?? (reply.Elsewhere?.AdminAddress is { Length: > 0 } a ? $"the meta group is led at {a}" : "the meta group has no leader");
+            failure = reply.Answer?.Detail ?? reply.Failure ?? (reply.Elsewhere?.AdminAddress is { Length: > 0 } a ? $"the meta leader is at {a}" : "the meta group has no leader");
             if (realTime.GetElapsedTime(started).TotalMilliseconds > options.ChangeMs)
             {
                 break;
@@ -250,7 +267,7 @@ internal sealed partial class AgentFleet(
         }
 
         Unavailable(log, path, failure);
-        return unknown ?? FleetAnswer.Refuse(FleetRefusal.Unavailable, $"The meta group could not be asked: {failure}. Try again when a majority of its nodes runs.");
+        return unknown ?? FleetAnswer.Refuse(FleetRefusal.Unavailable, $"The meta group is unavailable: {failure}. Try again when a majority of its nodes is up.");
     }
 
     /// <summary>Keeps what was just changed, before the nodes are looked at again: who reads it next finds it, and who changes another limit does not take this one back.</summary>
@@ -300,10 +317,11 @@ internal sealed partial class AgentFleet(
     {
         if (cluster is not null)
         {
-            state = FleetSnapshot.Build(cluster, heard.ToImmutableDictionary(), migrations, now, TimeSpan.FromSeconds(options.AliveSeconds), changes, integrity.ToImmutableDictionary());
+            state = FleetSnapshot.Build(cluster, heard.ToImmutableDictionary(), migrations, now, TimeSpan.FromSeconds(options.AliveSeconds), changes, integrity.ToImmutableDictionary())
+                with { MigrationGossip = gossip };
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Path} could not be changed: {Failure}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The request to {Path} failed: {Failure}")]
     private static partial void Unavailable(ILogger logger, string path, string failure);
 }

@@ -18,6 +18,17 @@ internal static class EndedMigrations
     {
         var told = answer.Select(m => m.Id).ToHashSet();
         var kept = known.Where(m => m.Phase.IsEnded() && !told.Contains(m.Id)).Take(Most);
-        return [.. answer.Concat(kept).OrderByDescending(m => m.Id)];
+        var open = known.Where(m => m.Phase.TakesPlace()).DistinctBy(m => m.Id).ToDictionary(m => m.Id);
+        return [.. answer.Select(m => WithProgress(m, open.GetValueOrDefault(m.Id))).Concat(kept).OrderByDescending(m => m.Id)];
     }
+
+    // Only a leader knows a copy's progress. Without one, the last figures stay.
+    private static MigrationStatus WithProgress(MigrationStatus now, MigrationStatus? before) =>
+        before is null || now.TotalBytes > 0 || !now.Phase.CanPause() ? now : now with
+        {
+            CopiedKeys = before.CopiedKeys,
+            CopiedBytes = before.CopiedBytes,
+            TotalKeys = before.TotalKeys,
+            TotalBytes = before.TotalBytes,
+        };
 }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents;
+using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -320,6 +321,38 @@ public sealed class AgentFleetTests : IDisposable
         Assert.Equal((false, "unavailable"), (answer.Accepted, answer.Code));
     }
 
+    [Fact]
+    public async Task Gossip_updates_migrations_only_while_the_meta_leader_is_unreachable()
+    {
+        var fleet = Fleet();
+        var copying = new MigrationStatus(7, "h", 1, default, Reports.S1, Reports.S2, MigrationPhase.Shadowing, false, 1, 100, 9, 900, 50, 0, 0, []);
+        MigrationRow Row() => MigrationRows.Of(Assert.Single(fleet.State.Migrations), fleet.State, TestClock.Model(real));
+        agents.Cluster = agents.Cluster with { MetaReplicas = [Reports.N1] };
+        agents.Migrations = [copying];
+        agents.Gossiped = new GossipedMigrations(Reports.N1, 2500, [new(7, MigrationPhase.Verifying, 900)], false);
+        await fleet.PollAsync(default);
+        await fleet.PollAsync(default);
+        Assert.Equal((copying, null), (fleet.State.Migrations[0] with { Log = copying.Log }, Row().GossipAgeSeconds));
+
+        // The other node has no replica of the meta group, so its own list is empty.
+        agents.Silent.Add(7301);
+        agents.Migrations = [];
+        await fleet.PollAsync(default);
+        Assert.Equal((MigrationPhase.Verifying, 900, 0, 2.5), (Row().Status.Phase, Row().Status.CopiedBytes, Row().Status.BytesPerSecond, Row().GossipAgeSeconds));
+        Assert.Equal(MigrationPhase.Shadowing, fleet.State.Migrations[0].Phase);
+
+        agents.Silent.Add(7302);
+        real.Advance(TimeSpan.FromSeconds(2));
+        await fleet.PollAsync(default);
+        Assert.Equal(4.5, Row().GossipAgeSeconds);
+
+        // A new leader has no progress until the source reports to it.
+        agents.Silent.Clear();
+        agents.Migrations = [copying with { CopiedBytes = 0, TotalBytes = 0 }];
+        await fleet.PollAsync(default);
+        Assert.Equal((100, 900, null), (Row().Status.CopiedBytes, Row().Status.TotalBytes, Row().GossipAgeSeconds));
+    }
+
     private static StartMigration Move(int number) => new("h", number, new SegmentId((ushort)number), Reports.S1, Reports.S2, "ann", "why");
 
     private AgentFleet Fleet(string[]? seeds = null)
@@ -344,6 +377,9 @@ public sealed class AgentFleetTests : IDisposable
         public ReplicaChangeStatus[] Replicas { get; set; } = [];
 
         public MigrationStatus[] Migrations { get; set; } = [];
+
+        /// <summary>Null stands for a version without that route.</summary>
+        public GossipedMigrations? Gossiped { get; set; }
 
         /// <summary>What happens behind the answer to a question.</summary>
         public Action<string> Answered { get; set; } = _ => { };
@@ -387,6 +423,7 @@ public sealed class AgentFleetTests : IDisposable
                     AdminRoutes.State => new NodeState(node, "", 1, 1, "1.0", Reports.Status(node), [.. Gossip]),
                     AdminRoutes.Cluster => Cluster,
                     AdminRoutes.Replicas => Replicas,
+                    GossipedMigrations.Route when Gossiped is not null => Gossiped,
                     AdminRoutes.Integrity => new NodeIntegrity(
                         [new ShardIntegrity(port == 7301 ? Reports.S1 : Reports.S2, true, "", 5, new CheckReport(5, 1, 2, "period", CheckOutcome.Equal, "", [], [], 1, 2, 3, 4, 0, 0, []), [])], [], 1, 0, 0, 0),
                     _ => (object)Migrations,
