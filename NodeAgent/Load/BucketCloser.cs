@@ -52,15 +52,15 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
         var view = Last;
         yield return Metric.Counter("shardconsole_commands_total", "Commands served as leader.", Volatile.Read(ref commands));
         yield return Metric.Counter("shardconsole_client_bytes_total", "Request and reply bytes of served commands.", Volatile.Read(ref clientBytes));
-        yield return Metric.Gauge("shardconsole_commands_per_second", "Commands served as leader in the last bucket, per second.", view.CommandsPerSecond);
+        yield return Metric.Gauge("shardconsole_commands_per_second", "Commands served as leader in the last second.", view.CommandsPerSecond);
         yield return new Metric(
-            "shardconsole_latency_microseconds", "Service time of the last bucket's commands.", MetricKind.Gauge,
+            "shardconsole_latency_microseconds", "Service time of commands in the last second.", MetricKind.Gauge,
             [new MetricSample([("quantile", "0.5")], view.LatencyP50Micros), new MetricSample([("quantile", "0.99")], view.LatencyP99Micros)]);
         yield return latencies.ToMetric();
-        yield return Metric.Gauge("shardconsole_cpu_millicores", "CPU that the process used in the last bucket.", view.Use.CpuMillicores);
+        yield return Metric.Gauge("shardconsole_cpu_millicores", "CPU use of the process in the last second.", view.Use.CpuMillicores);
         yield return Metric.Gauge("shardconsole_memory_bytes", "Resident memory of the process.", view.Use.MemoryBytes);
-        yield return Metric.Gauge("shardconsole_disk_bytes_per_second", "Disk I/O of the process in the last bucket.", view.Use.DiskBytesPerSecond);
-        yield return Metric.Gauge("shardconsole_network_bytes_per_second", "Network I/O of the node's ports in the last bucket.", view.Use.NetworkBytesPerSecond);
+        yield return Metric.Gauge("shardconsole_disk_bytes_per_second", "Disk I/O of the process in the last second.", view.Use.DiskBytesPerSecond);
+        yield return Metric.Gauge("shardconsole_network_bytes_per_second", "Network I/O of the node's ports in the last second.", view.Use.NetworkBytesPerSecond);
     }
 
     /// <inheritdoc/>

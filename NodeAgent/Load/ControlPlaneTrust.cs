@@ -26,11 +26,11 @@ internal sealed class ControlPlaneTrust
         {
             var known = new X509Certificate2Collection();
             known.ImportFromPemFile(path);
-            return known.Count > 0 ? new ControlPlaneTrust(known) : throw new StartupException($"--control-plane-certificate {path} holds no certificate in PEM.");
+            return known.Count > 0 ? new ControlPlaneTrust(known) : throw new StartupException($"--control-plane-certificate {path} contains no PEM certificate.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new StartupException($"--control-plane-certificate {path} cannot be read ({e.Message}). Name a PEM file with the control plane's certificate.");
+            throw new StartupException($"--control-plane-certificate {path} cannot be read ({e.Message}). Use a PEM file with the control plane's certificate.");
         }
     }
 

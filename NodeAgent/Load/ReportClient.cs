@@ -48,11 +48,11 @@ internal sealed partial class ReportClient(
     {
         try
         {
-            return JsonSerializer.Deserialize<Problem>(answer, Json)?.Detail is { Length: > 0 } detail ? detail : $"it answered {(int)status}";
+            return JsonSerializer.Deserialize<Problem>(answer, Json)?.Detail is { Length: > 0 } detail ? detail : $"HTTP {(int)status}";
         }
         catch (JsonException)
         {
-            return $"it answered {(int)status}";
+            return $"HTTP {(int)status}";
         }
     }
 
@@ -63,11 +63,11 @@ internal sealed partial class ReportClient(
     /// <inheritdoc/>
     public IEnumerable<Metric> Metrics()
     {
-        yield return Metric.Counter("shardconsole_reports_delivered_total", "Load reports that the control plane took.", Volatile.Read(ref delivered));
-        yield return Metric.Counter("shardconsole_reports_refused_total", "Load reports that the control plane refused for good.", Volatile.Read(ref refused));
-        yield return Metric.Counter("shardconsole_reports_failed_posts_total", "Posts without a usable answer.", Volatile.Read(ref failed));
-        yield return Metric.Counter("shardconsole_reports_dropped_total", "Load reports dropped because too many waited.", buffer.Dropped);
-        yield return Metric.Gauge("shardconsole_reports_waiting", "Load reports that wait for the control plane.", buffer.Count);
+        yield return Metric.Counter("shardconsole_reports_delivered_total", "Load reports that the control plane accepted.", Volatile.Read(ref delivered));
+        yield return Metric.Counter("shardconsole_reports_refused_total", "Load reports that the control plane rejected permanently.", Volatile.Read(ref refused));
+        yield return Metric.Counter("shardconsole_reports_failed_posts_total", "Failed attempts to send a load report.", Volatile.Read(ref failed));
+        yield return Metric.Counter("shardconsole_reports_dropped_total", "Load reports dropped because the buffer was full.", buffer.Dropped);
+        yield return Metric.Gauge("shardconsole_reports_waiting", "Load reports buffered for the control plane.", buffer.Count);
     }
 
     /// <inheritdoc/>
@@ -172,13 +172,13 @@ internal sealed partial class ReportClient(
         return bytes.ToArray();
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The control plane at {Address} does not take load reports ({Answer}); up to {Limit} are kept")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The control plane at {Address} is not accepting load reports ({Answer}); buffering up to {Limit}")]
     private static partial void Away(ILogger logger, Uri? address, string answer, int limit);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The control plane at {Address} takes load reports again; {Waiting} wait")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The control plane at {Address} accepts load reports again; {Waiting} are buffered")]
     private static partial void Back(ILogger logger, Uri? address, int waiting);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The control plane at {Address} refuses this node's load reports: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The control plane at {Address} rejects this node's load reports: {Reason}")]
     private static partial void Refused(ILogger logger, Uri? address, string reason);
 
     private sealed record Problem(string? Detail);

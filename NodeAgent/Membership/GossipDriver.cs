@@ -130,22 +130,22 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     {
         var members = View.Members.Values;
         yield return new Metric(
-            "shardconsole_gossip_members", "Members by their state as this node's gossip sees them.", MetricKind.Gauge,
+            "shardconsole_gossip_members", "Members by gossip state.", MetricKind.Gauge,
             [.. Enum.GetValues<MemberState>().Select(s => new MetricSample([("state", s.ToString().ToLowerInvariant())], members.Count(m => m.State == s)))]);
-        yield return Metric.Gauge("shardconsole_gossip_health_score", "Local health score, 0 is well.", View.Health);
+        yield return Metric.Gauge("shardconsole_gossip_health_score", "Local health score; 0 is healthy.", View.Health);
         yield return Metric.Counter("shardconsole_gossip_received_datagrams_total", "Datagrams received.", Volatile.Read(ref counters.Received));
         yield return Metric.Counter("shardconsole_gossip_sent_datagrams_total", "Datagrams sent.", Volatile.Read(ref counters.Sent));
-        yield return Metric.Counter("shardconsole_gossip_rubbish_total", "Messages that were unreadable or sealed with another key.", Volatile.Read(ref counters.Rubbish));
+        yield return Metric.Counter("shardconsole_gossip_rubbish_total", "Messages that were malformed or signed with another key.", Volatile.Read(ref counters.Rubbish));
         yield return Metric.Counter("shardconsole_gossip_dropped_total", "Messages dropped by a limit or by the socket.", Volatile.Read(ref counters.Dropped));
-        yield return Metric.Counter("shardconsole_gossip_push_pulls_total", "Push/pulls that were answered.", Volatile.Read(ref counters.PushPullsDone));
-        yield return Metric.Counter("shardconsole_gossip_push_pulls_failed_total", "Push/pulls that were not answered.", Volatile.Read(ref counters.PushPullsFailed));
+        yield return Metric.Counter("shardconsole_gossip_push_pulls_total", "Completed full state exchanges.", Volatile.Read(ref counters.PushPullsDone));
+        yield return Metric.Counter("shardconsole_gossip_push_pulls_failed_total", "Failed full state exchanges.", Volatile.Read(ref counters.PushPullsFailed));
 
         // Counted by the loop and read without it: a figure may be a tick old.
         var counts = core.Counts;
         yield return Metric.Counter("shardconsole_gossip_foreign_total", "Messages and members of other clusters that were refused.", counts.Foreign);
         yield return Metric.Counter("shardconsole_gossip_refutations_total", "Suspicions of this node that it refuted.", counts.Refutations);
         yield return Metric.Counter("shardconsole_gossip_failed_probes_total", "Probes that ended in a suspicion.", counts.ProbesFailed);
-        yield return Metric.Counter("shardconsole_gossip_stalls_total", "Times that this process stood still for longer than the limit.", counts.Stalls);
+        yield return Metric.Counter("shardconsole_gossip_stalls_total", "Pauses of this process that exceeded the limit.", counts.Stalls);
     }
 
     /// <inheritdoc/>
@@ -219,7 +219,7 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     private void Complain(in SwimCounts counts, long now)
     {
         var sentence = counts.Trouble ?? (core.Reachable == 1 && counters is { Unanswered: >= CertainlyRefused, Silent: { } silent }
-            ? $"The node at {silent} takes this node's calls and does not answer them: it belongs to another cluster, has another cluster key, or runs a version that does not know this one. Correct --seed, or compare the key files."
+            ? $"The node at {silent} accepts connections but does not respond: it belongs to another cluster, has another cluster key, or runs an incompatible version. Correct --seed, or compare the key files."
             : null);
         if (sentence is not null && sentence != told)
         {
@@ -349,10 +349,10 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
     [LoggerMessage(Level = LogLevel.Error, Message = "{Sentence}")]
     private static partial void InTrouble(ILogger logger, string sentence);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "Nodes of another cluster call {Name}: refused {Count} times so far. A seed of theirs or of this node names the wrong cluster, or a data folder of one cluster was started in the other: correct the seed, or start that node with an empty folder")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Nodes of another cluster are contacting {Name} ({Count} messages rejected). A --seed points to the wrong cluster, or a node uses the other cluster's data folder: correct the seed, or start that node with an empty folder")]
     private static partial void ForeignSeen(ILogger logger, long count, string name);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A message of gossip was refused, {Refused}")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Rejected a gossip message {Refused}")]
     private static partial void Refused(ILogger logger, string refused);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Name} ({Node}) is {To}, was {From}")]

@@ -277,7 +277,7 @@ internal sealed class GossipNet(GossipOptions options, GossipCounters counters, 
 
     /// <summary>Counts what cannot be read and keeps why; <paramref name="opened"/> is empty where the seal is of another key.</summary>
     private void Refuse(string from, ReadOnlySpan<byte> opened) =>
-        counters.Refuse($"from {from}: {(opened.IsEmpty ? "it is sealed with another key than this cluster's" : SwimCodec.WhyNot(opened))}");
+        counters.Refuse($"from {from}: {(opened.IsEmpty ? "it is signed with a different cluster key" : SwimCodec.WhyNot(opened))}");
 
     private static GossipAddress Plain(EndPoint end)
     {

@@ -33,7 +33,7 @@ internal sealed partial class KeyGiver(ReadOnlyMemory<byte> key, GossipCounters 
         using var own = ECDiffieHellman.Create(JoinExchange.Curve);
         if (JoinExchange.Grant(key.Span, own, challenge, claim, now) is not { } answer)
         {
-            counters.Refuse($"from {from}: its claim to the join token {JoinToken.IdOf(claim)} cannot be read");
+            counters.Refuse($"from {from}: its request with join token {JoinToken.IdOf(claim)} is malformed");
             return;
         }
 
@@ -44,10 +44,10 @@ internal sealed partial class KeyGiver(ReadOnlyMemory<byte> key, GossipCounters 
     private static string WhyNot(JoinVerdict verdict, DateTimeOffset expiresAt) => verdict switch
     {
         JoinVerdict.Expired => $"expired at {expiresAt:u}",
-        JoinVerdict.TooLong => $"lasts until {expiresAt:u}, longer than any may: compare this machine's clock with that of the control plane",
-        _ => "was not made with this cluster's key",
+        JoinVerdict.TooLong => $"expires at {expiresAt:u}, beyond the maximum lifetime: compare this machine's clock with the control plane's",
+        _ => "was not issued by this cluster",
     };
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "The node at {From} got the cluster key for the join token {Token}, which lasts until {ExpiresAt:u}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The node at {From} fetched the cluster key with join token {Token}, which expires at {ExpiresAt:u}")]
     private static partial void Gave(ILogger logger, string from, string token, DateTimeOffset expiresAt);
 }

@@ -27,7 +27,7 @@ internal static class KeyRequest
         if (ClusterKey.Exists(options.ClusterKeyPath))
         {
             var isOurs = CryptographicOperations.FixedTimeEquals(JoinToken.SecretOf(ClusterKey.Load(options).Bytes.Span, token.Head), token.Secret);
-            return $"The join token {token.Id} is not used: {options.ClusterKeyPath} holds the cluster key already{(isOurs ? "" : ", and it is another one than the token's. To join the token's cluster, name an empty folder with --data")}.";
+            return $"The join token {token.Id} is ignored: {options.ClusterKeyPath} already holds a cluster key{(isOurs ? "" : ", which belongs to a different cluster. To join the token's cluster, set --data to an empty folder")}.";
         }
 
         var refusals = new List<string>();
@@ -37,13 +37,13 @@ internal static class KeyRequest
             if (key is not null)
             {
                 ClusterKey.Keep(options.ClusterKeyPath, key);
-                return $"{seed} gave the cluster key for the join token {token.Id}; it is kept in {options.ClusterKeyPath}.";
+                return $"Fetched the cluster key from {seed} with join token {token.Id} and stored it in {options.ClusterKeyPath}.";
             }
 
             refusals.Add($"{seed} {refusal}");
         }
 
-        throw new StartupException($"No seed gives the cluster key for the join token {token.Id}: {string.Join(' ', refusals)}");
+        throw new StartupException($"No seed accepted join token {token.Id}: {string.Join(' ', refusals)}");
     }
 
     private static async Task<(string? Key, string Refusal)> AskAsync(GossipAddress seed, JoinToken token, TimeProvider time)
@@ -58,7 +58,7 @@ internal static class KeyRequest
             var head = new byte[JoinExchange.AnswerHeadBytes];
             if (!await GossipNet.FillAsync(socket, challenge, limit.Token))
             {
-                return (null, "takes the call and does not answer it: it is no node's gossip port, has too much to do, or runs a version that knows no join tokens. Correct --seed, or try again.");
+                return (null, "accepts the connection but does not respond: it is not a gossip port, is overloaded, or runs a version without join tokens. Correct --seed, or try again.");
             }
 
             using var own = ECDiffieHellman.Create(JoinExchange.Curve);
@@ -66,7 +66,7 @@ internal static class KeyRequest
             await GossipNet.SendAsync(socket, claim, limit.Token);
             if (!await GossipNet.FillAsync(socket, head, limit.Token))
             {
-                return (null, "hung up before it answered. Try again.");
+                return (null, "closed the connection without a response. Try again.");
             }
 
             var (verdict, now, length) = JoinExchange.ReadHead(head);
@@ -78,7 +78,7 @@ internal static class KeyRequest
             var body = new byte[length];
             return await GossipNet.FillAsync(socket, body, limit.Token) && JoinExchange.Open(token, own, challenge, claim, head, body) is { } key
                 ? (Encoding.UTF8.GetString(key), "")
-                : (null, "answered with what nobody sealed who knows the token: it is no member of the token's cluster, or something between changes what is sent. Correct --seed.");
+                : (null, "sent a response that failed authentication: it is not a member of the token's cluster, or the traffic was altered. Correct --seed.");
         }
         catch (SocketException e)
         {
@@ -86,14 +86,14 @@ internal static class KeyRequest
         }
         catch (OperationCanceledException)
         {
-            return (null, $"does not answer within {AnswerMs / 1000} s. Start it, or correct --seed.");
+            return (null, $"did not respond within {AnswerMs / 1000} s. Start it, or correct --seed.");
         }
     }
 
     private static string Words(JoinVerdict verdict, JoinToken token, DateTimeOffset there, DateTimeOffset here) => verdict switch
     {
-        JoinVerdict.Expired => $"says that it expired at {token.ExpiresAt:u}: its clock is at {there:u}, this machine's at {here:u}. Get a new token, or set the clock that is wrong.",
-        JoinVerdict.TooLong => $"says that it lasts longer than {JoinToken.MaxLife.Days} days, until {token.ExpiresAt:u}: its clock is at {there:u}, this machine's at {here:u}. Set the clock that is wrong, that of the control plane perhaps, and get a new token.",
-        _ => "says that it was not made with its cluster's key. Get a token of this cluster, or correct --seed.",
+        JoinVerdict.Expired => $"reports that the token expired at {token.ExpiresAt:u} (its clock: {there:u}; this machine's: {here:u}). Get a new token, or correct the clock.",
+        JoinVerdict.TooLong => $"reports that the token is valid for more than {JoinToken.MaxLife.Days} days, until {token.ExpiresAt:u} (its clock: {there:u}; this machine's: {here:u}). Check these clocks and the control plane's, and get a new token.",
+        _ => "reports that the token was not issued by its cluster. Get a token from that cluster, or correct --seed.",
     };
 }

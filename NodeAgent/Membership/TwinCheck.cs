@@ -38,7 +38,7 @@ internal static class TwinCheck
         if (answers.Concat(await AskAsync(Seen(self, answers).Except(places))).FirstOrDefault(a => a.From == self.Member.Id) is { } twin)
         {
             throw new StartupException(
-                $"The node at {twin.Members.FirstOrDefault(m => m.Meta.Member.Id == self.Member.Id)?.Meta.Address} has the identity of this data folder ({self.Member.Id}) and runs: one is a copy of the other. Start this node with an empty folder, and it joins as another one; or stop that one first.");
+                $"The node at {twin.Members.FirstOrDefault(m => m.Meta.Member.Id == self.Member.Id)?.Meta.Address} is already running with the identity of this data folder ({self.Member.Id}): one folder is a copy of the other. Start this node with an empty folder to join as a new member, or stop the other node first.");
         }
 
         return answers.SelectMany(a => a.Members).Where(m => m.Meta.Member.Id == self.Member.Id).Select(m => m.Incarnation).DefaultIfEmpty().Max();

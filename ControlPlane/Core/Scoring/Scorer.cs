@@ -120,7 +120,7 @@ internal static class Scorer
         var c = CultureInfo.InvariantCulture;
         if (input.Cpu is null)
         {
-            return input.HasKeptForecast ? "the forecast is from before the restart, and the next one is being made" : "there is no forecast yet";
+            return input.HasKeptForecast ? "the first forecast since the restart is still being computed" : "there is no forecast yet";
         }
 
         var forecast = input.Cpu;
@@ -128,18 +128,18 @@ internal static class Scorer
         if (maxAgeMinutes is { } limit ? age > limit : forecast.Frame.Starts[^1] + forecast.Frame.Spans[^1] <= input.Now)
         {
             return maxAgeMinutes is { } most
-                ? string.Create(c, $"the forecast is {age:0} minutes old, limit {most:0}")
-                : string.Create(c, $"the forecast is {age:0} minutes old and ends before now");
+                ? string.Create(c, $"the forecast is {age:0} minutes old (limit {most:0})")
+                : string.Create(c, $"the forecast is {age:0} minutes old and has expired");
         }
 
         if (forecast.Frame.Mean[0].Length != input.Map.SegmentCount)
         {
-            return string.Create(c, $"the forecast has {forecast.Frame.Mean[0].Length} segments, the map {input.Map.SegmentCount}");
+            return string.Create(c, $"the forecast has {forecast.Frame.Mean[0].Length} segments, but the shard map has {input.Map.SegmentCount}");
         }
 
         // NaN (too young to be measured) goes on: the intervals of a young forecast are wide already.
         return maxAgeMinutes is not null && forecast.Skill.HourAhead < -FleetMargin
-            ? string.Create(c, $"the forecast is worse than repeating yesterday (skill {forecast.Skill.HourAhead:0.00})")
+            ? string.Create(c, $"the forecast is worse than the previous-day baseline (skill {forecast.Skill.HourAhead:0.00})")
             : null;
     }
 

@@ -33,7 +33,7 @@ internal sealed record Surprise(string Words, double Ratio, IReadOnlyList<(int S
             if (load > options.ThresholdMillicores && owned.Of(shard.Id).Select(s => (s, LoadRole.Lead)).ToArray() is var carried && Foreseen(field, carried, 0) <= options.ThresholdMillicores)
             {
                 surprises.Add(new Surprise(
-                    string.Create(c, $"{shard.Id} carries {load:0} mcore, threshold {options.ThresholdMillicores:0}"), load / options.ThresholdMillicores, carried));
+                    string.Create(c, $"{shard.Id} is at {load:0} millicores (threshold {options.ThresholdMillicores:0})"), load / options.ThresholdMillicores, carried));
             }
         }
 
@@ -51,7 +51,7 @@ internal sealed record Surprise(string Words, double Ratio, IReadOnlyList<(int S
             any |= load + basis > limit;
             if (load + basis > limit && (hosted ??= Placement.Hosted(input.Map, alive))[member.Member.Id].ToArray() is var carried && Foreseen(field, carried, basis) <= limit)
             {
-                surprises.Add(new Surprise(string.Create(c, $"{member.Member.Name} carries {load + basis:0} mcore, comfort zone {limit:0}"), (load + basis) / limit, carried));
+                surprises.Add(new Surprise(string.Create(c, $"{member.Member.Name} is at {load + basis:0} millicores (comfort zone {limit:0})"), (load + basis) / limit, carried));
             }
         }
 

@@ -15,7 +15,7 @@ internal readonly record struct Vagueness(double Error, double Limit, bool Predi
     /// <summary>Why measured load is used instead; null if the forecast can be planned on.</summary>
     public string? Refusal => Limit <= 0 || !(Error > Tolerated) ? null
         : double.IsInfinity(Error) ? "the forecast is too uncertain: it predicts no load yet"
-        : string.Create(CultureInfo.InvariantCulture, $"the forecast is too uncertain: its error an hour ahead is {100 * Error:0} % of a node's load, limit {100 * Tolerated:0} %");
+        : string.Create(CultureInfo.InvariantCulture, $"the forecast is too uncertain: its one-hour error is {100 * Error:0} % of a node's load (limit {100 * Tolerated:0} %)");
 
     /// <summary>
     /// Factor on the distance between mean and load score: 1 up to the limit, √2 at twice the limit. That distance grows with the error

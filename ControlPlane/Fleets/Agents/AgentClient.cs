@@ -86,12 +86,12 @@ internal sealed class AgentClient(HttpClient http, ClusterKey key, FleetOptions 
                 // The same again would be refused by every node: no reason to ask the next one.
                 HttpStatusCode.BadRequest or HttpStatusCode.NotFound =>
                     new ChangeReply(new MetaAnswer(false, 0, "invalid", JsonSerializer.Deserialize<Problem>(content, Json)?.Detail), null, null),
-                _ => new ChangeReply(null, null, $"{address} answered {(int)response.StatusCode}"),
+                _ => new ChangeReply(null, null, $"{address} returned HTTP {(int)response.StatusCode}"),
             };
         }
         catch (Exception e) when (IsNoAnswer(e, cancellation))
         {
-            return new ChangeReply(null, null, $"{address} did not answer ({e.Message})");
+            return new ChangeReply(null, null, $"{address} did not respond ({e.Message})");
         }
     }
 

@@ -94,7 +94,7 @@ internal sealed partial class AgentFleetDriver(
     [LoggerMessage(Level = LogLevel.Information, Message = "Every shard has a leader: Redis Cluster clients can read and write, for example at {Host}:{Port}")]
     private static partial void Serves(ILogger logger, string host, int port);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "No node of a founded cluster has answered for {Seconds} s; check the nodes' log, --seed-admin and the cluster key")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No node of a bootstrapped cluster has responded for {Seconds} s; check the nodes' logs, --seed-admin and the cluster key")]
     private static partial void NobodyAnswers(ILogger logger, double seconds);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "{Problem}")]

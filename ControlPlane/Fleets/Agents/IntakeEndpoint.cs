@@ -44,7 +44,7 @@ internal static class IntakeEndpoint
     {
         if (!key.Matches(http.Request.Headers[AdminRoutes.KeyHeader]))
         {
-            return Results.Problem($"The header {AdminRoutes.KeyHeader} does not carry this cluster's key.", statusCode: StatusCodes.Status401Unauthorized);
+            return Results.Problem($"The header {AdminRoutes.KeyHeader} does not contain this cluster's key.", statusCode: StatusCodes.Status401Unauthorized);
         }
 
         var (report, refusal) = await ReadAsync(http);
@@ -74,11 +74,11 @@ internal static class IntakeEndpoint
         }
         catch (JsonException e)
         {
-            return (null, Results.Problem($"The body is no load report: {e.Message}", statusCode: StatusCodes.Status400BadRequest));
+            return (null, Results.Problem($"The body is not a load report: {e.Message}", statusCode: StatusCodes.Status400BadRequest));
         }
         catch (InvalidDataException e)
         {
-            return (null, Results.Problem($"The body cannot be unpacked: {e.Message}", statusCode: StatusCodes.Status400BadRequest));
+            return (null, Results.Problem($"The body cannot be decompressed: {e.Message}", statusCode: StatusCodes.Status400BadRequest));
         }
         catch (BadHttpRequestException e)
         {

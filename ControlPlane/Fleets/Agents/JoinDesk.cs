@@ -22,11 +22,11 @@ internal sealed class JoinDesk(IFleet fleet, ClusterKey key, FleetOptions option
     {
         if (JoinCommand.Of(fleet.State, AgentProgram.Path, controlPlane, options.NodeCa.Length > 0) is not { } command)
         {
-            return (null, new Outcome("unavailable", "No node answers that a new one could ask for the cluster key. Try again when one does."));
+            return (null, new Outcome("unavailable", "No node is reachable, so a new node could not fetch the cluster key. Try again when a node is up."));
         }
 
         var token = JoinToken.Issue(Encoding.UTF8.GetBytes(key.Value), RandomNumberGenerator.GetBytes(JoinToken.IdBytes), realTime.GetUtcNow() + life);
-        await audit.AddAsync(by, "join-token-issued", token.Id, $"lasts until {token.ExpiresAt:u}", cancellation);
+        await audit.AddAsync(by, "join-token-issued", token.Id, $"expires at {token.ExpiresAt:u}", cancellation);
 
         // In the environment, since others can read a command line.
         return (new JoinTicket(token.Id, token.ExpiresAt, token.Text, $"SHARDCONSOLE_JOIN_TOKEN={token.Text} {command}"), new Outcome(null, "", token.Id));

@@ -67,6 +67,6 @@ internal sealed partial class ModelRetention(IFleet fleet, ModelClock clock, Tim
         return answer.Accepted;
     }
 
-    [LoggerMessage(LogLevel.Information, "Migrations retain for {Seconds} s, the default in model time at {Factor}x")]
+    [LoggerMessage(LogLevel.Information, "The rollback window is {Seconds} s: the default, scaled to the {Factor}x clock")]
     private static partial void Shortened(ILogger log, int seconds, double factor);
 }

@@ -49,7 +49,7 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
             var created = new LocalClusterFile(CurrentFormat, ChoosePorts(options), "");
 
             // Before they are kept: they never change afterwards.
-            LocalPorts.Check(created.Nodes, options.Bind, $"Stop what uses it, or choose other ports with --base-port (now {options.BasePort}; 0 takes free ones).");
+            LocalPorts.Check(created.Nodes, options.Bind, $"Free the port, or choose other ports with --base-port (now {options.BasePort}; 0 picks free ports).");
             created.Save(dataFolder);
             return created;
         }
@@ -57,17 +57,17 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
         var file = Read(path);
         if (file.Format != CurrentFormat)
         {
-            throw new StartupException($"{path} has format {file.Format}; this version reads {CurrentFormat}. Start the version that wrote it, or name another folder with --data.");
+            throw new StartupException($"{path} has format {file.Format}; this version reads {CurrentFormat}. Start the version that wrote it, or choose another folder with --data.");
         }
 
         if (file.Founders != options.Nodes)
         {
-            throw new StartupException($"{dataFolder} holds a cluster that was founded with {file.Founders} local nodes, not {options.Nodes}. Start with --local-nodes {file.Founders}, or name another folder with --data.");
+            throw new StartupException($"{dataFolder} holds a cluster that was bootstrapped with {file.Founders} local nodes, not {options.Nodes}. Start with --local-nodes {file.Founders}, or choose another folder with --data.");
         }
 
         LocalPorts.Check(
             file.Running.Where(n => !n.IsRunning(dataFolder)), options.Bind,
-            $"Stop what uses it: {dataFolder} keeps the ports that --base-port gave its cluster. Or begin another cluster with --data and --base-port.");
+            $"Free the port: the cluster in {dataFolder} keeps its original ports. Or start a new cluster with --data and --base-port.");
         return file;
     }
 
@@ -84,11 +84,11 @@ internal sealed record LocalClusterFile(int Format, IReadOnlyList<LocalNode> Nod
         try
         {
             return JsonSerializer.Deserialize<LocalClusterFile>(File.ReadAllText(path), Json)
-                ?? throw new StartupException($"{path} is empty. Restore it, or name another folder with --data.");
+                ?? throw new StartupException($"{path} is empty. Restore it, or choose another folder with --data.");
         }
         catch (JsonException e)
         {
-            throw new StartupException($"{path} cannot be read ({e.Message}). Restore it, or name another folder with --data.");
+            throw new StartupException($"{path} cannot be read ({e.Message}). Restore it, or choose another folder with --data.");
         }
     }
 

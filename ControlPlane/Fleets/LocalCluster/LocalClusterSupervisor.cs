@@ -65,12 +65,12 @@ internal sealed partial class LocalClusterSupervisor(
         {
             if (stoppingAll.IsCancellationRequested)
             {
-                return Task.FromResult<(string?, string?)>((null, "The local cluster is not started yet, or is being stopped: try again."));
+                return Task.FromResult<(string?, string?)>((null, "The local cluster is starting or stopping. Try again."));
             }
 
             if (cluster.Running.Count >= LocalClusterOptions.MaxNodes)
             {
-                return Task.FromResult<(string?, string?)>((null, $"The local cluster has {cluster.Running.Count} nodes, the limit is {LocalClusterOptions.MaxNodes}: let one leave first."));
+                return Task.FromResult<(string?, string?)>((null, $"The local cluster has {cluster.Running.Count} nodes (limit {LocalClusterOptions.MaxNodes}). Decommission one first."));
             }
 
             (cluster, var node) = cluster.WithOneMore(options, zone);
@@ -131,7 +131,7 @@ internal sealed partial class LocalClusterSupervisor(
             }
 
             running = null;
-            Running(log, node.Name, process.Id, process.Adopted ? "found running" : "started", node.ClientPort);
+            Running(log, node.Name, process.Id, process.Adopted ? "already running" : "started", node.ClientPort);
             try
             {
                 if (replaces)
@@ -250,16 +250,16 @@ internal sealed partial class LocalClusterSupervisor(
         await started.Task.WaitAsync(cancellation);
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "{Node} {How}, process {Pid}, clients at port {Port}")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Node} {How}, process {Pid}, client port {Port}")]
     private static partial void Running(ILogger logger, string node, int pid, string how, int port);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{Node} ended with exit code {ExitCode}; it is started again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Node} exited with code {ExitCode}; restarting it")]
     private static partial void Ended(ILogger logger, string node, int? exitCode);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "{Node} cannot start; stopping")]
     private static partial void CannotStart(ILogger logger, string node);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{Node} cannot be started; the cluster goes on without it")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "{Node} cannot start; the cluster continues without it")]
     private static partial void CannotJoin(ILogger logger, string node);
 
     private static void Forward(ILogger logger, NodeLine line) => Said(logger, line.Level, line.Text);

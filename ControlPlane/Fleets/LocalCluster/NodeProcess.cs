@@ -130,7 +130,7 @@ internal sealed class NodeProcess : IDisposable
         }
         catch (System.ComponentModel.Win32Exception e)
         {
-            throw new StartupException($"{start.FileName} cannot be started ({e.Message}). Reinstall ShardConsole, or name the node program in LocalCluster:AgentPath.");
+            throw new StartupException($"{start.FileName} cannot be started ({e.Message}). Reinstall ShardConsole, or set LocalCluster:AgentPath.");
         }
     }
 

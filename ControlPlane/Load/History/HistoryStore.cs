@@ -170,27 +170,27 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
     }
 
     /// <summary>First and last (exclusive) moment of the columns that are asked for, and the length of one; Unix seconds.</summary>
-    /// <exception cref="ArgumentException">The step is no multiple of 10 s, or the span has more columns than a read may ask for.</exception>
+    /// <exception cref="ArgumentException">The step is not a multiple of 10 s, or the span has more columns than a read may ask for.</exception>
     public (long First, long Last, int StepSeconds) Span(DateTimeOffset from, DateTimeOffset to, TimeSpan step)
     {
         var stepSeconds = (int)step.TotalSeconds;
         if (stepSeconds < 10 || stepSeconds % 10 != 0 || step != TimeSpan.FromSeconds(stepSeconds))
         {
-            throw new ArgumentException($"A step of {step} is no multiple of 10 s.", nameof(step));
+            throw new ArgumentException($"A step of {step} is not a multiple of 10 s.", nameof(step));
         }
 
         var first = Floor(from.ToUnixTimeSeconds(), stepSeconds);
         var last = first + ((long)Math.Ceiling(Math.Max(0, to.ToUnixTimeMilliseconds() / 1000.0 - first) / stepSeconds) * stepSeconds);
         if ((last - first) / stepSeconds > options.MaxColumns)
         {
-            throw new ArgumentException($"{(last - first) / stepSeconds} columns of {step} are more than {options.MaxColumns}; ask for a coarser step or a shorter span.", nameof(step));
+            throw new ArgumentException($"{(last - first) / stepSeconds} columns of {step} exceed the limit of {options.MaxColumns}; use a larger step or a shorter time range.", nameof(step));
         }
 
         return (first, last, stepSeconds);
     }
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">The step is no multiple of 10 s, or the span has more columns than a read may ask for.</exception>
+    /// <exception cref="ArgumentException">The step is not a multiple of 10 s, or the span has more columns than a read may ask for.</exception>
     public Task<SegmentMatrix> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation) =>
         ReadAsync(metric, from, to, step, isPart: false, cancellation);
 

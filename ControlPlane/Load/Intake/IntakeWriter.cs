@@ -47,6 +47,6 @@ internal sealed partial class IntakeWriter(LoadIntake intake, HistoryOptions opt
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The history could not be written ({Reason}); it is tried again")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "Writing the load history failed ({Reason}); retrying")]
     private static partial void NotWritten(ILogger logger, string reason);
 }

@@ -60,17 +60,17 @@ internal sealed class LoadIntake(
         var state = fleet.State;
         if (live is not { } load || state.ClusterId.Length == 0)
         {
-            return new IntakeAnswer(IntakeVerdict.NotReady, "The cluster is not known yet; try again.");
+            return new IntakeAnswer(IntakeVerdict.NotReady, "The control plane has not discovered the cluster yet. Try again.");
         }
 
         if (report.ClusterId != state.ClusterId)
         {
-            return new IntakeAnswer(IntakeVerdict.Foreign, $"This control plane is of cluster {state.ClusterId}, the report of {report.ClusterId}.");
+            return new IntakeAnswer(IntakeVerdict.Foreign, $"The report is from cluster {report.ClusterId}, but this control plane manages {state.ClusterId}.");
         }
 
         if (state.Find(report.Node) is null)
         {
-            return new IntakeAnswer(IntakeVerdict.Foreign, $"Node {report.Node} is no member of cluster {state.ClusterId}.");
+            return new IntakeAnswer(IntakeVerdict.Foreign, $"Node {report.Node} is not a member of cluster {state.ClusterId}.");
         }
 
         var now = realTime.GetUtcNow();

@@ -35,7 +35,7 @@ internal static class ReportCheck
 
         if (report.BucketUnixMs <= 0 || report.BucketUnixMs > nowUnixMs + AheadMs)
         {
-            return string.Create(c, $"bucketUnixMs {report.BucketUnixMs} is not between 1 and {AheadMs / 1000} s after now ({nowUnixMs}): set the node's clock.");
+            return string.Create(c, $"bucketUnixMs {report.BucketUnixMs} must be positive and at most {AheadMs / 1000} s in the future (now {nowUnixMs}): check the node's clock.");
         }
 
         foreach (var segment in report.Segments)

@@ -171,7 +171,7 @@ internal static class SwimCodec
 
     /// <summary>Why a message whose seal is right cannot be read, in words.</summary>
     public static string WhyNot(ReadOnlySpan<byte> data) => data.Length > 1 && data[0] == Magic && data[1] != Version
-        ? $"it is of gossip's version {data[1]}, and this node reads {Version}: start both with a version that knows the other's"
+        ? $"it uses gossip protocol version {data[1]}, and this node uses {Version}: run compatible releases on both nodes"
         : "it is malformed";
 
     private static Rumour? ReadRumour(ref WireReader reader)

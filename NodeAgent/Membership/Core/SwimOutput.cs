@@ -31,6 +31,6 @@ internal readonly record struct SwimCounts(long Foreign, long Refutations, long 
 
     /// <summary>What a person has to look at; null: nothing.</summary>
     public string? Trouble => Doubles >= CertainDoubles || Twin is not null
-        ? $"Another node at {Twin ?? Double} has this node's identity: both were started with a copy of one data folder. {(Yields ? "That one was there first, so this one ends" : "Stop one of them")}: start it with an empty folder."
+        ? $"Another node at {Twin ?? Double} has this node's identity: both were started from copies of one data folder. {(Yields ? "The other node started first, so this one exits" : "Stop one of them")}. Restart it with an empty folder."
         : null;
 }

@@ -92,8 +92,8 @@ public sealed class ReportComposerTests
 
     [Theory]
     [InlineData("""{"title":"Bad Request","detail":"Set the node's clock."}""", "Set the node's clock.")]
-    [InlineData("<html>", "it answered 400")]
-    [InlineData("", "it answered 400")]
+    [InlineData("<html>", "HTTP 400")]
+    [InlineData("", "HTTP 400")]
     public void A_refusal_is_told_in_the_control_planes_own_words(string answer, string reason) =>
         Assert.Equal(reason, ReportClient.Reason(HttpStatusCode.BadRequest, System.Text.Encoding.UTF8.GetBytes(answer)));
 

@@ -33,7 +33,7 @@ public sealed class KeyRequestTests : IDisposable
     {
         var options = Options(Token(Key));
         var serving = ServeAsync(TimeProvider.System);
-        Assert.Contains("gave the cluster key for the join token 0000000000000000", await KeyRequest.MaybeAsync(options, TimeProvider.System), StringComparison.Ordinal);
+        Assert.Contains("with join token 0000000000000000 and stored it", await KeyRequest.MaybeAsync(options, TimeProvider.System), StringComparison.Ordinal);
         await serving;
 
         Assert.Equal(Key, ClusterKey.Load(options).Text);
@@ -43,12 +43,12 @@ public sealed class KeyRequestTests : IDisposable
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(options.ClusterKeyPath));
         }
 
-        Assert.Contains("127.0.0.1 got the cluster key for the join token 0000000000000000", Assert.Single(log.Sentences), StringComparison.Ordinal);
+        Assert.Contains("127.0.0.1 fetched the cluster key with join token 0000000000000000", Assert.Single(log.Sentences), StringComparison.Ordinal);
 
         // Nobody listens any more.
         port.Stop();
-        Assert.EndsWith("holds the cluster key already.", await KeyRequest.MaybeAsync(options, TimeProvider.System), StringComparison.Ordinal);
-        Assert.Contains("it is another one than the token's", await KeyRequest.MaybeAsync(Options(Token("the key of another one")), TimeProvider.System), StringComparison.Ordinal);
+        Assert.EndsWith("already holds a cluster key.", await KeyRequest.MaybeAsync(options, TimeProvider.System), StringComparison.Ordinal);
+        Assert.Contains("belongs to a different cluster", await KeyRequest.MaybeAsync(Options(Token("the key of another one")), TimeProvider.System), StringComparison.Ordinal);
         Assert.Empty(new NodeOptions { Data = folder, Seeds = options.Seeds }.Problems());
     }
 
@@ -60,8 +60,8 @@ public sealed class KeyRequestTests : IDisposable
         var refused = await Assert.ThrowsAsync<StartupException>(() => KeyRequest.MaybeAsync(Options(Token(Key)), TimeProvider.System));
         await serving;
 
-        Assert.Contains("says that it expired at", refused.Message, StringComparison.Ordinal);
-        Assert.Contains($"its clock is at {late.GetUtcNow():u}, this machine's at", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("the token expired at", refused.Message, StringComparison.Ordinal);
+        Assert.Contains($"its clock: {late.GetUtcNow():u}; this machine's: ", refused.Message, StringComparison.Ordinal);
         Assert.StartsWith("from 127.0.0.1: its join token 0000000000000000 expired at", counters.Refused, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(folder));
     }
@@ -73,8 +73,8 @@ public sealed class KeyRequestTests : IDisposable
         var refused = await Assert.ThrowsAsync<StartupException>(() => KeyRequest.MaybeAsync(Options(Token("the key of another one")), TimeProvider.System));
         await serving;
 
-        Assert.Contains($"{port.LocalEndpoint} says that it was not made with its cluster's key.", refused.Message, StringComparison.Ordinal);
-        Assert.Equal("from 127.0.0.1: its join token 0000000000000000 was not made with this cluster's key", counters.Refused);
+        Assert.Contains($"{port.LocalEndpoint} reports that the token was not issued by its cluster.", refused.Message, StringComparison.Ordinal);
+        Assert.Equal("from 127.0.0.1: its join token 0000000000000000 was not issued by this cluster", counters.Refused);
     }
 
     [Fact]

@@ -95,11 +95,11 @@ public sealed class ScorerTests
 
         Assert.Null(Why(input));
         Assert.Equal("there is no forecast yet", Why(input with { Cpu = null }));
-        Assert.Equal("the forecast is from before the restart, and the next one is being made", Why(input with { Cpu = null, HasKeptForecast = true }));
-        Assert.Equal("the forecast is 20 minutes old, limit 15", Why(input with { Now = input.Now.AddMinutes(20) }));
-        Assert.Equal("the forecast has 2 segments, the map 3", Why(new ClusterCase().With(1, 1, 1, 1).Input() with { Cpu = input.Cpu }));
+        Assert.Equal("the first forecast since the restart is still being computed", Why(input with { Cpu = null, HasKeptForecast = true }));
+        Assert.Equal("the forecast is 20 minutes old (limit 15)", Why(input with { Now = input.Now.AddMinutes(20) }));
+        Assert.Equal("the forecast has 2 segments, but the shard map has 3", Why(new ClusterCase().With(1, 1, 1, 1).Input() with { Cpu = input.Cpu }));
         Assert.Equal(
-            "the forecast is worse than repeating yesterday (skill -0.06)", Why(input with { Cpu = input.Cpu! with { Skill = new(-0.06, 0.3) } }));
+            "the forecast is worse than the previous-day baseline (skill -0.06)", Why(input with { Cpu = input.Cpu! with { Skill = new(-0.06, 0.3) } }));
         Assert.Null(Why(input with { Cpu = input.Cpu! with { Skill = new(-0.04, 0.3) } }));
         Assert.Null(Why(input with { Cpu = input.Cpu! with { Skill = new(double.NaN, double.NaN) } }));
 

@@ -18,10 +18,10 @@ public sealed class SurpriseTests
         var board = Case.Board();
         var result = Planner.Run(Case.Plan(), new PlanningOptions());
 
-        Assert.Equal("s-01 carries 120 mcore, threshold 100", board.Unforeseen);
+        Assert.Equal("s-01 is at 120 millicores (threshold 100)", board.Unforeseen);
         Assert.Equal(120, board.Shards[0].PerStep[0], 1e-3);
         Assert.Equal(42, board.Shards[0].PerStep[12], 1e-3);
-        Assert.StartsWith("Not foreseen: s-01 carries 120 mcore", result.Reason, StringComparison.Ordinal);
+        Assert.Contains(board.Unforeseen!, result.Reason, StringComparison.Ordinal);
         Assert.Equal(ClusterCase.Now, Assert.Single(result.Plan!.Moves).StartAt);
     }
 
@@ -63,7 +63,7 @@ public sealed class SurpriseTests
     {
         var board = Scorer.Run(new ClusterCase { Shape = _ => 0.35, CpuMillicores = 150 }.With(1, 60, 60).With(2, 5).Input(), new ScoringOptions { ThresholdMillicores = 1e6 });
 
-        Assert.Equal("n1 carries 120 mcore, comfort zone 105", board.Unforeseen);
+        Assert.Equal("n1 is at 120 millicores (comfort zone 105)", board.Unforeseen);
     }
 
     [Fact]

@@ -57,14 +57,14 @@ public sealed class VaguenessTests
     }
 
     [Theory]
-    [InlineData(0.55, 2, "55 % of a node's load, limit 50 %")]
-    [InlineData(0.29, 1.2, "29 % of a node's load, limit 25 %")]
-    [InlineData(0.29, 1, "29 % of a node's load, limit 25 %")]
+    [InlineData(0.55, 2, "55 % of a node's load (limit 50 %)")]
+    [InlineData(0.29, 1.2, "29 % of a node's load (limit 25 %)")]
+    [InlineData(0.29, 1, "29 % of a node's load (limit 25 %)")]
     public void Above_twice_the_limit_or_without_a_clear_rise_measured_load_is_used(double error, double rise, string figures)
     {
         var board = new ClusterCase { Spread = error, Shape = step => step < 20 ? 1 : rise }.Loaded(50, 20).Board();
 
-        Assert.Equal($"the forecast is too uncertain: its error an hour ahead is {figures}", board.Reactive);
+        Assert.Equal($"the forecast is too uncertain: its one-hour error is {figures}", board.Reactive);
         Assert.Equal(50, board.Shards[0].Peak, 1e-3);
     }
 

@@ -22,7 +22,7 @@ public sealed class ScoreKeeperTests
 
         await world.Scores.RefreshAsync(default);
 
-        Assert.Equal("the forecast is from before the restart, and the next one is being made", world.Scores.Newest!.Reactive);
+        Assert.Equal("the first forecast since the restart is still being computed", world.Scores.Newest!.Reactive);
         Assert.Null(world.Scores.Outlook!.Reactive);
 
         // 32 segments of 4 mcore, and some for the errors that they share.
