@@ -104,6 +104,9 @@ internal sealed record NodeRow(
     /// <summary>It is being emptied.</summary>
     public bool Draining { get; init; }
 
+    /// <summary>Which parts of the capacity the node has measured; null if none.</summary>
+    public string? CapacityNote { get; init; }
+
     internal bool IsPrimary => Role == "primary";
 }
 

@@ -146,6 +146,9 @@ internal sealed record PlanDetail(
 internal sealed record MigrationRow(
     MigrationStatus Status, string PlanId, NodeId FromNode, NodeId ToNode, double EtaSeconds, double EtaSpreadSeconds, string WhatIsNext, DateTimeOffset StartedAt, DateTimeOffset? EndedAt)
 {
+    /// <summary>Set while the meta leader is unreachable: phase and copied bytes come from gossip that is this many real seconds old.</summary>
+    public double? GossipAgeSeconds { get; init; }
+
     /// <summary>Whether it is of a segment, a shard or a node whose name holds a text; true where there is no text.</summary>
     public bool IsOf(string? find, Func<NodeId, string> nameOf) => string.IsNullOrWhiteSpace(find)
         || new[] { Status.Segment.ToString(), Status.From.ToString(), Status.To.ToString(), nameOf(FromNode), nameOf(ToNode) }.Any(n => n.Contains(find.Trim(), StringComparison.OrdinalIgnoreCase));

@@ -129,7 +129,11 @@ internal sealed record SettingsValues
 /// <param name="Effect">What it changes, in a sentence.</param>
 /// <param name="ChangedHere">True where a version of the settings says something else than <paramref name="Default"/>.</param>
 internal sealed record SettingField(
-    string Name, string Group, string Label, string Unit, string Kind, double Min, double Max, IReadOnlyList<string> Words, string Default, string Effect, bool ChangedHere);
+    string Name, string Group, string Label, string Unit, string Kind, double Min, double Max, IReadOnlyList<string> Words, string Default, string Effect, bool ChangedHere)
+{
+    /// <summary>What the value in force was derived from; null if it is set or a fixed default.</summary>
+    public string? DerivedFrom { get; init; }
+}
 
 /// <summary>The settings in force.</summary>
 /// <param name="Version">0 until something was changed.</param>

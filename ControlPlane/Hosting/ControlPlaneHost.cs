@@ -24,6 +24,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Backtesting;
 using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.ControlPlane.Sharding.WhatIf;
@@ -124,6 +125,11 @@ internal static class ControlPlaneHost
         services.AddApproval(settings.Approval, settings.Planning);
         services.AddRollout(settings.Rollout);
         services.AddSettings().AddHostedService<TimeZoneCheck>();
+        if (settings.DerivesThreshold)
+        {
+            services.AddHostedService<ThresholdDriver>();
+        }
+
         services.AddWhatIf(settings.WhatIf);
         services.AddBacktests();
         services.AddWebhooks(settings.Webhooks, settings.ControlPlane.Name);

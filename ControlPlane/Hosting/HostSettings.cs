@@ -32,6 +32,9 @@ internal sealed record HostSettings(
     /// <summary>Options of a Valkey or Redis Cluster.</summary>
     public RedisOptions Redis { get; init; } = new();
 
+    /// <summary>No threshold is configured, so it follows from the cluster.</summary>
+    public bool DerivesThreshold { get; init; }
+
     /// <summary>Whether the nodes are ShardConsole's own.</summary>
     public bool HasAgents => !Fleet.IsSimulated && !Fleet.IsRedis;
 
@@ -45,7 +48,9 @@ internal sealed record HostSettings(
         configuration.AddInMemoryCollection(flags);
         var control = Bind<ControlPlaneOptions>(configuration, ControlPlaneOptions.Section);
         var jobs = Bind<JobsOptions>(configuration, JobsOptions.Section);
-        var derived = Derived(control, jobs, Bind<FleetOptions>(configuration, FleetOptions.Section), Bind<SimulatedOptions>(configuration, SimulatedOptions.Section));
+        var derived = Derived(control, jobs, Bind<FleetOptions>(configuration, FleetOptions.Section));
+        var local = Bind<LocalClusterOptions>(configuration, LocalClusterOptions.Section);
+        derived.TryAdd("LocalCluster:NodeCpuMillicores", Text(local.DefaultNodeCpu(MachineLimits.Current)));
         if (Bind<FleetOptions>(configuration, FleetOptions.Section).IsRedis)
         {
             DeriveForRedis(derived, control, configuration);
@@ -84,6 +89,7 @@ internal sealed record HostSettings(
             Bind<WebhookOptions>(configuration, WebhookOptions.Section))
         {
             Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
+            DerivesThreshold = configuration["Scoring:ThresholdMillicores"] is null,
         };
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));
@@ -95,7 +101,7 @@ internal sealed record HostSettings(
         : ClusterKey.Read(settings.Fleet.ClusterKeyFile.Length > 0 ? settings.Fleet.ClusterKeyFile : LocalClusterFile.KeyPath(dataFolder));
 
     /// <summary>Defaults that follow from other options: they give way to everything that was said. Demo and game day have folders of their own, so that neither meets the other's history, nor one's own data.</summary>
-    private static Dictionary<string, string?> Derived(ControlPlaneOptions control, JobsOptions jobs, FleetOptions fleet, SimulatedOptions simulated)
+    private static Dictionary<string, string?> Derived(ControlPlaneOptions control, JobsOptions jobs, FleetOptions fleet)
     {
         var period = JobSchedule.Seconds(jobs.ForecastMinutes, Math.Max(1, control.ClockFactor), jobs.ForecastMinSeconds);
         var derived = new Dictionary<string, string?>
@@ -112,7 +118,6 @@ internal sealed record HostSettings(
         if (fleet.IsSimulated)
         {
             derived["ControlPlane:Data"] = Path.Combine(control.Data, "game-day");
-            derived["Scoring:ThresholdMillicores"] = Text(simulated.DefaultThreshold);
         }
 
         return derived;
@@ -126,11 +131,10 @@ internal sealed record HostSettings(
             ? Bind<LocalClusterOptions>(configuration, LocalClusterOptions.Section).NodeCpuMillicores : redis.NodeCpuMillicores;
         derived["Redis:NodeCpuMillicores"] = Text(cpu);
         derived["ControlPlane:Data"] = Path.Combine(control.Data, control.Demo ? "demo-redis" : "redis");
-        derived["Scoring:ThresholdMillicores"] = Text(control.Demo
-            ? DemoOptions.ValkeyThresholdMillicores : Math.Max(1, ScoringOptions.SuitableThreshold(cpu, 1, new ScoringOptions().ComfortZone)));
         derived["Fleet:AliveSeconds"] = Text(Math.Clamp(5 + (2 * redis.PollMs / 1000.0), 5, 600));
         if (control.Demo)
         {
+            derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.ValkeyThresholdMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
             (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "45");
             (derived["Demo:HeatElsewhere"], derived["Demo:MaxBandOpsPerSecond"]) = ("0.02", "10000");

@@ -48,6 +48,9 @@ public sealed record NodeStatus(
 
     /// <summary>Where the node is reached now, so that the control plane finds nodes that have all moved. Null from older versions.</summary>
     public NodeAddresses? Addresses { get; init; }
+
+    /// <summary>The limits that the node has measured. Null from older versions.</summary>
+    public MeasuredCapacity? Measured { get; init; }
 }
 
 /// <summary>

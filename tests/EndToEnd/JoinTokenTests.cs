@@ -14,7 +14,7 @@ public sealed class JoinTokenTests
         await using var cluster = await TestCluster.StartAsync(1);
         var node = cluster.JoinBy(Token(cluster.Key, TimeSpan.FromHours(1)), "n2");
         await ServesAsync(cluster, node);
-        Assert.Contains("got the cluster key for the join token 0000000000000000", cluster.Nodes[0].Output, StringComparison.Ordinal);
+        Assert.Contains("fetched the cluster key with join token 0000000000000000", cluster.Nodes[0].Output, StringComparison.Ordinal);
 
         await node.KillAsync();
         node.JoinToken = "";
@@ -32,8 +32,8 @@ public sealed class JoinTokenTests
         await foreign.WaitForExitAsync();
 
         Assert.Equal((2, 2), (late.ExitCode, foreign.ExitCode));
-        Assert.Contains("says that it expired at", late.Output, StringComparison.Ordinal);
-        Assert.Contains("says that it was not made with its cluster's key. Get a token of this cluster, or correct --seed.", foreign.Output, StringComparison.Ordinal);
+        Assert.Contains("the token expired at", late.Output, StringComparison.Ordinal);
+        Assert.Contains("the token was not issued by its cluster", foreign.Output, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(late.Folder, "cluster.key")));
         await Eventually.TrueAsync("the member tells who was refused", () => Task.FromResult(cluster.Nodes[0].Output.Contains("its join token 0000000000000000 expired at", StringComparison.Ordinal)), () => cluster.Output);
     }

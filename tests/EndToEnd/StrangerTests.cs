@@ -29,7 +29,7 @@ public sealed class StrangerTests
         await twin.WaitForExitAsync();
 
         Assert.Equal(2, twin.ExitCode);
-        await Eventually.TrueAsync("the newcomer says who has its identity", () => Task.FromResult(twin.Output.Contains($"The node at 127.0.0.1:{original.GossipPort} has the identity of this data folder", StringComparison.Ordinal)), () => twin.Output);
+        await Eventually.TrueAsync("the newcomer says who has its identity", () => Task.FromResult(twin.Output.Contains($"The node at 127.0.0.1:{original.GossipPort} is already running with the identity of this data folder", StringComparison.Ordinal)), () => twin.Output);
         await Eventually.TrueAsync("the other says it too", () => Task.FromResult(original.Output.Contains($"Another node at 127.0.0.1:{twin.GossipPort} has this node's identity", StringComparison.Ordinal)), () => original.Output);
         await writer.WaitForMoreAsync(200);
         await writer.StopAndVerifyAsync();
@@ -46,9 +46,9 @@ public sealed class StrangerTests
         var stranger = cluster.Join("n9", key: key);
         await Eventually.TrueAsync(
             "the stranger is told in its health that nobody answers it",
-            async () => (await cluster.Admin.HealthAsync(stranger)).Contains("does not answer", StringComparison.Ordinal), () => cluster.Output);
+            async () => (await cluster.Admin.HealthAsync(stranger)).Contains("does not respond", StringComparison.Ordinal), () => cluster.Output);
         await Eventually.TrueAsync(
-            "the cluster says who called with another key", () => Task.FromResult(cluster.Nodes[0].Output.Contains("sealed with another key", StringComparison.Ordinal)), () => cluster.Output);
+            "the cluster says who called with another key", () => Task.FromResult(cluster.Nodes[0].Output.Contains("signed with a different cluster key", StringComparison.Ordinal)), () => cluster.Output);
 
         // The same key, and a cluster of its own.
         await stranger.KillAsync();
@@ -58,7 +58,7 @@ public sealed class StrangerTests
         var caller = cluster.Join("f1");
         await Eventually.TrueAsync(
             "both sides say that they do not belong together",
-            () => Task.FromResult(caller.Output.Contains("does not answer", StringComparison.Ordinal) && cluster.Nodes[0].Output.Contains("Nodes of another cluster call", StringComparison.Ordinal)), () => cluster.Output);
+            () => Task.FromResult(caller.Output.Contains("does not respond", StringComparison.Ordinal) && cluster.Nodes[0].Output.Contains("Nodes of another cluster are contacting", StringComparison.Ordinal)), () => cluster.Output);
         Assert.Single((await cluster.Admin.ClusterAsync(cluster.Nodes[0])).Members);
     }
 }

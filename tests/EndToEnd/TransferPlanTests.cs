@@ -21,7 +21,7 @@ public sealed class TransferPlanTests
     {
         // The smallest comfort zone is 5 % of a node, which the readers have to exceed even on a busy machine.
         var quick = new Dictionary<string, string> { ["SHARDCONSOLE_Intake__LiveSeconds"] = "5", [ConsoleProcess.Segments] = "128" };
-        await using var console = await ConsoleProcess.StartAsync(quick, "--node-cpu", "300");
+        await using var console = await ConsoleProcess.StartAsync(quick, "--node-cpu", "300", "--threshold", "250");
         using var rest = await RestClient.SignInAsync(console);
         var map = await Eventually.ValueAsync<object>(
             "every node has reported its use", async () => (await NodesAsync(rest)) is { Count: 3 } nodes && nodes.All(n => Cpu(n) > 0) ? await rest.GetAsync("/api/v1/map") : null, () => console.Output) is JsonElement found ? found : default;

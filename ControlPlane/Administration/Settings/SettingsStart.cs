@@ -12,7 +12,7 @@ internal sealed record SettingsStart(ScoringOptions Scoring, PlanningOptions Pla
     private static readonly AutoApplyPolicy First = new("small moves", false, 5, 1_000_000_000, 0.8, 5);
 
     /// <summary>The same as settings. There is one policy to begin with, and it is off.</summary>
-    public SettingsValues Values { get; } = new()
+    public SettingsValues Values { get; init; } = new()
     {
         ThresholdMillicores = Scoring.ThresholdMillicores,
         ComfortZone = Scoring.ComfortZone,

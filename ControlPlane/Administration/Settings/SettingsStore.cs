@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.ControlPlane.Administration.Settings;
@@ -17,23 +18,51 @@ internal sealed class SettingsStore : IDisposable
     private readonly TimeProvider time;
     private readonly SemaphoreSlim one = new(1, 1);
     private volatile SettingsSnapshot now;
+    private volatile SettingsRow? newest;
+    private volatile DerivedThreshold? derived;
 
     /// <summary>Reads the newest version.</summary>
     public SettingsStore(IDbContextFactory<ControlPlaneDb> dbs, SettingsStart start, AuditTrail audit, TimeProvider time)
     {
         (this.dbs, Start, this.audit, this.time) = (dbs, start, audit, time);
         using var db = dbs.CreateDbContext();
-        now = Snapshot(db.SettingsVersions.AsNoTracking().OrderByDescending(s => s.Version).FirstOrDefault());
+        now = Snapshot(newest = db.SettingsVersions.AsNoTracking().OrderByDescending(s => s.Version).FirstOrDefault());
     }
 
     /// <summary>Raised after other settings are in force. Handlers must not block.</summary>
     public event Action? Changed;
 
     /// <summary>What holds where no version says otherwise.</summary>
-    public SettingsStart Start { get; }
+    public SettingsStart Start { get; private set; }
 
     /// <summary>The settings in force.</summary>
     public SettingsSnapshot Now => now;
+
+    private bool IsThresholdStored => newest?.Differences.Contains("\"thresholdMillicores\":", StringComparison.Ordinal) == true;
+
+    /// <summary>The fields of a snapshot, with their defaults.</summary>
+    public IReadOnlyList<SettingField> Describe(SettingsSnapshot snapshot) =>
+    [
+        .. SettingsCatalog.Describe(Start.Values, snapshot.Values)
+            .Select(f => f.Name == "thresholdMillicores" && !IsThresholdStored ? f with { DerivedFrom = derived?.Basis } : f),
+    ];
+
+    /// <summary>Replaces the default threshold. It makes no version, and a stored threshold stays in force.</summary>
+    public async Task DeriveThresholdAsync(DerivedThreshold threshold, CancellationToken cancellation)
+    {
+        await one.WaitAsync(cancellation);
+        try
+        {
+            Start = Start with { Values = Start.Values with { ThresholdMillicores = threshold.Millicores } };
+            (now, derived) = (Snapshot(newest), threshold);
+        }
+        finally
+        {
+            one.Release();
+        }
+
+        Changed?.Invoke();
+    }
 
     /// <summary>Changes the settings: <paramref name="change"/> gets those in force and answers the new ones, or an outcome that refuses.</summary>
     public async Task<Outcome> ChangeAsync(
@@ -62,14 +91,17 @@ internal sealed class SettingsStore : IDisposable
                 return new Outcome(null, "Nothing differs from the settings in force.", Text(now.Version));
             }
 
+            // A stored threshold survives a change of other settings, also while the default happens to equal it.
+            var start = IsThresholdStored && values.ThresholdMillicores == now.Values.ThresholdMillicores
+                ? Start.Values with { ThresholdMillicores = 0 } : Start.Values;
             var row = new SettingsRow
             {
-                Version = now.Version + 1, At = time.GetUtcNow(), By = by.Name, Reason = reason, Undoes = undoes, Differences = SettingsJson.Differences(Start.Values, values),
+                Version = now.Version + 1, At = time.GetUtcNow(), By = by.Name, Reason = reason, Undoes = undoes, Differences = SettingsJson.Differences(start, values),
             };
             db.SettingsVersions.Add(row);
             var detail = $"{(reason.Length > 0 ? reason + ": " : "")}{string.Join("; ", changes)}";
             await audit.SaveWithAsync(db, [new AuditEntry(by.Name, undoes is null ? "settings-changed" : "settings-undone", $"version {row.Version}", detail)], cancellation);
-            now = Snapshot(row);
+            now = Snapshot(newest = row);
         }
         finally
         {

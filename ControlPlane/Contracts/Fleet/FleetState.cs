@@ -59,6 +59,9 @@ internal sealed record FleetState(
     /// <summary>Hot keys from the servers' own tracking, hottest first; null if no server offers that.</summary>
     public IReadOnlyList<ServerHotKey>? HotKeys { get; init; }
 
+    /// <summary>Set only while the meta group's leader cannot be reached.</summary>
+    public MigrationGossip? MigrationGossip { get; init; }
+
     /// <summary>The node, or null when it is no member.</summary>
     public FleetNode? Find(NodeId node) => Nodes.FirstOrDefault(n => n.Id == node);
 
@@ -118,6 +121,12 @@ internal sealed record FleetNode(
 
     /// <summary>What the node last reported as needing an operator.</summary>
     public IReadOnlyList<NodeProblem> Problems { get; init; } = [];
+
+    /// <summary>The capacity without the measured limits that <see cref="Member"/> includes; null if there are none.</summary>
+    public NodeCapacity? ConfiguredCapacity { get; init; }
+
+    /// <summary>Which limits were measured, in words; null if none.</summary>
+    public string? CapacityNote { get; init; }
 
     /// <summary>Whether the node can be asked for something.</summary>
     public bool IsServing => Health is NodeHealth.Alive or NodeHealth.Suspect;

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Simulated;
@@ -52,9 +51,6 @@ internal sealed class SimulatedOptions
 
     /// <summary>Seconds between two reports.</summary>
     public int Period => ReportSeconds > 0 ? ReportSeconds : Segments <= 2048 ? 1 : 5;
-
-    /// <summary>Sharding threshold where none is named, mcore.</summary>
-    public double DefaultThreshold => ScoringOptions.SuitableThreshold(NodeCpuMillicores, ShardsPerNode, new ScoringOptions().ComfortZone);
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()

@@ -15,7 +15,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
     public SettingsView Current()
     {
         var now = settings.Now;
-        return new SettingsView(now.Version, EtagOf(now.Version), now.At, now.By, now.Reason, now.Values, SettingsCatalog.Describe(settings.Start.Values, now.Values), settings.Start.Forecasting.TimeZone);
+        return new SettingsView(now.Version, EtagOf(now.Version), now.At, now.By, now.Reason, now.Values, settings.Describe(now), settings.Start.Forecasting.TimeZone);
     }
 
     /// <inheritdoc/>

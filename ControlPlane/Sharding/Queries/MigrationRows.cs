@@ -12,11 +12,16 @@ internal static class MigrationRows
     /// <summary>The row of a migration. Its times are model time.</summary>
     public static MigrationRow Of(MigrationStatus status, FleetState state, ModelClock clock, bool retainsCopies = true)
     {
+        var gossiped = state.MigrationGossip?.Update(status);
+        status = gossiped ?? status;
         var eta = status.EtaSeconds ?? double.NaN;
         var started = status.Log.Length > 0 ? At(status.Log[0]) : clock.GetUtcNow();
         return new MigrationRow(
             status, status.PlanHash, state.LeaderOf(status.From), state.LeaderOf(status.To), eta, eta * (status.EtaError ?? double.NaN), retainsCopies ? WhatIsNext(status) : AtomicNext(status), started,
-            status.Phase.IsEnded() && status.Log.Length > 0 ? At(status.Log[^1]) : null);
+            status.Phase.IsEnded() && status.Log.Length > 0 ? At(status.Log[^1]) : null)
+        {
+            GossipAgeSeconds = gossiped is null ? null : state.MigrationGossip!.AgeSeconds(clock),
+        };
 
         DateTimeOffset At(PhaseEntry entry) => clock.ToModel(DateTimeOffset.FromUnixTimeMilliseconds(entry.UnixMs));
     }

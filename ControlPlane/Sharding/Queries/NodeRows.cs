@@ -68,6 +68,7 @@ internal static class NodeRows
             score?.PerStep ?? [], node.RoundTripMicros.ToDictionary(r => state.Find(r.Key)?.Member.Name ?? r.Key.ToString(), r => r.Value))
         {
             CpuPeaksAfterPlan = after?.PerStep ?? [],
+            CapacityNote = node.CapacityNote,
             Address = string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}"),
         };
     }

@@ -23,6 +23,7 @@ internal static class AdminEndpoints
         locked.MapGet(AdminRoutes.State, (IAdminBackend backend) => Json(backend.State()));
         locked.MapGet(AdminRoutes.Cluster, (IAdminBackend backend) => Json(backend.Cluster()));
         locked.MapGet(AdminRoutes.Migrations, Migrations);
+        locked.MapGet(GossipedMigrations.Route, GossipEndpoint.Migrations);
         locked.MapPost(AdminRoutes.Migrations, StartAsync);
         locked.MapPost(AdminRoutes.StartMigrations, StartAllAsync);
         locked.MapPost(AdminRoutes.Migrations + "/{id}/{verb}", ChangeAsync);

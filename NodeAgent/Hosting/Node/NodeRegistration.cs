@@ -58,6 +58,7 @@ internal static class NodeRegistration
         .AddHostedService<JoinService>()
         .AddSingleton<StateExchange>().AddHostedService(p => p.GetRequiredService<StateExchange>())
         .AddHostedService<GossipPublisher>()
+        .AddCapacityMeter()
         .AddHostedService<CompilerThreads>()
         .AddHostedService<HandOver>();
 

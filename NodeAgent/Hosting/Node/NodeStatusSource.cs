@@ -11,7 +11,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>What the node says of itself in its reports, its gossip and on its admin port.</summary>
-internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations) : IStatusSource
+internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations, CapacityMeter capacity) : IStatusSource
 {
     /// <inheritdoc/>
     public string ClusterId => host.Genesis?.ClusterId ?? "";
@@ -26,6 +26,7 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
     {
         Problems = health.Problems,
         Addresses = knowledge.Announced(Node)?.Addresses,
+        Measured = capacity.Latest,
     };
 
     /// <inheritdoc/>

@@ -72,13 +72,13 @@ internal sealed partial class NodeOptions
     /// <summary>Failure zone label; empty for none.</summary>
     public string Zone { get; set; } = "";
 
-    /// <summary>Capacity in thousandths of a core; 0 for all cores of the machine.</summary>
+    /// <summary>Capacity in thousandths of a core; 0 for the machine's cores, or its cgroup's limit.</summary>
     public int CpuMillicores { get; set; }
 
     /// <summary>Capacity of memory, bytes; 0 for what the machine, or the container, has.</summary>
     public long MemoryBytes { get; set; }
 
-    /// <summary>Capacity of disk I/O, bytes a second; 0 is not judged.</summary>
+    /// <summary>Capacity of disk I/O, bytes a second; 0 is measured.</summary>
     public long DiskBytesPerSecond { get; set; }
 
     /// <summary>Capacity of network, bytes a second; 0 is not judged.</summary>
@@ -166,7 +166,7 @@ internal sealed partial class NodeOptions
 
     /// <summary>What the node's utilisation is divided by.</summary>
     public NodeCapacity Capacity => new(
-        CpuMillicores > 0 ? CpuMillicores : Environment.ProcessorCount * 1000, MemoryBytes > 0 ? MemoryBytes : GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, DiskBytesPerSecond, NetworkBytesPerSecond);
+        CpuMillicores > 0 ? CpuMillicores : MachineLimits.Current.CpuMillicores, MemoryBytes > 0 ? MemoryBytes : MachineLimits.Current.MemoryBytes, DiskBytesPerSecond, NetworkBytesPerSecond);
 
     /// <summary>What the node says of itself, once its data folder's identity is known.</summary>
     public Member ToMember(NodeId id) =>

@@ -25,6 +25,7 @@ internal sealed partial class MigrationDriver(
 
     private readonly Dictionary<GroupId, ShardLeading> shards = [];
     private readonly CopyPace pace = new();
+    private readonly SourceProgress copied = new();
     private readonly UrgentThreads threads = new();
     private readonly List<(NodeId Peer, PeerLane Lane)> unsent = [];
     private MetaLeading? meta;
@@ -50,7 +51,7 @@ internal sealed partial class MigrationDriver(
     public IReadOnlyList<MigrationStatus> Migrations => meta?.Statuses ?? [];
 
     /// <inheritdoc/>
-    public IEnumerable<MigrationGossip> UnderWay => meta?.UnderWay ?? [];
+    public IEnumerable<MigrationGossip> UnderWay => copied.Publish(meta?.UnderWay, NowMicros);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<string?>> WhyNotTakeAsync(IReadOnlyList<StartMigration> moves)
@@ -152,6 +153,10 @@ internal sealed partial class MigrationDriver(
         if (message.Body is StreamAnswer answer)
         {
             message = message with { Body = answer with { ClientP99Micros = pace.ClientsWait ? load().Last.LatencyP99Micros : 0 } };
+        }
+        else if (message.Body is StreamProgress { Verified: false } progress)
+        {
+            copied.Note(progress.Migration, progress.CopiedBytes, NowMicros);
         }
 
         var leader = message.To == GroupId.Meta ? knowledge.MetaLeader.Node : knowledge.LeaderOf(message.To.Shard);

@@ -28,7 +28,7 @@ internal sealed class LoopCluster : IDisposable
         var console = await ConsoleClient.StartAsync(
             program,
             Path.Combine(Peer.Folder, name),
-            ["--clock", Text(settings.Clock), "--node-cpu", Text(settings.NodeCpu), "--quantile", Text(settings.Quantile), "--horizon-hours", Text(settings.Horizon)],
+            ["--clock", Text(settings.Clock), "--node-cpu", Text(settings.NodeCpu), "--threshold", "250", "--quantile", Text(settings.Quantile), "--horizon-hours", Text(settings.Horizon)],
             time);
         return new LoopCluster(program, console, await WaitForNodesAsync(console, time), history, time);
     }

@@ -32,7 +32,7 @@ public sealed class NodeOptionsTests
 
         Assert.Equal([], start.Problems);
         var o = start.Options;
-        Assert.Equal(new Member(new NodeId(6), "n2", "", new NodeCapacity(500, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, 0, 0), new NodeAddresses("127.0.0.1", 1, 2, 3, 4)), o.ToMember(new NodeId(6)));
+        Assert.Equal(new Member(new NodeId(6), "n2", "", new NodeCapacity(500, global::ShardConsole.Shared.Startup.MachineLimits.Current.MemoryBytes, 0, 0), new NodeAddresses("127.0.0.1", 1, 2, 3, 4)), o.ToMember(new NodeId(6)));
         Assert.Equal(("d", "p", "k", 5, "http://127.0.0.1:5080", 2, 0), (o.Data, o.PidFile, o.ClusterKeyFile, o.ShardsPerNode, o.ControlPlane, o.ReplicationFactor, o.FoundWhenEnrolled));
         Assert.Equal([new GossipAddress("127.0.0.1", 9), new GossipAddress("h", 10)], o.SeedAddresses());
         Assert.Equal(3, Read("--found", "3", "--cluster-key-file", "k", "--seed", "h:1").Options.FoundWhenEnrolled);
