@@ -133,7 +133,11 @@ internal sealed record SettingsValues
 /// <param name="Effect">What the setting does.</param>
 /// <param name="ChangedHere">Whether the saved value differs from the default.</param>
 internal sealed record SettingField(
-    string Name, string Group, string Label, string Unit, string Kind, double Min, double Max, IReadOnlyList<string> Words, string Default, string Effect, bool ChangedHere);
+    string Name, string Group, string Label, string Unit, string Kind, double Min, double Max, IReadOnlyList<string> Words, string Default, string Effect, bool ChangedHere)
+{
+    /// <summary>What the value in force was derived from; null if it is set or a fixed default.</summary>
+    public string? DerivedFrom { get; init; }
+}
 
 /// <summary>The current settings.</summary>
 /// <param name="Version">0 until the first change.</param>
