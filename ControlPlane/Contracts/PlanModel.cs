@@ -6,7 +6,8 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
-/// <summary>Life of a plan. Persisted, append-only, never renumber.</summary>
+/// <summary>The state of a plan.</summary>
+/// <remarks>Persisted, append-only, never renumber.</remarks>
 internal enum PlanState : byte
 {
     Proposed = 1,
@@ -24,57 +25,57 @@ internal enum PlanState : byte
     NothingToDo = 11,
 }
 
-/// <summary>One row of a plan's life.</summary>
+/// <summary>An entry in a plan's history.</summary>
 internal sealed record PlanLogEntry(DateTimeOffset At, PlanState State, string By, string Reason);
 
-/// <summary>A plan in a list. Id is the plan's hash; its first four digits are the short name.</summary>
-/// <param name="Seconds">How long its copying takes under the limits in force now, real seconds.</param>
+/// <summary>A plan's summary. Its id is the plan's hash, whose first four digits are its short name.</summary>
+/// <param name="Seconds">Estimated copy time under the current limits, in real seconds.</param>
 /// <param name="MinutesOverBefore">Predicted shard-minutes over the threshold within the planning horizon without the plan.</param>
-/// <param name="BalanceBefore">Highest use of a node ÷ highest mean use of all nodes, without the plan.</param>
+/// <param name="BalanceBefore">Imbalance without the plan: the peak utilisation of any node ÷ the peak of the average.</param>
 /// <param name="Confidence">0..1.</param>
 /// <param name="StartAt">When it starts (scheduled) or should start (suggested); model time.</param>
-/// <param name="UsefulUntil">When the predicted crossing comes; null where there is none.</param>
-/// <param name="MovesDone">Moves, transfers of leadership and replacements of replicas that ended as planned.</param>
+/// <param name="UsefulUntil">When the overload is predicted to start; null without one.</param>
+/// <param name="MovesDone">Moves, leader transfers and replica replacements that completed.</param>
 /// <param name="PolicyVerdict">Why a policy does or does not approve it, for people.</param>
 internal sealed record PlanSummary(
     string Id, PlanState State, DateTimeOffset MadeAt, string Reason, int Moves, long Bytes, double Seconds,
     double BalanceBefore, double BalanceAfter, double MinutesOverBefore, double MinutesOverAfter, double Confidence,
     DateTimeOffset? StartAt, DateTimeOffset? UsefulUntil, string PolicyVerdict, int MovesDone, int MovesFailed, string? Drift)
 {
-    /// <summary>Until when it was planned: what it promises is of that time. Null: of the whole horizon.</summary>
+    /// <summary>The end of the period that the plan's figures cover; null: the whole horizon.</summary>
     public DateTimeOffset? PlannedUntil { get; init; }
 
-    /// <summary>Its transfers of leadership; they copy nothing and are carried out before the moves.</summary>
+    /// <summary>Number of leader transfers. They copy no data and run before the moves.</summary>
     public int Transfers { get; init; }
 
-    /// <summary>Its replacements of replicas.</summary>
+    /// <summary>Number of replica replacements.</summary>
     public int Replacements { get; init; }
 
-    /// <summary>Who approved, scheduled or rejected it: a person or a policy; null before.</summary>
+    /// <summary>The user or policy that approved, scheduled or rejected it; otherwise null.</summary>
     public string? DecidedBy { get; init; }
 
-    /// <summary>Why its rollout waits ("node n2 is lost"); null while it does not.</summary>
+    /// <summary>Why its execution is on hold; otherwise null.</summary>
     public string? Held { get; init; }
 
-    /// <summary>The person who made it or asked for its approval; with <see cref="FourEyes"/> another one has to approve.</summary>
+    /// <summary>The user who created it or requested its approval. Under two-person approval, another user must approve it.</summary>
     public string? RequestedBy { get; init; }
 
-    /// <summary>Why it needs two people; null where one is enough.</summary>
+    /// <summary>Why it needs two-person approval; otherwise null.</summary>
     public string? FourEyes { get; init; }
 
-    /// <summary>The plan that this one was made from by an edit or a refresh, or that it takes back.</summary>
+    /// <summary>The plan that this one edits, recomputes or reverts.</summary>
     public string? MadeFrom { get; init; }
 
     /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
-    /// <summary>"Too small: …" or "Too large: …", with figures, where the whole cluster was so for its forecast when this was made; null where the size fits.</summary>
+    /// <summary>Why the cluster was too small or too large for its forecast at planning time; otherwise null.</summary>
     public string? Sizing { get; init; }
 
     /// <summary>Predicted CPU peak of the busiest node with the plan, ratio of its capacity; null where unknown.</summary>
     public double? PeakAfter { get; init; }
 
-    /// <summary>What was measured within a day after it had ended, until the next plan did; null before. To be held against BalanceAfter, PeakAfter and MinutesOverAfter.</summary>
+    /// <summary>The measured results, to compare with balanceAfter, peakAfter and minutesOverAfter; null until the plan has ended.</summary>
     public PlanAftermath? Came { get; init; }
 
     /// <summary>Its moves that were committed and then rolled back. They count neither as done nor as failed.</summary>
@@ -114,59 +115,59 @@ internal sealed record PlanSummary(
 /// <summary>Predicted CPU peak of a node without and with the plan, ratio of capacity.</summary>
 internal sealed record NodeEffect(NodeId Node, string Name, double Before, double After);
 
-/// <summary>A move of a plan with its migration, where that has begun.</summary>
+/// <summary>A plan's move, with its migration once that has started.</summary>
 internal sealed record PlanMove(Move Move, NodeId FromNode, NodeId ToNode, ulong MigrationId, MigrationPhase? Phase, string? Outcome)
 {
     /// <summary>The segment's slots when the plan was made: "16-31 40".</summary>
     public string Slots { get; init; } = "";
 
-    /// <summary>When it began, or is to begin by itself; null: with the plan.</summary>
+    /// <summary>Its actual or scheduled start; null: with the plan.</summary>
     public DateTimeOffset? BeginsAt { get; init; }
 
-    /// <summary>The migrations that were begun for it and that the cluster still knows, the first one first. More than one where a cut-over took too long and the cluster tried again.</summary>
+    /// <summary>Its migrations that the cluster still lists, oldest first. There are several if a cut-over timed out and was retried.</summary>
     public IReadOnlyList<PlanAttempt> Attempts { get; init; } = [];
 }
 
-/// <summary>One attempt at a move. Why: why it was taken back; null where it was not.</summary>
+/// <summary>One attempt at a move. Why: the reason if it was aborted, otherwise null.</summary>
 internal sealed record PlanAttempt(ulong Migration, MigrationPhase Phase, string? Why);
 
-/// <summary>A transfer of leadership of a plan with the names of its nodes. Outcome: how it ended; null before.</summary>
+/// <summary>A plan's leader transfer, with node names. Outcome is null until it has ended.</summary>
 internal sealed record PlanTransfer(LeaderTransfer Transfer, string FromName, string ToName, bool Begun, string? Outcome)
 {
-    /// <summary>When it began or is to begin, model time; null: with the plan.</summary>
+    /// <summary>Its actual or scheduled start, in model time; null: with the plan.</summary>
     public DateTimeOffset? BeginsAt { get; init; }
 }
 
-/// <summary>A transfer of leadership that was looked at and not taken, with the names of its nodes.</summary>
+/// <summary>A leader transfer that the planner considered and rejected, with node names.</summary>
 internal sealed record RefusedTransfer(ShardId Shard, string FromName, string ToName, string Reason);
 
-/// <summary>A replacement of a replica with the names of its nodes. Outcome: how it ended; null before.</summary>
+/// <summary>A plan's replica replacement, with node names. Outcome is null until it has ended.</summary>
 internal sealed record PlanReplacement(ReplicaReplacement Replacement, string FromName, string ToName, bool Begun, string? Outcome);
 
-/// <summary>A replacement that was looked at and not taken, with the names of its nodes. ToName: null where it is about the shard itself.</summary>
+/// <summary>A replica replacement that the planner considered and rejected. ToName is null if the reason concerns the shard itself.</summary>
 internal sealed record RefusedReplacement(ShardId Shard, string FromName, string? ToName, string Reason);
 
-/// <summary>A whole plan.</summary>
-/// <param name="Etag">Changes with the state; approve and reject quote it (If-Match).</param>
+/// <summary>A plan in detail.</summary>
+/// <param name="Etag">Changes with the plan's state. Send it in If-Match to approve or reject.</param>
 internal sealed record PlanDetail(
     PlanSummary Summary, Plan Plan, string Etag, IReadOnlyList<PlanMove> Moves, IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<Refusal> Refused, IReadOnlyList<PlanLogEntry> Log)
 {
-    /// <summary>Its transfers of leadership; they are carried out before the moves.</summary>
+    /// <summary>Its leader transfers, which run before the moves.</summary>
     public IReadOnlyList<PlanTransfer> Transfers { get; init; } = [];
 
-    /// <summary>Its replacements of replicas.</summary>
+    /// <summary>Its replica replacements.</summary>
     public IReadOnlyList<PlanReplacement> Replacements { get; init; } = [];
 
-    /// <summary>Replacements that were looked at and not taken.</summary>
+    /// <summary>Replica replacements that the planner considered and rejected.</summary>
     public IReadOnlyList<RefusedReplacement> RefusedReplacements { get; init; } = [];
 
-    /// <summary>Transfers of leadership that were looked at and not taken.</summary>
+    /// <summary>Leader transfers that the planner considered and rejected.</summary>
     public IReadOnlyList<RefusedTransfer> RefusedTransfers { get; init; } = [];
 }
 
-/// <summary>A migration as the console shows it.</summary>
-/// <param name="EtaSeconds">Real seconds until the copy is complete, as its source foresees it; NaN while unknown.</param>
-/// <param name="EtaSpreadSeconds">By how much past predictions of this kind were off, for this one; NaN before the first.</param>
+/// <summary>A migration.</summary>
+/// <param name="EtaSeconds">The source's estimate of the remaining copy time, in real seconds; NaN if unknown.</param>
+/// <param name="EtaSpreadSeconds">The expected error of that estimate, from past migrations; NaN before the first.</param>
 internal sealed record MigrationRow(
     MigrationStatus Status, string PlanId, NodeId FromNode, NodeId ToNode, double EtaSeconds, double EtaSpreadSeconds, string WhatIsNext, DateTimeOffset StartedAt, DateTimeOffset? EndedAt)
 {
@@ -189,20 +190,20 @@ internal sealed record MigrationRow(
         || new[] { Status.Segment.ToString(), Status.From.ToString(), Status.To.ToString(), nameOf(FromNode), nameOf(ToNode) }.Any(n => n.Contains(find.Trim(), StringComparison.OrdinalIgnoreCase));
 }
 
-/// <summary>What all moves copied, and how clients were served, at a moment of the last minutes.</summary>
+/// <summary>A sample of the total copy rate and the client latency.</summary>
 /// <param name="At">Model time.</param>
-/// <param name="ClientP99Ms">99th percentile of service time over the minute before; NaN while nothing was served.</param>
+/// <param name="ClientP99Ms">p99 service time over the preceding minute; NaN without traffic.</param>
 internal sealed record MoveRate(DateTimeOffset At, double CopyBytesPerSecond, double ClientP99Ms);
 
-/// <summary>A named rule that approves plans by itself. Off by default; the first one that approves counts.</summary>
+/// <summary>An auto-approval policy. Off by default. The first matching policy approves a plan.</summary>
 /// <param name="Kinds">Kinds of plan that it may approve ("load", "reactive", "membership", "rebalance"); null or empty: all but "rebalance".</param>
-/// <param name="Window">Name of the maintenance window in which alone its plans may move anything: each move's own start has to lie in it; empty: always.</param>
-/// <param name="Actions">Kinds of action that its plans may be made of ("transfer", "move", "swap", "clump", "replica"); null or empty: all.</param>
+/// <param name="Window">The maintenance window in which every move of the plan must start; empty: any time.</param>
+/// <param name="Actions">Allowed actions ("transfer", "move", "swap", "clump", "replica"); null or empty: all.</param>
 internal sealed record AutoApplyPolicy(
     string Name, bool Enabled, int MaxMoves, long MaxBytes, double MinConfidence, double MinGainMinutes, IReadOnlyList<string>? Kinds = null, string Window = "",
     IReadOnlyList<string>? Actions = null);
 
-/// <summary>State of an import of a historical query log. State: "waiting", "running", "done", "failed", "cancelled".</summary>
+/// <summary>A query log import. State: "waiting", "running", "done", "failed", "cancelled".</summary>
 internal sealed record ImportRow(
     long Id, string FileName, string State, long BytesRead, long BytesTotal, long Rows, long Rejected, IReadOnlyList<string> FirstRejected,
     DateTimeOffset? From, DateTimeOffset? To, string? Error, DateTimeOffset CreatedAt)
@@ -217,19 +218,19 @@ internal sealed record ImportRow(
     /// <summary>What was assumed about the file.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>How far it is, 0..1: one half is reading the file, the other writing its history.</summary>
+    /// <summary>Progress, 0..1. The first half is reading the file, the second writing the history.</summary>
     public double Progress => State is "done" or "taken back" ? 1 : ((BytesTotal > 0 ? Math.Min(1, BytesRead / (double)BytesTotal) : 0) + Written) / 2;
 
-    /// <summary>Made by the program itself: no file was read for it, so it has neither bytes nor rows. (A file without bytes is refused.)</summary>
+    /// <summary>Whether the history was generated, in which case it has no file, bytes or rows.</summary>
     public bool IsGenerated => BytesTotal == 0 && State is ("done" or "taken back");
 }
 
-/// <summary>The outcome of something asked for. Code is one word for programs ("stale", "not-found", "conflict", "invalid", "halted", "unavailable", or a MetaAnswer's); null when it was done.</summary>
+/// <summary>The result of a request. Code is null on success, otherwise an error code such as "stale", "not-found", "conflict", "invalid", "halted" or "unavailable".</summary>
 internal sealed record Outcome(string? Code, string Detail, string? Id = null)
 {
-    /// <summary>Path of the operation that does it, where that takes long; null where it is done.</summary>
+    /// <summary>Path of the operation, if the work continues asynchronously; otherwise null.</summary>
     public string? Operation { get; init; }
 
-    /// <summary>Whether it was done.</summary>
+    /// <summary>Whether the request succeeded.</summary>
     public bool Done => Code is null;
 }

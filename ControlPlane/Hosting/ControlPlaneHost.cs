@@ -116,6 +116,12 @@ internal static class ControlPlaneHost
 
         services.AddHistory(settings.History);
         services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path), settings.Redis);
+        if (settings is { HasAgents: true, ControlPlane.Demo: false })
+        {
+            // The demo sets its own rollback window.
+            services.AddHostedService<ModelRetention>();
+        }
+
         services.AddPatterns(settings.Patterns);
         services.AddCalendar();
         services.AddJobs(settings.Jobs);

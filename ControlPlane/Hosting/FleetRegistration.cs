@@ -65,7 +65,7 @@ internal static class FleetRegistration
         services.AddSingleton(provider => new AgentFleet(
             new AgentClient(Http(options, provider), key, options), Seeds(options, provider), options, provider.GetRequiredService<DataFolder>(),
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));
-        services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>().AddHostedService<ModelRetention>()
+        services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>()
             .AddSingleton<IJoinDesk, JoinDesk>();
     }
 

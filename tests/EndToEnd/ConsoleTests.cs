@@ -85,7 +85,6 @@ public sealed class ConsoleTests
         // Forecasts are most of the CPU time of the demo and of a what-if replay.
         var small = new Dictionary<string, string>
         {
-            [ConsoleProcess.Segments] = "256",
             ["SHARDCONSOLE_Demo__Days"] = "8",
             ["SHARDCONSOLE_WhatIf__MaxSeries"] = "16",
             ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
@@ -156,7 +155,8 @@ public sealed class ConsoleTests
         await page.GotoAsync(site + "/plans");
         await Assertions.Expect(page.GetByText("Review plan").First).ToBeVisibleAsync();
         await SendAsync(page, "PUT", "/api/v1/settings", new { planAfterForecast = false, reason = "end-to-end test" });
-        await SendAsync(page, "PATCH", "/api/v1/limits", new { cutOverLimitMs = 10_000 });
+        await DemoStory.PlanWaitsAsync(page, site);
+        await SendAsync(page, "PATCH", "/api/v1/limits", new { cutOverLimitMs = 10_000, retainSeconds = 5 });
         await Eventually.TrueAsync("an approved plan has started a move", async () =>
         {
             // A plan ends without a move if a newer forecast makes its moves unnecessary.
@@ -179,6 +179,7 @@ public sealed class ConsoleTests
         await page.Locator(".change button[type=submit]").ClickAsync();
         await Assertions.Expect(page.Locator(".outcomes .card")).ToHaveCountAsync(3);
         await WalkAsync(page, site, new Uri(page.Url).PathAndQuery);
+        await DemoStory.PeakPassedAsync(page, site);
 
         await page.Locator("button.avatar").ClickAsync();
         await page.GetByText("Sign out", new() { Exact = true }).First.ClickAsync();

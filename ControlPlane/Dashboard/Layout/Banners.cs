@@ -85,11 +85,6 @@ internal static class Banners
             banners.Add(new Banner("accent", "Simulated cluster.", $"No real nodes or data. {Clock(summary, zone)}"));
         }
 
-        if (summary.Demo)
-        {
-            banners.Add(new Banner("accent", "Demo.", $"The load is generated. {Clock(summary, zone)}"));
-        }
-
         return banners;
     }
 

@@ -71,13 +71,6 @@ internal static partial class Labels
     /// <summary>What stands behind the headline; empty where there is no more.</summary>
     public static string Rest(string reason) => Show.Sentence(reason[Statement(reason)..].TrimStart(';', '.', ' '));
 
-    /// <summary>A move's reason in a cell: "97.8 of 625 mcore at 14:30"; another reason's first statement.</summary>
-    public static string ShortWhy(string reason) => PartOfPeak().Match(reason) is { Success: true } part
-        ? $"{part.Groups["part"].Value.Replace(" mcore", "", StringComparison.Ordinal)} of {part.Groups["peak"].Value} at {part.Groups["at"].Value}" : Headline(reason);
-
-    [GeneratedRegex(@"^Segment \d+ is (?<part>.+?) of the (?<peak>.+?) that \S+ is predicted to have at (?<at>.+?) \(")]
-    private static partial Regex PartOfPeak();
-
     [GeneratedRegex(@"\S+(?= is predicted to reach)")]
     private static partial Regex Over();
 
