@@ -23,7 +23,8 @@ internal static partial class DemoStory
         var plan = await GetAsync(page, site, new Uri(page.Url).AbsolutePath[1..]);
         var spot = plan.GetProperty("summary").GetProperty("hotSpots")[0];
         Assert.Equal("node", spot.GetProperty("kind").GetString());
-        Assert.InRange(spot.GetProperty("limit").GetDouble(), spot.GetProperty("after").GetDouble(), spot.GetProperty("before").GetDouble());
+        double Of(string field) => spot.GetProperty(field).GetDouble();
+        Assert.InRange(Of("limit"), Of("after"), Of("before"));
     }
 
     /// <summary>The clock has run on to the peak, and the plan's page draws the measured load beside what it would have been.</summary>

@@ -47,7 +47,7 @@ internal sealed partial class ClusterFeed(
         }
 
         var listed = (await plans.ListAsync(cancellation)).ToDictionary(p => p.Id);
-        var changed = listed.Values.Where(p => !seenPlans.TryGetValue(p.Id, out var old) || old != p).OrderBy(p => p.MadeAt).ToList();
+        var changed = listed.Values.Where(p => !seenPlans.TryGetValue(p.Id, out var old) || !IsSame(old, p)).OrderBy(p => p.MadeAt).ToList();
         seenPlans = listed;
         foreach (var plan in changed)
         {
@@ -108,6 +108,10 @@ internal sealed partial class ClusterFeed(
             // A push is due already.
         }
     }
+
+    // A record compares its lists by reference.
+    private static bool IsSame(PlanSummary one, PlanSummary other) =>
+        one with { HotSpots = other.HotSpots } == other && one.HotSpots.SequenceEqual(other.HotSpots);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Pushing an update to the hub failed; the next update will include it")]
     private static partial void Failed(ILogger logger, Exception exception);

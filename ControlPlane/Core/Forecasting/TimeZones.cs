@@ -8,7 +8,7 @@ internal static class TimeZones
 {
     /// <summary>Follows a name that was entered and not found.</summary>
     public const string NotFound =
-        "is no time zone that this host has data for; use an IANA name such as Europe/Berlin, or install the tzdata package.";
+        "is not a time zone that this host knows; use an IANA name such as Europe/Berlin, or install the tzdata package.";
 
     // Without ICU, .NET on Windows knows only Windows' own names.
     public static bool TryFind(string name, [NotNullWhen(true)] out TimeZoneInfo? zone) =>

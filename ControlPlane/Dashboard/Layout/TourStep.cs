@@ -29,12 +29,14 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
                 ToPlan("Review the plan")),
             DemoStage.PlanWaiting => new(
                 2, "Approve the plan", "The chart shows the predicted load without and with it.", "reason approve"),
-            DemoStage.Scheduled => new(3, "The plan is scheduled", "Its moves start at the time that you chose.", "", ToPlan("Open the plan")),
+            DemoStage.Scheduled => new(
+                3, "The plan is scheduled", "Its moves start at the time that you chose.", "", ToPlan("Open the plan")),
             DemoStage.Migrating => new(
                 3, "Data is moving", "Clients keep reading and writing." + rollback, "migrations",
                 path == Urls.Migrations ? null : ("Watch the migrations", Urls.Migrations)),
             DemoStage.AwaitingPeak => new(
-                4, "The peak is coming", $"The clock is at full speed, and load peaks at {peak}.", "reason outcome", ToPlan("Watch the peak")),
+                4, "The peak is coming", $"The clock is at full speed, and load peaks at {peak}.", "reason outcome",
+                ToPlan("Watch the peak")),
             DemoStage.PeakPassed => new(
                 5, "The peak has passed", "Compare the measured load with what it would have been without the plan.", "outcome",
                 ToPlan("See the result")),

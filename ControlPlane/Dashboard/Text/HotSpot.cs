@@ -41,14 +41,24 @@ internal sealed record HotSpot(
 
     /// <summary>
     /// Every shard and live node, most urgent first: over the limit now, then by when the limit is exceeded, then by how close it comes.
-    /// At the same time a node comes before a shard, because its overload affects all its shards.
+    /// A node comes before a shard at the same time, and before a predicted hot spot that it leads, because its overload affects all
+    /// its shards.
     /// </summary>
-    public static IReadOnlyList<HotSpot> Rank(IEnumerable<NodeRow> nodes, IEnumerable<ShardRow> shards) =>
-    [
-        .. ByUrgency(nodes.Where(node => node.State == NodeHealth.Alive)
+    public static IReadOnlyList<HotSpot> Rank(IReadOnlyList<NodeRow> nodes, IEnumerable<ShardRow> shards)
+    {
+        var alive = nodes.Where(node => node.State == NodeHealth.Alive).ToList();
+        var ranked = ByUrgency(alive
             .SelectMany(node => ByUrgency(node.Dimensions.Select(use => Of(node, use))).Take(1))
-            .Concat(shards.Select(Of))),
-    ];
+            .Concat(shards.Select(Of))).ToList();
+        if (ranked is [{ Shard: { } first, IsOverNow: false }, ..] && alive.Find(node => node.Leads.Contains(first)) is { } leader
+            && ranked.Find(spot => spot is { Resource: "CPU", IsHot: true } && spot.Name == leader.Name) is { } overloaded)
+        {
+            ranked.Remove(overloaded);
+            ranked.Insert(0, overloaded);
+        }
+
+        return ranked;
+    }
 
     public static HotSpot Of(ShardRow shard) => new(
         shard.Id.ToString(), Urls.HeatmapOf(shard.Id), shard.Now / shard.Threshold, shard.Peak / shard.Threshold, shard.PeakAt, 1,

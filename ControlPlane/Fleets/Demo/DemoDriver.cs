@@ -89,7 +89,13 @@ internal sealed partial class DemoDriver(
         var limits = fleet.State.Limits;
         if (fleet.Capabilities.RetainsCopies && limits.NodeBytesPerSecond == MigrationLimits.Default.NodeBytesPerSecond)
         {
-            var answer = await fleet.SetLimitsAsync(limits with { NodeBytesPerSecond = CopyBytesPerSecond, RetainSeconds = RollbackSeconds }, stopping);
+            var wanted = limits with
+            {
+                NodeBytesPerSecond = CopyBytesPerSecond,
+                ClusterBytesPerSecond = 2 * CopyBytesPerSecond,
+                RetainSeconds = RollbackSeconds,
+            };
+            var answer = await fleet.SetLimitsAsync(wanted, stopping);
             if (!answer.Accepted)
             {
                 LimitsRefused(log, answer.Detail);

@@ -22,7 +22,7 @@ internal static class NodeRows
         var courses = (forecast?.Resources ?? []).ToLookup(r => r.Node);
         return
         [
-            .. state.Nodes.Select(node => Row(state, node, leads[node.Id], forecast, courses[node.Id], Score(forecast, node.Id), Score(forecast is null ? null : after, node.Id), comfortZone)
+            .. state.Nodes.Select(node => Row(state, Smoothed(node, board), leads[node.Id], forecast, courses[node.Id], Score(forecast, node.Id), Score(forecast is null ? null : after, node.Id), comfortZone)
                 with { CpuStarts = forecast?.Field.Starts ?? [], Draining = state.Draining.Contains(node.Id) })
                 .Select(row => row with { SlotCount = row.Leads.Sum(shard => slots.GetValueOrDefault(shard)) })
                 .Select(row => hasPrimaries ? WithRole(row, state) : row),
@@ -42,6 +42,11 @@ internal static class NodeRows
             Dimensions = [.. row.Dimensions.Select(d => d.Name == "disk" ? new DimensionUse(d.Name, double.NaN, double.NaN, null, double.NaN, d.ComfortZone) : d)],
         };
     }
+
+    // The CPU use that scores and alerts go by. A single report would show every spike as a hot spot.
+    private static FleetNode Smoothed(FleetNode node, ScoreBoard? board) =>
+        board?.Members.FirstOrDefault(m => m.Member.Id == node.Id)?.Use is { } mean
+            ? node with { Use = node.Use with { CpuMillicores = mean.CpuMillicores } } : node;
 
     private static NodeScore? Score(ScoreBoard? board, NodeId node) => board?.Nodes.FirstOrDefault(n => n.Node == node);
 

@@ -35,7 +35,8 @@ public sealed partial class MembershipCards
 
     private List<MemberRow> Measured => [.. members.Where(m => m.RoundTrips.Count > 0).Take(MostTrips)];
 
-    private int Far => members.Select(m => m.RoundTripMicros).Where(t => t > 0).Order().ToList() is { Count: > 0 } trips ? FarFactor * trips[trips.Count / 2] : int.MaxValue;
+    private int Far => members.Select(m => m.RoundTripMicros).Where(t => t > 0).Order().ToList() is { Count: > 0 } trips
+        ? FarFactor * trips[trips.Count / 2] : int.MaxValue;
 
     private protected override Task LoadAsync(CancellationToken cancellation)
     {
@@ -51,11 +52,14 @@ public sealed partial class MembershipCards
         var parameters = new DialogParameters<ReasonDialog>
         {
             { x => x.Verb, title },
-            { x => x.Happens, (string[])[$"{change.Group} returns to its previous replicas.", "Data copied to the new replica is deleted."] },
+            { x => x.Happens, (string[])[$"{change.Group} returns to its previous replicas.", "The new replica's data is deleted."] },
             { x => x.Clients, "If leadership has already moved, commands wait a few milliseconds. Otherwise no impact." },
             { x => x.Undo, "Request the change again. A running drain restarts it automatically, so cancel the drain instead." },
             { x => x.Call, new ApiCall("POST", $"/api/v1/replicas/{change.Id}/cancel", JsonSerializer.Serialize(new { reason = "…" })) },
-            { x => x.Do, async reason => await Desk.CancelReplicasAsync(change.Id, UserName, reason, Gone) is { Done: false } refused ? refused.Detail : null },
+            {
+                x => x.Do,
+                async reason => await Desk.CancelReplicasAsync(change.Id, UserName, reason, Gone) is { Done: false } no ? no.Detail : null
+            },
         };
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(title, parameters, DialogLook.Form);
         if (await dialog.Result is { Canceled: false })

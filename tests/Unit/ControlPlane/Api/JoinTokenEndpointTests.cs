@@ -27,7 +27,7 @@ public sealed class JoinTokenEndpointTests(ApiServer server) : IClassFixture<Api
         Assert.Contains(" --seed 127.0.0.1:7201 --control-plane http://localhost", command, StringComparison.Ordinal);
 
         var entry = (await server.World.Audit.ListAsync(0, 1, default)).Single();
-        Assert.Equal(("test (key administrator)", "join-token-issued", token.Id, $"lasts until {token.ExpiresAt:u}"), (entry.By, entry.Action, entry.Subject, entry.Detail));
+        Assert.Equal(("test (key administrator)", "join-token-issued", token.Id, $"expires at {token.ExpiresAt:u}"), (entry.By, entry.Action, entry.Subject, entry.Detail));
     }
 
     [Fact]

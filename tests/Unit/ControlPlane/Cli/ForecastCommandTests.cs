@@ -196,7 +196,7 @@ public sealed class ForecastCommandTests : IDisposable
         Assert.Equal(6, await BusiestAsync("--zone", "Europe/Berlin"));
         var (code, error) = await RunAsync(Header + rows, "--horizon", "24", "--zone", "Mars");
         Assert.Equal(2, code);
-        Assert.Contains("--zone Mars is no time zone", error, StringComparison.Ordinal);
+        Assert.Contains("--zone Mars is not a time zone", error, StringComparison.Ordinal);
     }
 
     [Fact]

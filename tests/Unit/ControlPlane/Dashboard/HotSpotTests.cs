@@ -26,6 +26,16 @@ public sealed class HotSpotTests
     }
 
     [Fact]
+    public void A_node_that_its_own_shard_will_overload_comes_before_that_shard()
+    {
+        var node = Node("n1", 0.1, 0.2, 0.9);
+        ShardRow[] shards = [Shard(1, now: 50, peak: 400, 1)];
+
+        Assert.Equal(["s-01", "n1"], HotSpot.Rank([node], shards).Select(spot => spot.Name));
+        Assert.Equal(["n1", "s-01"], HotSpot.Rank([node with { Leads = [new ShardId(1)] }], shards).Select(spot => spot.Name));
+    }
+
+    [Fact]
     public void A_node_exceeds_its_comfort_zone_at_the_first_step_over_it_and_not_at_its_peak() =>
         Assert.Equal("n1 is predicted to exceed its CPU comfort zone at 04:00", Describe(Node("n1", 0.1, 0.8, 0.9)));
 

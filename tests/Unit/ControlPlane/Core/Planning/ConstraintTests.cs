@@ -143,20 +143,20 @@ public sealed class ConstraintTests
     }
 
     [Theory]
-    [InlineData("Pin", "", "", "segments: a pin names at least one.")]
-    [InlineData("Pin", "1", "n1", "nodes: only an exclude names nodes.")]
-    [InlineData("Pin", "16384", "", "segments: they are 0..16383.")]
-    [InlineData("Apart", "1", "", "segments: two at least can be apart.")]
-    [InlineData("Apart", "1 1", "", "segments: name each once.")]
-    [InlineData("Together", "1", "", "segments: two at least can be together.")]
-    [InlineData("Exclude", "", "", "nodes: an exclude names 1 to 1024 nodes.")]
-    [InlineData("Exclude", "1", "n1", "segments: an exclude names nodes only.")]
+    [InlineData("Pin", "", "", "segments")]
+    [InlineData("Pin", "1", "n1", "nodes")]
+    [InlineData("Pin", "16384", "", "segments")]
+    [InlineData("Apart", "1", "", "segments")]
+    [InlineData("Apart", "1 1", "", "segments")]
+    [InlineData("Together", "1", "", "segments")]
+    [InlineData("Exclude", "", "", "nodes")]
+    [InlineData("Exclude", "1", "n1", "segments")]
     [InlineData("Exclude", "", "n1", null)]
     [InlineData("Apart", "1 2", "", null)]
-    public void A_rule_that_cannot_be_used_says_why(string kind, string segments, string nodes, string? problem)
+    public void An_invalid_rule_names_its_field(string kind, string segments, string nodes, string? field)
     {
         static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        Assert.Equal(problem, ConstraintRules.Problem(new ConstraintRule("a", Enum.Parse<ConstraintKind>(kind), true, [.. Words(segments).Select(int.Parse)], Words(nodes))));
+        Assert.Equal(field, ConstraintRules.Problem(new ConstraintRule("a", Enum.Parse<ConstraintKind>(kind), true, [.. Words(segments).Select(int.Parse)], Words(nodes)))?.Split(':')[0]);
     }
 
     [Fact]

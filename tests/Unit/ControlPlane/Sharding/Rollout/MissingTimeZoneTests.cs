@@ -69,7 +69,7 @@ public sealed class MissingTimeZoneTests
             now => (now.Values with { Windows = [now.Values.Windows[0] with { TimeZone = "Mars" }] }, null), "ann", "", null, default);
 
         Assert.Equal(123, world.Settings.Now.Values.ThresholdMillicores);
-        Assert.Contains("\"Mars\" is no time zone that this host has data for", refusal.Detail, StringComparison.Ordinal);
+        Assert.Contains("\"Mars\" is not a time zone", refusal.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
