@@ -107,5 +107,5 @@ public sealed class LoadSketchTests
 
     [Fact]
     public void A_slot_that_there_is_not_is_told_to_whom_looks_for_it() =>
-        Assert.StartsWith("slot 99999 is out of range (0–16383); as a key slot ", ClusterSearch.Find("slot:99999", Reports.State(), FleetCapabilities.All, FleetControls.OwnNodes).Single().Detail, StringComparison.Ordinal);
+        Assert.StartsWith("slot 99999 is out of range (0–16383); as a key: slot ", ClusterSearch.Find("slot:99999", Reports.State(), FleetCapabilities.All, FleetControls.OwnNodes).Single().Detail, StringComparison.Ordinal);
 }
