@@ -75,13 +75,16 @@ public sealed class ReplicaTests
         Assert.True((await cluster.Admin.ChangeMemberAsync(leaving, "drain")).Accepted);
         await Eventually.TrueAsync(
             "the newcomer has all that the drained node had",
+            // The newcomer's own shards start with one replica, and may still be on their way to the drained node.
             async () => await cluster.Admin.ClusterAsync(joined) is var state && state.MetaReplicas.Contains(id) && !state.MetaReplicas.Contains(leaving)
-                && state.Map.Shards.All(s => s.Replicas.Contains(id) && !s.Replicas.Contains(leaving) && s.PreferredLeader != leaving),
+                && state.Map.Shards.All(s => s.Replicas.Length == 3 && s.Replicas.Contains(id) && !s.Replicas.Contains(leaving) && s.PreferredLeader != leaving)
+                && (await cluster.Admin.ReplicasAsync(joined)).All(c => c.Phase is ReplicaPhase.Done or ReplicaPhase.Cancelled),
             () => cluster.Output);
         await Eventually.TrueAsync(
             "the drained node has closed its copies",
             async () => await cluster.Admin.MetricAsync(cluster.Nodes[2], "shardconsole_shards") == 0, () => cluster.Output);
-        Assert.True((await cluster.Admin.ChangeMemberAsync(leaving, "leave")).Accepted);
+        var left = await cluster.Admin.ChangeMemberAsync(leaving, "leave");
+        Assert.True(left.Accepted, left.Detail);
         await writer.WaitForMoreAsync(300);
         Assert.True(writer.Unknown.Count == 0, string.Join('\n', writer.Unknown));
 
