@@ -20,25 +20,25 @@ internal static class EventEndpoints
         var events = api.MapGroup("/events").WithTags("events");
         events.MapGet("", async (int? limit, string? cursor, HttpContext http, IEventDesk desk, IClusterQueries queries, CancellationToken cancellation) =>
                 Paging.Rows("events", await desk.ListAsync(queries.Summary().Now, cancellation), e => -e.Id, _ => "", limit, cursor, http))
-            .WithName("ListEvents").WithSummary("Lists events with their next occurrences and current factor").WithDescription(Paging.ArrayWords)
+            .WithName("ListEvents").WithSummary("List events with their next occurrences and current factor").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<EventView>>().ProducesValidationProblem();
-        events.MapGet("/{id:long}", GetAsync).WithName("GetEvent").WithSummary("Gets an event").Produces<EventView>().ProducesProblem(404);
-        events.MapPost("", AddAsync).RequireAuthorization(Roles.Operator).WithName("AddEvent").WithSummary("Adds an event to the calendar").WithDescription(Words)
+        events.MapGet("/{id:long}", GetAsync).WithName("GetEvent").WithSummary("Get an event").Produces<EventView>().ProducesProblem(404);
+        events.MapPost("", AddAsync).RequireAuthorization(Roles.Operator).WithName("AddEvent").WithSummary("Add an event to the calendar").WithDescription(Words)
             .Produces<Outcome>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
-        events.MapPost("/import", ImportAsync).RequireAuthorization(Roles.Operator).WithName("ImportEvents").WithSummary("Imports the events of a file, all or none")
+        events.MapPost("/import", ImportAsync).RequireAuthorization(Roles.Operator).WithName("ImportEvents").WithSummary("Import the events of a file, all or none")
             .WithDescription("iCalendar, or CSV with name,scope,rule,minutes,factor,zone, as a multipart file or as the whole body. zone and factor apply to events that name none. "
                 + $"Events that the calendar already has are skipped. Recurrences that no rule expresses are added as single events for {EventImport.ExpandedDays} days.")
             .Produces<EventImportView>().ProducesValidationProblem().ProducesProblem(409);
         events.MapPut("/{id:long}", ChangeAsync).RequireAuthorization(Roles.Operator).WithName("ChangeEvent").WithSummary("Replaces an event").WithDescription(Words)
             .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404);
         events.MapDelete("/{id:long}", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.RemoveAsync(id, Caller.Of(http), cancellation)))
-            .RequireAuthorization(Roles.Operator).WithName("RemoveEvent").WithSummary("Deletes an event").Produces<Outcome>().ProducesProblem(404);
+            .RequireAuthorization(Roles.Operator).WithName("RemoveEvent").WithSummary("Delete an event").Produces<Outcome>().ProducesProblem(404);
         events.MapGet("/proposals", async (int? limit, string? cursor, HttpContext http, IEventDesk desk, CancellationToken cancellation) =>
                 Paging.Rows("proposals", await desk.ProposalsAsync(cancellation), p => p.Id, _ => "", limit, cursor, http))
-            .WithName("ListEventProposals").WithSummary("Lists detected recurring spikes, newest first").WithDescription(Paging.ArrayWords)
+            .WithName("ListEventProposals").WithSummary("List detected recurring spikes, newest first").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<EventProposalView>>().ProducesValidationProblem();
         events.MapPost("/proposals/{id:long}/accept", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.AcceptAsync(id, Caller.Of(http), cancellation)))
-            .RequireAuthorization(Roles.Operator).WithName("AcceptEventProposal").WithSummary("Adds a proposed event to the calendar").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
+            .RequireAuthorization(Roles.Operator).WithName("AcceptEventProposal").WithSummary("Add a proposed event to the calendar").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
         events.MapPost("/proposals/{id:long}/dismiss", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.DismissAsync(id, Caller.Of(http), cancellation)))
             .RequireAuthorization(Roles.Operator).WithName("DismissEventProposal").WithSummary("Dismisses a proposed event permanently").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }

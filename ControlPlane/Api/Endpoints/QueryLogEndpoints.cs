@@ -19,17 +19,17 @@ internal static class QueryLogEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var logs = api.MapGroup("/query-logs").WithTags("query-logs");
-        logs.MapGet("", List).WithName("ListQueryLogs").WithSummary("Lists imports with their progress, summary and rejected lines, newest first")
+        logs.MapGet("", List).WithName("ListQueryLogs").WithSummary("List imports with their progress, summary and rejected lines, newest first")
             .WithDescription(Paging.Words).Produces<Page<ImportRow>>().ProducesValidationProblem();
-        logs.MapGet("/{id:long}", Get).WithName("GetQueryLog").WithSummary("Gets an import").Produces<ImportRow>().ProducesProblem(404);
-        logs.MapPost("", UploadAsync).RequireAuthorization(Roles.Operator).WithName("ImportQueryLog").WithSummary("Uploads a query log and queues its import")
+        logs.MapGet("/{id:long}", Get).WithName("GetQueryLog").WithSummary("Get an import").Produces<ImportRow>().ProducesProblem(404);
+        logs.MapPost("", UploadAsync).RequireAuthorization(Roles.Operator).WithName("ImportQueryLog").WithSummary("Upload a query log and queue its import")
             .WithDescription("CSV with timestamp,key,op, JSON Lines, MONITOR output, a Twitter cache trace or a web server's access log; plain, gzip or zstd. "
                 + "Send it as a multipart file, or as the whole body with ?fileName=. "
                 + "shift: auto (by whole weeks, if the log is outside the retained history), none or endNow. amplify, writeShare, spread (seconds): as for a replay. "
                 + "columns: in order, such as timestamp,-,key,op, or by name, such as timestamp=when,key=url. zone: IANA zone of timestamps without an offset (default UTC). "
                 + "timeFormat: auto, dayFirst, monthFirst, unix or spreadsheet. overMeasured: overwrite measured history.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(413);
-        logs.MapDelete("/{id:long}", CancelAsync).RequireAuthorization(Roles.Operator).WithName("CancelQueryLog").WithSummary("Cancels an import, or deletes a completed import's history")
+        logs.MapDelete("/{id:long}", CancelAsync).RequireAuthorization(Roles.Operator).WithName("CancelQueryLog").WithSummary("Cancel an import, or delete a completed import's history")
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 

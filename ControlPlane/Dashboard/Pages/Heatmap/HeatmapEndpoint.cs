@@ -31,7 +31,7 @@ internal static class HeatmapEndpoint
     /// <summary>Adds the endpoint. Callers need the policy "viewer".</summary>
     public static void Map(IEndpointRouteBuilder routes) =>
         routes.MapGet(Path, GetAsync).RequireAuthorization("viewer").WithName("GetHeatmap").WithTags("load")
-            .WithSummary("Returns the measured and forecast load of all segments over time.")
+            .WithSummary("Get the measured and forecast load of all segments over time")
             .WithDescription("Takes the query parameters of the console's heatmap page: range, ahead, metric, mode, lead, rows, order, node, shard, t0, t1, s0, s1 and plan. height limits the number of rows. "
                 + "after is the id of a binary frame that the client already has (header bytes 52 to 59, as 16 hexadecimal digits); the response may then be a delta (kind 3) with only the changed columns.")
             .Produces(StatusCodes.Status200OK, contentType: "application/json", additionalContentTypes: HeatmapFrameWriter.MediaType)
