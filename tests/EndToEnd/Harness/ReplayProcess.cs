@@ -8,7 +8,8 @@ namespace ShardConsole.EndToEnd.Harness;
 /// <summary>A replay of a request log, started as a person starts it. It says about once a second how many requests it has sent.</summary>
 internal sealed class ReplayProcess : IAsyncDisposable
 {
-    private const int SigInt = 2;
+    // Not SIGINT: a shell ignores it in background jobs, and their children inherit that.
+    private const int SigTerm = 15;
 
     private readonly ConcurrentQueue<string> progress = new();
     private readonly Process process;
@@ -55,7 +56,7 @@ internal sealed class ReplayProcess : IAsyncDisposable
     public Task<JsonElement> StopAsync()
     {
         Assert.False(process.HasExited, "The replay has ended by itself.");
-        _ = kill(process.Id, SigInt);
+        _ = kill(process.Id, SigTerm);
         return ReportAsync();
     }
 
