@@ -184,7 +184,7 @@ public sealed partial class OverviewPage
         }
 
         return new StripModel(
-            $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.Peak + r.At))}|{source.FirstForecastColumn}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
+            $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.Peak + r.At))}|{source.FirstForecastColumn}/{source.Times.Count}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
             $"Load of the hottest shards against the sharding threshold. {ranked.FirstOrDefault(s => s is { IsHot: true, Shard: not null })?.Describe(now, Zone) ?? "No shard exceeds it"}.",
             ChartModels.Millis(source.Times), source.FirstForecastColumn, now.ToUnixTimeMilliseconds(), rows);
     }
