@@ -30,6 +30,7 @@ internal sealed class ClusterQueries(
     private readonly KeptAnswer<Task<Overview>> overview = new(realTime, OverviewKept);
     private readonly KeptAnswer<Task<IReadOnlyList<NeedsYou>>> needs = new(realTime, OverviewKept);
     private readonly RecentRates rates = new();
+    private readonly CopyMeter copyMeter = new();
     private volatile PlanCounts plans = new(0, 0);
 
     /// <inheritdoc/>
@@ -181,7 +182,8 @@ internal sealed class ClusterQueries(
     public void KeepRates()
     {
         var now = Summary();
-        rates.Add(new MoveRate(now.Now, now.CopyBytesPerSecond, now.ClientP99Ms));
+        var measured = copyMeter.Sample(fleet.State.Migrations, realTime.GetUtcNow());
+        rates.Add(new MoveRate(now.Now, Math.Max(now.CopyBytesPerSecond, measured), now.ClientP99Ms));
     }
 
     /// <summary>Reads what the answers that do not wait are made of. Called once a second by the watch.</summary>
