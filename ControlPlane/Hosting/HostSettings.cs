@@ -149,8 +149,9 @@ internal sealed record HostSettings(
         if (control.Demo)
         {
             derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.ValkeyThresholdMillicores);
+            derived["Redis:NodeCpuMillicores"] = Text(DemoOptions.ValkeyNodeMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
-            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "45");
+            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "70");
         }
     }
 

@@ -10,6 +10,7 @@ internal static class DemoStory
 
     private static readonly TimeSpan FirstPlanWithin = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan PeakLasts = TimeSpan.FromHours(1);
+    private static readonly TimeSpan ResultShown = TimeSpan.FromHours(1.5);
     private static readonly TimeSpan Length = TimeSpan.FromHours(16);
 
     /// <param name="origin">The model time at which the story began. Older plans belong to an earlier run.</param>
@@ -34,7 +35,7 @@ internal static class DemoStory
             : first.State is PlanState.Approved or PlanState.Running ? DemoStage.Migrating
             : now < peak + PeakLasts ? DemoStage.AwaitingPeak
             : own.Exists(p => p.MadeAt >= peak && (WasApproved(p) || p.State == PlanState.Rejected)) ? DemoStage.Ended
-            : waiting is null ? DemoStage.PeakPassed
+            : waiting is null || now < peak + PeakLasts + ResultShown ? DemoStage.PeakPassed
             : DemoStage.NextPlanWaiting;
         return new(stage, first.Id, peak) { NextPlan = stage == DemoStage.NextPlanWaiting ? waiting?.Id : null };
     }

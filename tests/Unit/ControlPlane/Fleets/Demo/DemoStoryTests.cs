@@ -20,6 +20,7 @@ public sealed class DemoStoryTests
         Assert.Equal(DemoStage.Migrating, At(0.3, Plan("a", PlanState.Running, 0.1)).Stage);
         Assert.Equal(DemoStage.AwaitingPeak, At(5, done).Stage);
         Assert.Equal(DemoStage.PeakPassed, At(6.5, done).Stage);
+        Assert.Equal(DemoStage.PeakPassed, At(6.5, done, Plan("b", PlanState.Proposed, 6)).Stage);
         var next = At(8, done, Plan("b", PlanState.Proposed, 7.5));
         Assert.Equal((DemoStage.NextPlanWaiting, "a", "b"), (next.Stage, next.Plan, next.NextPlan));
         Assert.Equal(DemoStage.Ended, At(9, done, Plan("b", PlanState.Running, 7.5)).Stage);
