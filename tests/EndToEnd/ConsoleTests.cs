@@ -51,6 +51,10 @@ public sealed class ConsoleTests
 
     private static readonly string Axe = new BundledAxeScriptProvider().GetScript();
 
+    /// <summary>The axe rules whose result can change when a narrow layout hides or scrolls elements.</summary>
+    private static readonly string[] LayoutRules =
+        ["aria-hidden-focus", "button-name", "empty-table-header", "label", "link-name", "page-has-heading-one", "scrollable-region-focusable", "select-name"];
+
     /// <summary>What <see cref="Axe"/> finds, all rules, best practices too.</summary>
     private const string Violations = """
         async (only) => (await axe.run(document, { resultTypes: ["violations"], ...(only && { runOnly: only }) })).violations
@@ -350,7 +354,7 @@ public sealed class ConsoleTests
                 await Assertions.Expect(page.Locator(".face-loading")).ToHaveCountAsync(0);
                 var shown = await PictureAsync(first);
                 faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{shown}: {f}"));
-                faults.AddRange(await AxeAsync(page, shown));
+                faults.AddRange(await AxeAsync(page, shown, width == 1280 ? null : LayoutRules));
 
                 if (width == 1280)
                 {

@@ -14,7 +14,7 @@ public sealed class MemberPagesTests
     public async Task Replicas_are_compared_a_node_is_added_filled_drained_and_kept_from_the_console()
     {
         Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
-        await using var console = await ConsoleProcess.StartAsync();
+        await using var console = await ConsoleProcess.StartAsync(new Dictionary<string, string> { [ConsoleProcess.Segments] = "128" });
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });

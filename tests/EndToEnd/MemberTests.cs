@@ -15,13 +15,13 @@ public sealed class MemberTests(ITestOutputHelper output)
     public async Task A_fourth_node_joins_under_load_its_shards_get_their_segments_by_an_approved_plan_then_it_is_drained_and_leaves_and_nothing_is_lost()
     {
         // No node is ever full: one that clients keep busy would take no segment.
-        await using var console = await ConsoleProcess.StartAsync("--node-cpu", "100000");
+        await using var console = await ConsoleProcess.StartAsync(new Dictionary<string, string> { [ConsoleProcess.Segments] = "256" }, "--node-cpu", "100000");
         using var rest = await RestClient.SignInAsync(console);
         await Eventually.TrueAsync("three members serve", async () => (await MembersAsync(rest)).Count(m => Stage(m) == "Serving") == 3, () => console.Output);
         var file = Path.Combine(console.Folder, "local-cluster.json");
         var ports = Nodes(await File.ReadAllTextAsync(file)).Select(n => n.GetProperty("clientPort").GetInt32()).ToList();
         var segments = (await rest.GetAsync("/api/v1/map")).GetProperty("owners").GetArrayLength();
-        var writer = LoadWriter.Start(ports, Enumerable.Range(0, segments).Where(i => i % 32 == 0).SelectMany(i => Keys.In(new SegmentId((ushort)i), segments, 1, "w")), writers: 4);
+        var writer = LoadWriter.Start(ports, Enumerable.Range(0, segments).Where(i => i % 8 == 0).SelectMany(i => Keys.In(new SegmentId((ushort)i), segments, 1, "w")), writers: 4);
         await writer.WaitForMoreAsync(200);
 
         var founded = (await MapAsync(rest)).Shards.Length;

@@ -16,8 +16,8 @@ internal static class QuickStart
         // The runtime's default of 100 ms, in hexadecimal.
         Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "64");
 
-        // Optimize a method after 1024 calls instead of 30. For most methods of a short-lived process it never pays.
-        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "400");
+        // Optimize a method after 16,384 calls instead of 30. For most methods of a short-lived process it never pays.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "4000");
 
         // Saves remapping a page for each compiled method.
         Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
