@@ -79,7 +79,7 @@ internal sealed partial class SourceStream
     {
         // With a little more than an even share of the segment: what is too small would be copied as it grows.
         var (table, keys) = (segment.Table!, 0);
-        var share = (table.DataBytes + ((long)EffectCodec.SetBytes * table.Count)) / bucketCount;
+        var share = (table.DataBytes + ((long)EffectCodec.SetBytes * table.RowCount)) / bucketCount;
         var content = new RentedBytes((int)Math.Min(256 + share + (share / 8), options.MessageBytes * 4L));
         hold(segment, s => s.Table!.VisitBucket(bucket, bucketCount, (ReadOnlySpan<byte> key, in StoredValue value) =>
         {

@@ -1,5 +1,7 @@
+using ShardConsole.NodeAgent.Redis.Commands.Collections;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.Redis.Commands;
 
@@ -7,12 +9,16 @@ namespace ShardConsole.NodeAgent.Redis.Commands;
 /// What a reading command sees: one segment's table at one moment. An expired key is absent, and is remembered, so that its deletion can be proposed.
 /// Used again for every read of a connection; not safe for concurrent use.
 /// </summary>
-internal sealed class ReadContext(TimeProvider clock)
+internal sealed class ReadContext(TimeProvider clock) : IKeyContext
 {
     /// <summary>What it costs to look for a key, in bytes copied.</summary>
     public const int KeyWork = 128;
 
+    /// <summary>What it costs to visit an element of a collection, in bytes copied.</summary>
+    private const int ElementWork = 32;
+
     private SegmentTable? table;
+    private ulong randomState;
     private long groupTimeMs;
     private long nowMs;
 
@@ -86,6 +92,36 @@ internal sealed class ReadContext(TimeProvider clock)
 
         Misses++;
         return false;
+    }
+
+    /// <inheritdoc/>
+    public Collection? Open(ReadOnlySpan<byte> key, ValueKind kind, RespWriter reply)
+    {
+        if (TryGet(key, out var value) && value.Kind != kind)
+        {
+            reply.Error(Errors.WrongType);
+            return null;
+        }
+
+        return Open(value, kind);
+    }
+
+    /// <summary>Opens a collection that was found by <see cref="TryGet"/> or <see cref="TryPeek"/>.</summary>
+    public Collection Open(in StoredValue value, ValueKind kind) => Collection.Read(table, kind, value);
+
+    /// <inheritdoc/>
+    public bool TryCharge(Collection collection, long elements)
+    {
+        var meanBytes = collection.Bytes / Math.Max(1, collection.Count);
+        WorkLeft -= (long)Math.Min((double)elements * (ElementWork + meanBytes), int.MaxValue);
+        return WorkLeft >= 0;
+    }
+
+    /// <summary>A seed for a read that picks at random.</summary>
+    public ulong NextSeed()
+    {
+        randomState ^= (ulong)clock.GetTimestamp();
+        return TableHash.Next(ref randomState);
     }
 
     /// <summary>Answers a part of a value that was found. A large one is lent to the reply, so that it costs neither memory nor time under the segment's lock.</summary>

@@ -1,10 +1,13 @@
 using System.Buffers;
+using ShardConsole.NodeAgent.Redis.Commands.Collections;
+using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.Redis.Commands;
 
 /// <summary>What a writing command changes: one segment's table at the group's time of its entry.</summary>
-internal readonly ref struct WriteContext(SegmentTable table, long nowMs)
+internal readonly ref struct WriteContext(SegmentTable table, long nowMs) : IKeyContext
 {
     public SegmentTable Table { get; } = table;
 
@@ -28,6 +31,25 @@ internal readonly ref struct WriteContext(SegmentTable table, long nowMs)
         value = default;
         return false;
     }
+
+    /// <inheritdoc/>
+    public Collection? Open(ReadOnlySpan<byte> key, ValueKind kind, RespWriter reply)
+    {
+        if (TryGet(key, out var value) && value.Kind != kind)
+        {
+            reply.Error(Errors.WrongType);
+            return null;
+        }
+
+        return Collection.Edit(Table, key, kind, value, NowMs);
+    }
+
+    /// <inheritdoc/>
+    public bool TryCharge(Collection collection, long elements) => true;
+
+    /// <summary>An empty collection that replaces the key's value and expiry when it is saved.</summary>
+    public Collection Create(ReadOnlySpan<byte> key, ValueKind kind, long expiresAtMs = 0) =>
+        Collection.Create(Table, key, kind, expiresAtMs, NowMs);
 
     /// <summary>Overwrites a part of a string, which may begin behind its end: there are zeros between them then. A large one is changed where it lies, where that is possible.</summary>
     /// <param name="old">As <see cref="TryGet"/> answered it; nothing where the key is absent.</param>

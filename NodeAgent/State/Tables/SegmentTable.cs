@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Runtime.Intrinsics.X86;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -10,8 +12,12 @@ namespace ShardConsole.NodeAgent.State.Tables;
 /// half a MiB on average: a write does one split at most, and one more for each half MiB that its value is long, so none is slow beside what it copies. Each bucket has its blocks of its own in the <see cref="NativeArena"/>, so that dropping the table
 /// frees a few blocks and not its keys.
 /// </para>
+/// <para>
+/// A row is a key or a page of a large <see cref="Collection"/>. Buckets, digests and the observer cover rows; counts, scans and
+/// expiry cover keys.
+/// </para>
 /// </summary>
-internal sealed unsafe partial class SegmentTable : IDisposable
+internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
 {
     /// <summary>Longest key.</summary>
     public const int MaxKeyBytes = 64 << 10;
@@ -59,6 +65,9 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Null, or the snapshot that is told of every change before it is made.</summary>
     public TableSnapshot? Snapshot { get; set; }
 
+    /// <summary>Of a scratch table: the source of the pages that it has not written itself. The caller holds that one's lock.</summary>
+    public IPageSource? Underlay { get; init; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -68,7 +77,13 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Keys held, expired ones included.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Bytes of keys and values.</summary>
+    /// <summary>Pages of large collections.</summary>
+    public long PageCount { get; private set; }
+
+    /// <summary>Keys and pages.</summary>
+    public long RowCount => Count + PageCount;
+
+    /// <summary>Bytes of keys, values and pages.</summary>
     public long DataBytes { get; private set; }
 
     /// <summary>Keys that have an expiry.</summary>
@@ -129,9 +144,17 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <param name="room">By how many bytes a large value may grow where it lies (<see cref="TryOverwrite"/>).</param>
     public void Set(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
     {
+        var orphans = PagesOf(key);
+        SetRow(key, kind, value, expiresAtMs, room);
+        RemovePages(orphans);
+    }
+
+    /// <summary>Sets one key or page and nothing else: the pages of a replaced collection stay. For copying rows between tables.</summary>
+    public void SetRow(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
+    {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, MaxValueBytes, nameof(value));
-        BeginChange(key);
+        BeginChange(key, kind == ValueKind.Page);
         if (current is null)
         {
             current = NewBuckets(1, out currentCapacity);
@@ -143,7 +166,7 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         var large = value.Length > LargeValueBytes ? LargeValue.Create(arena, value, room) : null;
         var valueHash = large is not null ? large->Hash : TableHash.OfValue(value);
         var digest = TableHash.OfItem(hash, kind, valueHash, value.Length, expiresAtMs);
-        var place = bucket.Find(hash, key, bucketLevel);
+        var place = bucket.Find(hash, key, bucketLevel, kind == ValueKind.Page);
         byte* item;
         TableBucket.Block left = default;
         if (place < 0)
@@ -223,12 +246,21 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         return true;
     }
 
-    /// <summary>Removes a key. False when it was not there.</summary>
+    /// <summary>Removes a key, with its pages. False when it was not there.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
-        BeginChange(key);
+        var orphans = PagesOf(key);
+        var removed = RemoveRow(key, isPage: false);
+        RemovePages(orphans);
+        return removed;
+    }
+
+    /// <summary>Removes one key or page and nothing else. False when it was not there.</summary>
+    public bool RemoveRow(ReadOnlySpan<byte> key, bool isPage)
+    {
+        BeginChange(key, isPage);
         var hash = TableHash.OfKey(key);
-        var place = FindPlace(hash, key, out var bucket);
+        var place = FindPlace(hash, key, out var bucket, isPage);
         if (place < 0)
         {
             return false;
@@ -236,10 +268,42 @@ internal sealed unsafe partial class SegmentTable : IDisposable
 
         var before = Account.Of(*bucket);
         RemoveAt(ref *bucket, place, hash, LevelOf(hash));
-        Observer?.OnRemove(key);
+        if (isPage)
+        {
+            Observer?.OnRemovePage(key);
+        }
+        else
+        {
+            Observer?.OnRemove(key);
+        }
+
         bucket->MaybeShrink(arena, LevelOf(hash));
         Settle(before, *bucket);
         return true;
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> ReadPage(ulong id)
+    {
+        Span<byte> name = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(name, id);
+        var item = FindItem(name, isPage: true);
+        return item is not null ? TableItem.Value(item) : Underlay is null ? default : Underlay.ReadPage(id);
+    }
+
+    /// <summary>Sets a page, or removes it if there are no bytes.</summary>
+    public void WritePage(ulong id, ReadOnlySpan<byte> page)
+    {
+        Span<byte> name = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(name, id);
+        if (!page.IsEmpty)
+        {
+            SetRow(name, ValueKind.Page, page, 0);
+        }
+        else if (!RemoveRow(name, isPage: true) && Underlay is not null)
+        {
+            Observer?.OnRemovePage(name);
+        }
     }
 
     /// <summary>Removes all keys and gives all memory back.</summary>
@@ -255,6 +319,19 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     {
         FreeAll();
         disposed = true;
+    }
+
+    private List<ulong>? PagesOf(ReadOnlySpan<byte> key) =>
+        (PageCount > 0 || Underlay is not null) && TryGet(key, out var value) && CollectionValue.HasPages(value)
+            ? CollectionValue.Read(value.Bytes).PageIds(this)
+            : null;
+
+    private void RemovePages(List<ulong>? ids)
+    {
+        for (var i = 0; i < ids?.Count; i++)
+        {
+            WritePage(ids[i], []);
+        }
     }
 
     private static bool FitsInPlace(byte* item, int keyLength, int valueLength, long expiresAtMs, LargeValue* large) =>
@@ -327,10 +404,10 @@ internal sealed unsafe partial class SegmentTable : IDisposable
 
     private void Tell(byte* item) => Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
 
-    private void BeginChange(ReadOnlySpan<byte> key)
+    private void BeginChange(ReadOnlySpan<byte> key, bool isPage = false)
     {
         BeginChange();
-        Snapshot?.BeforeChange(key);
+        Snapshot?.BeforeChange(key, isPage);
     }
 
     private void BeginChange()

@@ -15,13 +15,13 @@ internal sealed unsafe partial class SegmentTable
         return ref (bucketLevel > level ? next : current)[HighBits(hash, bucketLevel)];
     }
 
-    private byte* FindItem(ReadOnlySpan<byte> key)
+    private byte* FindItem(ReadOnlySpan<byte> key, bool isPage = false)
     {
-        var place = FindPlace(TableHash.OfKey(key), key, out var bucket);
+        var place = FindPlace(TableHash.OfKey(key), key, out var bucket, isPage);
         return place < 0 ? null : bucket->At(place);
     }
 
-    private int FindPlace(ulong hash, ReadOnlySpan<byte> key, out TableBucket* bucket)
+    private int FindPlace(ulong hash, ReadOnlySpan<byte> key, out TableBucket* bucket, bool isPage = false)
     {
         if (current is null)
         {
@@ -31,7 +31,7 @@ internal sealed unsafe partial class SegmentTable
 
         var bucketLevel = LevelOf(hash);
         bucket = (bucketLevel > level ? next : current) + HighBits(hash, bucketLevel);
-        return bucket->Find(hash, key, bucketLevel);
+        return bucket->Find(hash, key, bucketLevel, isPage);
     }
 
     /// <summary>Splits the next bucket when the table has outgrown those it has. False: it has not.</summary>
@@ -90,7 +90,7 @@ internal sealed unsafe partial class SegmentTable
     /// <summary>Moves the buckets to a table that the snapshot owns, so that clearing or dropping this one copies nothing.</summary>
     private void LeaveBucketsTo(TableSnapshot snapshot)
     {
-        var heir = new SegmentTable(arena, splitBytes) { Count = Count };
+        var heir = new SegmentTable(arena, splitBytes) { Count = Count, PageCount = PageCount };
         (heir.level, heir.split, heir.currentCapacity, heir.nextCapacity) = (level, split, currentCapacity, nextCapacity);
         heir.current = current;
         heir.next = next;
@@ -122,7 +122,7 @@ internal sealed unsafe partial class SegmentTable
         FreeBuckets(ref current, ref currentCapacity);
         FreeBuckets(ref next, ref nextCapacity);
         (level, split, footprint) = (0, 0, 0);
-        (Count, DataBytes, ExpiringCount, NativeBytes) = (0, 0, 0, 0);
+        (Count, PageCount, DataBytes, ExpiringCount, NativeBytes) = (0, 0, 0, 0, 0);
     }
 
     /// <summary>Carries what a change did to one bucket over into the table's sums.</summary>
@@ -130,15 +130,16 @@ internal sealed unsafe partial class SegmentTable
     {
         var after = Account.Of(bucket);
         Count += after.Count - before.Count;
+        PageCount += after.Pages - before.Pages;
         ExpiringCount += after.Expiring - before.Expiring;
         footprint += after.Footprint - before.Footprint;
         NativeBytes += after.NativeBytes - before.NativeBytes;
     }
 
     /// <summary>What a bucket adds to the table's sums.</summary>
-    private readonly record struct Account(int Count, int Expiring, long Footprint, long NativeBytes)
+    private readonly record struct Account(int Count, int Pages, int Expiring, long Footprint, long NativeBytes)
     {
         public static Account Of(in TableBucket bucket) =>
-            new(bucket.Count, bucket.Expiring, bucket.LiveBytes + bucket.LargeBytes, bucket.NativeBytes);
+            new(bucket.Count - bucket.Pages, bucket.Pages, bucket.Expiring, bucket.LiveBytes + bucket.LargeBytes, bucket.NativeBytes);
     }
 }

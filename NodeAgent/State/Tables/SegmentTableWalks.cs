@@ -40,9 +40,9 @@ internal sealed unsafe partial class SegmentTable
         var rank = (long)Math.BigMul(TableHash.Next(ref state), (ulong)Count, out _);
         var hash = 0UL;
         ref var bucket = ref BucketOf(hash, out var bucketLevel);
-        while (rank >= bucket.Count)
+        while (rank >= bucket.Count - bucket.Pages)
         {
-            rank -= bucket.Count;
+            rank -= bucket.Count - bucket.Pages;
             hash = EndOf(hash, bucketLevel) + 1;
             bucket = ref BucketOf(hash, out bucketLevel);
         }
@@ -52,13 +52,13 @@ internal sealed unsafe partial class SegmentTable
         for (var tries = 0; tries < RandomTries; tries++)
         {
             place = (int)Math.BigMul(TableHash.Next(ref state), (ulong)bucket.Places, out _);
-            if (bucket.At(place) is not null)
+            if (IsKey(bucket.At(place)))
             {
                 break;
             }
         }
 
-        while (bucket.At(place) is null)
+        while (!IsKey(bucket.At(place)))
         {
             place = (place + 1) % bucket.Places;
         }
@@ -110,7 +110,7 @@ internal sealed unsafe partial class SegmentTable
     {
         var (first, last) = RangeOf(bucket, bucketCount);
         var sum = UInt128.Zero;
-        if (Count == 0)
+        if (RowCount == 0)
         {
             return default;
         }
@@ -129,11 +129,11 @@ internal sealed unsafe partial class SegmentTable
         return BucketDigest.Of(sum);
     }
 
-    /// <summary>Visits the keys of one bucket under a bucket count.</summary>
+    /// <summary>Visits the keys and pages of one bucket under a bucket count.</summary>
     public void VisitBucket(int bucket, int bucketCount, KeyVisitor visit)
     {
         var (first, last) = RangeOf(bucket, bucketCount);
-        if (Count == 0)
+        if (RowCount == 0)
         {
             return;
         }
@@ -149,12 +149,12 @@ internal sealed unsafe partial class SegmentTable
         }
     }
 
-    /// <summary>Removes all keys of one bucket under a bucket count (the observer is not told).</summary>
+    /// <summary>Removes all keys and pages of one bucket under a bucket count (the observer is not told).</summary>
     public void ClearBucket(int bucket, int bucketCount)
     {
         BeginChange();
         var (first, last) = RangeOf(bucket, bucketCount);
-        if (Count == 0)
+        if (RowCount == 0)
         {
             return;
         }
@@ -217,7 +217,7 @@ internal sealed unsafe partial class SegmentTable
     public ulong Scrub(ulong cursor, out long bytes, out bool differed)
     {
         (bytes, differed) = (0, false);
-        if (Count == 0)
+        if (RowCount == 0)
         {
             return 0;
         }
@@ -241,6 +241,8 @@ internal sealed unsafe partial class SegmentTable
         physical.Digest = sum;
         return EndOf(cursor, bucketLevel) + 1;
     }
+
+    private static bool IsKey(byte* item) => item is not null && !TableItem.IsPage(item);
 
     private static ulong StartOf(ulong hash, int bits) => bits == 0 ? 0 : hash & ~(ulong.MaxValue >> bits);
 
@@ -288,7 +290,7 @@ internal sealed unsafe partial class SegmentTable
             if (item is not null && TableHash.OfKey(TableItem.Key(item)) is var hash && hash >= first && hash <= last)
             {
                 // Another item may have moved to this place.
-                Snapshot?.BeforeChange(TableItem.Key(item));
+                Snapshot?.BeforeChange(TableItem.Key(item), TableItem.IsPage(item));
                 RemoveAt(ref bucket, place, hash, bucketLevel);
                 continue;
             }
@@ -306,7 +308,7 @@ internal sealed unsafe partial class SegmentTable
             var end = EndOf(hash, bucketLevel);
             var left = int.MaxValue;
             var whole = StartOf(hash, bucketLevel) >= first && end <= last;
-            if (whole ? physical.Visit(visit) : physical.VisitInOrder(hash, last, bucketLevel, visit, ref left, out _))
+            if (whole ? physical.Visit(visit) : physical.VisitInOrder(hash, last, bucketLevel, withPages: true, visit, ref left, out _))
             {
                 return;
             }
@@ -331,7 +333,7 @@ internal sealed unsafe partial class SegmentTable
             do
             {
                 ref var physical = ref BucketOf(hash, out var bucketLevel);
-                if (physical.VisitInOrder(hash, last, bucketLevel, visit, ref left, out goOn))
+                if (physical.VisitInOrder(hash, last, bucketLevel, withPages: false, visit, ref left, out goOn))
                 {
                     return true;
                 }

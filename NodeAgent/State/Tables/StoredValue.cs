@@ -8,6 +8,10 @@ internal enum ValueKind : byte
     List = 3,
     Set = 4,
     SortedSet = 5,
+    Stream = 6,
+
+    /// <summary>Not a key: a page of a large collection. Pages and keys have separate namespaces.</summary>
+    Page = 15,
 }
 
 /// <summary>One key's value inside a table; valid until the table is next changed, under the segment's lock.</summary>

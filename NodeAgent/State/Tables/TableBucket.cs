@@ -19,7 +19,7 @@ internal unsafe partial struct TableBucket
     private uint* index;
     private int indexBits;
 
-    /// <summary>Keys held.</summary>
+    /// <summary>Keys and pages held.</summary>
     public int Count;
 
     private HeapEntry* heap;
@@ -32,6 +32,9 @@ internal unsafe partial struct TableBucket
 
     // Places behind the last home, for probing that must not wrap; the last of them is always empty.
     private int spill;
+
+    /// <summary>Pages held.</summary>
+    public int Pages;
 
     /// <summary>Keys that expire.</summary>
     public int Expiring;
@@ -94,6 +97,7 @@ internal unsafe partial struct TableBucket
         }
 
         Count++;
+        Pages += TableItem.IsPage(item) ? 1 : 0;
     }
 
     /// <summary>Lets a place name another item of the same key.</summary>
@@ -104,6 +108,7 @@ internal unsafe partial struct TableBucket
     {
         LiveBytes -= TableItem.Size(At(place));
         Count--;
+        Pages -= TableItem.IsPage(At(place)) ? 1 : 0;
         var gap = place;
         for (var next = place + 1; index[next] != 0; next++)
         {
@@ -244,6 +249,7 @@ internal unsafe partial struct TableBucket
         }
 
         Count++;
+        Pages += TableItem.IsPage(copy) ? 1 : 0;
         LargeBytes += TableItem.IsLarge(copy) ? TableItem.Large(copy)->Capacity : 0;
         if (TableItem.Expires(copy))
         {

@@ -14,7 +14,7 @@ internal unsafe partial struct TableBucket
     public readonly int Home(uint hashHigh, int level) => (int)((hashHigh << level) >> (32 - indexBits));
 
     /// <summary>The place of a key, or -1.</summary>
-    public readonly int Find(ulong hash, ReadOnlySpan<byte> key, int level)
+    public readonly int Find(ulong hash, ReadOnlySpan<byte> key, int level, bool isPage)
     {
         if (Count == 0)
         {
@@ -34,7 +34,7 @@ internal unsafe partial struct TableBucket
                     Sse.Prefetch0(item + CacheLineBytes);
                 }
 
-                if (TableItem.HashHigh(item) == high && TableItem.Key(item).SequenceEqual(key))
+                if (TableItem.HashHigh(item) == high && TableItem.IsPage(item) == isPage && TableItem.Key(item).SequenceEqual(key))
                 {
                     return place;
                 }

@@ -25,10 +25,10 @@ internal unsafe partial struct TableBucket
     /// ended before the bucket did; then <paramref name="next"/> is the hash at which to go on (0: it was the last one of all). Keys of one hash are never parted,
     /// unless the visitor ends the walk between them: then they are met again.
     /// </summary>
-    public readonly bool VisitInOrder(ulong from, ulong to, int level, KeyVisitor visit, ref int left, out ulong next)
+    public readonly bool VisitInOrder(ulong from, ulong to, int level, bool withPages, KeyVisitor visit, ref int left, out ulong next)
     {
         next = 0;
-        if (Count == 0)
+        if (Count == (withPages ? 0 : Pages))
         {
             return false;
         }
@@ -52,7 +52,7 @@ internal unsafe partial struct TableBucket
             for (var i = 0; i < run.Length; i++)
             {
                 var (hash, at) = run[i];
-                if (hash < from || hash > to)
+                if (hash < from || hash > to || (!withPages && TableItem.IsPage(At(at))))
                 {
                     continue;
                 }

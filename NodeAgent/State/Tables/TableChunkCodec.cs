@@ -34,7 +34,7 @@ internal static class TableChunkCodec
     /// <summary>Encodes a whole table, bucket by bucket; an empty one gives no chunk.</summary>
     public static void EncodeTable(SegmentTable table, int chunkBytes, ChunkSink sink)
     {
-        if (table.Count == 0)
+        if (table.RowCount == 0)
         {
             return;
         }

@@ -124,6 +124,6 @@ internal sealed class TableChunkDecoder
     {
         var keyLength = BinaryPrimitives.ReadInt32LittleEndian(item[1..]);
         var body = item[TableChunkCodec.ItemHeaderBytes..];
-        table.Set(body[..keyLength], (ValueKind)item[0], body[keyLength..], BinaryPrimitives.ReadInt64LittleEndian(item[9..]));
+        table.SetRow(body[..keyLength], (ValueKind)item[0], body[keyLength..], BinaryPrimitives.ReadInt64LittleEndian(item[9..]));
     }
 }

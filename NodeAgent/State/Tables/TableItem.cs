@@ -27,6 +27,8 @@ internal static unsafe class TableItem
 
     public static ValueKind Kind(byte* item) => (ValueKind)((*(uint*)(item + 4) >> KindShift) & 15);
 
+    public static bool IsPage(byte* item) => Kind(item) == ValueKind.Page;
+
     public static bool Expires(byte* item) => (*(uint*)(item + 4) & ExpiryFlag) != 0;
 
     public static bool IsLarge(byte* item) => (*(uint*)(item + 4) & LargeFlag) != 0;

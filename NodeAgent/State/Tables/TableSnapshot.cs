@@ -82,9 +82,9 @@ internal sealed class TableSnapshot : IDisposable
     }
 
     /// <summary>The table calls this before it sets, alters or removes a key.</summary>
-    public void BeforeChange(ReadOnlySpan<byte> key)
+    public void BeforeChange(ReadOnlySpan<byte> key, bool isPage)
     {
-        if (budget.IsExceeded || TableHash.OfKey(key) < cursor || !changed.Add(TableHash.OfValue(key)))
+        if (isPage || budget.IsExceeded || TableHash.OfKey(key) < cursor || !changed.Add(TableHash.OfValue(key)))
         {
             return;
         }

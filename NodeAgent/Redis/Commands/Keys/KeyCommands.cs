@@ -24,6 +24,7 @@ internal sealed class KeyCommands : ICommandFamily
         ValueKind.List => "list",
         ValueKind.Set => "set",
         ValueKind.SortedSet => "zset",
+        ValueKind.Stream => "stream",
         _ => "none",
     };
 

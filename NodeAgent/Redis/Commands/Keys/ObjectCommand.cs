@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Keys;
 
@@ -61,9 +62,23 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Bulk(value.Kind != ValueKind.String ? "listpack"u8
+        reply.Bulk(value.Kind != ValueKind.String ? EncodingOf(context, value)
             : RespNumber.TryParseInteger(value.Bytes, out _) ? "int"u8
             : value.Bytes.Length <= LongestEmbedded ? "embstr"u8 : "raw"u8);
+    }
+
+    /// <summary>The name of the Redis 7.0 encoding that is closest to how the collection is stored.</summary>
+    private static ReadOnlySpan<byte> EncodingOf(ReadContext context, in StoredValue value)
+    {
+        using var collection = context.Open(value, value.Kind);
+        return value.Kind switch
+        {
+            ValueKind.Hash => collection.Fields.IsPacked ? "listpack"u8 : "hashtable"u8,
+            ValueKind.Set => Sets.IntegerSet.Sorted(collection.Fields) is null ? "hashtable"u8 : "intset"u8,
+            ValueKind.SortedSet => collection.Fields.Count == 0 ? "listpack"u8 : "skiplist"u8,
+            ValueKind.List => "quicklist"u8,
+            _ => "stream"u8,
+        };
     }
 
     /// <summary>Counted for all keys of a segment together: a key may have been idle for longer, not for less.</summary>
@@ -123,6 +138,7 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Integer(args[2].Length + value.Bytes.Length + OverheadBytes);
+        var pageBytes = CollectionValue.HasPages(value) ? CollectionValue.Read(value.Bytes).PageBytes : 0;
+        reply.Integer(args[2].Length + value.Bytes.Length + pageBytes + OverheadBytes);
     }
 }

@@ -1,4 +1,6 @@
 using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Keys;
 
@@ -33,8 +35,9 @@ internal sealed class RenameCommands : ICommandFamily
         var refused = !overwrite && context.Has(args[2]);
         if (!refused && !args[1].SequenceEqual(args[2]))
         {
+            // A collection's pages are not named after its key, so they pass to the new key as they are.
             CopyValue(context, args[1], args[2]);
-            context.Table.Remove(args[1]);
+            context.Table.RemoveRow(args[1], isPage: false);
         }
 
         if (overwrite)
@@ -116,8 +119,24 @@ internal sealed class RenameCommands : ICommandFamily
             return;
         }
 
-        CopyValue(context, args[1], args[2]);
+        if (context.Table.TryGet(args[1], out var value) && CollectionValue.HasPages(value))
+        {
+            CopyPages(context, value, args[2]);
+        }
+        else
+        {
+            CopyValue(context, args[1], args[2]);
+        }
+
         reply.Integer(1);
+    }
+
+    private static void CopyPages(WriteContext context, in StoredValue value, ReadOnlySpan<byte> to)
+    {
+        using var source = Collection.Read(context.Table, value.Kind, value);
+        using var copy = context.Create(to, value.Kind, value.ExpiresAtMs);
+        copy.CopyFrom(source);
+        copy.Save();
     }
 
     private static void CopyValue(WriteContext context, ReadOnlySpan<byte> from, ReadOnlySpan<byte> to)

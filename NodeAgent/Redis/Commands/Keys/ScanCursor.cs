@@ -23,20 +23,27 @@ internal readonly record struct ScanCursor(SegmentId Segment, ulong Bound)
     /// <summary>Reads what a client sent back: any 64-bit number, with a sign too, or nothing for 0, as Redis does. One that this node never gave may name a segment behind the last one; there the walk is over.</summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out ScanCursor cursor)
     {
-        cursor = default;
+        var isNumber = TryParseNumber(text, out var number);
+        cursor = new ScanCursor(new SegmentId((ushort)Math.Min(number >> BoundBits, ushort.MaxValue)), number << DroppedBits);
+        return isNumber;
+    }
+
+    /// <summary>Parses the cursor of any command of the SCAN family.</summary>
+    public static bool TryParseNumber(ReadOnlySpan<byte> text, out ulong number)
+    {
+        number = 0;
         if (text.IsEmpty)
         {
             return true;
         }
 
         var isNegative = text[0] == '-';
-        if (!ulong.TryParse(isNegative || text[0] == '+' ? text[1..] : text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        if (!ulong.TryParse(isNegative || text[0] == '+' ? text[1..] : text, NumberStyles.None, CultureInfo.InvariantCulture, out number))
         {
             return false;
         }
 
         number = isNegative ? unchecked(0 - number) : number;
-        cursor = new ScanCursor(new SegmentId((ushort)Math.Min(number >> BoundBits, ushort.MaxValue)), number << DroppedBits);
         return true;
     }
 }

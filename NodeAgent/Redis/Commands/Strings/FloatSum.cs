@@ -26,7 +26,7 @@ internal static class FloatSum
         return null;
     }
 
-    private static bool IsInfinite(ReadOnlySpan<byte> text)
+    public static bool IsInfinite(ReadOnlySpan<byte> text)
     {
         var word = text.Length > 0 && text[0] is (byte)'-' or (byte)'+' ? text[1..] : text;
         return Ascii.EqualsIgnoreCase(word, "inf"u8) || Ascii.EqualsIgnoreCase(word, "infinity"u8);

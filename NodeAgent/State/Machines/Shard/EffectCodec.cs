@@ -11,6 +11,7 @@ internal enum EffectKind : byte
     Set = 1,
     Remove = 2,
     Clear = 3,
+    RemovePage = 4,
 }
 
 /// <summary>Effects one behind the other: kind; key; for Set also value kind, expiry, value.</summary>
@@ -49,6 +50,12 @@ internal static class EffectCodec
         to.Bytes(key);
     }
 
+    public static void RemovePage(IBufferWriter<byte> to, ReadOnlySpan<byte> name)
+    {
+        to.U8((byte)EffectKind.RemovePage);
+        to.Bytes(name);
+    }
+
     public static void Clear(IBufferWriter<byte> to) => to.U8((byte)EffectKind.Clear);
 
     /// <summary>True when the bytes are whole effects; with <paramref name="onlySets"/>, sets only.</summary>
@@ -58,7 +65,7 @@ internal static class EffectCodec
         while (!reader.AtEnd && !reader.Failed)
         {
             var kind = (EffectKind)reader.U8();
-            if (kind is not (EffectKind.Set or EffectKind.Remove or EffectKind.Clear) || (onlySets && kind != EffectKind.Set))
+            if (kind is < EffectKind.Set or > EffectKind.RemovePage || (onlySets && kind != EffectKind.Set))
             {
                 return false;
             }
@@ -112,11 +119,11 @@ internal static class EffectCodec
 
             var key = reader.Bytes(SizeLimit);
             var held = !reader.Failed && cursor.Holds(SegmentTable.BucketOf(key, cursor.BucketCount));
-            if (kind == EffectKind.Remove)
+            if (kind is EffectKind.Remove or EffectKind.RemovePage)
             {
                 if (held)
                 {
-                    table.Remove(key);
+                    table.RemoveRow(key, isPage: kind == EffectKind.RemovePage);
                 }
 
                 continue;
@@ -127,7 +134,7 @@ internal static class EffectCodec
             var value = reader.Bytes(SizeLimit);
             if (held && !reader.Failed)
             {
-                table.Set(key, valueKind, value, expiresAtMs);
+                table.SetRow(key, valueKind, value, expiresAtMs);
             }
         }
 

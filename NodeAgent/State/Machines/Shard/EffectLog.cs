@@ -36,6 +36,8 @@ internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes)
 
     public void OnRemove(ReadOnlySpan<byte> key) => EffectCodec.Remove(current, key);
 
+    public void OnRemovePage(ReadOnlySpan<byte> name) => EffectCodec.RemovePage(current, name);
+
     public void OnClear() => EffectCodec.Clear(current);
 
     /// <summary>Ends the recording of one applied entry; it may have had no effect.</summary>

@@ -29,6 +29,8 @@ internal sealed class TableModel : ITableObserver
 
     public void OnRemove(ReadOnlySpan<byte> key) => Keys.Remove(Text(key));
 
+    public void OnRemovePage(ReadOnlySpan<byte> name) => throw new InvalidOperationException("This model has no collections.");
+
     public void OnClear() => Keys.Clear();
 
     /// <summary>The digest of one bucket from scratch: a table is filled with the model's keys, and another one key by key sums up.</summary>
