@@ -88,6 +88,7 @@ internal sealed partial class BackupCheck
                 break;
             case FrameKind.PartEnd when open is not null:
                 Require(open.Keys == open.Part.Keys, $"a part of {open.Part.Shard} has {open.Keys} keys instead of {open.Part.Keys}");
+                Require(open.Unfinished.Count == 0, "a collection is incomplete");
                 Require(open.Segments.All(s => s >= 0 && s < header.SegmentCount && segments.Add(s)), "a segment is invalid or repeated");
                 (keys, expiringKeys, open) = (keys + open.Keys, expiringKeys + open.ExpiringKeys, null);
                 break;
@@ -110,8 +111,23 @@ internal sealed partial class BackupCheck
         {
             var segment = SegmentId.OfSlot(Slot.Of(key.Key.Span), header.SegmentCount);
             Require(part.Segments.Contains(segment.Value), "a key is in the wrong part");
-            part.Keys++;
-            part.ExpiringKeys += key.ExpiresAtMs == 0 ? 0 : 1;
+            part.Keys += key.StartsKey ? 1 : 0;
+            part.ExpiringKeys += key.StartsKey && key.ExpiresAtMs != 0 ? 1 : 0;
+            if (CollectionPiece.Of(key) is { } piece && (piece.First > 0 || !piece.IsLast))
+            {
+                TakePiece(part, segment, key, piece);
+            }
+        }
+    }
+
+    private static void TakePiece(OpenPart part, SegmentId segment, KeyRecord key, CollectionPiece piece)
+    {
+        var position = (Convert.ToBase64String(key.Key.Span), key.Type, piece.Total, Next: piece.First);
+        var continues = part.Unfinished.Remove(segment, out var expected);
+        Require(continues ? position == expected : piece.First == 0, "a collection's records are out of order");
+        if (!piece.IsLast)
+        {
+            part.Unfinished[segment] = position with { Next = piece.First + piece.Count };
         }
     }
 
@@ -120,6 +136,9 @@ internal sealed partial class BackupCheck
         public ShardPart Part { get; } = part;
 
         public HashSet<int> Segments { get; } = [.. part.Segments];
+
+        /// <summary>Each segment has at most one collection of which records are still to come.</summary>
+        public Dictionary<SegmentId, (string Key, BackupValueType Type, long Total, long Next)> Unfinished { get; } = [];
 
         public long Keys { get; set; }
 

@@ -34,7 +34,7 @@ internal sealed class BackupFile
     public IAsyncEnumerable<Frame> ReadStateAsync(CancellationToken cancellation) =>
         ReadAsync(cancellation).Skip(1).TakeWhile(frame => frame.Kind is FrameKind.File or FrameKind.FileData);
 
-    /// <summary>Every key once, in batches. A batch is valid until the next one is read.</summary>
+    /// <summary>Every key's records, in batches. A batch is valid until the next one is read.</summary>
     public async IAsyncEnumerable<IEnumerable<KeyRecord>> ReadKeysAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         var part = 0;

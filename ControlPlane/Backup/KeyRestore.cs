@@ -9,10 +9,11 @@ namespace ShardConsole.ControlPlane.Backup;
 internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider time)
 {
     private const int CommandsInFlight = 2048;
+    private const string Target = "The target";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
-    private static readonly string[] PermanentErrors = ["ERR", "OOM", "MISCONF", "NOPERM", "NOAUTH", "WRONGPASS"];
+    private static readonly string[] PermanentErrors = ["ERR", "OOM", "MISCONF", "NOPERM", "NOAUTH", "WRONGPASS", "WRONGTYPE"];
 
     /// <exception cref="BackupException">A primary holds keys, or cannot be asked.</exception>
     public async Task RequireEmptyAsync(CancellationToken cancellation)
@@ -37,10 +38,12 @@ internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider ti
         {
             foreach (var keys in batch.Chunk(CommandsInFlight))
             {
-                await Task.WhenAll(keys.Select(key => WriteAsync(database, key, cancellation)));
+                // The records of one collection are written in order.
+                var byKey = keys.GroupBy(key => (RedisKey)key.Key.ToArray());
+                await Task.WhenAll(byKey.Select(records => WriteAsync(database, records, cancellation)));
                 var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-                written += keys.Length;
-                expired += keys.Count(key => key.ExpiresAtMs != 0 && key.ExpiresAtMs <= now);
+                written += keys.Count(key => key.StartsKey);
+                expired += keys.Count(key => key.StartsKey && key.ExpiresAtMs != 0 && key.ExpiresAtMs <= now);
                 progress((double)written / backup.Summary.Keys);
             }
         }
@@ -48,13 +51,67 @@ internal sealed class KeyRestore(IConnectionMultiplexer cluster, TimeProvider ti
         return (written, expired);
     }
 
-    private Task<RedisResult> WriteAsync(IDatabase database, KeyRecord key, CancellationToken cancellation)
+    // Copies: a command that timed out may still be sent after the batch's buffer has been reused.
+    private static (string Name, object[] Arguments) CopyOf(ReadOnlyMemory<byte>[] command) => (
+        System.Text.Encoding.ASCII.GetString(command[0].Span),
+        [(RedisKey)command[1].ToArray(), .. command.Skip(2).Select(a => (object)(RedisValue)a.ToArray())]);
+
+    /// <summary>Sends several commands as one transaction, because a stream cannot take an entry after a later one.</summary>
+    private static async Task SendAsync(IDatabase database, List<(string Name, object[] Arguments)> commands)
     {
-        // Copies: a command that timed out may still be sent after the batch's buffer has been reused.
-        var command = RespExport.CommandOf(key);
-        var name = System.Text.Encoding.ASCII.GetString(command[0].Span);
-        object[] arguments = [(RedisKey)command[1].ToArray(), .. command.Skip(2).Select(a => (object)(RedisValue)a.ToArray())];
-        return RetryAsync("The target", () => database.ExecuteAsync(name, arguments), cancellation);
+        if (commands is [var (name, arguments)])
+        {
+            await database.ExecuteAsync(name, arguments);
+            return;
+        }
+
+        var transaction = database.CreateTransaction();
+        var replies = Task.WhenAll(commands.ConvertAll(command => transaction.ExecuteAsync(command.Name, command.Arguments)));
+        await transaction.ExecuteAsync();
+        await replies;
+    }
+
+    private async Task WriteAsync(IDatabase database, IEnumerable<KeyRecord> records, CancellationToken cancellation)
+    {
+        foreach (var record in records)
+        {
+            var commands = RespExport.CommandsOf(record).Select(CopyOf).ToList();
+            for (var i = 0; i < commands.Count; i++)
+            {
+                var appends = commands.Skip(i).TakeWhile(command => command.Name is "RPUSH" or "XADD" or "XDEL").ToList();
+                var (name, arguments) = commands[i];
+                await (appends.Count > 0
+                    ? AppendAsync(database, record, appends, cancellation)
+                    : (Task)RetryAsync(Target, () => database.ExecuteAsync(name, arguments), cancellation));
+                i += Math.Max(0, appends.Count - 1);
+            }
+        }
+    }
+
+    /// <summary>Appending twice would duplicate elements, so after a failure the length tells whether the attempt took effect.</summary>
+    private async Task AppendAsync(
+        IDatabase database, KeyRecord record, List<(string Name, object[] Arguments)> commands, CancellationToken cancellation)
+    {
+        var (key, piece, isRetry) = ((RedisKey)record.Key.ToArray(), CollectionPiece.Of(record)!, false);
+        var lengthCommand = record.Type == BackupValueType.List ? "LLEN" : "XLEN";
+        async Task<bool> IsCompleteAsync() =>
+            (long)await database.ExecuteAsync(lengthCommand, key) == piece.First + piece.Count && await database.KeyExistsAsync(key);
+
+        async Task<bool> AttemptAsync()
+        {
+            if (!isRetry || !await IsCompleteAsync())
+            {
+                isRetry = true;
+                await SendAsync(database, commands);
+            }
+
+            return await IsCompleteAsync();
+        }
+
+        if (!await RetryAsync(Target, AttemptAsync, cancellation))
+        {
+            throw new BackupException("A list or stream changed while it was restored. Stop other writers, and repeat with --overwrite.");
+        }
     }
 
     private async Task<T> RetryAsync<T>(string server, Func<Task<T>> send, CancellationToken cancellation)

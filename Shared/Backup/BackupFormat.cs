@@ -37,7 +37,7 @@ public static class BackupFormat
     /// <summary>Writers end a frame at about this size.</summary>
     public const int TargetFrameBytes = 1 << 20;
 
-    /// <summary>A key is never split, and a value may have 512 MiB.</summary>
+    /// <summary>A string or an element is never split, and may have 512 MiB.</summary>
     public const int MaxFrameBytes = 520 << 20;
 
     internal const uint Version = 1;

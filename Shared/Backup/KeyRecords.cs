@@ -5,16 +5,26 @@ namespace ShardConsole.Shared.Backup;
 
 /// <summary>
 /// How a value is encoded in a backup, independent of its layout in a node. Persisted: append only, never renumber.
-/// 2 to 5 are reserved for hashes, lists, sets and sorted sets.
+/// All but strings are stored as <see cref="CollectionPiece"/>.
 /// </summary>
 public enum BackupValueType : byte
 {
     /// <summary>The value's bytes. Counters and bitmaps are strings too.</summary>
     String = 1,
+    Hash = 2,
+    List = 3,
+    Set = 4,
+    SortedSet = 5,
+    Stream = 6,
 }
 
 /// <param name="ExpiresAtMs">Unix milliseconds; 0 if the key does not expire.</param>
-public readonly record struct KeyRecord(BackupValueType Type, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long ExpiresAtMs);
+public readonly record struct KeyRecord(BackupValueType Type, ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value, long ExpiresAtMs)
+{
+    /// <summary>False for the records that continue a large collection.</summary>
+    public bool StartsKey =>
+        Type == BackupValueType.String || !BinaryPrimitives.TryReadInt64LittleEndian(Value.Span, out var first) || first == 0;
+}
 
 /// <summary>The payload of <see cref="FrameKind.Keys"/>: type (1 byte), key length (4), value length (4), expiry (8), key, value.</summary>
 public static class KeyRecords

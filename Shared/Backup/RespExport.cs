@@ -7,14 +7,34 @@ namespace ShardConsole.Shared.Backup;
 /// <summary>Turns keys into the commands that create them. Expiries are absolute, which needs Redis 6.2 or any Valkey.</summary>
 public static class RespExport
 {
-    /// <summary>The command's name, the key, and the other arguments. Repeating the command is harmless.</summary>
-    public static ReadOnlyMemory<byte>[] CommandOf(in KeyRecord key) => key.Type switch
+    /// <summary>
+    /// The commands of one record, each as its name, the key, and the other arguments. A collection's first record deletes the key,
+    /// and its last one sets the expiry. Repeating a command is harmless, except RPUSH and XADD.
+    /// </summary>
+    public static IEnumerable<ReadOnlyMemory<byte>[]> CommandsOf(KeyRecord key)
     {
-        BackupValueType.String when key.ExpiresAtMs == 0 => [Ascii("SET"), key.Key, key.Value],
-        BackupValueType.String =>
-            [Ascii("SET"), key.Key, key.Value, Ascii("PXAT"), Ascii(key.ExpiresAtMs.ToString(CultureInfo.InvariantCulture))],
-        _ => throw new ArgumentOutOfRangeException(nameof(key), key.Type, "No command creates this type."),
-    };
+        ReadOnlyMemory<byte>[] expiry = key.ExpiresAtMs == 0 ? [] : [Ascii(key.ExpiresAtMs.ToString(CultureInfo.InvariantCulture))];
+        if (CollectionPiece.Of(key) is not { } piece)
+        {
+            return [expiry is [] ? [Ascii("SET"), key.Key, key.Value] : [Ascii("SET"), key.Key, key.Value, Ascii("PXAT"), expiry[0]]];
+        }
+
+        List<ReadOnlyMemory<byte>[]> commands = piece.First == 0 ? [[Ascii("DEL"), key.Key]] : [];
+        commands.AddRange(key.Type switch
+        {
+            BackupValueType.Hash => [[Ascii("HSET"), key.Key, .. piece.Strings]],
+            BackupValueType.List => [[Ascii("RPUSH"), key.Key, .. piece.Strings]],
+            BackupValueType.Set => [[Ascii("SADD"), key.Key, .. piece.Strings]],
+            BackupValueType.SortedSet => [[Ascii("ZADD"), key.Key, .. piece.Strings]],
+            _ => StreamCommands(key.Key, piece),
+        });
+        if (piece.IsLast && expiry is [var time])
+        {
+            commands.Add([Ascii("PEXPIREAT"), key.Key, time]);
+        }
+
+        return commands;
+    }
 
     /// <summary>Writes the commands in RESP, as "redis-cli --pipe" reads them, and returns the number of keys.</summary>
     public static long Write(Stream output, IEnumerable<KeyRecord> keys)
@@ -22,16 +42,18 @@ public static class RespExport
         var count = 0L;
         foreach (var key in keys)
         {
-            var command = CommandOf(key);
-            WriteLength(output, '*', command.Length);
-            foreach (var argument in command)
+            foreach (var command in CommandsOf(key))
             {
-                WriteLength(output, '$', argument.Length);
-                output.Write(argument.Span);
-                output.Write("\r\n"u8);
+                WriteLength(output, '*', command.Length);
+                foreach (var argument in command)
+                {
+                    WriteLength(output, '$', argument.Length);
+                    output.Write(argument.Span);
+                    output.Write("\r\n"u8);
+                }
             }
 
-            count++;
+            count += key.StartsKey ? 1 : 0;
         }
 
         return count;
@@ -41,6 +63,22 @@ public static class RespExport
     public static Stream OpenStandardOutput() => Console.IsOutputRedirected
         ? new BufferedStream(Console.OpenStandardOutput(), 1 << 16)
         : throw new StartupException("The export is binary. Redirect it to a file, or pipe it into \"redis-cli --pipe\".");
+
+    private static IEnumerable<ReadOnlyMemory<byte>[]> StreamCommands(ReadOnlyMemory<byte> key, CollectionPiece piece)
+    {
+        foreach (var entry in piece.Strings.Chunk(2))
+        {
+            yield return [Ascii("XADD"), key, entry[0], .. CollectionPiece.Split(entry[1])];
+        }
+
+        // Adding and deleting an entry restores a last id that outlived its entry, and creates an empty stream. 0-0 cannot be added.
+        if (piece.IsLast && (piece.Count == 0 || !piece.Strings[^2].Span.SequenceEqual(piece.LastId.Span)))
+        {
+            var id = piece.LastId.Span.SequenceEqual("0-0"u8) ? Ascii("0-1") : piece.LastId;
+            yield return [Ascii("XADD"), key, id, Ascii(""), Ascii("")];
+            yield return [Ascii("XDEL"), key, id];
+        }
+    }
 
     private static byte[] Ascii(string text) => Encoding.ASCII.GetBytes(text);
 

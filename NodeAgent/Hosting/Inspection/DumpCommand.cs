@@ -1,10 +1,12 @@
 using System.Globalization;
+using System.IO.Hashing;
 using System.Text;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Redis.Commands.Keys;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
 
@@ -104,12 +106,35 @@ internal static class DumpCommand
         var lines = new List<string>();
         segment.Table?.ScanAll((key, in value) =>
         {
-            lines.Add(string.Create(
-                CultureInfo.InvariantCulture, $"key {shard}/{segment.Id} {Show(key)} {value.Kind} bytes={value.Bytes.Length} hash={TableHash.OfValue(value.Bytes):x32} expires={value.ExpiresAtMs}"));
+            lines.Add($"key {shard}/{segment.Id} {Show(key)} {value.Kind} {Describe(segment.Table, value)}");
             return true;
         });
         lines.Sort(StringComparer.Ordinal);
         lines.ForEach(output.WriteLine);
+    }
+
+    /// <summary>A collection's size and hash cover its elements, whichever pages they are on.</summary>
+    private static string Describe(SegmentTable table, in StoredValue value)
+    {
+        var culture = CultureInfo.InvariantCulture;
+        if (value.Kind == ValueKind.String)
+        {
+            return string.Create(culture, $"bytes={value.Bytes.Length} hash={TableHash.OfValue(value.Bytes):x32} expires={value.ExpiresAtMs}");
+        }
+
+        using var collection = Collection.Read(table, value.Kind, value);
+        var (hash, bytes) = (new XxHash128(), 0L);
+        hash.Append(collection.Header);
+        foreach (var element in collection.Elements(0))
+        {
+            hash.Append(BitConverter.GetBytes(((long)element.Key.Length << 32) + element.Value.Length));
+            hash.Append(element.Key);
+            hash.Append(element.Value);
+            bytes += element.Key.Length + element.Value.Length;
+        }
+
+        return string.Create(
+            culture, $"bytes={bytes} hash={hash.GetCurrentHashAsUInt128():x32} expires={value.ExpiresAtMs} elements={collection.Count}");
     }
 
     /// <summary>A key in quotes; bytes that do not print as \xNN.</summary>

@@ -62,11 +62,19 @@ internal static class ExportCommand
     private static long Write(SegmentTable table, Stream output)
     {
         var record = new ArrayBufferWriter<byte>();
-        var encode = BackupValues.WriterTo(record);
-        table.VisitBucket(0, 1, (key, in value) =>
+        var encoder = new BackupValues(table);
+        var encode = encoder.WriterTo(record);
+        table.ScanRange(0, ulong.MaxValue, (key, in value) =>
         {
-            record.ResetWrittenCount();
-            return encode(key, value) && RespExport.Write(output, KeyRecords.Read(record.WrittenMemory)) > 0;
+            _ = encode(key, value);
+            do
+            {
+                _ = RespExport.Write(output, KeyRecords.Read(record.WrittenMemory));
+                record.ResetWrittenCount();
+            }
+            while (encoder.TryWriteLarge(record));
+
+            return true;
         });
         return table.Count;
     }

@@ -17,7 +17,7 @@ internal sealed class ShardSnapshot : IDisposable
 
     private const int BytesPerLock = 32 << 10;
 
-    private readonly List<(Lock Gate, TableSnapshot Keys)> tables = [];
+    private readonly List<(Lock Gate, TableSnapshot Keys, BackupValues Encoder)> tables = [];
     private readonly SnapshotBudget budget;
     private int scanning;
 
@@ -28,7 +28,8 @@ internal sealed class ShardSnapshot : IDisposable
         {
             lock (gateOf(segment.Id))
             {
-                tables.Add((gateOf(segment.Id), new TableSnapshot(segment.Table!, budget)));
+                var keys = new TableSnapshot(segment.Table!, budget);
+                tables.Add((gateOf(segment.Id), keys, new BackupValues(keys)));
             }
         }
 
@@ -54,12 +55,11 @@ internal sealed class ShardSnapshot : IDisposable
     public bool TryRead(ArrayBufferWriter<byte> frame)
     {
         frame.ResetWrittenCount();
-        var write = BackupValues.WriterTo(frame);
 
         // Old values go first, because they hold memory.
-        tables.ForEach(table => Fill(frame, table.Gate, () => table.Keys.TryReadQueued(write)));
-        while (scanning < tables.Count && tables[scanning] is var (gate, keys)
-            && Fill(frame, gate, () => keys.TryReadQueued(write) || keys.TryScan(BytesPerLock, write)))
+        tables.ForEach(table => Fill(frame, table.Gate, () => table.Keys.TryReadQueued(table.Encoder.WriterTo(frame))));
+        while (scanning < tables.Count && tables[scanning] is var (gate, keys, encoder)
+            && Fill(frame, gate, () => TryStep(keys, encoder, frame)))
         {
             scanning++;
         }
@@ -73,13 +73,26 @@ internal sealed class ShardSnapshot : IDisposable
 
     public void Dispose()
     {
-        foreach (var (gate, keys) in tables)
+        foreach (var (gate, keys, _) in tables)
         {
             lock (gate)
             {
                 keys.Dispose();
             }
         }
+    }
+
+    /// <summary>False once the table is read, or the budget is exceeded: pages may then have changed without being saved.</summary>
+    private bool TryStep(TableSnapshot keys, BackupValues encoder, ArrayBufferWriter<byte> frame)
+    {
+        var write = encoder.WriterTo(frame);
+        if (!budget.IsExceeded && (keys.TryReadQueued(write) || encoder.TryWriteLarge(frame) || keys.TryScan(BytesPerLock, write)))
+        {
+            return true;
+        }
+
+        keys.Dispose();
+        return false;
     }
 
     /// <summary>Repeats a step until it has nothing left (true) or the frame is full (false).</summary>

@@ -1,11 +1,15 @@
+using System.Buffers.Binary;
+using ShardConsole.NodeAgent.State.Tables.Collections;
+
 namespace ShardConsole.NodeAgent.State.Tables;
 
 /// <summary>
 /// Reads a table as it was at one moment while writes continue. The scan runs in hash order. Before a key ahead of the scan first
 /// changes, its old value is queued and the key is marked, so that the scan skips it. Each key is therefore read exactly once.
+/// Pages are read on demand, so each one's old content is saved until the snapshot is disposed.
 /// All calls need the segment's lock.
 /// </summary>
-internal sealed class TableSnapshot : IDisposable
+internal sealed class TableSnapshot : IPageSource, IDisposable
 {
     /// <summary>Approximate heap cost of a mark, and of a queued key beyond its bytes.</summary>
     private const int EntryBytes = 56;
@@ -13,9 +17,12 @@ internal sealed class TableSnapshot : IDisposable
     private readonly SnapshotBudget budget;
     private readonly HashSet<UInt128> changed = [];
     private readonly Queue<OldValue> queued = new();
+    private readonly Dictionary<ulong, byte[]> oldPages = [];
+    private readonly bool hasPages;
 
-    // Null once the scan has ended.
+    // Null once nothing more is read from it.
     private SegmentTable? table;
+    private bool isScanned;
     private bool ownsTable;
 
     // Keys with a lower hash have been scanned.
@@ -25,6 +32,7 @@ internal sealed class TableSnapshot : IDisposable
     public TableSnapshot(SegmentTable table, SnapshotBudget budget)
     {
         (this.table, this.budget, Count) = (table, budget, table.Count);
+        hasPages = table.PageCount > 0;
         table.Snapshot = this;
     }
 
@@ -47,14 +55,14 @@ internal sealed class TableSnapshot : IDisposable
     /// <summary>Scans about <paramref name="maxBytes"/> further. False if the scan had already ended; old values may be queued.</summary>
     public bool TryScan(int maxBytes, KeyVisitor visit)
     {
-        if (table is null)
+        if (isScanned)
         {
             return false;
         }
 
         long bytes = 0;
         ulong? lastHash = null, nextHash = null;
-        table.ScanRange(cursor, ulong.MaxValue, (key, in value) =>
+        table!.ScanRange(cursor, ulong.MaxValue, (key, in value) =>
         {
             // The cursor cannot point between two keys with the same hash.
             if (lastHash is { } last && TableHash.OfKey(key) is var hash && hash != last)
@@ -81,10 +89,19 @@ internal sealed class TableSnapshot : IDisposable
         return true;
     }
 
-    /// <summary>The table calls this before it sets, alters or removes a key.</summary>
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> ReadPage(ulong id) => oldPages.TryGetValue(id, out var old) ? old : table!.ReadPage(id);
+
+    /// <summary>The table calls this before it sets, alters or removes a key or a page.</summary>
     public void BeforeChange(ReadOnlySpan<byte> key, bool isPage)
     {
-        if (isPage || budget.IsExceeded || TableHash.OfKey(key) < cursor || !changed.Add(TableHash.OfValue(key)))
+        if (isPage)
+        {
+            SavePage(BinaryPrimitives.ReadUInt64LittleEndian(key));
+            return;
+        }
+
+        if (isScanned || budget.IsExceeded || TableHash.OfKey(key) < cursor || !changed.Add(TableHash.OfValue(key)))
         {
             return;
         }
@@ -102,10 +119,35 @@ internal sealed class TableSnapshot : IDisposable
     public void Dispose()
     {
         EndScan();
+        Detach();
         queued.Clear();
+        budget.Release(oldPages.Values.Sum(page => (long)EntryBytes + page.Length));
+        oldPages.Clear();
+    }
+
+    // A page that does not exist yet is saved as empty, so that its later versions are not.
+    private void SavePage(ulong id)
+    {
+        if (hasPages && !budget.IsExceeded && !oldPages.ContainsKey(id) && table!.ReadPage(id) is var page
+            && budget.TryReserve(EntryBytes + page.Length))
+        {
+            oldPages.Add(id, page.ToArray());
+        }
     }
 
     private void EndScan()
+    {
+        isScanned = true;
+        budget.Release((long)EntryBytes * changed.Count);
+        changed.Clear();
+        changed.TrimExcess();
+        if (!hasPages)
+        {
+            Detach();
+        }
+    }
+
+    private void Detach()
     {
         if (ownsTable)
         {
@@ -117,9 +159,6 @@ internal sealed class TableSnapshot : IDisposable
         }
 
         table = null;
-        budget.Release((long)EntryBytes * changed.Count);
-        changed.Clear();
-        changed.TrimExcess();
     }
 
     private readonly record struct OldValue(byte[] Key, ValueKind Kind, byte[] Value, long ExpiresAtMs);

@@ -10,12 +10,13 @@ namespace ShardConsole.NodeAgent.State.Machines.Shard;
 internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes) : ITableObserver
 {
     private const int TrimBatch = 256;
+    private const int RetainedBytes = 4 << 20;
 
     // Those before the first are trimmed: their places are given up in whole batches.
     private readonly List<Recorded> entries = [];
     private int first;
 
-    private readonly ArrayBufferWriter<byte> current = new(256);
+    private ArrayBufferWriter<byte> current = new(256);
 
     /// <summary>A target whose cursor stands here gets everything that follows.</summary>
     public ulong StartIndex { get; private set; } = startIndex;
@@ -32,7 +33,16 @@ internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes)
     /// <summary>How often it overflowed.</summary>
     public int Overflows { get; private set; }
 
-    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value) => EffectCodec.Set(current, key, value);
+    // One entry may copy a collection of any size. Beyond the limit the log overflows anyway, so the rest is not recorded.
+    private bool HasRoom => current.WrittenCount <= maxBytes;
+
+    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value)
+    {
+        if (HasRoom)
+        {
+            EffectCodec.Set(current, key, value);
+        }
+    }
 
     public void OnRemove(ReadOnlySpan<byte> key) => EffectCodec.Remove(current, key);
 
@@ -44,6 +54,7 @@ internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes)
     public void Close(ulong index)
     {
         var recorded = new Recorded(index, current.WrittenSpan.ToArray());
+        current = current.Capacity > RetainedBytes ? new(256) : current;
         current.ResetWrittenCount();
         entries.Add(recorded);
         Bytes += recorded.Effects.Length;

@@ -81,6 +81,10 @@ internal sealed class Collection : IDisposable
         return collection;
     }
 
+    /// <summary>The elements of any type from a rank on: the fields of a hash or set, and the items of the others.</summary>
+    public ElementCursor Elements(long first) =>
+        Kind is ValueKind.Hash or ValueKind.Set ? Fields.Range(first, Count) : Items.Range(first, Count);
+
     /// <summary>Fills this empty collection with a copy of another.</summary>
     public void CopyFrom(Collection source)
     {

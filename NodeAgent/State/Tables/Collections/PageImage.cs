@@ -64,7 +64,8 @@ internal readonly struct PageImage
 
     private static int Tail(in Page page, int from) => page.Entries.Length - page.Start(from);
 
-    private static int SizeOf(in Element entry) => (BitOperations.Log2((uint)entry.Key.Length) / 7) + 1 + entry.Key.Length + entry.Value.Length;
+    private static int SizeOf(in Element entry) =>
+        (BitOperations.Log2((uint)entry.Key.Length) / 7) + 1 + entry.Key.Length + entry.Value.Length;
 
     private ref struct Builder
     {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace ShardConsole.NodeAgent.State.Tables.Collections;
 
-/// <summary>A sorted set's score as 8 bytes whose bytewise order is the numeric order. Persisted. Negative zero is stored as zero.</summary>
+/// <summary>A score as 8 bytes whose bytewise order is the numeric order. Persisted. Negative zero is stored as zero.</summary>
 internal static class ScoreKey
 {
     public const int Bytes = sizeof(ulong);

@@ -80,7 +80,7 @@ public sealed class BackupFormatTests
         newer[8] = 2;
 
         Assert.EndsWith("format 2; this version reads 1. Upgrade shardconsole.", await RefusalAsync(newer));
-        Assert.Contains("type 2, unknown", await RefusalAsync(w => PartAsync(w, AllSegments, 1, Record((BackupValueType)2))));
+        Assert.Contains("type 9, unknown", await RefusalAsync(w => PartAsync(w, AllSegments, 1, Record((BackupValueType)9))));
     }
 
     [Theory]

@@ -9,7 +9,8 @@ public sealed class DifferentialTests : OneNodeScript
     private static readonly Type[] Generators =
     [
         .. typeof(DifferentialTests).Assembly.GetTypes()
-            .Where(type => type.IsClass && type.IsAssignableTo(typeof(ICommandGenerator))).OrderBy(type => type.Name, StringComparer.Ordinal),
+            .Where(type => type.IsClass && type.IsAssignableTo(typeof(ICommandGenerator)))
+            .OrderBy(type => type.Name, StringComparer.Ordinal),
     ];
 
     public static MatrixTheoryData<string, int> FewSeeds => new(Generators.Select(type => type.Name), [1, 2]);

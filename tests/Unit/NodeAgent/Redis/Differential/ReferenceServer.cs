@@ -17,7 +17,10 @@ internal sealed class ReferenceServer : IDisposable
         new ProcessStartInfo(program, ["--port", "0", "--unixsocket", SocketPath, "--save", "", "--dir", folder.FullName])
         {
             RedirectStandardOutput = true,
+            Environment = { ["LC_ALL"] = "C" },
         })!;
+
+    public UnixDomainSocketEndPoint EndPoint => new(SocketPath);
 
     private string SocketPath => Path.Combine(folder.FullName, "socket");
 
@@ -72,7 +75,7 @@ internal sealed class ReferenceServer : IDisposable
         }
         while (!line.Contains("ready to accept connections", StringComparison.OrdinalIgnoreCase));
 
-        socket.Connect(new UnixDomainSocketEndPoint(SocketPath));
+        socket.Connect(EndPoint);
         socket.ReceiveTimeout = (int)Patience.Limit.TotalMilliseconds;
         input = new StreamReader(new NetworkStream(socket), Encoding.Latin1, detectEncodingFromByteOrderMarks: false, 1 << 16);
     }

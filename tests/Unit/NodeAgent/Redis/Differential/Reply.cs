@@ -45,7 +45,8 @@ internal sealed record Reply(char Type, string Text, IReadOnlyList<Reply> Items,
         Items = [.. Items.Chunk(group).OrderBy(parts => string.Join<Reply>(' ', parts), StringComparer.Ordinal).SelectMany(parts => parts)],
     };
 
-    public override string ToString() => IsNil ? $"{Type}nil" : IsAggregate(Type) ? $"{Type}[{string.Join(' ', Items)}]" : $"{Type}'{Text}'";
+    public override string ToString() =>
+        IsNil ? $"{Type}nil" : IsAggregate(Type) ? $"{Type}[{string.Join(' ', Items)}]" : $"{Type}'{Text}'";
 
     private static bool IsAggregate(char type) => type is '*' or '~' or '%' or '>';
 }

@@ -30,8 +30,8 @@ internal sealed class ServerPair(TestClient node, ReferenceServer redis)
 
     public async Task<Reply> NodeAsync(params object[] words)
     {
-        var shown = string.Join(' ', Flatten(words).Take(12).Select(word => word.Length > 40 ? $"{word[..20]}({word.Length})" : $"'{word}'"));
-        recent.Enqueue(shown);
+        var shown = Flatten(words).Take(12).Select(word => word.Length > 40 ? $"{word[..20]}({word.Length})" : $"'{word}'");
+        recent.Enqueue(string.Join(' ', shown));
         _ = recent.Count > ShownCommands && recent.TryDequeue(out _);
         using var replies = new StringReader(await node.CallAsync(Request(words)));
         var reply = Reply.Read(replies);

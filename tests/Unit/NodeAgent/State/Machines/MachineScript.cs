@@ -1,13 +1,14 @@
 using System.Buffers;
 using System.Text;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.NodeAgent.State.Machines;
 
-/// <summary>A shard's state machine with a log that a test writes entry by entry. The one command is "key=value".</summary>
+/// <summary>A shard's state machine with a log that a test writes entry by entry. A command is "key=value", or a real one.</summary>
 internal sealed class MachineScript
 {
     public static readonly SegmentId Segment = new(5);
@@ -39,6 +40,23 @@ internal sealed class MachineScript
     }
 
     public ApplyOutcome Write(string key, string value) => Apply(Command(Segment, key, value));
+
+    /// <summary>Applies a real command, in the form that it has in the log.</summary>
+    public void Run(params string[] words)
+    {
+        var encoder = new CommandEncoder();
+        Array.ForEach(words, word => encoder.Add(Encoding.UTF8.GetBytes(word)));
+        Assert.Equal(ApplyOutcome.Applied, Apply(ShardEntryCodec.Command(Segment, encoder.ToArray()), timeMs: 10));
+    }
+
+    /// <summary>Sets "field:0" to "value:0", and so on.</summary>
+    public void FillHash(string key, int fields)
+    {
+        foreach (var numbers in Enumerable.Range(0, fields).Chunk(20_000))
+        {
+            Run(["HSET", key, .. numbers.SelectMany(i => new[] { $"field:{i}", $"value:{i}" })]);
+        }
+    }
 
     public ApplyOutcome Stream(ulong migration, StreamMessage message) => Apply(ShardEntryCodec.StreamApply(Segment, migration, message));
 
@@ -90,8 +108,16 @@ internal sealed class MachineScript
     {
         public static readonly Executor Instance = new();
 
+        private readonly CommandExecutor real = new(CommandTable.Default);
+
         public void Execute(ReadOnlySpan<byte> command, SegmentTable table, long nowMs, int protocol, IBufferWriter<byte>? reply)
         {
+            if (command[0] == CommandEncoder.Version)
+            {
+                real.Execute(command, table, nowMs, protocol, reply);
+                return;
+            }
+
             var at = command.IndexOf((byte)'=');
             table.Set(command[..at], ValueKind.String, command[(at + 1)..], 0);
             reply?.Write("+OK\r\n"u8);
