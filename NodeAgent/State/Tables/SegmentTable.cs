@@ -144,13 +144,19 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <param name="room">By how many bytes a large value may grow where it lies (<see cref="TryOverwrite"/>).</param>
     public void Set(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
     {
-        var orphans = PagesOf(key);
-        SetRow(key, kind, value, expiresAtMs, room);
-        RemovePages(orphans);
+        if (Store(key, kind, value, expiresAtMs, room, findsOrphans: true) is { } orphans)
+        {
+            RemovePages(orphans);
+        }
     }
 
     /// <summary>Sets one key or page and nothing else: the pages of a replaced collection stay. For copying rows between tables.</summary>
-    public void SetRow(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
+    public void SetRow(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0) =>
+        Store(key, kind, value, expiresAtMs, room, findsOrphans: false);
+
+    /// <summary>Returns null, or the pages of the collection that was replaced.</summary>
+    private List<ulong>? Store(
+        ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room, bool findsOrphans)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, MaxValueBytes, nameof(value));
@@ -168,6 +174,7 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         var digest = TableHash.OfItem(hash, kind, valueHash, value.Length, expiresAtMs);
         var place = bucket.Find(hash, key, bucketLevel, kind == ValueKind.Page);
         byte* item;
+        List<ulong>? orphans = null;
         TableBucket.Block left = default;
         if (place < 0)
         {
@@ -184,6 +191,7 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         else
         {
             item = bucket.At(place);
+            orphans = findsOrphans && MayHavePages ? PagesOf(TableItem.Stored(item)) : null;
             DataBytes += value.Length - TableItem.ValueLength(item);
             digest -= TableItem.Digest(item, hash);
             item = FitsInPlace(item, key.Length, value.Length, expiresAtMs, large)
@@ -201,6 +209,8 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         for (var owed = 1 + (value.Length / splitBytes); owed > 0 && MaybeSplit(); owed--)
         {
         }
+
+        return orphans;
     }
 
     /// <summary>Changes only the expiry (0: none). False when the key is not there.</summary>
@@ -249,7 +259,7 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Removes a key, with its pages. False when it was not there.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
-        var orphans = PagesOf(key);
+        var orphans = MayHavePages && TryGet(key, out var value) ? PagesOf(value) : null;
         var removed = RemoveRow(key, isPage: false);
         RemovePages(orphans);
         return removed;
@@ -288,7 +298,18 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         Span<byte> name = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(name, id);
         var item = FindItem(name, isPage: true);
-        return item is not null ? TableItem.Value(item) : Underlay is null ? default : Underlay.ReadPage(id);
+        if (item is null)
+        {
+            return Underlay is null ? default : Underlay.ReadPage(id);
+        }
+
+        // A binary search would otherwise wait for one cache line after another.
+        for (var at = 0; Sse.IsSupported && at < Math.Min(TableItem.Size(item), TreeBalance.PageBytes); at += 64)
+        {
+            Sse.Prefetch0(item + at);
+        }
+
+        return TableItem.Value(item);
     }
 
     /// <summary>Sets a page, or removes it if there are no bytes.</summary>
@@ -321,10 +342,10 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         disposed = true;
     }
 
-    private List<ulong>? PagesOf(ReadOnlySpan<byte> key) =>
-        (PageCount > 0 || Underlay is not null) && TryGet(key, out var value) && CollectionValue.HasPages(value)
-            ? CollectionValue.Read(value.Bytes).PageIds(this)
-            : null;
+    private bool MayHavePages => PageCount > 0 || Underlay is not null;
+
+    private List<ulong>? PagesOf(in StoredValue value) =>
+        CollectionValue.HasPages(value) ? CollectionValue.Read(value.Bytes).PageIds(this) : null;
 
     private void RemovePages(List<ulong>? ids)
     {

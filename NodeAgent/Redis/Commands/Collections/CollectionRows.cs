@@ -11,6 +11,12 @@ internal sealed class CollectionRows(string group)
     /// <summary>A write's reply is built in one buffer while the entry is applied, so a pop must refuse to return more.</summary>
     public const long MaxPoppedBytes = 512 << 20;
 
+    /// <summary>Whatever the protocol's limits are. A root may hold parts of six elements, and must fit one value of a table.</summary>
+    public const int MaxArgumentBytes = 64 << 20;
+
+    /// <summary>All arguments of a command may become one entry of a stream.</summary>
+    public const int MaxCommandBytes = 256 << 20;
+
     public const string PopTooLarge = "ERR reply would exceed 512 MiB; pop fewer elements at once";
 
     public CommandSpec Read(string name, int arity, CommandFlags flags, string since, string summary, ReadCommand read, int lastKey = 1) =>
@@ -45,13 +51,31 @@ internal sealed class CollectionRows(string group)
             Summary = summary,
             Complexity = ComplexityOf(flags),
             Write = write,
-            Prepare = prepare,
+            Prepare = (context, args, reply) => CheckSizes(args, reply) && (prepare is null || prepare(context, args, reply)),
         };
 
     /// <summary>Prepares a STORE variant. Its size is unknown until it is applied, so it reserves as much memory as COPY does.</summary>
     public static bool ReserveForCopy(PrepareContext context, CommandArgs args, RespWriter reply)
     {
         context.ExtraBytes = context.MaxValueBytes;
+        return true;
+    }
+
+    /// <summary>False if the arguments are too large to be stored in a collection: the error was replied.</summary>
+    public static bool CheckSizes(CommandArgs args, RespWriter reply)
+    {
+        var total = 0L;
+        for (var i = 1; i < args.Count; i++)
+        {
+            total += args[i].Length;
+            if (args[i].Length > MaxArgumentBytes || total > MaxCommandBytes)
+            {
+                reply.Error($"ERR argument {i} exceeds a collection's limit of {MaxArgumentBytes} bytes for one element or "
+                    + $"{MaxCommandBytes} for one command; split the data");
+                return false;
+            }
+        }
+
         return true;
     }
 

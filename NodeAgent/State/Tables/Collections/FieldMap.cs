@@ -45,7 +45,7 @@ internal sealed class FieldMap(Tree tree)
             return tree.TryGet(KeyOf(field, stackalloc byte[KeyOnStack]), out value);
         }
 
-        var rank = FindPacked(field);
+        var rank = tree.Root.IndexOf(field);
         value = rank < 0 ? default : tree.Root[rank].Value;
         return rank >= 0;
     }
@@ -58,7 +58,7 @@ internal sealed class FieldMap(Tree tree)
             return tree.Put(KeyOf(field, stackalloc byte[KeyOnStack]), value);
         }
 
-        var rank = FindPacked(field);
+        var rank = tree.Root.IndexOf(field);
         var growth = rank < 0 ? (long)EntryOverhead + field.Length + value.Length : value.Length - tree.Root[rank].Value.Length;
         if (tree.Root.Bytes.Length + growth > MaxPackedBytes || (rank < 0 && Count == MaxPackedFields))
         {
@@ -88,7 +88,7 @@ internal sealed class FieldMap(Tree tree)
             return tree.Remove(KeyOf(field, stackalloc byte[KeyOnStack]));
         }
 
-        var rank = FindPacked(field);
+        var rank = tree.Root.IndexOf(field);
         if (rank >= 0)
         {
             RemoveAt(rank);
@@ -138,20 +138,6 @@ internal sealed class FieldMap(Tree tree)
         Span<byte> key = stackalloc byte[HashBytes];
         BinaryPrimitives.WriteUInt32BigEndian(key, (uint)hash);
         return hash > uint.MaxValue ? Count : tree.Rank(key);
-    }
-
-    private int FindPacked(ReadOnlySpan<byte> field)
-    {
-        var page = tree.Root;
-        for (var i = 0; i < page.Count; i++)
-        {
-            if (page[i].Key.SequenceEqual(field))
-            {
-                return i;
-            }
-        }
-
-        return -1;
     }
 
     /// <summary>Sorts the map by hash, then puts the field that did not fit.</summary>

@@ -106,6 +106,23 @@ internal readonly ref struct Page
         return low;
     }
 
+    /// <summary>The entry with this key in an unsorted leaf, or -1.</summary>
+    public int IndexOf(ReadOnlySpan<byte> key)
+    {
+        // Most entries are ruled out by the first byte of their key's length, or by their key's last byte.
+        var isShort = key.Length is > 0 and < 0x80;
+        for (var i = 0; i < Count; i++)
+        {
+            var start = Start(i);
+            if ((!isShort || (Entries[start] == key.Length && Entries[start + key.Length] == key[^1])) && this[i].Key.SequenceEqual(key))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
     /// <summary>Writes the value of an inner page's entry.</summary>
     public static void WriteChild(Span<byte> to, ulong id, long count)
     {

@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Commands.Collections;
+using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.Unit.NodeAgent.Redis.Clients;
 
 namespace ShardConsole.Unit.NodeAgent.Redis.Commands;
@@ -47,6 +48,19 @@ public sealed class CollectionCommandTests : OneNodeScript
     public void Every_write_that_can_create_a_collection_waits_for_the_clusters_level() => Assert.All(
         CommandTable.Default.All.Where(spec => spec.Write is not null && (spec.Group is "hash" or "set" || spec.Name == "sort")),
         spec => Assert.Equal(CollectionRows.Level, spec.Level));
+
+    [Theory]
+    [InlineData(CollectionRows.MaxArgumentBytes + 1, 1)]
+    [InlineData(CollectionRows.MaxArgumentBytes, 4)]
+    public void Elements_that_no_page_could_hold_are_refused_before_they_reach_the_log(int bytes, int members)
+    {
+        var (input, reply) = (GC.AllocateUninitializedArray<byte>(bytes), new ReplyBuffer());
+        ArgSlice[] slices = [new(0, 4), new(0, 1), .. Enumerable.Repeat(new ArgSlice(0, bytes), members)];
+        var add = CommandTable.Default.Find("SADD"u8)!;
+
+        Assert.Null(new PrepareContext(Clock, bytes).Prepare(add, new CommandArgs(input, slices), 0, new RespWriter(reply, 2)));
+        Assert.StartsWith($"-ERR argument {members + 1} exceeds", System.Text.Encoding.ASCII.GetString(reply.Written));
+    }
 
     [Fact]
     public void Distinct_picks_are_uniform_in_every_position()

@@ -18,7 +18,7 @@ public sealed class WrongTypeTests
         var replica = new FakeReplica(view.Map.Shards[0].Id, 64, TestClient.NewClock()) { Leader = view.Self }.Own(Enumerable.Range(0, 64));
         view.Add(replica);
         table = replica.Segment(view.Map.SegmentOf(Slot.Of("h"u8))).Table!;
-        table.Set("h"u8, ValueKind.Hash, "\0bytes of a hash"u8, 0);
+        table.Set("h"u8, ValueKind.Hash, "bytes of a hash"u8, 0);
     }
 
     [Theory]
@@ -41,7 +41,7 @@ public sealed class WrongTypeTests
 
         Assert.Equal(WrongType, await client.CallAsync(command));
         Assert.True(table.TryGet("h"u8, out var value));
-        Assert.Equal((ValueKind.Hash, "\0bytes of a hash", 0L), (value.Kind, System.Text.Encoding.ASCII.GetString(value.Bytes), value.ExpiresAtMs));
+        Assert.Equal((ValueKind.Hash, "bytes of a hash", 0L), (value.Kind, System.Text.Encoding.ASCII.GetString(value.Bytes), value.ExpiresAtMs));
     }
 
     [Theory]
