@@ -36,8 +36,8 @@ public sealed class CommandTableTests
         {
             var kinds = new object?[] { spec.Read, spec.Write, spec.Node }.Count(k => k is not null);
             Assert.True(kinds == 1 || (kinds == 0 && spec.Subcommands.Count > 0), spec.Name);
-            Assert.True(spec.Read is null || (spec.Has(CommandFlags.ReadOnly) && spec.FirstKey > 0), spec.Name);
-            Assert.True(spec.Write is null || (spec.Has(CommandFlags.Write) && spec.FirstKey > 0), spec.Name);
+            Assert.True(spec.Read is null || (spec.Has(CommandFlags.ReadOnly) && (spec.FirstKey > 0 || spec.MovableKeys is not null)), spec.Name);
+            Assert.True(spec.Write is null || (spec.Has(CommandFlags.Write) && (spec.FirstKey > 0 || spec.MovableKeys is not null)), spec.Name);
             Assert.False(spec.Has(CommandFlags.Write | CommandFlags.ReadOnly), spec.Name);
             Assert.True(spec.Prepare is null || spec.Write is not null, spec.Name);
         }
