@@ -3,68 +3,61 @@ using System.Globalization;
 
 namespace ShardConsole.NodeAgent.Redis.Resp;
 
-/// <summary>
-/// What CONFIG GET shows: the parameters of this node under Redis's names, and those that clients and tools touch. Those that can be set change nothing
-/// but what CONFIG GET shows; what would change something is fixed, because options are read at the start. Safe for concurrent use.
-/// </summary>
+/// <summary>The current values of the parameters in <see cref="ConfigCatalog"/>, on this node. Safe for concurrent use.</summary>
 internal sealed class ConfigParameters
 {
-    private readonly ConcurrentDictionary<string, string> settable = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string> pinned;
+    private readonly Lock gate = new();
+    private readonly SortedDictionary<string, ConfigParameter> byName = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> values = new(StringComparer.Ordinal);
 
     public ConfigParameters(ClientProtocolOptions options, NodeFacts facts)
     {
-        pinned = new Dictionary<string, string>(StringComparer.Ordinal)
+        foreach (var parameter in ConfigCatalog.Live(facts).Concat(ConfigCatalog.Inert).Concat(ConfigCatalog.Immutable(options, facts)))
         {
-            ["appendfsync"] = "always", ["appendonly"] = "yes", ["bind"] = facts.Bind, ["cluster-enabled"] = "yes", ["databases"] = "1", ["dir"] = facts.DataFolder,
-            ["maxclients"] = Text(options.MaxClients), ["maxmemory"] = Text(facts.MaxMemoryBytes), ["maxmemory-policy"] = "noeviction", ["port"] = Text(facts.ClientPort),
-            ["proto-max-bulk-len"] = Text(options.Limits.MaxBulkBytes), ["replica-read-only"] = "yes", ["slave-read-only"] = "yes", ["requirepass"] = options.Password,
-            ["save"] = "", ["timeout"] = "0", ["io-threads"] = "1", ["cluster-slot-stats-enabled"] = "no", ["notify-keyspace-events"] = "",
-        };
-        foreach (var (name, value) in new[]
-        {
-            ("latency-monitor-threshold", "0"), ("slowlog-log-slower-than", "10000"), ("slowlog-max-len", "128"), ("hz", "10"), ("loglevel", "notice"),
-            ("tcp-keepalive", "300"), ("lua-time-limit", "5000"), ("list-max-listpack-size", "-2"), ("hash-max-listpack-entries", "128"),
-            ("client-output-buffer-limit", "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60"), ("lazyfree-lazy-user-del", "no"),
-        })
-        {
-            settable[name] = value;
+            byName[parameter.Name] = byName[parameter.Alias ?? parameter.Name] = parameter;
+            values[parameter.Name] = parameter.Default;
         }
     }
 
-    /// <summary>All parameters, by name.</summary>
-    public IEnumerable<KeyValuePair<string, string>> All => pinned.Concat(settable).OrderBy(p => p.Key, StringComparer.Ordinal);
+    /// <summary>Raised after each successful <see cref="Set"/>, by one thread at a time. Handlers must not block.</summary>
+    public event Action? Changed;
 
-    /// <summary>Null when all are set; else the error, and none is.</summary>
-    public string? Set(IReadOnlyList<KeyValuePair<string, string>> values)
+    /// <summary>All parameters and their aliases, by name.</summary>
+    public IEnumerable<KeyValuePair<string, string>> All => byName.Select(p => KeyValuePair.Create(p.Key, values[p.Value.Name]));
+
+    /// <summary>The value of a numeric parameter. Too slow for the path of a command: cache it on <see cref="Changed"/>.</summary>
+    public long Number(string name) => long.Parse(values[byName[name].Name], CultureInfo.InvariantCulture);
+
+    /// <summary>Sets all parameters and returns null, or sets none and returns the error.</summary>
+    public string? Set(IReadOnlyList<KeyValuePair<string, string>> changes)
     {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (name, value) in values)
+        var accepted = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, text) in changes)
         {
-            if (!pinned.ContainsKey(name) && !settable.ContainsKey(name))
+            if (!byName.TryGetValue(name, out var parameter))
             {
                 return $"ERR Unknown option or number of arguments for CONFIG SET - '{name}'";
             }
 
-            var refusal = !seen.Add(name) ? "duplicate parameter"
-                : pinned.TryGetValue(name, out var current) && current != value ? "can't set immutable config"
-                : settable.TryGetValue(name, out var old) && IsNumber(old) && !IsNumber(value) ? "argument couldn't be parsed into an integer"
-                : null;
-            if (refusal is not null)
+            var (value, refusal) = accepted.ContainsKey(parameter.Name) ? (null, "duplicate parameter") : parameter.Check(text);
+            if (value is null)
             {
                 return $"ERR CONFIG SET failed (possibly related to argument '{name}') - {refusal}";
             }
+
+            accepted[parameter.Name] = value;
         }
 
-        foreach (var (name, value) in values.Where(v => settable.ContainsKey(v.Key)))
+        lock (gate)
         {
-            settable[name] = value;
+            foreach (var (name, value) in accepted)
+            {
+                values[name] = value;
+            }
+
+            Changed?.Invoke();
         }
 
         return null;
     }
-
-    private static bool IsNumber(string text) => long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _);
-
-    private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
 }

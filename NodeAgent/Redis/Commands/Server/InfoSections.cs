@@ -53,7 +53,7 @@ internal static class InfoSections
         [
             ("used_memory", Text(used)), ("used_memory_human", Human(used)), ("used_memory_rss", Text(resident)),
             ("used_memory_rss_human", Human(resident)), ("used_memory_dataset", Text(dataBytes)), ("total_system_memory", Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
-            ("maxmemory", Text(node.Facts.MaxMemoryBytes)), ("maxmemory_human", Human(node.Facts.MaxMemoryBytes)), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
+            ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
         ];
     }
 
