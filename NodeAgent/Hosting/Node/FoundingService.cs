@@ -21,7 +21,7 @@ internal sealed partial class FoundingService(
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<NodeId, bool> answers = new();
+    private readonly ConcurrentDictionary<NodeId, FoundingConsent> answers = new();
 
     /// <summary>The cluster that has taken this node as a member: its genesis is accepted, though it does not name the node. Empty: none has.</summary>
     public string JoinedCluster { get; set; } = "";
@@ -78,32 +78,34 @@ internal sealed partial class FoundingService(
             return null;
         }
 
-        return Founding.Create(
+        var genesis = Founding.Create(
             Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8)), enrolled, options.Segments, options.ShardsPerNode, options.ReplicationFactor);
+        var others = enrolled.Where(m => m.Id != hub.Self).Select(m => answers[m.Id]).ToList();
+        return genesis with { CommandLevel = FoundingConsent.CommonLevel(others) };
     }
 
     private bool AllConsent(List<Member> enrolled)
     {
-        var missing = enrolled.Where(m => m.Id != hub.Self && !answers.GetValueOrDefault(m.Id)).ToList();
-        missing.ForEach(m => hub.Send(m.Id, PeerLane.Control, PeerFrameKind.FoundingQuestion, ReadOnlyMemory<byte>.Empty));
+        var missing = enrolled.Where(m => m.Id != hub.Self && !answers.GetValueOrDefault(m.Id).IsGiven).ToList();
+        missing.ForEach(m => hub.Send(m.Id, PeerLane.Control, PeerFrameKind.FoundingQuestion, FoundingConsent.Question));
         return missing.Count == 0;
     }
 
     private void OnQuestion(NodeId from, ReadOnlySpan<byte> body)
     {
         var mayFound = host.Genesis is null && (options.FoundWhenEnrolled == 0 || from.CompareTo(hub.Self) < 0);
-        hub.Send(from, PeerLane.Control, PeerFrameKind.FoundingAnswer, new[] { mayFound ? (byte)1 : (byte)0 });
+        hub.Send(from, PeerLane.Control, PeerFrameKind.FoundingAnswer, FoundingConsent.Answer(body, mayFound));
     }
 
     private void OnConsent(NodeId from, ReadOnlySpan<byte> body)
     {
-        var consents = body.Length == 1 && body[0] == 1;
-        if (!consents && answers.TryAdd(from, false))
+        var consent = FoundingConsent.Read(body);
+        if (!consent.IsGiven && answers.TryAdd(from, consent))
         {
             Waits(log, from);
         }
 
-        answers[from] = consents;
+        answers[from] = consent;
     }
 
     private void Offer(Genesis genesis)

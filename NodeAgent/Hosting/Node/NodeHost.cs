@@ -71,6 +71,12 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <summary>The writer, for metrics.</summary>
     public StoreWriter Writer => writer;
 
+    /// <summary>The memory limit that admits writes.</summary>
+    public MemoryBudget Memory => services.Memory;
+
+    /// <summary>Keys that this node has expired as a leader.</summary>
+    public long ExpiredKeys => services.ExpiredKeys;
+
     /// <summary>Drives migrations; set before the start.</summary>
     public IMigrationDriver? Migrations { get; set; }
 
@@ -189,7 +195,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     private void StartGroups(Genesis known, bool fresh)
     {
         genesis = known;
-        knowledge.Learn(MetaReplica.ToClusterState(MetaState.Empty with { Genesis = known, Map = known.Map, Members = known.Members }, default));
+        knowledge.Learn(MetaReplica.ToClusterState(MetaState.Empty with { Genesis = known, Map = known.Map, Members = known.Members, Level = known.CommandLevel ?? 1 }, default));
         membership.SetClusterId(known.ClusterId);
         hosted = HostedStore.Read(store) ?? HostedGroups.Founded(opener.Founded(known));
         var opened = hosted.Held.Select(g => OpenOrQuarantine(known, g.Key, g.Value.VotesFrom)).OfType<GroupReplica>().Where(r => !isOld || fresh || !IsForgetful(known, r)).ToList();
