@@ -63,6 +63,9 @@ internal sealed partial class GossipDriver : BackgroundService, IMembership, IMe
         view = core.View();
     }
 
+    /// <summary>Datagrams sent and received since the start.</summary>
+    public (long Sent, long Received) Datagrams => (Volatile.Read(ref counters.Sent), Volatile.Read(ref counters.Received));
+
     /// <inheritdoc/>
     public event Action<MembershipView>? Changed;
 

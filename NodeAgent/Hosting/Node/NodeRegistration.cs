@@ -58,6 +58,7 @@ internal static class NodeRegistration
         .AddHostedService<JoinService>()
         .AddSingleton<StateExchange>().AddHostedService(p => p.GetRequiredService<StateExchange>())
         .AddHostedService<GossipPublisher>()
+        .AddHostedService<StatsSampler>()
         .AddCapacityMeter()
         .AddHostedService<CompilerThreads>()
         .AddHostedService<HandOver>();
@@ -78,6 +79,10 @@ internal static class NodeRegistration
         host.Replicas = replicas;
         host.Migrations = migrations;
         services.GetRequiredService<ClientServices>().IsStoreFailing = () => host.Writer.LastError.Length > 0;
+        var config = services.GetRequiredService<ClientServices>().Config;
+        config.Changed += () => host.Memory.MaxBytes = config.Number("maxmemory");
+        var (stats, gossip) = (services.GetRequiredService<ClientServices>().Stats, services.GetRequiredService<GossipDriver>());
+        (stats.CountExpired, stats.CountGossip) = (() => host.ExpiredKeys, () => gossip.Datagrams);
         var sender = services.GetRequiredService<ClientServices>().Sender;
         if (!sender.HasThread)
         {

@@ -14,7 +14,7 @@ internal enum ReplyMode : byte
 }
 
 /// <summary>What a connection has said of itself. Written by its own connection, read by CLIENT LIST of any.</summary>
-internal sealed class ClientSession(long id, string address, string localAddress, DateTimeOffset connectedAt)
+internal sealed class ClientSession(long id, string address, string localAddress, DateTimeOffset connectedAt, Action? abort = null)
 {
     public long Id { get; } = id;
 
@@ -68,9 +68,38 @@ internal sealed class ClientSession(long id, string address, string localAddress
     /// </summary>
     public Func<bool, bool>? Unblock { get; set; }
 
+    public bool IsSubscribed => Subscriptions != default;
+
+    /// <summary>Set while the client is a monitor.</summary>
+    public MonitorQueue? Monitor { get; set; }
+
+    /// <summary>Makes the connection look for output that others have queued for it. It may run the connection inline.</summary>
+    public Action? Wake { get; set; }
+
+    /// <summary>Closes the connection without sending what it owes. Called from any thread; it may run the connection inline.</summary>
+    public void Disconnect()
+    {
+        try
+        {
+            abort?.Invoke();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The connection has just ended by itself.
+        }
+    }
+
+    /// <summary>Called by the client's own connection.</summary>
+    public void StopMonitoring()
+    {
+        Monitor?.Close();
+        Monitor = null;
+    }
+
     /// <summary>As after connecting.</summary>
     public void Reset(bool authenticated)
     {
+        StopMonitoring();
         Name = "";
         Protocol = 2;
         Authenticated = authenticated;

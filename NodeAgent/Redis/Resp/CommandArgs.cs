@@ -24,6 +24,9 @@ internal readonly ref struct CommandArgs(ReadOnlySpan<byte> bytes, ReadOnlySpan<
         }
     }
 
+    /// <summary>The arguments from index <paramref name="count"/> on, as a command of their own.</summary>
+    public CommandArgs Skip(int count) => new(bytes, slices[count..]);
+
     /// <summary>True when argument <paramref name="i"/> is the given word, in any case.</summary>
     /// <param name="i">Index of the argument.</param>
     /// <param name="word">The word in capital letters.</param>

@@ -5,12 +5,15 @@ namespace ShardConsole.NodeAgent.Redis.Resp;
 /// <summary>The parameters of CONFIG. docs/reference/redis-tools.md lists them by the same three kinds.</summary>
 internal static class ConfigCatalog
 {
+    public const long SlowLogMicros = 10_000;
+    public const long SlowLogLength = 128;
+
     /// <summary>Parameters that change what the node does, until it restarts.</summary>
     public static IEnumerable<ConfigParameter> Live(NodeFacts facts) =>
     [
         Bytes("maxmemory", facts.MaxMemoryBytes),
-        Integer("slowlog-log-slower-than", 10_000, -1, long.MaxValue),
-        Integer("slowlog-max-len", 128, 0, 10_000),
+        Integer("slowlog-log-slower-than", SlowLogMicros, -1, long.MaxValue),
+        Integer("slowlog-max-len", SlowLogLength, 0, 10_000),
         Integer("latency-monitor-threshold", 0, 0, long.MaxValue),
     ];
 
@@ -62,7 +65,7 @@ internal static class ConfigCatalog
             Fixed("maxmemory-policy", "noeviction"),
             Fixed("notify-keyspace-events", "", "keyspace notifications are not supported"),
             Fixed("loglevel", "notice", "set Logging:LogLevel:Default and restart"),
-            Fixed("requirepass", options.Password, Restart("Password")),
+            Fixed("requirepass", options.Password, "restart with --password"),
             Fixed("maxclients", Text(options.MaxClients), Restart("MaxClients")),
             Fixed("proto-max-bulk-len", Text(options.Limits.MaxBulkBytes), Restart("Limits:MaxBulkBytes")),
             Fixed("client-query-buffer-limit", Text(options.Limits.MaxCommandBytes), Restart("Limits:MaxCommandBytes")),

@@ -86,6 +86,25 @@ internal sealed class ReplyChain(int maxBytes, int maxBytesBefore, ReplyMemory m
         Append(new Part(value, Length, start, length, length), length);
     }
 
+    /// <summary>The beginning of the reply that was written at this <see cref="Length"/>: at least its first line, if it has one.</summary>
+    public ReadOnlySpan<byte> Peek(int start)
+    {
+        if (start >= Length)
+        {
+            return [];
+        }
+
+        var part = parts.Count - 1;
+        while (part >= 0 && parts[part].Start > start)
+        {
+            part--;
+        }
+
+        return part < 0
+            ? array.AsSpan(start, EndOf(part) - start)
+            : parts[part].Owner!.GetSpan().Slice(parts[part].Offset + start - parts[part].Start, EndOf(part) - start);
+    }
+
     /// <summary>The first bytes that have not gone out, as many as lie in one piece; empty where all have.</summary>
     public ReadOnlyMemory<byte> Unsent
     {

@@ -11,6 +11,15 @@ internal sealed class ServerStats(TimeProvider clock)
     private long inputBytes;
     private long outputBytes;
     private long errors;
+    private long expiredAtReset;
+
+    /// <summary>Counts the keys that this node has expired as a leader. Set before the first client connects.</summary>
+    public Func<long> CountExpired { get; set; } = () => 0;
+
+    /// <summary>Counts this node's gossip datagrams. Set before the first client connects.</summary>
+    public Func<(long Sent, long Received)> CountGossip { get; set; } = () => default;
+
+    public long ExpiredKeys => CountExpired() - Interlocked.Read(ref expiredAtReset);
 
     public DateTimeOffset StartedAt { get; } = clock.GetUtcNow();
 
@@ -56,6 +65,7 @@ internal sealed class ServerStats(TimeProvider clock)
     public void Reset()
     {
         commands = connections = rejected = hits = misses = inputBytes = outputBytes = errors = 0;
+        Interlocked.Exchange(ref expiredAtReset, CountExpired());
     }
 
     /// <summary>What a connection has counted by itself.</summary>

@@ -4,7 +4,7 @@ using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
-/// <summary>CLIENT: ID, GETNAME, SETNAME, SETINFO, INFO, LIST, NO-EVICT, NO-TOUCH, REPLY.</summary>
+/// <summary>CLIENT: ID, GETNAME, SETNAME, SETINFO, INFO, LIST, NO-EVICT, NO-TOUCH, REPLY and the rows of <see cref="ClientControlRows"/>.</summary>
 internal sealed class ClientCommand : ICommandFamily
 {
     public const string BadName = "ERR Client names cannot contain spaces, newlines or special characters.";
@@ -26,16 +26,21 @@ internal sealed class ClientCommand : ICommandFamily
                 Row("no-evict", 3, "7.0.0", "Sets the client eviction mode of the connection.", (client, args, reply) => Switch(args, reply, on => client.Session.NoEvict = on)),
                 Row("no-touch", 3, "7.2.0", "Controls whether commands sent by the client affect the LRU/LFU of accessed keys.", (client, args, reply) => Switch(args, reply, on => client.Session.NoTouch = on)),
                 Row("reply", 3, "3.2.0", "Instructs the server whether to reply to commands.", SetReply),
+                .. ClientControlRows.Rows,
                 Help.Row("client", "connection", "5.0.0",
                     "GETNAME", "    Return the name of the current connection.",
                     "ID", "    Return the ID of the current connection.",
                     "INFO", "    Return information about the current client connection.",
+                    "KILL <ip:port>", "    Close the connection from <ip:port>.",
+                    "KILL <filter> <value> [<filter> <value> ...]", "    Close the connections that match all filters:",
+                    "    ID, ADDR, LADDR, TYPE (NORMAL|PUBSUB), USER, SKIPME (YES|NO).",
                     "LIST [options ...]", "    Return information about client connections. Options:", "    * TYPE (NORMAL|MASTER|REPLICA|PUBSUB)", "      Return clients of specified type.",
                     "NO-EVICT (ON|OFF)", "    Protect current client connection from eviction.",
                     "NO-TOUCH (ON|OFF)", "    Will not touch LRU/LFU stats when this mode is on.",
                     "REPLY (ON|OFF|SKIP)", "    Control the replies sent to the current connection.",
                     "SETINFO <option> <value>", "    Set client meta attr. Options are:", "    * LIB-NAME: the client lib name.", "    * LIB-VER: the client lib version.",
-                    "SETNAME <name>", "    Assign the name <name> to the current connection."),
+                    "SETNAME <name>", "    Assign the name <name> to the current connection.",
+                    "UNBLOCK <id> [TIMEOUT|ERROR]", "    End the wait of a blocked client."),
             ],
         },
     ];
@@ -46,7 +51,8 @@ internal sealed class ClientCommand : ICommandFamily
     private static CommandSpec Row(string name, int arity, string since, string summary, Action<ClientContext, CommandArgs, RespWriter> answer) => new()
     {
         Name = "client|" + name, Arity = arity, Since = since, Summary = summary, Group = "connection",
-        Flags = CommandFlags.Connection | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale,
+        Flags = CommandFlags.Connection | CommandFlags.NoScript | CommandFlags.Loading | CommandFlags.Stale
+            | (name is "list" or "no-evict" ? CommandFlags.Admin : CommandFlags.None),
         Node = (client, args, reply) =>
         {
             answer(client, args, reply);
@@ -110,13 +116,13 @@ internal sealed class ClientCommand : ICommandFamily
         IEnumerable<ClientSession> sessions = client.Services.Clients.All;
         if (args.Count == 4 && args.Is(2, "TYPE"u8))
         {
-            if (!args.Is(3, "NORMAL"u8) && !args.Is(3, "MASTER"u8) && !args.Is(3, "REPLICA"u8) && !args.Is(3, "SLAVE"u8) && !args.Is(3, "PUBSUB"u8))
+            if (ClientControlRows.OfType(args[3]) is not { } hasType)
             {
                 reply.Error($"ERR Unknown client type '{Encoding.Latin1.GetString(args[3])}'");
                 return;
             }
 
-            sessions = args.Is(3, "NORMAL"u8) ? sessions : [];
+            sessions = sessions.Where(hasType);
         }
         else if (args.Count > 3 && args.Is(2, "ID"u8))
         {
@@ -148,9 +154,12 @@ internal sealed class ClientCommand : ICommandFamily
         var clock = client.Services.Clock;
         var age = (long)(clock.GetUtcNow() - session.ConnectedAt).TotalSeconds;
         var idle = session.LastCommandAt == 0 ? age : (long)clock.GetElapsedTime(session.LastCommandAt).TotalSeconds;
-        var flags = session.ReadOnly ? "r" : "N";
+        var flags = (session.Monitor is null ? "" : "O") + (session.IsSubscribed ? "P" : "") + (session.QueuedCommands < 0 ? "" : "x")
+            + (session.Unblock is null ? "" : "b") + (session.ReadOnly ? "r" : "") + (session.NoEvict ? "e" : "");
+        var (channels, patterns, shardChannels) = session.Subscriptions;
         return string.Create(CultureInfo.InvariantCulture,
-            $"id={session.Id} addr={session.Address} laddr={session.LocalAddress} fd=-1 name={session.Name} age={age} idle={idle} flags={flags} db=0 sub=0 psub=0 ssub=0 multi=-1 "
+            $"id={session.Id} addr={session.Address} laddr={session.LocalAddress} fd=-1 name={session.Name} age={age} idle={idle} flags={(flags.Length == 0 ? "N" : flags)} "
+            + $"db=0 sub={channels} psub={patterns} ssub={shardChannels} multi={session.QueuedCommands} "
             + $"qbuf={session.InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl={session.OutputBytes} oll=0 omem={session.OutputBytes} tot-mem={session.InputBytes + session.OutputBytes} "
             + $"events=r cmd={(session.LastCommand.Length == 0 ? "NULL" : session.LastCommand)} user=default redir=-1 resp={session.Protocol} lib-name={session.LibraryName} lib-ver={session.LibraryVersion}\n");
     }

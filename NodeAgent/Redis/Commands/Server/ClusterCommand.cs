@@ -6,7 +6,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
-/// <summary>CLUSTER: SLOTS, SHARDS, NODES, INFO, MYID, KEYSLOT, LINKS and the rows of <see cref="ClusterSlotRows"/>.</summary>
+/// <summary>CLUSTER: SLOTS, SHARDS, NODES, INFO, MYID, MYSHARDID, REPLICAS, KEYSLOT, LINKS and the rows of <see cref="ClusterSlotRows"/>.</summary>
 internal sealed class ClusterCommand : ICommandFamily
 {
     /// <inheritdoc/>
@@ -24,6 +24,11 @@ internal sealed class ClusterCommand : ICommandFamily
                 Row("myid", 2, "3.0.0", "Returns the ID of a node.", (c, _, r) => r.Bulk(c.Services.View.Self.ToRedisId())),
                 Row("keyslot", 3, "3.0.0", "Returns the hash slot for a key.", (_, a, r) => r.Integer(Slot.Of(a[2]))),
                 Row("links", 2, "7.0.0", "Returns a list of all TCP links to and from peer nodes.", Links),
+
+                // Each node is announced as a shard of its own.
+                Row("myshardid", 2, "7.2.0", "Returns the shard ID of a node.", (c, _, r) => r.Bulk(c.Services.View.Self.ToRedisId())),
+                Row("replicas", 3, "5.0.0", "Lists the replica nodes of a master node.", Replicas, CommandFlags.Admin),
+                Row("slaves", 3, "3.0.0", "Lists the replica nodes of a master node.", Replicas, CommandFlags.Admin),
                 .. ClusterSlotRows.Rows,
                 Help.Row("cluster", "cluster", "5.0.0",
                     "COUNTKEYSINSLOT <slot>", "    Return the number of keys in <slot>.",
@@ -31,6 +36,8 @@ internal sealed class ClusterCommand : ICommandFamily
                     "INFO", "    Return information about the cluster.",
                     "KEYSLOT <key>", "    Return the hash slot for <key>.",
                     "MYID", "    Return the node id.",
+                    "MYSHARDID", "    Return the node's shard id.",
+                    "REPLICAS <node-id>", "    Return the replicas of <node-id>. Every node is a master, so there are none.",
                     "NODES", "    Return cluster configuration seen by node. Output format:", "    <id> <ip:port@bus-port[,hostname]> <flags> <master> <pings> <pongs> <epoch> <link> <slot> ...",
                     "SLOTS", "    Return information about slots range mappings. Each range is made of:", "    start, end, master and replicas IP addresses, ports and ids",
                     "SHARDS", "    Return information about slot range mappings and the nodes associated with them.",
@@ -40,9 +47,10 @@ internal sealed class ClusterCommand : ICommandFamily
         },
     ];
 
-    private static CommandSpec Row(string name, int arity, string since, string summary, Action<ClientContext, CommandArgs, RespWriter> answer) => new()
+    private static CommandSpec Row(
+        string name, int arity, string since, string summary, Action<ClientContext, CommandArgs, RespWriter> answer, CommandFlags flags = 0) => new()
     {
-        Name = "cluster|" + name, Arity = arity, Since = since, Summary = summary, Group = "cluster", Flags = CommandFlags.Loading | CommandFlags.Stale,
+        Name = "cluster|" + name, Arity = arity, Since = since, Summary = summary, Group = "cluster", Flags = flags | CommandFlags.Stale,
         Node = (client, args, reply) =>
         {
             answer(client, args, reply);
@@ -64,8 +72,20 @@ internal sealed class ClusterCommand : ICommandFamily
             reply.Bulk(member.Addresses.Host);
             reply.Integer(member.Addresses.ClientPort);
             reply.Bulk(member.Id.ToRedisId());
-            reply.Array(0);
+            reply.Map(0);
         }
+    }
+
+    private static void Replicas(ClientContext client, CommandArgs args, RespWriter reply)
+    {
+        var id = NodeRow.Word(args[2]);
+        if (client.Services.View.Members.Keys.Any(node => node.ToRedisId() == id))
+        {
+            reply.Array(0);
+            return;
+        }
+
+        reply.Error($"ERR Unknown node {id}");
     }
 
     private static void Shards(ClientContext client, CommandArgs args, RespWriter reply)
@@ -105,7 +125,7 @@ internal sealed class ClusterCommand : ICommandFamily
         reply.Bulk("replication-offset"u8);
         reply.Integer(0);
         reply.Bulk("health"u8);
-        reply.Bulk(node.IsAlive ? "online"u8 : "failed"u8);
+        reply.Bulk(node.IsAlive ? "online"u8 : "fail"u8);
     }
 
     private static void Nodes(ClientContext client, CommandArgs args, RespWriter reply)
@@ -123,7 +143,7 @@ internal sealed class ClusterCommand : ICommandFamily
             text.Append(CultureInfo.InvariantCulture, $" 0 {(isSelf || !node.IsAlive ? 0 : nowMs)} {topology.Epoch} {(node.IsAlive ? "connected" : "disconnected")}");
             foreach (var range in node.Ranges)
             {
-                text.Append(CultureInfo.InvariantCulture, $" {range.Start}-{range.End}");
+                text.Append(' ').Append(range.Start).Append(range.End > range.Start ? $"-{range.End}" : "");
             }
 
             text.Append('\n');
@@ -140,11 +160,12 @@ internal sealed class ClusterCommand : ICommandFamily
         var served = map.Shards.Where(s => LedShards.IsServed(view, s.Id)).Select(s => s.Id).ToHashSet();
         var assigned = map.SegmentCount * map.SlotsPerSegment;
         var failed = map.Owners.Count(o => !served.Contains(o)) * map.SlotsPerSegment;
+        var (sent, received) = client.Services.Stats.CountGossip();
         var ok = assigned == Slot.Count && failed == 0;
         reply.Verbatim("txt", string.Create(CultureInfo.InvariantCulture,
             $"cluster_state:{(ok ? "ok" : "fail")}\r\ncluster_slots_assigned:{assigned}\r\ncluster_slots_ok:{assigned - failed}\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:{failed}\r\n"
             + $"cluster_known_nodes:{topology.Nodes.Length}\r\ncluster_size:{topology.Nodes.Count(n => n.Ranges.Length > 0)}\r\n"
-            + $"cluster_current_epoch:{view.MetaTerm}\r\ncluster_my_epoch:{topology.Epoch}\r\ncluster_stats_messages_sent:0\r\ncluster_stats_messages_received:0\r\ntotal_cluster_links_buffer_limit_exceeded:0\r\n"));
+            + $"cluster_current_epoch:{view.MetaTerm}\r\ncluster_my_epoch:{topology.Epoch}\r\ncluster_stats_messages_sent:{sent}\r\ncluster_stats_messages_received:{received}\r\ntotal_cluster_links_buffer_limit_exceeded:0\r\n"));
     }
 
     private static void Links(ClientContext client, CommandArgs args, RespWriter reply)
@@ -161,7 +182,7 @@ internal sealed class ClusterCommand : ICommandFamily
             reply.Bulk("create-time"u8);
             reply.Integer(connectedSinceMs);
             reply.Bulk("events"u8);
-            reply.Bulk("rw"u8);
+            reply.Bulk(bufferBytes > 0 ? "rw"u8 : "r"u8);
             reply.Bulk("send-buffer-allocated"u8);
             reply.Integer(bufferBytes);
             reply.Bulk("send-buffer-used"u8);

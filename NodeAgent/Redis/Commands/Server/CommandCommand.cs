@@ -3,7 +3,7 @@ using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
-/// <summary>COMMAND, COMMAND COUNT, LIST, INFO, DOCS, GETKEYS: the command table itself.</summary>
+/// <summary>COMMAND, COMMAND COUNT, LIST, INFO, DOCS and the rows of <see cref="CommandKeyRows"/>: the command table itself.</summary>
 internal sealed class CommandCommand : ICommandFamily
 {
     private const CommandFlags Flags = CommandFlags.Loading | CommandFlags.Stale;
@@ -30,14 +30,15 @@ internal sealed class CommandCommand : ICommandFamily
                 Row("list", -2, "7.0.0", "Returns a list of command names.", List),
                 Row("info", -2, "2.8.13", "Returns information about one, multiple or all commands.", Info),
                 Row("docs", -2, "7.0.0", "Returns documentary information about one, multiple or all commands.", Docs),
-                Row("getkeys", -4, "2.8.13", "Extracts the key names from an arbitrary command.", GetKeys),
+                .. CommandKeyRows.Rows,
                 Help.Row("command", "server", "5.0.0",
                     "(no subcommand)", "    Return details about all Redis commands.",
                     "COUNT", "    Return the total number of commands in this Redis server.",
                     "LIST", "    Return a list of all commands in this Redis server.",
                     "INFO [<command-name> ...]", "    Return details about multiple Redis commands.", "    If no command names are given, documentation details for all", "    commands are returned.",
                     "DOCS [<command-name> ...]", "    Return documentation details about multiple Redis commands.", "    If no command names are given, documentation details for all", "    commands are returned.",
-                    "GETKEYS <full-command>", "    Return the keys from a full Redis command."),
+                    "GETKEYS <full-command>", "    Return the keys from a full Redis command.",
+                    "GETKEYSANDFLAGS <full-command>", "    Return the keys of a full Redis command, and what it does to them."),
             ],
         },
     ];
@@ -73,7 +74,7 @@ internal sealed class CommandCommand : ICommandFamily
 
     private static void List(ClientContext client, CommandArgs args, RespWriter reply)
     {
-        var all = client.Services.Commands.All;
+        var all = CommandTraits.Rows(client.Services.Commands).ToList();
         if (args.Count > 2)
         {
             if (args.Count != 5 || !args.Is(2, "FILTERBY"u8) || !(args.Is(3, "PATTERN"u8) || args.Is(3, "ACLCAT"u8) || args.Is(3, "MODULE"u8)))
@@ -85,7 +86,7 @@ internal sealed class CommandCommand : ICommandFamily
             var wanted = args[4].ToArray();
             all = args.Is(3, "MODULE"u8) ? []
                 : args.Is(3, "PATTERN"u8) ? [.. all.Where(s => GlobPattern.Matches(wanted, Encoding.ASCII.GetBytes(s.Name), ignoreCase: true))]
-                : [.. all.Where(s => CommandDescription.Categories(s).Any(c => Ascii.EqualsIgnoreCase(wanted, c.AsSpan(1))))];
+                : [.. all.Where(s => CommandTraits.Categories(s).Any(c => Ascii.EqualsIgnoreCase(wanted, c)))];
         }
 
         reply.Array(all.Count);
@@ -119,37 +120,6 @@ internal sealed class CommandCommand : ICommandFamily
         foreach (var spec in named)
         {
             CommandDescription.WriteDocs(spec, reply);
-        }
-    }
-
-    private static void GetKeys(ClientContext client, CommandArgs args, RespWriter reply)
-    {
-        var spec = client.Services.Commands.Find(args[2]);
-        spec = spec is { Subcommands.Count: > 0 } && args.Count > 3 ? spec.Subcommand(args[3]) ?? spec : spec;
-        if (spec is null)
-        {
-            reply.Error("ERR Invalid command specified");
-            return;
-        }
-
-        if (spec.FirstKey == 0)
-        {
-            reply.Error("ERR The command has no key arguments");
-            return;
-        }
-
-        var count = args.Count - 2;
-        if (!spec.AcceptsCount(count))
-        {
-            reply.Error("ERR Invalid number of arguments specified for command");
-            return;
-        }
-
-        var end = spec.KeysEnd(count);
-        reply.Array((end - spec.FirstKey + spec.KeyStep - 1) / spec.KeyStep);
-        for (var i = spec.FirstKey; i < end; i += spec.KeyStep)
-        {
-            reply.Bulk(args[2 + i]);
         }
     }
 }

@@ -3,7 +3,7 @@ using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
-/// <summary>CONFIG GET, SET, RESETSTAT.</summary>
+/// <summary>CONFIG GET, SET, RESETSTAT, REWRITE.</summary>
 internal sealed class ConfigCommand : ICommandFamily
 {
     /// <inheritdoc/>
@@ -19,8 +19,12 @@ internal sealed class ConfigCommand : ICommandFamily
                 Row("resetstat", 2, "2.0.0", "Resets the server's statistics.", (client, _, reply) =>
                 {
                     client.Services.Stats.Reset();
+                    client.Services.Observer.Commands.Reset();
+                    client.Services.Observer.Errors.Reset();
                     reply.Ok();
                 }),
+                Row("rewrite", 2, "2.8.0", "Always fails: a node does not write its configuration.", (_, _, reply) => reply.Error(
+                    "ERR A node does not rewrite its configuration, and CONFIG SET lasts until it restarts; change its start options")),
                 Help.Row("config", "server", "5.0.0",
                     "GET <pattern>", "    Return parameters matching the glob-like <pattern> and their values.",
                     "SET <directive> <value>", "    Set the configuration <directive> to <value>.",
@@ -83,6 +87,7 @@ internal sealed class ConfigCommand : ICommandFamily
             return;
         }
 
+        client.Services.Observer.Configure(client.Services.Config);
         reply.Ok();
     }
 }

@@ -2,28 +2,30 @@ using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
-/// <summary>PING, ECHO, SELECT, QUIT, RESET, READONLY, READWRITE, ASKING, WAIT, TIME.</summary>
+/// <summary>PING, ECHO, SELECT, QUIT, RESET, READONLY, READWRITE, ASKING, WAIT, TIME, ROLE.</summary>
 internal sealed class ConnectionCommands : ICommandFamily
 {
     private const CommandFlags Quick = CommandFlags.Fast | CommandFlags.Connection;
+    private const CommandFlags Always = Quick | NodeRow.Anytime;
 
     /// <inheritdoc/>
     public IEnumerable<CommandSpec> Commands =>
     [
         Row("ping", -1, Quick, "connection", "1.0.0", "Returns the server's liveliness response.", Ping),
-        Row("echo", 2, Quick, "connection", "1.0.0", "Returns the given string.", (_, args, reply) => reply.Bulk(args[1])),
-        Row("select", 2, Quick, "connection", "1.0.0", "Changes the selected database.", Select),
-        Row("readonly", 1, Quick, "cluster", "3.0.0", "Enables read-only queries for a connection to a Redis Cluster replica node.", (client, _, reply) => SetReadOnly(client, reply, true)),
-        Row("readwrite", 1, Quick, "cluster", "3.0.0", "Enables read-write queries for a connection to a Redis Cluster replica node.", (client, _, reply) => SetReadOnly(client, reply, false)),
+        Row("echo", 2, Always, "connection", "1.0.0", "Returns the given string.", (_, args, reply) => reply.Bulk(args[1])),
+        Row("select", 2, Always, "connection", "1.0.0", "Changes the selected database.", Select),
+        Row("readonly", 1, Always, "cluster", "3.0.0", "Enables read-only queries for a connection to a Redis Cluster replica node.", (client, _, reply) => SetReadOnly(client, reply, true)),
+        Row("readwrite", 1, Always, "cluster", "3.0.0", "Enables read-write queries for a connection to a Redis Cluster replica node.", (client, _, reply) => SetReadOnly(client, reply, false)),
 
         // Nobody is ever sent on by ASK: the target of a move serves nothing before it owns. So the mark has no effect.
-        Row("asking", 1, Quick | CommandFlags.Asking, "cluster", "3.0.0", "Signals that a cluster client is following an -ASK redirect.", (_, _, reply) => reply.Ok()),
-        Row("wait", 3, CommandFlags.Connection, "generic", "3.0.0", "Blocks until the asynchronous replication of all preceding write commands sent by the connection is completed.", Wait),
+        Row("asking", 1, Quick, "cluster", "3.0.0", "Signals that a cluster client is following an -ASK redirect.", (_, _, reply) => reply.Ok()),
+        Row("wait", 3, CommandFlags.Connection | CommandFlags.NoScript, "generic", "3.0.0", "Blocks until the asynchronous replication of all preceding write commands sent by the connection is completed.", Wait),
         Row("time", 1, CommandFlags.Fast | CommandFlags.Loading | CommandFlags.Stale, "server", "2.6.0", "Returns the server time.", Time),
+        Row("role", 1, Always | CommandFlags.NoScript | CommandFlags.Dangerous, "server", "2.8.12", "Returns the replication role.", Role),
         new()
         {
             Name = "quit", Arity = -1, Since = "1.0.0", Summary = "Closes the connection.", Group = "connection",
-            Flags = Quick | CommandFlags.NoAuth | CommandFlags.Loading | CommandFlags.Stale, Node = (_, _, reply) =>
+            Flags = Always | CommandFlags.NoAuth | CommandFlags.NoScript, Node = (_, _, reply) =>
             {
                 reply.Ok();
                 return NodeVerdict.Close;
@@ -32,7 +34,7 @@ internal sealed class ConnectionCommands : ICommandFamily
         new()
         {
             Name = "reset", Arity = 1, Since = "6.2.0", Summary = "Resets the connection.", Group = "connection",
-            Flags = Quick | CommandFlags.NoAuth | CommandFlags.Loading | CommandFlags.Stale, Node = (client, _, reply) =>
+            Flags = Always | CommandFlags.NoAuth | CommandFlags.NoScript, Node = (client, _, reply) =>
             {
                 client.Session.Reset(authenticated: client.Services.Options.Password.Length == 0);
                 reply.Simple("RESET");
@@ -44,7 +46,7 @@ internal sealed class ConnectionCommands : ICommandFamily
     private static CommandSpec Row(
         string name, int arity, CommandFlags flags, string group, string since, string summary, Action<ClientContext, CommandArgs, RespWriter> answer) => new()
     {
-        Name = name, Arity = arity, Since = since, Summary = summary, Group = group, Flags = flags | CommandFlags.Loading | CommandFlags.Stale,
+        Name = name, Arity = arity, Since = since, Summary = summary, Group = group, Flags = flags,
         Node = (client, args, reply) =>
         {
             answer(client, args, reply);
@@ -120,6 +122,15 @@ internal sealed class ConnectionCommands : ICommandFamily
 
         var shards = client.Services.View.Map.Shards;
         reply.Integer(shards.IsEmpty ? 0 : shards.Min(s => s.Replicas.Length) / 2);
+    }
+
+    /// <summary>Every node is a master without replicas: see <see cref="Routing.ClusterTopology"/>.</summary>
+    private static void Role(ClientContext client, CommandArgs args, RespWriter reply)
+    {
+        reply.Array(3);
+        reply.Bulk("master"u8);
+        reply.Integer(0);
+        reply.Array(0);
     }
 
     private static void Time(ClientContext client, CommandArgs args, RespWriter reply)

@@ -24,9 +24,10 @@ internal sealed class InfoCommand : ICommandFamily
             wanted.Add(Encoding.UTF8.GetString(args[i]).ToLowerInvariant());
         }
 
-        var all = wanted.Count == 0 || wanted.Contains("default") || wanted.Contains("all") || wanted.Contains("everything");
+        var all = wanted.Contains("all") || wanted.Contains("everything");
+        var defaults = wanted.Count == 0 || wanted.Contains("default");
         var text = new StringBuilder();
-        foreach (var section in InfoSections.All.Where(s => all || wanted.Contains(s.Name.ToLowerInvariant())))
+        foreach (var section in InfoSections.All.Where(s => all || (defaults && s.IsDefault) || wanted.Contains(s.Name.ToLowerInvariant())))
         {
             text.Append(text.Length > 0 ? "\r\n" : "").Append("# ").Append(section.Name).Append("\r\n");
             foreach (var (name, value) in section.Fields(client.Services))

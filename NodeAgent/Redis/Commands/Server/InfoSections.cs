@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.NodeAgent.Redis.Commands.Server.Statistics;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -8,7 +9,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
 
 /// <summary>A section of INFO: its name and its lines.</summary>
-internal sealed record InfoSection(string Name, Func<ClientServices, IEnumerable<(string Name, string Value)>> Fields);
+internal sealed record InfoSection(string Name, Func<ClientServices, IEnumerable<(string Name, string Value)>> Fields, bool IsDefault = true);
 
 /// <summary>The sections of INFO, in the order in which they are shown.</summary>
 internal static class InfoSections
@@ -16,7 +17,10 @@ internal static class InfoSections
     public static IReadOnlyList<InfoSection> All { get; } =
     [
         new("Server", Server), new("Clients", Clients), new("Memory", Memory), new("Persistence", Persistence), new("Stats", Stats),
-        new("Replication", Replication), new("CPU", Cpu), new("Cluster", _ => [("cluster_enabled", "1")]), new("Keyspace", Keyspace),
+        new("Replication", Replication), new("CPU", Cpu), new("Modules", _ => []),
+        new("Commandstats", InfoCommandSections.CommandStats, IsDefault: false), new("Errorstats", InfoCommandSections.ErrorStats),
+        new("Latencystats", InfoCommandSections.LatencyStats, IsDefault: false),
+        new("Cluster", _ => [("cluster_enabled", "1")]), new("Keyspace", Keyspace),
     ];
 
     private static IEnumerable<(string Name, string Value)> Server(ClientServices node)
@@ -38,7 +42,9 @@ internal static class InfoSections
         [
             ("connected_clients", Text(node.Clients.Count)), ("cluster_connections", Text(node.View.Links.Count)), ("maxclients", Text(node.Options.MaxClients)),
             ("client_recent_max_input_buffer", Text(sessions.Select(s => s.InputBytes).DefaultIfEmpty().Max())),
-            ("client_recent_max_output_buffer", Text(sessions.Select(s => s.OutputBytes).DefaultIfEmpty().Max())), ("blocked_clients", "0"),
+            ("client_recent_max_output_buffer", Text(sessions.Select(s => s.OutputBytes).DefaultIfEmpty().Max())),
+            ("blocked_clients", Text(sessions.Count(s => s.Unblock is not null))),
+            ("pubsub_clients", Text(sessions.Count(s => s.IsSubscribed))),
         ];
     }
 
@@ -46,14 +52,19 @@ internal static class InfoSections
     {
         var (_, _, dataBytes) = CountHeld(node.View, onlyLed: false);
         var resident = Environment.WorkingSet;
-
-        // The figure that maxmemory limits.
-        var used = NativeArena.Shared.BytesInUse;
+        var (used, peak) = node.Observer.Samples.SampleMemory();
+        var reserved = NativeArena.Shared.BytesReserved;
         return
         [
             ("used_memory", Text(used)), ("used_memory_human", Human(used)), ("used_memory_rss", Text(resident)),
             ("used_memory_rss_human", Human(resident)), ("used_memory_dataset", Text(dataBytes)), ("total_system_memory", Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
             ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
+            ("used_memory_peak", Text(peak)), ("used_memory_peak_human", Human(peak)),
+            ("used_memory_peak_perc", Ratio(100 * used, peak) + "%"), ("used_memory_overhead", Text(Math.Max(0, used - dataBytes))),
+            ("used_memory_dataset_perc", Ratio(100 * dataBytes, used) + "%"), ("allocator_allocated", Text(used)),
+            ("allocator_active", Text(reserved)), ("allocator_frag_ratio", Ratio(reserved, used)),
+            ("allocator_frag_bytes", Text(reserved - used)), ("mem_fragmentation_ratio", Ratio(resident, used)),
+            ("mem_fragmentation_bytes", Text(resident - used)), ("mem_clients_normal", Text(node.Clients.BufferBytes)),
         ];
     }
 
@@ -66,11 +77,16 @@ internal static class InfoSections
     private static IEnumerable<(string Name, string Value)> Stats(ClientServices node)
     {
         var stats = node.Stats;
+        var rates = node.Observer.Samples.PerSecond;
         return
         [
             ("total_connections_received", Text(stats.Connections)), ("total_commands_processed", Text(stats.Commands)), ("total_net_input_bytes", Text(stats.InputBytes)),
-            ("total_net_output_bytes", Text(stats.OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", "0"),
-            ("keyspace_hits", Text(stats.Hits)), ("keyspace_misses", Text(stats.Misses)), ("total_error_replies", Text(stats.Errors)),
+            ("total_net_output_bytes", Text((long)Traffic.Of(node).OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", "0"),
+            ("keyspace_hits", Text(stats.Hits)), ("keyspace_misses", Text(stats.Misses)),
+            ("total_error_replies", Text(node.Observer.Errors.Read().Sum(error => error.Value))), ("expired_keys", Text(stats.ExpiredKeys)),
+            ("instantaneous_ops_per_sec", Text((long)Math.Round(rates.Commands))),
+            ("instantaneous_input_kbps", Ratio((long)rates.InputBytes, 1024)),
+            ("instantaneous_output_kbps", Ratio((long)rates.OutputBytes, 1024)),
         ];
     }
 
@@ -98,7 +114,7 @@ internal static class InfoSections
     }
 
     /// <summary>Keys, keys with an expiry, and bytes: of what this node leads, or of all copies that it holds.</summary>
-    private static (long Keys, long Expiring, long DataBytes) CountHeld(INodeView view, bool onlyLed)
+    public static (long Keys, long Expiring, long DataBytes) CountHeld(INodeView view, bool onlyLed)
     {
         var (keys, expiring, bytes) = (0L, 0L, 0L);
         foreach (var replica in view.Replicas.Where(r => !onlyLed || r.ServingTerm > 0))
@@ -122,6 +138,8 @@ internal static class InfoSections
     }
 
     private static string Text(long value) => value.ToString(CultureInfo.InvariantCulture);
+
+    private static string Ratio(long part, long whole) => MemoryStatsRow.Ratio(part, whole).ToString("F2", CultureInfo.InvariantCulture);
 
     private static string Human(long bytes) => bytes switch
     {
