@@ -35,4 +35,8 @@ public sealed record Genesis(
     /// <summary>Shards that each joining node brings. Null unless the cluster was recovered: as many as each founder got.</summary>
     [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
     public int? ShardsPerNode { get; init; }
+
+    /// <summary>The command level that all founders read, at which the cluster starts. Null if one of them did not report it.</summary>
+    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public int? CommandLevel { get; init; }
 }

@@ -41,6 +41,7 @@ internal sealed class ClientConnection
         this.session = session;
         session.Authenticated = services.Options.Password.Length == 0;
         reader = transport.Input;
+        session.Wake = reader.CancelPendingRead;
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
@@ -123,6 +124,12 @@ internal sealed class ClientConnection
     /// <summary>Executes what has arrived. False: the connection ends.</summary>
     private async ValueTask<bool> ServeAsync(ReadResult result)
     {
+        if (session.Monitor is { } monitor)
+        {
+            await ring.WhenIdleAsync();
+            monitor.MoveTo(output.Buffer);
+        }
+
         input.Attach(result.Buffer, parser.Needed);
         hold.Renew();
         executor.BeginBatch();
@@ -146,6 +153,11 @@ internal sealed class ClientConnection
             else
             {
                 await WaitAsync(step);
+            }
+
+            if (step != ClientStep.Await)
+            {
+                executor.Trace.Resume(services.Clock.GetTimestamp());
             }
 
             step = ExecuteOrRefuse();
@@ -287,6 +299,11 @@ internal sealed class ClientConnection
 
     private void EndCommand()
     {
+        if (executor.Trace.WantsArguments)
+        {
+            executor.Trace.Describe(pending.Spec, parser.Args(input.Pending));
+        }
+
         hasCommand = false;
         input.Consume(parser.Consumed);
         parser.Authenticated = session.Authenticated;

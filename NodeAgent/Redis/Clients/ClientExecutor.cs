@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Commands.Server.Statistics;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -30,6 +31,8 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     private long overheadTicks;
     private int batchCommands;
 
+    public CommandTrace Trace { get; } = new(services.Observer, services.Clock, session);
+
     /// <summary>Keys that the last read met expired.</summary>
     public IReadOnlyList<byte[]> ExpiredKeys => reads.Expired;
 
@@ -48,6 +51,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     {
         lastTicks = services.Clock.GetTimestamp();
         session.LastCommandAt = lastTicks;
+        Trace.Resume(lastTicks);
         batchCommands = 0;
     }
 
@@ -163,7 +167,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         batch.Hits += reads.Hits;
         batch.Misses += reads.Misses;
         Count(route.Segment, spec, args, bytesIn, output.Buffer.Length - mark);
-        return Finish();
+        return Finish(spec.Finish is null ? reads.CheckedAt : 0);
     }
 
     private ClientStep WaitFor(ReadVerdict verdict, in CommandRoute route)
@@ -336,6 +340,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         Sample(spec, args, route);
         lastTicks = services.Clock.GetTimestamp();
         slot.CpuTicks = ProcessorTime.Of(lastTicks - startedAt) + overheadTicks;
+        Trace.Proposed(lastTicks);
         route.Replica.Propose(route.Segment, command, spec.Has(CommandFlags.DenyOom), slot);
         NoteExecuted();
         return ClientStep.Next;
@@ -368,8 +373,9 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         return Finish();
     }
 
-    private ClientStep Finish()
+    private ClientStep Finish(long endedAt = 0)
     {
+        Trace.Replied(pending.Spec, pending.Refusal is not null, output.Buffer.Peek(mark), endedAt);
         if (session.Replies is ReplyMode.Off or ReplyMode.Skipping)
         {
             output.Buffer.Truncate(mark);

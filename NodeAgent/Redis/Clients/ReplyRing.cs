@@ -57,7 +57,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
             }
 
             var at = (head + count) % slots.Length;
-            var slot = slots[at] ??= new ReplySlot(this, services);
+            var slot = slots[at] ??= new ReplySlot(this, services, session);
             slot.Begin(spec, command, segment, hashSlot, session.Protocol, session.Replies != ReplyMode.On, bytesIn, startedAt);
             holdsLargeReply |= repliesLarge;
             commandBytes += command.Length;

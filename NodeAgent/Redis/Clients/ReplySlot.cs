@@ -24,7 +24,7 @@ internal enum SlotState : byte
 /// The place of one write in the order of a connection's replies. Used again and again by its ring. All members are touched under the ring's gate or by the one
 /// who drains it, except <see cref="Complete"/>.
 /// </summary>
-internal sealed class ReplySlot(ReplyRing ring, ClientServices services) : IProposalWaiter
+internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientSession session) : IProposalWaiter
 {
     private const int KeptBytes = 512;
     private const int LargeBytes = 64 * 1024;
@@ -103,6 +103,8 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services) : IProp
     /// <summary>Counts the write where it was executed, as answered at this timestamp.</summary>
     public void Count(long answeredAt)
     {
+        var head = reply.AsSpan(0, large is null ? replyLength : 0);
+        services.Observer.Written(Spec, Command, WasApplied, answeredAt - StartedAt, head, IsSilent ? 0 : replyLength, session);
         if (WasApplied)
         {
             services.Load.Served(Segment, isWrite: true, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);

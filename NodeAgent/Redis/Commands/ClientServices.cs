@@ -30,6 +30,8 @@ internal sealed class ClientServices(
 
     public ServerStats Stats { get; } = new(clock);
 
+    public Server.Statistics.CommandObserver Observer { get; } = new(clock);
+
     public ConfigParameters Config { get; } = new(options, facts);
 
     public ReplyMemory ReplyMemory { get; } = new(options.NodeOutputBytes);

@@ -38,6 +38,14 @@ internal static class CommandArguments
         ["hello"] = "arguments(protover:integer AUTH=credentials(username:string password:string)? SETNAME=clientname:string?)?", ["info"] = "section:string*?",
         ["client|list"] = "TYPE=client-type{NORMAL|MASTER|REPLICA|PUBSUB}? ID=client-id:integer*?", ["client|setname"] = "connection-name:string", ["client|setinfo"] = "attr{LIB-NAME=libname:string|LIB-VER=libver:string}", ["client|no-evict"] = "enabled{ON|OFF}", ["client|no-touch"] = "enabled{ON|OFF}",
         ["client|reply"] = "action{ON|OFF|SKIP}", ["command|info"] = "command-name:string*?", ["command|docs"] = "command-name:string*?", ["command|getkeys"] = "command:string arg:string*", ["command|list"] = "FILTERBY=filter{MODULE=module-name:string|ACLCAT=category:string|PATTERN=pattern:pattern}?",
+        ["command|getkeysandflags"] = "command:string arg:string*", ["client|unblock"] = "client-id:integer unblock-type{TIMEOUT|ERROR}?",
+        ["client|kill"] = "filter{address:string|ID=client-id:integer|TYPE=type:string|USER=username:string|ADDR=address:string"
+            + "|LADDR=address:string|SKIPME=skipme{YES|NO}}*",
+        ["slowlog|get"] = "count:integer?", ["latency|history"] = "event:string", ["latency|reset"] = "event:string*?",
+        ["latency|histogram"] = "command:string*?", ["acl|getuser"] = "username:string", ["acl|cat"] = "category:string?",
+        ["acl|genpass"] = "bits:integer?", ["acl|dryrun"] = "username:string command:string arg:string*?",
+        ["cluster|replicas"] = "node-id:string", ["cluster|slaves"] = "node-id:string", ["pfadd"] = "key:key element:string*?",
+        ["pfcount"] = Keys, ["pfmerge"] = "destkey:key sourcekey:key*?", ["pfdebug"] = "subcommand:string key:key",
         ["config|get"] = "parameter:string*", ["config|set"] = "data(parameter:string value:string)*",
         ["cluster|keyslot"] = "key:string", ["cluster|countkeysinslot"] = "slot:integer", ["cluster|getkeysinslot"] = "slot:integer count:integer",
         ["cluster|slot-stats"] = "filter{SLOTSRANGE=slots(start-slot:integer end-slot:integer)|ORDERBY=order(metric:string LIMIT=limit:integer? order{ASC|DESC}?)}",
@@ -50,7 +58,7 @@ internal static class CommandArguments
     public static void Write(CommandSpec spec, IReadOnlyList<ArgumentSyntax> arguments, RespWriter reply)
     {
         var keys = 0;
-        WriteAll(arguments, CommandHints.OfKeys(spec).Count() > 1, ref keys, reply);
+        WriteAll(arguments, Server.KeySpec.Of(spec).Count > 1, ref keys, reply);
     }
 
     private static void WriteAll(IReadOnlyList<ArgumentSyntax> arguments, bool keysDiffer, ref int keys, RespWriter reply)

@@ -106,6 +106,9 @@ internal sealed class CommandSpec
     /// <summary>Rows of a container's subcommands.</summary>
     public IReadOnlyList<CommandSpec> Subcommands { get; init; } = [];
 
+    /// <summary>Identifies the row in the statistics of this process.</summary>
+    public int Number { get; } = Server.Statistics.CommandStats.NextNumber();
+
     public bool Has(CommandFlags flags) => (Flags & flags) == flags;
 
     /// <summary>Whether a call with that many arguments is right.</summary>

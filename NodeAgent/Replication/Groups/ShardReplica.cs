@@ -183,6 +183,11 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
             reply = new ArrayBufferWriter<byte>(ReplyBytes);
         }
 
+        if (result.ExpiredKey && servingTerm != 0)
+        {
+            services.ExpiredKeys++;
+        }
+
         if (result.StateChanged)
         {
             services.Knowledge.SignalChange();

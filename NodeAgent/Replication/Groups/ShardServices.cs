@@ -13,6 +13,9 @@ internal sealed record ShardServices(
     /// <summary>Says how far <see cref="Time"/> can be trusted. Null: without limit.</summary>
     public ClusterClock? Clock { get; init; }
 
+    /// <summary>Keys that this node has expired as a leader. Written on the raft loop's thread.</summary>
+    public long ExpiredKeys { get; set; }
+
     /// <summary>Enforces <see cref="MaxMemoryBytes"/>.</summary>
     public MemoryBudget Memory { get; init; } = new(MaxMemoryBytes, static () => NativeArena.Shared.BytesInUse);
 }

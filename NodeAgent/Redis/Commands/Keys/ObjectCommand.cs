@@ -41,7 +41,9 @@ internal sealed class ObjectCommand : ICommandFamily
             Subcommands =
             [
                 Row("memory|usage", -3, "4.0.0", "Estimates the memory usage of a key.", Usage),
+                Server.MemoryStatsRow.Row,
                 Help.Row("memory", "server", "4.0.0",
+                    "STATS", "    Return details of the node's memory use.",
                     "USAGE <key> [SAMPLES <count>]", "    Return memory in bytes used by <key> and its value."),
             ],
         },

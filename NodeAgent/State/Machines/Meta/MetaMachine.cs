@@ -108,6 +108,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         }
 
         State = State with { Genesis = command.Genesis, Map = command.Genesis.Map, Members = command.Genesis.Members, MetaReplicas = command.Genesis.MetaVoters };
+        State = State with { Level = command.Genesis.CommandLevel ?? State.Level };
         return new MetaResult(Accepted(0), [], true);
     }
 

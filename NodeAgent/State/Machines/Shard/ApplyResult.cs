@@ -21,6 +21,9 @@ internal enum ApplyOutcome : byte
 /// <param name="StateChanged">The segment's ownership state changed: who waits for that looks again.</param>
 internal readonly record struct ApplyResult(ApplyOutcome Outcome, ShardEntryKind Kind, SegmentId Segment, bool StateChanged)
 {
+    /// <summary>Whether an expiry entry deleted its key.</summary>
+    public bool ExpiredKey { get; init; }
+
     /// <summary>Not an entry of the state machine.</summary>
     public static readonly ApplyResult Foreign = default;
 }

@@ -252,14 +252,11 @@ internal sealed partial class ShardMachine
         }
 
         var key = ShardEntryCodec.Body(entry.Data.Span);
-        if (segment.Table!.TryGet(key, out var value) && value.ExpiresAtMs != 0 && value.ExpiresAtMs <= head.TimeMs)
-        {
-            segment.Table.Remove(key);
-        }
-
+        var expired = segment.Table!.TryGet(key, out var value) && value.ExpiresAtMs != 0 && value.ExpiresAtMs <= head.TimeMs
+            && segment.Table.Remove(key);
         Written(segment, entry.Index);
         reply?.Write(protocol == 3 ? "_\r\n"u8 : "$-1\r\n"u8);
-        return new ApplyResult(ApplyOutcome.Applied, head.Kind, head.Segment, false);
+        return new ApplyResult(ApplyOutcome.Applied, head.Kind, head.Segment, false) { ExpiredKey = expired };
     }
 
     private ApplyResult ApplyFlush(in Entry entry, IBufferWriter<byte>? reply)

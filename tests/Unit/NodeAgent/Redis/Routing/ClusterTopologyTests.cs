@@ -72,7 +72,7 @@ public sealed class ClusterTopologyTests
         Assert.Equal(
             $"*3\r\n*4\r\n$5\r\nslots\r\n*4\r\n:0\r\n:8191\r\n:12288\r\n:16383\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(one, 1, "master", "online")}"
             + $"*4\r\n$5\r\nslots\r\n*2\r\n:8192\r\n:12287\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(two, 2, "master", "online")}"
-            + $"*4\r\n$5\r\nslots\r\n*0\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(three, 3, "master", "failed")}",
+            + $"*4\r\n$5\r\nslots\r\n*0\r\n$5\r\nnodes\r\n*1\r\n{ShardNode(three, 3, "master", "fail")}",
             await client.CallAsync("CLUSTER SHARDS"));
     }
 
