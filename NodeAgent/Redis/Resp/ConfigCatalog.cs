@@ -39,6 +39,11 @@ internal static class ConfigCatalog
         YesOrNo("lazyfree-lazy-server-del", "no"),
         YesOrNo("lazyfree-lazy-user-del", "no"),
         YesOrNo("lazyfree-lazy-user-flush", "no"),
+
+        // Released versions accept these, so scripts may set them.
+        Integer("tcp-keepalive", 300, 0, int.MaxValue),
+        new("loglevel", "notice", text => (text, null)),
+        new("client-output-buffer-limit", "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60", text => (text, null)),
     ];
 
     /// <summary>Parameters on which an operator would rely. A node cannot honour another value, so it refuses one.</summary>
@@ -61,18 +66,12 @@ internal static class ConfigCatalog
             Fixed("databases", "1"),
             Fixed("io-threads", "1"),
             Fixed("timeout", "0"),
-            Fixed("tcp-keepalive", "300"),
             Fixed("maxmemory-policy", "noeviction"),
             Fixed("notify-keyspace-events", "", "keyspace notifications are not supported"),
-            Fixed("loglevel", "notice", "set Logging:LogLevel:Default and restart"),
             Fixed("requirepass", options.Password, "restart with --password"),
             Fixed("maxclients", Text(options.MaxClients), Restart("MaxClients")),
             Fixed("proto-max-bulk-len", Text(options.Limits.MaxBulkBytes), Restart("Limits:MaxBulkBytes")),
             Fixed("client-query-buffer-limit", Text(options.Limits.MaxCommandBytes), Restart("Limits:MaxCommandBytes")),
-            Fixed(
-                "client-output-buffer-limit",
-                "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60",
-                Restart("HardOutputBytes")),
         ];
     }
 

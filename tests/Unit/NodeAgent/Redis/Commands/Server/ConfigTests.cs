@@ -10,7 +10,7 @@ public sealed class ConfigTests : ToolsNode
     [InlineData("min-replicas-to-write 2")]
     [InlineData("requirepass secret")]
     [InlineData("notify-keyspace-events KEA")]
-    [InlineData("loglevel debug")]
+    [InlineData("timeout 60")]
     public async Task A_setting_that_a_node_cannot_honour_is_refused_with_all_others_of_the_call(string setting)
     {
         await using var client = Join();
