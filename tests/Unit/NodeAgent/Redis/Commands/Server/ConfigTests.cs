@@ -10,13 +10,25 @@ public sealed class ConfigTests : ToolsNode
     [InlineData("min-replicas-to-write 2")]
     [InlineData("requirepass secret")]
     [InlineData("notify-keyspace-events KEA")]
-    [InlineData("timeout 60")]
     public async Task A_setting_that_a_node_cannot_honour_is_refused_with_all_others_of_the_call(string setting)
     {
         await using var client = Join();
 
         Assert.Contains("immutable config (", await client.CallAsync($"CONFIG SET maxmemory 1mb {setting}"), StringComparison.Ordinal);
         Assert.Equal(0, Services.Config.Number("maxmemory"));
+    }
+
+    [Theory]
+    [InlineData("loglevel", "debug")]
+    [InlineData("tcp-keepalive", "60")]
+    [InlineData("client-output-buffer-limit", "pubsub-limit")]
+    public async Task A_setting_that_the_release_accepts_is_still_accepted(string name, string value)
+    {
+        await using var client = Join();
+
+        await client.CallAsync($"CONFIG SET {name} {value}");
+
+        Assert.Contains(value, await client.CallAsync($"CONFIG GET {name}"), StringComparison.Ordinal);
     }
 
     [Fact]
