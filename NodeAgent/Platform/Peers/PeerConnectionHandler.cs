@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
 using System.Security.Cryptography;
@@ -12,6 +13,11 @@ namespace ShardConsole.NodeAgent.Platform.Peers;
 /// <summary>The peer port: proves the cluster key with the caller, then takes its frames until the connection ends. Rubbish ends it.</summary>
 internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : ConnectionHandler
 {
+    private const int PubSubFramesPerTurn = 64;
+
+    private readonly ConcurrentDictionary<NodeId, PubSubOrder> orders = new();
+    private long connections;
+
     /// <inheritdoc/>
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
@@ -19,11 +25,15 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
         NodeId? known = null;
         try
         {
-            known = await GreetAsync(connection);
-            if (known is not { } caller)
+            var number = Interlocked.Increment(ref connections);
+            if (await GreetAsync(connection) is not var (caller, lane))
             {
                 return;
             }
+
+            // The pub/sub lane can break under its own load, which is no reason to suspect a Raft leader.
+            var order = lane == PeerLane.PubSub ? orders.GetOrAdd(caller, _ => new PubSubOrder()) : null;
+            known = order is null ? caller : null;
 
             // A server that stops asks first and would wait for this connection until it loses its patience with all of them, clients' too. A little later: what clients
             // are still answered may need a peer's word.
@@ -35,9 +45,24 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
             {
                 var read = await input.ReadAsync(end.Token);
                 var buffer = read.Buffer;
-                while (TryReadFrame(ref buffer, out var kind, out var body))
+                for (var frames = 0; TryReadFrame(ref buffer, out var kind, out var body); frames++)
                 {
-                    Dispatch(caller, kind, body);
+                    if (order is null)
+                    {
+                        Dispatch(caller, kind, body);
+                        continue;
+                    }
+
+                    // Leaves the socket thread, and lets woken subscribers run. Nothing is read meanwhile, so TCP slows the sender down.
+                    if (frames % PubSubFramesPerTurn == 0)
+                    {
+                        await Task.Yield();
+                    }
+
+                    if (!TryDispatchInOrder(order, number, caller, kind, body))
+                    {
+                        return;
+                    }
                 }
 
                 input.AdvanceTo(buffer.Start, buffer.End);
@@ -60,7 +85,7 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
         }
     }
 
-    private async Task<NodeId?> GreetAsync(ConnectionContext connection)
+    private async Task<(NodeId Caller, PeerLane Lane)?> GreetAsync(ConnectionContext connection)
     {
         using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(hub.Options.HandshakeMs), time);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, connection.ConnectionClosed);
@@ -76,7 +101,7 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
         var proof = await ReadExactlyAsync(connection.Transport.Input, PeerHandshake.ProofBytes, both.Token);
         if (CryptographicOperations.FixedTimeEquals(proof, PeerHandshake.Proof(hub.ClusterKey, (byte)'C', call, answer)))
         {
-            return caller;
+            return (caller, PeerHandshake.LaneOf(call));
         }
 
         hub.Complain($"Refused node {caller} at {Host(connection)}: it has another cluster key. Compare the key files.");
@@ -97,6 +122,22 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
 
     // Without its port, which is another one at each try.
     private static string Host(ConnectionContext connection) => (connection.RemoteEndPoint as IPEndPoint)?.Address.ToString() ?? "an unknown address";
+
+    /// <summary>False if a newer connection of the peer has delivered already: the rest of this one would come out of order.</summary>
+    private bool TryDispatchInOrder(PubSubOrder order, long connection, NodeId caller, PeerFrameKind kind, ReadOnlySequence<byte> body)
+    {
+        lock (order.Gate)
+        {
+            if (connection < order.NewestConnection)
+            {
+                return false;
+            }
+
+            order.NewestConnection = connection;
+            Dispatch(caller, kind, body);
+            return true;
+        }
+    }
 
     private bool TryReadFrame(ref ReadOnlySequence<byte> buffer, out PeerFrameKind kind, out ReadOnlySequence<byte> body)
     {
@@ -151,5 +192,12 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
         var bytes = read.Buffer.Slice(0, length).ToArray();
         input.AdvanceTo(read.Buffer.GetPosition(length));
         return bytes;
+    }
+
+    private sealed class PubSubOrder
+    {
+        public Lock Gate { get; } = new();
+
+        public long NewestConnection { get; set; }
     }
 }

@@ -46,9 +46,12 @@ internal enum PeerFrameKind : byte
 
     /// <summary>The sender's time.</summary>
     ClockResponse = 21,
+
+    /// <summary>One published message: the channel with its length, then the payload. Since command level 7.</summary>
+    Publish = 30,
 }
 
-/// <summary>Two connections lead to each peer, so that a heartbeat never waits behind bulk data.</summary>
+/// <summary>Each lane is a connection of its own, so that a heartbeat never waits behind bulk data. On the wire.</summary>
 internal enum PeerLane : byte
 {
     /// <summary>Small and urgent: heartbeats, votes, answers.</summary>
@@ -56,7 +59,13 @@ internal enum PeerLane : byte
 
     /// <summary>Everything with data.</summary>
     Data = 1,
+
+    /// <summary>
+    /// Published messages, opened by the first one. They are never repeated, so they wait for a connection attempt instead of being
+    /// dropped, and arrive in order. Both ends work on the thread pool, away from the socket threads that Raft depends on.
+    /// </summary>
+    PubSub = 2,
 }
 
-/// <summary>Takes the frames of one kind. Called on a socket thread: must not block and must not keep the span.</summary>
+/// <summary>Takes the frames of one kind. Must not keep the span, and must not block unless its lane is the pub/sub lane.</summary>
 internal delegate void PeerFrameHandler(NodeId from, ReadOnlySpan<byte> body);

@@ -53,6 +53,9 @@ internal static class PeerHandshake
         return !caller.IsNone;
     }
 
+    /// <summary>The lane that a valid call names.</summary>
+    public static PeerLane LaneOf(ReadOnlySpan<byte> call) => (PeerLane)call[5];
+
     /// <summary>The version that a caller speaks; 0 for what is no call of a node.</summary>
     public static byte VersionOf(ReadOnlySpan<byte> call) => call.Length == CallBytes && BinaryPrimitives.ReadUInt32LittleEndian(call) == Magic ? call[4] : (byte)0;
 

@@ -13,6 +13,7 @@ internal sealed partial class PeerHub(
     private const int MaxComplaints = 1000;
 
     private readonly ConcurrentDictionary<(NodeId Peer, PeerLane Lane), PeerLink> links = new();
+    private readonly Lock opening = new();
     private readonly PeerFrameHandler?[] handlers = new PeerFrameHandler?[256];
     private readonly ConcurrentDictionary<string, long> complaints = new();
 
@@ -46,6 +47,7 @@ internal sealed partial class PeerHub(
 
     /// <summary>Queues a frame for a peer; sent by <see cref="Flush"/>, or at once where <paramref name="flush"/> is set. False when it was dropped.</summary>
     public bool Send<TState>(NodeId to, PeerLane lane, PeerFrameKind kind, TState state, Action<TState, IBufferWriter<byte>> write, bool flush = true)
+        where TState : allows ref struct
     {
         var link = Link(to, lane);
         var queued = link.Queue(kind, state, write);
@@ -63,6 +65,9 @@ internal sealed partial class PeerHub(
 
     /// <summary>Sends what was queued for a peer.</summary>
     public void Flush(NodeId to, PeerLane lane) => Link(to, lane).Flush();
+
+    /// <inheritdoc cref="PeerLink.WhenRoom"/>
+    public Task WhenRoom(NodeId to, PeerLane lane) => Link(to, lane).WhenRoom();
 
     /// <summary>Hands a received frame on.</summary>
     public void Receive(NodeId from, PeerFrameKind kind, ReadOnlySpan<byte> body)
@@ -98,9 +103,16 @@ internal sealed partial class PeerHub(
     }
 
     private PeerLink Link(NodeId to, PeerLane lane) =>
-        links.TryGetValue((to, lane), out var link) ? link : links.GetOrAdd((to, lane), static (id, hub) => hub.Open(id.Peer, id.Lane), this);
+        links.TryGetValue((to, lane), out var link) ? link : Open(to, lane);
 
-    private PeerLink Open(NodeId peer, PeerLane lane) => new(self, peer, lane, clusterKey, options, resolve, time, trust, Complain);
+    private PeerLink Open(NodeId peer, PeerLane lane)
+    {
+        // GetOrAdd alone may create two links, and the discarded one would keep a connection open forever.
+        lock (opening)
+        {
+            return links.GetOrAdd((peer, lane), _ => new(self, peer, lane, clusterKey, options, resolve, time, trust, Complain));
+        }
+    }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "{Sentence}")]
     private static partial void NotSpokenTo(ILogger logger, string sentence);

@@ -12,6 +12,7 @@ namespace ShardConsole.NodeAgent.Platform.Peers;
 
 /// <summary>
 /// The way to one peer on one lane: frames are collected in a buffer and sent together; while the peer cannot be reached, frames are dropped.
+/// On <see cref="PeerLane.PubSub"/> they wait for the next connection attempt.
 /// One send is under way at a time; what comes meanwhile waits for the next. Over TLS where a trust is given.
 /// </summary>
 internal sealed class PeerLink : IDisposable
@@ -38,6 +39,10 @@ internal sealed class PeerLink : IDisposable
     private ArrayBufferWriter<byte> sending = new(4096);
     private Stream? stream;
     private bool busy;
+    private int pendingFrames;
+
+    // Set while publishers wait for the pending frames to be taken.
+    private (TaskCompletionSource Taken, Task Limited)? room;
 
     /// <param name="complain">Hears why a node that answers is not spoken to.</param>
     public PeerLink(
@@ -63,12 +68,15 @@ internal sealed class PeerLink : IDisposable
     /// <summary>Ends when the link was disposed.</summary>
     public Task Connecting { get; }
 
+    private bool IsPubSub => lane == PeerLane.PubSub;
+
     /// <summary>Queues a frame; <see cref="Flush"/> sends. False when it was dropped.</summary>
     public bool Queue<TState>(PeerFrameKind kind, TState state, Action<TState, IBufferWriter<byte>> write)
+        where TState : allows ref struct
     {
         lock (gate)
         {
-            if (stream is null || pending.WrittenCount > options.MaxQueuedBytes)
+            if ((stream is null && !IsPubSub) || pending.WrittenCount > options.MaxQueuedBytes)
             {
                 Dropped++;
                 return false;
@@ -80,7 +88,31 @@ internal sealed class PeerLink : IDisposable
             write(state, pending);
             var length = pending.WrittenCount - start - 4;
             BinaryPrimitives.WriteInt32LittleEndian(System.Runtime.InteropServices.MemoryMarshal.AsMemory(pending.WrittenMemory)[start..].Span, length);
+            pendingFrames++;
             return true;
+        }
+    }
+
+    /// <summary>
+    /// Completes when a sender that can wait should go on: at once unless the peer is connected and behind, and at the latest when it
+    /// has taken nothing for <see cref="PeerOptions.PaceMs"/>. Never fails.
+    /// </summary>
+    public Task WhenRoom()
+    {
+        lock (gate)
+        {
+            if (stream is null || pending.WrittenCount <= options.PaceBytes)
+            {
+                return Task.CompletedTask;
+            }
+
+            if (room is null)
+            {
+                var taken = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                room = (taken, Task.WhenAny(taken.Task, Task.Delay(TimeSpan.FromMilliseconds(options.PaceMs), time)));
+            }
+
+            return room.Value.Limited;
         }
     }
 
@@ -97,7 +129,7 @@ internal sealed class PeerLink : IDisposable
 
             connected = stream;
             busy = true;
-            (pending, sending) = (sending, pending);
+            TakePending_NeedsGate();
         }
 
         _ = SendAsync(connected);
@@ -116,6 +148,12 @@ internal sealed class PeerLink : IDisposable
         {
             while (true)
             {
+                if (IsPubSub)
+                {
+                    // Leaves the socket thread. What is published meanwhile shares the next send.
+                    await Task.Yield();
+                }
+
                 await connected.WriteAsync(sending.WrittenMemory, stop.Token);
                 SentBytes += sending.WrittenCount;
 
@@ -125,10 +163,10 @@ internal sealed class PeerLink : IDisposable
                     if (pending.WrittenCount == 0 || stream != connected)
                     {
                         busy = false;
-                        return;
+                        break;
                     }
 
-                    (pending, sending) = (sending, pending);
+                    TakePending_NeedsGate();
                 }
             }
         }
@@ -141,6 +179,38 @@ internal sealed class PeerLink : IDisposable
                 busy = false;
             }
         }
+
+        if (IsPubSub)
+        {
+            // A new connection may have found this link busy.
+            Flush();
+        }
+    }
+
+    private void TakePending_NeedsGate()
+    {
+        (pending, sending) = (sending, pending);
+        room?.Taken.SetResult();
+        (room, pendingFrames) = (null, 0);
+    }
+
+    /// <summary>Drops the messages that waited for a failed connection attempt, so that a returning peer gets no stale ones.</summary>
+    private void DropUnsent()
+    {
+        lock (gate)
+        {
+            if (!IsPubSub || pendingFrames == 0)
+            {
+                return;
+            }
+
+            Dropped += pendingFrames;
+            Reuse(ref pending);
+            room?.Taken.SetResult();
+            (room, pendingFrames) = (null, 0);
+        }
+
+        complain?.Invoke($"Dropped published messages for node {peer}: it is unreachable.");
     }
 
     private static void Reuse(ref ArrayBufferWriter<byte> buffer)
@@ -167,6 +237,7 @@ internal sealed class PeerLink : IDisposable
                 if (connected is not null)
                 {
                     pause = options.ReconnectMs;
+                    Flush();
                     await UntilClosedAsync(connected);
                     continue;
                 }
@@ -181,6 +252,7 @@ internal sealed class PeerLink : IDisposable
                 return;
             }
 
+            DropUnsent();
             try
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(pause), time, stop.Token);
@@ -226,7 +298,12 @@ internal sealed class PeerLink : IDisposable
             await fresh.WriteAsync(PeerHandshake.Proof(key, (byte)'C', call, answer), limit.Token);
             lock (gate)
             {
-                pending.ResetWrittenCount();
+                if (!IsPubSub)
+                {
+                    pending.ResetWrittenCount();
+                    pendingFrames = 0;
+                }
+
                 stream = fresh;
                 ConnectedSinceMs = time.GetUtcNow().ToUnixTimeMilliseconds();
             }

@@ -14,6 +14,12 @@ internal sealed class PeerOptions
     /// <summary>Bytes that may wait for one peer on one lane; further frames are dropped and counted (all protocols above repeat what matters).</summary>
     public int MaxQueuedBytes { get; set; } = 64 << 20;
 
+    /// <summary>Publishers are slowed down while more bytes than this wait for a connected peer.</summary>
+    public int PaceBytes { get; set; } = 1 << 20;
+
+    /// <summary>How long publishers wait for a peer that takes nothing, milliseconds. After that its queue fills up.</summary>
+    public int PaceMs { get; set; } = 1000;
+
     /// <summary>Pause after a failed connection, milliseconds; doubles up to <see cref="MaxReconnectMs"/>.</summary>
     public int ReconnectMs { get; set; } = 50;
 
