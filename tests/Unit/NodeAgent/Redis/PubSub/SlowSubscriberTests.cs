@@ -1,6 +1,6 @@
-using System.Collections.Concurrent;
 using System.Text;
 using ShardConsole.NodeAgent.Redis.PubSub;
+using ShardConsole.Unit.NodeAgent.Redis.Clients;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Redis.PubSub;
@@ -12,9 +12,9 @@ public sealed class SlowSubscriberTests : PubSubScene
     // Larger than what a connection buffers, so a client that does not read never takes one whole.
     private static readonly string Payload = new('x', 100_000);
 
-    private readonly ConcurrentQueue<string> reasons = new();
+    private readonly TaskCompletionSource<string> evicted = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public SlowSubscriberTests() => Services.Broker.Evicting += (_, reason) => reasons.Enqueue(reason);
+    public SlowSubscriberTests() => Services.Broker.Evicting += (_, reason) => evicted.TrySetResult(reason);
 
     [Fact]
     public async Task A_subscriber_over_the_hard_limit_is_disconnected_and_others_lose_nothing()
@@ -28,9 +28,8 @@ public sealed class SlowSubscriberTests : PubSubScene
             await fast.ExpectAsync(Items("message", "a", Payload));
         }
 
-        await slow.Running.WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
+        Assert.Equal("300105 bytes were unsent, above the limit of 250000 (ClientProtocol:PubSub:HardBytes)", await EvictedAsync(slow));
         await CheckAsync(fast, "PING", Items("pong", ""));
-        Assert.Equal(["300105 bytes were unsent, above the limit of 250000 (ClientProtocol:PubSub:HardBytes)"], reasons);
         Assert.Equal(new BrokerCounts(1, 0, 0, Subscribers: 1, QueuedBytes: 0, Delivered: 7, Evictions: 1), Services.Broker.Counts);
     }
 
@@ -50,8 +49,7 @@ public sealed class SlowSubscriberTests : PubSubScene
         Clock.Advance(TimeSpan.FromSeconds(1));
         Publish("a");
 
-        await client.Running.WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
-        Assert.Equal(["300105 bytes were unsent, above 50000 for 60 s (ClientProtocol:PubSub:SoftBytes)"], reasons);
+        Assert.Equal("300105 bytes were unsent, above 50000 for 60 s (ClientProtocol:PubSub:SoftBytes)", await EvictedAsync(client));
     }
 
     [Fact]
@@ -69,8 +67,7 @@ public sealed class SlowSubscriberTests : PubSubScene
         Assert.Equal(0, Services.Broker.Counts.Evictions);
         Assert.Equal(1, Publish("c"));
 
-        await furthest.Running.WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
-        Assert.EndsWith("(ClientProtocol:PubSub:NodeBytes)", Assert.Single(reasons));
+        Assert.EndsWith("(ClientProtocol:PubSub:NodeBytes)", await EvictedAsync(furthest));
         Assert.Equal(6, Services.Broker.Counts.Subscribers);
     }
 
@@ -87,6 +84,13 @@ public sealed class SlowSubscriberTests : PubSubScene
 
         await client.Running.WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
         Assert.Equal(0, Services.Broker.Counts.QueuedBytes);
+    }
+
+    /// <summary>Waits until the client is disconnected, and returns the reason.</summary>
+    private async Task<string> EvictedAsync(TestClient client)
+    {
+        await Task.WhenAll(client.Running, evicted.Task).WaitAsync(Patience.Limit, TestContext.Current.CancellationToken);
+        return await evicted.Task;
     }
 
     private int Publish(string channel) =>
