@@ -71,7 +71,7 @@ try
     builder.Services.AddSingleton(LifeMark.Begin(options.Data, seen, (ulong)TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()));
     builder.Services.AddSingleton(options).AddSingleton(key).AddClusterClock();
     builder.Services.AddLoad(options);
-    builder.Services.AddClientProtocol();
+    builder.Services.AddClientProtocol().AddPubSub();
     builder.Services.AddNode(options, store, key, trust);
     builder.Services.AddMigration(options);
     builder.Services.AddAntiEntropy(options);
@@ -123,6 +123,7 @@ try
     NodeStartup.MaybeSay(node.Logger, asked);
     node.UseAdminRefusals();
     node.MapAdmin();
+    node.Services.StartPubSub();
     node.Services.StartNode();
     using var pidFile = PidFile.Write(options.PidFile);
     await node.RunAsync();

@@ -19,6 +19,7 @@ internal sealed class ClientConnection
     private readonly RespInput input = new();
     private readonly ReplyOutput output;
     private readonly ReplyRing ring;
+    private readonly PushSender pushes;
     private readonly ClientContext client;
     private readonly PendingCommand pending;
     private readonly ClientExecutor executor;
@@ -44,7 +45,8 @@ internal sealed class ClientConnection
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
-        client = new ClientContext(services, session) { Gone = gone.Token };
+        pushes = new PushSender(services, session, transport, output, ring, gone.Token);
+        client = new ClientContext(services, session) { Gone = gone.Token, PubSub = pushes };
         pending = new PendingCommand(services, session);
         executor = new ClientExecutor(services, session, client, pending, output, ring);
         hold = new HoldTimer(services);
@@ -86,6 +88,7 @@ internal sealed class ClientConnection
         finally
         {
             gone.Cancel();
+            await pushes.EndAsync();
 
             // The raft loop still answers what is under way, into this connection's memory.
             await ring.WhenIdleAsync();
@@ -155,6 +158,11 @@ internal sealed class ClientConnection
         var bytes = result.Buffer.Length;
         reader.AdvanceTo(result.Buffer.End);
         session.InputBytes = input.KeptLength;
+        if (pushes.IsUsed && step != ClientStep.Close && !await pushes.EndBatchAsync())
+        {
+            step = ClientStep.Close;
+        }
+
         if (executor.IsIdle)
         {
             await output.FlushAsync();
@@ -217,6 +225,11 @@ internal sealed class ClientConnection
                 if (output.Buffer.Length >= services.Options.SoftOutputBytes && executor.IsIdle)
                 {
                     return ClientStep.Flush;
+                }
+
+                if (pushes.IsUsed && pushes.ClaimTurn())
+                {
+                    return ClientStep.Push;
                 }
 
                 var parsed = Parse();
@@ -305,6 +318,9 @@ internal sealed class ClientConnection
                     await Task.Yield();
                 }
 
+                break;
+            case ClientStep.Push:
+                await pushes.RunTurnAsync();
                 break;
             case ClientStep.WaitIdle:
                 await ring.WhenIdleAsync();

@@ -11,7 +11,8 @@ internal sealed class ClientConnectionHandler(ClientServices services) : Connect
     public override async Task OnConnectedAsync(ConnectionContext connection)
     {
         var session = services.Clients.TryAdd(
-            connection.RemoteEndPoint?.ToString() ?? "", connection.LocalEndPoint?.ToString() ?? "", services.Clock.GetUtcNow(), services.Options.MaxClients);
+            connection.RemoteEndPoint?.ToString() ?? "", connection.LocalEndPoint?.ToString() ?? "", services.Clock.GetUtcNow(), services.Options.MaxClients,
+            connection.Abort);
         if (session is null)
         {
             services.Stats.Refused();

@@ -1,5 +1,6 @@
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Commands.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 
@@ -63,7 +64,7 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
 
         var error = CommandKeys.Locate(Spec, args, services.Options.MaxKeyBytes, out var slot, out var firstKey);
         (Slot, FirstKey) = (slot, firstKey);
-        return error;
+        return error ?? (SubscribedMode.IsOn(session) ? SubscribedMode.Refusal(Spec) : null);
     }
 
     private static string UnknownCommand(CommandArgs args)

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Redis.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 
@@ -11,6 +12,9 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     public ClientServices Services { get; } = services;
 
     public ClientSession Session { get; } = session;
+
+    /// <summary>Null if there is no connection, as for a command of a script.</summary>
+    public IPubSubConnection? PubSub { get; init; }
 
     /// <summary>Whether the time of holding is over: the command must answer now.</summary>
     public bool HoldEnded { get; set; }

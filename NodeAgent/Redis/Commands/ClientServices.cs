@@ -1,4 +1,6 @@
 using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Redis.Commands.PubSub;
+using ShardConsole.NodeAgent.Redis.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -25,6 +27,11 @@ internal sealed class ClientServices(
     public TimeProvider Clock { get; } = clock;
 
     public CommandRouter Router { get; } = new(view);
+
+    public Broker Broker { get; } = new(options.PubSub, clock, PubSubRow.Matches);
+
+    /// <summary>Carries PUBLISH to the other members. Set before the first client connects.</summary>
+    public PublishRelay? Relay { get; set; }
 
     public ClientRegistry Clients { get; } = new();
 

@@ -11,6 +11,9 @@ internal sealed class ClientProtocolOptions
     /// <summary>Limits of one command.</summary>
     public RespLimits Limits { get; set; } = new();
 
+    /// <summary>Limits of subscribers.</summary>
+    public PubSubLimits PubSub { get; set; } = new();
+
     /// <summary>Longest key, bytes, 16 .. <see cref="SegmentTable.MaxKeyBytes"/>: a longer one could be written to a log and never be applied.</summary>
     public int MaxKeyBytes { get; set; } = SegmentTable.MaxKeyBytes;
 
@@ -78,6 +81,7 @@ internal sealed class ClientProtocolOptions
     public IEnumerable<string> Problems() =>
     [
         .. Limits.Problems($"{Section}:Limits"),
+        .. PubSub.Problems(),
         .. Outside(nameof(MaxKeyBytes), MaxKeyBytes, 16, SegmentTable.MaxKeyBytes),
         .. Outside(nameof(MaxClients), MaxClients, 1, 1_000_000),
         .. Outside(nameof(HoldMs), HoldMs, 0, 10_000),

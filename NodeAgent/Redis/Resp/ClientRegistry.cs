@@ -16,7 +16,7 @@ internal sealed class ClientRegistry
     public IReadOnlyList<ClientSession> All => [.. sessions.Values.OrderBy(s => s.Id)];
 
     /// <summary>A new session; null where that many clients are connected already.</summary>
-    public ClientSession? TryAdd(string address, string localAddress, DateTimeOffset now, int maxClients)
+    public ClientSession? TryAdd(string address, string localAddress, DateTimeOffset now, int maxClients, Action? abort = null)
     {
         if (Interlocked.Increment(ref count) > maxClients)
         {
@@ -24,7 +24,7 @@ internal sealed class ClientRegistry
             return null;
         }
 
-        var session = new ClientSession(Interlocked.Increment(ref lastId), address, localAddress, now);
+        var session = new ClientSession(Interlocked.Increment(ref lastId), address, localAddress, now, abort);
         sessions[session.Id] = session;
         return session;
     }

@@ -14,7 +14,7 @@ internal enum ReplyMode : byte
 }
 
 /// <summary>What a connection has said of itself. Written by its own connection, read by CLIENT LIST of any.</summary>
-internal sealed class ClientSession(long id, string address, string localAddress, DateTimeOffset connectedAt)
+internal sealed class ClientSession(long id, string address, string localAddress, DateTimeOffset connectedAt, Action? abort = null)
 {
     public long Id { get; } = id;
 
@@ -50,11 +50,30 @@ internal sealed class ClientSession(long id, string address, string localAddress
 
     public ReplyMode Replies { get; set; }
 
+    /// <summary>Bytes of pub/sub pushes that wait for the client.</summary>
+    public long PushBytes { get; set; }
+
     /// <summary>Bytes of the client that have not been executed.</summary>
     public long InputBytes { get; set; }
 
     /// <summary>Bytes of replies that have not been sent.</summary>
     public long OutputBytes { get; set; }
+
+    /// <summary>How many channels, patterns and shard channels the client subscribes to.</summary>
+    public (int Channels, int Patterns, int ShardChannels) Subscriptions { get; set; }
+
+    /// <summary>Closes the connection without sending what it owes. Called from any thread; it may run the connection inline.</summary>
+    public void Disconnect()
+    {
+        try
+        {
+            abort?.Invoke();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The connection has just ended by itself.
+        }
+    }
 
     /// <summary>As after connecting.</summary>
     public void Reset(bool authenticated)

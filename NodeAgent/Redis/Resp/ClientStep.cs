@@ -12,6 +12,9 @@ internal enum ClientStep : byte
     /// <summary>Enough replies are gathered.</summary>
     Flush,
 
+    /// <summary>Pushes wait to be written, or a publisher has to slow down.</summary>
+    Push,
+
     /// <summary>The command must see, or answer after, the writes that are under way.</summary>
     WaitIdle,
 

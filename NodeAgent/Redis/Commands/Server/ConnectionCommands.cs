@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Redis.Commands.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
@@ -35,6 +36,7 @@ internal sealed class ConnectionCommands : ICommandFamily
             Flags = Quick | CommandFlags.NoAuth | CommandFlags.Loading | CommandFlags.Stale, Node = (client, _, reply) =>
             {
                 client.Session.Reset(authenticated: client.Services.Options.Password.Length == 0);
+                client.PubSub?.Reset();
                 reply.Simple("RESET");
                 return NodeVerdict.Replied;
             },
@@ -56,6 +58,9 @@ internal sealed class ConnectionCommands : ICommandFamily
     {
         switch (args.Count)
         {
+            case <= 2 when SubscribedMode.IsOn(client.Session):
+                SubscribedMode.Pong(args, reply);
+                break;
             case 1:
                 reply.Raw("+PONG\r\n"u8);
                 break;
