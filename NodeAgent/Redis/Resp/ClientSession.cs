@@ -50,6 +50,9 @@ internal sealed class ClientSession(long id, string address, string localAddress
 
     public ReplyMode Replies { get; set; }
 
+    /// <summary>Bytes of pub/sub pushes that wait for the client.</summary>
+    public long PushBytes { get; set; }
+
     /// <summary>Bytes of the client that have not been executed.</summary>
     public long InputBytes { get; set; }
 
@@ -94,6 +97,22 @@ internal sealed class ClientSession(long id, string address, string localAddress
     {
         Monitor?.Close();
         Monitor = null;
+    }
+
+    /// <summary>How many channels, patterns and shard channels the client subscribes to.</summary>
+    public (int Channels, int Patterns, int ShardChannels) Subscriptions { get; set; }
+
+    /// <summary>Closes the connection without sending what it owes. Called from any thread; it may run the connection inline.</summary>
+    public void Disconnect()
+    {
+        try
+        {
+            abort?.Invoke();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The connection has just ended by itself.
+        }
     }
 
     /// <summary>As after connecting.</summary>

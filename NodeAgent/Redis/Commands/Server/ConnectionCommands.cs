@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Redis.Commands.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Server;
@@ -37,6 +38,7 @@ internal sealed class ConnectionCommands : ICommandFamily
             Flags = Always | CommandFlags.NoAuth | CommandFlags.NoScript, Node = (client, _, reply) =>
             {
                 client.Session.Reset(authenticated: client.Services.Options.Password.Length == 0);
+                client.PubSub?.Reset();
                 reply.Simple("RESET");
                 return NodeVerdict.Replied;
             },
@@ -58,6 +60,9 @@ internal sealed class ConnectionCommands : ICommandFamily
     {
         switch (args.Count)
         {
+            case <= 2 when SubscribedMode.IsOn(client.Session):
+                SubscribedMode.Pong(args, reply);
+                break;
             case 1:
                 reply.Raw("+PONG\r\n"u8);
                 break;
