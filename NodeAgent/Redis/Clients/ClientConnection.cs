@@ -89,8 +89,6 @@ internal sealed class ClientConnection
         finally
         {
             gone.Cancel();
-
-            gone.Cancel();
             await pushes.EndAsync();
 
             // The raft loop still answers what is under way, into this connection's memory.

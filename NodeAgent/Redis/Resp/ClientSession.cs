@@ -99,22 +99,6 @@ internal sealed class ClientSession(long id, string address, string localAddress
         Monitor = null;
     }
 
-    /// <summary>How many channels, patterns and shard channels the client subscribes to.</summary>
-    public (int Channels, int Patterns, int ShardChannels) Subscriptions { get; set; }
-
-    /// <summary>Closes the connection without sending what it owes. Called from any thread; it may run the connection inline.</summary>
-    public void Disconnect()
-    {
-        try
-        {
-            abort?.Invoke();
-        }
-        catch (ObjectDisposedException)
-        {
-            // The connection has just ended by itself.
-        }
-    }
-
     /// <summary>As after connecting.</summary>
     public void Reset(bool authenticated)
     {

@@ -160,7 +160,7 @@ internal sealed class ClientCommand : ICommandFamily
         return string.Create(CultureInfo.InvariantCulture,
             $"id={session.Id} addr={session.Address} laddr={session.LocalAddress} fd=-1 name={session.Name} age={age} idle={idle} flags={(flags.Length == 0 ? "N" : flags)} "
             + $"db=0 sub={channels} psub={patterns} ssub={shardChannels} multi={session.QueuedCommands} "
-            + $"qbuf={session.InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl={session.OutputBytes} oll=0 omem={session.OutputBytes} tot-mem={session.InputBytes + session.OutputBytes} "
+            + $"qbuf={session.InputBytes} qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl={session.OutputBytes} oll=0 omem={session.OutputBytes + session.PushBytes} tot-mem={session.InputBytes + session.OutputBytes + session.PushBytes} "
             + $"events=r cmd={(session.LastCommand.Length == 0 ? "NULL" : session.LastCommand)} user=default redir=-1 resp={session.Protocol} lib-name={session.LibraryName} lib-ver={session.LibraryVersion}\n");
     }
 

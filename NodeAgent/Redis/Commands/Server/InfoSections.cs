@@ -84,6 +84,8 @@ internal static class InfoSections
             ("total_net_output_bytes", Text((long)Traffic.Of(node).OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", "0"),
             ("keyspace_hits", Text(stats.Hits)), ("keyspace_misses", Text(stats.Misses)),
             ("total_error_replies", Text(node.Observer.Errors.Read().Sum(error => error.Value))), ("expired_keys", Text(stats.ExpiredKeys)),
+            ("pubsub_channels", Text(node.Broker.Counts.Channels)), ("pubsub_patterns", Text(node.Broker.Counts.Patterns)),
+            ("pubsubshard_channels", Text(node.Broker.Counts.ShardChannels)),
             ("instantaneous_ops_per_sec", Text((long)Math.Round(rates.Commands))),
             ("instantaneous_input_kbps", Ratio((long)rates.InputBytes, 1024)),
             ("instantaneous_output_kbps", Ratio((long)rates.OutputBytes, 1024)),
