@@ -39,6 +39,8 @@ internal sealed class RunOptions
         Add<int>(command, "--shards-per-node", "LocalCluster:ShardsPerNode", "Shards per node when the local cluster is bootstrapped. Default: 4");
         Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "CPU capacity of each local node or Valkey or Redis server, in millicores. Default: 500 or an equal share of the machine if that is less; 1000 with --fleet redis");
         Add<long>(command, "--node-memory", "LocalCluster:NodeMemoryBytes", "Memory capacity of each local node, in bytes; 0 is an equal share of the machine. Default: 0");
+        Add<long>(command, "--max-memory-bytes", "LocalCluster:NodeMaxMemoryBytes", "Each local node's memory limit for keys and values; 0 is no limit. Default: 0");
+        Add<string>(command, "--max-memory-policy", "LocalCluster:NodeMaxMemoryPolicy", "Keys that local nodes evict at that limit, such as allkeys-lru. Default: noeviction");
         Add<long>(command, "--node-disk", "LocalCluster:NodeDiskBytesPerSecond", "Disk I/O capacity of each local node, in bytes per second; 0 measures it. Default: 0");
         Add<long>(command, "--node-network", "LocalCluster:NodeNetworkBytesPerSecond", "Network capacity of each local node, in bytes per second; 0 is unlimited. Default: 0");
         Add<string>(command, "--seed-admin", "Fleet:SeedAdmin", "Comma-separated admin addresses (host:port) of remote nodes");

@@ -1,3 +1,4 @@
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
@@ -34,6 +35,12 @@ internal sealed class LocalClusterOptions
 
     /// <summary>Memory capacity of each node. 0 divides the memory of the machine or its cgroup among the nodes.</summary>
     public long NodeMemoryBytes { get; set; }
+
+    /// <summary>Each node's memory limit for keys and values. 0 is no limit.</summary>
+    public long NodeMaxMemoryBytes { get; set; }
+
+    /// <summary>Which keys a node evicts at that limit, by Redis's name for the policy.</summary>
+    public string NodeMaxMemoryPolicy { get; set; } = "noeviction";
 
     /// <summary>Disk I/O capacity of each node. 0 measures it.</summary>
     public long NodeDiskBytesPerSecond { get; set; }
@@ -97,12 +104,18 @@ internal sealed class LocalClusterOptions
         (string Name, long Value)[] capacities =
         [
             ("--node-memory (LocalCluster:NodeMemoryBytes)", NodeMemoryBytes),
+            ("--max-memory-bytes (LocalCluster:NodeMaxMemoryBytes)", NodeMaxMemoryBytes),
             ("--node-disk (LocalCluster:NodeDiskBytesPerSecond)", NodeDiskBytesPerSecond),
             ("--node-network (LocalCluster:NodeNetworkBytesPerSecond)", NodeNetworkBytesPerSecond),
         ];
         foreach (var (name, value) in capacities.Where(c => c.Value < 0))
         {
             yield return $"{name} is {value}; it must be positive, or 0 for the default.";
+        }
+
+        foreach (var problem in EvictionPolicy.Problems("--max-memory-policy", NodeMaxMemoryPolicy))
+        {
+            yield return problem;
         }
 
         if (StopSeconds is < 1 or > 120)

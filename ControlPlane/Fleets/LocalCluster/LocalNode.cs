@@ -52,6 +52,16 @@ internal sealed record LocalNode(int Number, int ClientPort, int PeerPort, int G
             arguments.AddRange(["--control-plane-certificate", options.ControlPlaneCertificate]);
         }
 
+        if (options.NodeMaxMemoryBytes > 0)
+        {
+            arguments.AddRange(["--max-memory-bytes", Text(options.NodeMaxMemoryBytes)]);
+        }
+
+        if (options.NodeMaxMemoryPolicy != "noeviction")
+        {
+            arguments.AddRange(["--max-memory-policy", options.NodeMaxMemoryPolicy]);
+        }
+
         if (options.NodeDiskBytesPerSecond > 0)
         {
             arguments.AddRange(["--disk-bytes-per-second", Text(options.NodeDiskBytesPerSecond)]);

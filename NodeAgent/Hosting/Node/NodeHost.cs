@@ -71,6 +71,9 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <summary>The writer, for metrics.</summary>
     public StoreWriter Writer => writer;
 
+    /// <summary>The memory limit that admits writes.</summary>
+    public MemoryBudget Memory => services.Memory;
+
     /// <summary>Drives migrations; set before the start.</summary>
     public IMigrationDriver? Migrations { get; set; }
 

@@ -35,7 +35,10 @@ internal static class NodeRegistration
     public static IServiceCollection AddNode(this IServiceCollection services, NodeOptions options, NodeStore store, ClusterKey key, TlsTrust? trust = null) => services
         .AddSingleton(store)
         .AddSingleton(new NodeFacts(
-            options.Bind, options.ClientPort, options.Data, options.MaxMemoryBytes, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20))))
+            options.Bind, options.ClientPort, options.Data, options.MaxMemoryBytes, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)))
+        {
+            MaxMemoryPolicy = options.MaxMemoryPolicy.ToLowerInvariant(),
+        })
         .AddMembership(_ => GossipOptions.From(options, store.Identity.Node, store.Identity.ClusterId, key))
         .AddSingleton(p => new ClusterKnowledge(store.Identity.Node, p.GetRequiredService<IMembership>()))
         .AddSingleton<INodeView>(p => p.GetRequiredService<ClusterKnowledge>())
@@ -59,6 +62,7 @@ internal static class NodeRegistration
         .AddSingleton<StateExchange>().AddHostedService(p => p.GetRequiredService<StateExchange>())
         .AddHostedService<GossipPublisher>()
         .AddCapacityMeter()
+        .AddEviction()
         .AddHostedService<CompilerThreads>()
         .AddHostedService<HandOver>();
 
@@ -78,6 +82,8 @@ internal static class NodeRegistration
         host.Replicas = replicas;
         host.Migrations = migrations;
         services.GetRequiredService<ClientServices>().IsStoreFailing = () => host.Writer.LastError.Length > 0;
+        var config = services.GetRequiredService<ClientServices>().Config;
+        config.Changed += () => host.Memory.MaxBytes = config.Number("maxmemory");
         var sender = services.GetRequiredService<ClientServices>().Sender;
         if (!sender.HasThread)
         {
@@ -85,6 +91,7 @@ internal static class NodeRegistration
             host.Loop.Applied += sender.SendPosted;
         }
 
+        services.StartEviction();
         host.Start();
     }
 }

@@ -11,7 +11,8 @@ internal sealed partial class NodeOptions
     private const int MaxFound = 1024;
 
     /// <summary>All that is wrong with these options, one sentence each that names the flag, the value and the limit; empty when they can be used.</summary>
-    public IEnumerable<string> Problems() => [.. NameProblems(), .. AddressProblems(), .. TlsProblems(), .. ClusterProblems(), .. RangeProblems()];
+    public IEnumerable<string> Problems() => [.. NameProblems(), .. AddressProblems(), .. TlsProblems(), .. ClusterProblems(), .. RangeProblems(),
+        .. EvictionPolicy.Problems("--max-memory-policy", MaxMemoryPolicy)];
 
     private IEnumerable<string> NameProblems()
     {

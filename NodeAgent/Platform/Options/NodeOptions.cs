@@ -87,6 +87,9 @@ internal sealed partial class NodeOptions
     /// <summary>Memory that keys and values may take before writes that may add data are answered OOM, bytes; 0 is no limit.</summary>
     public long MaxMemoryBytes { get; set; }
 
+    /// <summary>Which keys to evict at that limit, by Redis's name for the policy.</summary>
+    public string MaxMemoryPolicy { get; set; } = "noeviction";
+
     /// <summary>Shards that each node brings, 1..64. Only read when a cluster is founded.</summary>
     public int ShardsPerNode { get; set; } = 4;
 

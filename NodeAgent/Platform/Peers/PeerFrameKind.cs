@@ -46,6 +46,12 @@ internal enum PeerFrameKind : byte
 
     /// <summary>The sender's time.</summary>
     ClockResponse = 21,
+
+    /// <summary>Asks a leader to evict keys, or how cold they are.</summary>
+    EvictionRequest = 40,
+
+    /// <summary>How cold the leader's next victims are.</summary>
+    EvictionOffer = 41,
 }
 
 /// <summary>Two connections lead to each peer, so that a heartbeat never waits behind bulk data.</summary>

@@ -75,7 +75,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         var spec = pending.Spec;
         if (pending.Refusal is null && spec!.Write is not null && spec.Late is null)
         {
-            return Write(spec, args, bytesIn);
+            return spec.Has(CommandFlags.Slow) && !pending.IsOffloaded ? ClientStep.Offload : Write(spec, args, bytesIn);
         }
 
         if (!IsIdle)

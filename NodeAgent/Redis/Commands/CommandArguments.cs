@@ -13,6 +13,8 @@ internal static class CommandArguments
     private const string Expiry = "condition{NX|XX|GT|LT}?";
     private const string Until = "EX=seconds:integer|PX=milliseconds:integer|EXAT=unix-time-seconds:unix-time|PXAT=unix-time-milliseconds:unix-time";
     private const string GetField = "GET=get-block(encoding:string offset:integer)";
+    private const string Restore = "key:key ttl:integer serialized-value:string REPLACE? ABSTTL? IDLETIME=seconds:integer? FREQ=frequency:integer?";
+    private const string Trim = "trim(strategy{MAXLEN|MINID} operator:string? threshold:string LIMIT=count:integer?)";
     private const string Flush = "flush-type{ASYNC|SYNC}?";
 
     private static readonly Dictionary<string, string> All = new(StringComparer.Ordinal)
@@ -47,6 +49,11 @@ internal static class CommandArguments
         ["sunionstore"] = "destination:key key:key*", ["sinterstore"] = "destination:key key:key*", ["sdiffstore"] = "destination:key key:key*",
         ["sort"] = "key:key BY=by-pattern:pattern? LIMIT=limit(offset:integer count:integer)? order{ASC|DESC}? ALPHA? STORE=destination:key?",
         ["sort_ro"] = "key:key BY=by-pattern:pattern? LIMIT=limit(offset:integer count:integer)? order{ASC|DESC}? ALPHA?",
+        ["dump"] = Key, ["restore"] = Restore, ["restore-asking"] = Restore, ["xlen"] = Key, ["xdel"] = "key:key id:string*",
+        ["xadd"] = $"key:key NOMKSTREAM? {Trim}? id:string data(field:string value:string)*", ["xtrim"] = $"key:key {Trim}",
+        ["xrange"] = "key:key start:string end:string COUNT=count:integer?", ["xrevrange"] = "key:key end:string start:string COUNT=count:integer?",
+        ["xread"] = "COUNT=count:integer? BLOCK=milliseconds:integer? STREAMS=streams(key:key* id:string*)",
+        ["xsetid"] = "key:key last-id:string ENTRIESADDED=entries-added:integer? MAXDELETEDID=max-deleted-id:string?",
         ["flushall"] = Flush, ["flushdb"] = Flush, ["function|flush"] = Flush,
         ["ping"] = "message:string?", ["echo"] = "message:string", ["select"] = "index:integer", ["auth"] = "username:string? password:string", ["wait"] = "numreplicas:integer timeout:integer",
         ["hello"] = "arguments(protover:integer AUTH=credentials(username:string password:string)? SETNAME=clientname:string?)?", ["info"] = "section:string*?",

@@ -57,6 +57,9 @@ internal sealed class ReadContext(TimeProvider clock) : IKeyContext
         return read < written ? read : written < TimeSpan.MaxValue ? written : TimeSpan.Zero;
     }
 
+    /// <summary>The segment's eviction hints; null unless the policy is LRU or LFU.</summary>
+    public KeyUsage? Usage => table?.Usage;
+
     /// <summary>Keys found and not found since the last <see cref="Begin"/>.</summary>
     public int Hits { get; private set; }
 
@@ -87,6 +90,7 @@ internal sealed class ReadContext(TimeProvider clock) : IKeyContext
         if (TryPeek(key, out value))
         {
             Hits++;
+            table!.Usage?.Touch(key, table.Count);
             return true;
         }
 

@@ -1,3 +1,4 @@
+using ShardConsole.Shared.Cluster;
 using static ShardConsole.NodeAgent.Redis.Resp.ConfigParameter;
 
 namespace ShardConsole.NodeAgent.Redis.Resp;
@@ -9,6 +10,7 @@ internal static class ConfigCatalog
     public static IEnumerable<ConfigParameter> Live(NodeFacts facts) =>
     [
         Bytes("maxmemory", facts.MaxMemoryBytes),
+        OneOf("maxmemory-policy", facts.MaxMemoryPolicy, [.. EvictionPolicy.All.Select(policy => policy.Name)]),
         Integer("slowlog-log-slower-than", 10_000, -1, long.MaxValue),
         Integer("slowlog-max-len", 128, 0, 10_000),
         Integer("latency-monitor-threshold", 0, 0, long.MaxValue),
@@ -28,6 +30,7 @@ internal static class ConfigCatalog
         Bytes("stream-node-max-bytes", 4096),
         Bytes("hll-sparse-max-bytes", 3000),
         Integer("busy-reply-threshold", 5000, 0, long.MaxValue, "lua-time-limit"),
+        Integer("maxmemory-samples", 5, 1, int.MaxValue),
         Integer("hz", 10, 0, int.MaxValue),
         OneOf("sanitize-dump-payload", "yes", "no", "yes", "clients"),
         YesOrNo("activerehashing", "yes"),
@@ -59,7 +62,6 @@ internal static class ConfigCatalog
             Fixed("io-threads", "1"),
             Fixed("timeout", "0"),
             Fixed("tcp-keepalive", "300"),
-            Fixed("maxmemory-policy", "noeviction"),
             Fixed("notify-keyspace-events", "", "keyspace notifications are not supported"),
             Fixed("loglevel", "notice", "set Logging:LogLevel:Default and restart"),
             Fixed("requirepass", options.Password, Restart("Password")),

@@ -28,6 +28,9 @@ internal sealed class ConfigParameters
     /// <summary>The value of a numeric parameter. Too slow for the path of a command: cache it on <see cref="Changed"/>.</summary>
     public long Number(string name) => long.Parse(values[byName[name].Name], CultureInfo.InvariantCulture);
 
+    /// <summary>The value of any parameter.</summary>
+    public string Word(string name) => values[byName[name].Name];
+
     /// <summary>Sets all parameters and returns null, or sets none and returns the error.</summary>
     public string? Set(IReadOnlyList<KeyValuePair<string, string>> changes)
     {

@@ -10,4 +10,7 @@ internal sealed record NodeFacts(string Bind, int ClientPort, string DataFolder,
 {
     /// <summary>The Redis version whose replies and texts this node gives.</summary>
     public const string RedisVersion = "7.0.15";
+
+    /// <summary>The eviction policy at the start.</summary>
+    public string MaxMemoryPolicy { get; init; } = "noeviction";
 }

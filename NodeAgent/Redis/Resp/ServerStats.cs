@@ -11,6 +11,7 @@ internal sealed class ServerStats(TimeProvider clock)
     private long inputBytes;
     private long outputBytes;
     private long errors;
+    private long evictedAtReset;
 
     public DateTimeOffset StartedAt { get; } = clock.GetUtcNow();
 
@@ -29,6 +30,11 @@ internal sealed class ServerStats(TimeProvider clock)
     public long OutputBytes => Interlocked.Read(ref outputBytes);
 
     public long Errors => Interlocked.Read(ref errors);
+
+    /// <summary>Counts the keys that this node has evicted as a leader. Set before the first client connects.</summary>
+    public Func<long> CountEvicted { get; set; } = () => 0;
+
+    public long EvictedKeys => CountEvicted() - Interlocked.Read(ref evictedAtReset);
 
     public void Connected() => Interlocked.Increment(ref connections);
 
@@ -55,6 +61,7 @@ internal sealed class ServerStats(TimeProvider clock)
 
     public void Reset()
     {
+        Interlocked.Exchange(ref evictedAtReset, CountEvicted());
         commands = connections = rejected = hits = misses = inputBytes = outputBytes = errors = 0;
     }
 

@@ -26,7 +26,7 @@ internal sealed class ObjectCommand : ICommandFamily
             Subcommands =
             [
                 Row("object|encoding", 3, "2.2.3", "Returns the internal encoding of a Redis object.", Encoding),
-                Row("object|freq", 3, "4.0.0", "Returns the logarithmic access frequency counter of a Redis object.", RefuseFrequency),
+                Row("object|freq", 3, "4.0.0", "Returns the logarithmic access frequency counter of a Redis object.", Frequency),
                 Row("object|idletime", 3, "2.2.3", "Returns the time since the last access to a Redis object.", Idle),
                 Row("object|refcount", 3, "2.2.3", "Returns the reference count of a value of a key.", CountReferences),
                 Help.Row("object", "generic", "6.2.0",
@@ -90,14 +90,20 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Integer((long)context.Idle().TotalSeconds);
+        reply.Integer(context.Usage?.IdleSeconds(args[2]) ?? (long)context.Idle().TotalSeconds);
     }
 
-    private static void RefuseFrequency(ReadContext context, CommandArgs args, RespWriter reply)
+    private static void Frequency(ReadContext context, CommandArgs args, RespWriter reply)
     {
         if (!context.TryPeek(args[2], out _))
         {
             reply.Null();
+            return;
+        }
+
+        if (context.Usage is { ByFrequency: true } usage)
+        {
+            reply.Integer(usage.Frequency(args[2]));
             return;
         }
 

@@ -53,7 +53,7 @@ internal static class InfoSections
         [
             ("used_memory", Text(used)), ("used_memory_human", Human(used)), ("used_memory_rss", Text(resident)),
             ("used_memory_rss_human", Human(resident)), ("used_memory_dataset", Text(dataBytes)), ("total_system_memory", Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
-            ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
+            ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", node.Config.Word("maxmemory-policy")), ("mem_allocator", "native"),
         ];
     }
 
@@ -69,7 +69,7 @@ internal static class InfoSections
         return
         [
             ("total_connections_received", Text(stats.Connections)), ("total_commands_processed", Text(stats.Commands)), ("total_net_input_bytes", Text(stats.InputBytes)),
-            ("total_net_output_bytes", Text(stats.OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", "0"),
+            ("total_net_output_bytes", Text(stats.OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", Text(stats.EvictedKeys)), ("migrate_cached_sockets", "0"),
             ("keyspace_hits", Text(stats.Hits)), ("keyspace_misses", Text(stats.Misses)), ("total_error_replies", Text(stats.Errors)),
         ];
     }

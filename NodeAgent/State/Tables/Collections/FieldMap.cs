@@ -125,7 +125,7 @@ internal sealed class FieldMap(Tree tree)
         (IsPacked, tree.RootLeafBytes) = (isPacked, isPacked ? MaxPackedBytes : TreeBalance.PageBytes);
     }
 
-    private static ReadOnlySpan<byte> KeyOf(scoped ReadOnlySpan<byte> field, Span<byte> buffer)
+    internal static ReadOnlySpan<byte> KeyOf(scoped ReadOnlySpan<byte> field, Span<byte> buffer)
     {
         var key = HashBytes + field.Length <= buffer.Length ? buffer[..(HashBytes + field.Length)] : new byte[HashBytes + field.Length];
         BinaryPrimitives.WriteUInt32BigEndian(key, (uint)(TableHash.OfKey(field) >> 32));

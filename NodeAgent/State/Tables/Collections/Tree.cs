@@ -16,6 +16,8 @@ internal sealed class Tree(PageBuffer pages)
 
     internal bool IsChanged { get; set; }
 
+    internal PageBuffer Pages => pages;
+
     internal Page Root => root.View;
 
     /// <summary>The largest leaf that may be the root.</summary>
