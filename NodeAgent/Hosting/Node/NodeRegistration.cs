@@ -35,7 +35,10 @@ internal static class NodeRegistration
     public static IServiceCollection AddNode(this IServiceCollection services, NodeOptions options, NodeStore store, ClusterKey key, TlsTrust? trust = null) => services
         .AddSingleton(store)
         .AddSingleton(new NodeFacts(
-            options.Bind, options.ClientPort, options.Data, options.MaxMemoryBytes, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20))))
+            options.Bind, options.ClientPort, options.Data, options.MaxMemoryBytes, Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(20)))
+        {
+            MaxMemoryPolicy = options.MaxMemoryPolicy.ToLowerInvariant(),
+        })
         .AddMembership(_ => GossipOptions.From(options, store.Identity.Node, store.Identity.ClusterId, key))
         .AddSingleton(p => new ClusterKnowledge(store.Identity.Node, p.GetRequiredService<IMembership>()))
         .AddSingleton<INodeView>(p => p.GetRequiredService<ClusterKnowledge>())
@@ -60,6 +63,7 @@ internal static class NodeRegistration
         .AddHostedService<GossipPublisher>()
         .AddHostedService<StatsSampler>()
         .AddCapacityMeter()
+        .AddEviction()
         .AddHostedService<CompilerThreads>()
         .AddHostedService<HandOver>();
 
@@ -90,6 +94,7 @@ internal static class NodeRegistration
             host.Loop.Applied += sender.SendPosted;
         }
 
+        services.StartEviction();
         host.Start();
     }
 }

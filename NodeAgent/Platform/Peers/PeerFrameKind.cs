@@ -49,6 +49,12 @@ internal enum PeerFrameKind : byte
 
     /// <summary>One published message: the channel with its length, then the payload. Since command level 7.</summary>
     Publish = 30,
+
+    /// <summary>Asks a leader to evict keys, or how cold they are.</summary>
+    EvictionRequest = 40,
+
+    /// <summary>How cold the leader's next victims are.</summary>
+    EvictionOffer = 41,
 }
 
 /// <summary>Each lane is a connection of its own, so that a heartbeat never waits behind bulk data. On the wire.</summary>

@@ -58,7 +58,7 @@ internal static class InfoSections
         [
             ("used_memory", Text(used)), ("used_memory_human", Human(used)), ("used_memory_rss", Text(resident)),
             ("used_memory_rss_human", Human(resident)), ("used_memory_dataset", Text(dataBytes)), ("total_system_memory", Text(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)),
-            ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", "noeviction"), ("mem_allocator", "native"),
+            ("maxmemory", Text(node.Config.Number("maxmemory"))), ("maxmemory_human", Human(node.Config.Number("maxmemory"))), ("maxmemory_policy", node.Config.Word("maxmemory-policy")), ("mem_allocator", "native"),
             ("used_memory_peak", Text(peak)), ("used_memory_peak_human", Human(peak)),
             ("used_memory_peak_perc", Ratio(100 * used, peak) + "%"), ("used_memory_overhead", Text(Math.Max(0, used - dataBytes))),
             ("used_memory_dataset_perc", Ratio(100 * dataBytes, used) + "%"), ("allocator_allocated", Text(used)),
@@ -81,7 +81,7 @@ internal static class InfoSections
         return
         [
             ("total_connections_received", Text(stats.Connections)), ("total_commands_processed", Text(stats.Commands)), ("total_net_input_bytes", Text(stats.InputBytes)),
-            ("total_net_output_bytes", Text((long)Traffic.Of(node).OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", "0"),
+            ("total_net_output_bytes", Text((long)Traffic.Of(node).OutputBytes)), ("rejected_connections", Text(stats.Rejected)), ("evicted_keys", Text(stats.EvictedKeys)), ("migrate_cached_sockets", "0"),
             ("keyspace_hits", Text(stats.Hits)), ("keyspace_misses", Text(stats.Misses)),
             ("total_error_replies", Text(node.Observer.Errors.Read().Sum(error => error.Value))), ("expired_keys", Text(stats.ExpiredKeys)),
             ("pubsub_channels", Text(node.Broker.Counts.Channels)), ("pubsub_patterns", Text(node.Broker.Counts.Patterns)),
