@@ -24,10 +24,9 @@ internal sealed class BlockingCall
     // The limit of a timer, 49 days. A longer timeout never fires.
     private const long MaxTimerMs = uint.MaxValue - 1;
 
-    private static long lastTicket;
-
     private readonly TaskCompletionSource<byte[]> stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly long ticket = Interlocked.Increment(ref lastTicket);
+    private readonly ArrivalOrder arrival;
+    private readonly (long, long) ticket;
     private readonly ClientServices services;
     private readonly ClientSession session;
     private readonly BlockingRequest request;
@@ -39,8 +38,11 @@ internal sealed class BlockingCall
     private SegmentId? servedBy;
     private long cpuTicks;
 
-    private BlockingCall(ClientContext client, BlockingRequest request, int slot) =>
-        (services, session, this.request, this.slot) = (client.Services, client.Session, request, slot);
+    private BlockingCall(ClientContext client, BlockingRequest request, int slot)
+    {
+        (services, session, arrival, this.request, this.slot) = (client.Services, client.Session, client.Arrival, request, slot);
+        ticket = arrival.Begin();
+    }
 
     /// <summary>The body of a <see cref="LateCommand"/>.</summary>
     public static Task<byte[]> RunAsync(ClientContext client, BlockingRequest request, int slot, CancellationToken gone) =>
@@ -69,6 +71,7 @@ internal sealed class BlockingCall
         {
             session.Unblock = null;
             timer?.Dispose();
+            arrival.End();
             Interlocked.Add(ref services.BlockedKeys, -request.Keys.Length);
         }
     }

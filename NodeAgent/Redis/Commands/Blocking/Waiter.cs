@@ -10,7 +10,7 @@ internal readonly record struct WaitResult(ProposalOutcome Outcome, byte[]? Repl
 /// <summary>One stay of a blocked client in a <see cref="WaitList"/>.</summary>
 /// <param name="ticket">The order of arrival. A client keeps its ticket from one stay to the next.</param>
 /// <param name="stop">Completes when no further pop may start.</param>
-internal sealed class Waiter(BlockingRequest request, int protocol, long ticket, Task stop)
+internal sealed class Waiter(BlockingRequest request, int protocol, (long, long) ticket, Task stop)
 {
     private readonly TaskCompletionSource<WaitResult> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool isQueued;
@@ -33,7 +33,7 @@ internal sealed class Waiter(BlockingRequest request, int protocol, long ticket,
 
     public Task<WaitResult> Done => done.Task;
 
-    private long Ticket { get; } = ticket;
+    private (long, long) Ticket { get; } = ticket;
 
     public void Finish(ProposalOutcome outcome = ProposalOutcome.Applied, byte[]? reply = null) => done.SetResult(new(outcome, reply));
 }
