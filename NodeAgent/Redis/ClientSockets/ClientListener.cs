@@ -28,6 +28,7 @@ internal sealed class ClientSocketTransport : IConnectionListenerFactory, IConne
         try
         {
             socket = KeepAlive.On(SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint));
+            TimedReceive.Enable(socket);
             socket.Listen(new SocketTransportOptions().Backlog);
             return ValueTask.FromResult<IConnectionListener>(new ClientListener(socket, pollers.Value));
         }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Threading.Tasks.Sources;
 
 namespace ShardConsole.NodeAgent.Redis.ClientSockets;
@@ -11,14 +10,11 @@ namespace ShardConsole.NodeAgent.Redis.ClientSockets;
 /// for the poller instead of asking (epoll(7), "Questions and answers", 9). Between reads it holds no memory. Whoever reads takes all that a read brings; one reads at a time.
 /// Where the client is already there with more, a reader on the poller's thread takes turns with the others.
 /// </summary>
-internal sealed partial class SocketReader : PipeReader, IValueTaskSource<ReadResult>
+internal sealed class SocketReader : PipeReader, IValueTaskSource<ReadResult>
 {
     private const int UsualBytes = 16 << 10;
     private const int LargeBytes = 256 << 10;
     private const int MostInARow = 4;
-
-    // MSG_DONTWAIT: whatever mode the socket is in, the call never waits.
-    private const int NeverWait = 0x40;
 
     private readonly Lock gate = new();
     private readonly SafeSocketHandle socket;
@@ -26,6 +22,7 @@ internal sealed partial class SocketReader : PipeReader, IValueTaskSource<ReadRe
     private readonly long key;
     private ManualResetValueTaskSourceCore<ReadResult> source;
     private byte[]? held;
+    private long receivedAtNs;
     private int inARow;
     private bool mayHaveMore;
     private bool isFilled;
@@ -41,6 +38,9 @@ internal sealed partial class SocketReader : PipeReader, IValueTaskSource<ReadRe
         (this.socket, this.poller) = (socket, poller);
         key = poller.Watch(socket, this);
     }
+
+    /// <summary>When the kernel received the last bytes read, in Unix nanoseconds; 0 if it does not say.</summary>
+    public long ReceivedAtNs => receivedAtNs;
 
     /// <summary>From the poller's thread. The reader that waits goes on there.</summary>
     public void OnEvents(SocketEvents what)
@@ -184,14 +184,11 @@ internal sealed partial class SocketReader : PipeReader, IValueTaskSource<ReadRe
         return hasEnded;
     }
 
-    private unsafe int Receive(byte[] memory)
+    private int Receive(byte[] memory)
     {
         try
         {
-            fixed (byte* start = memory)
-            {
-                return (int)recv(socket, start, memory.Length, NeverWait);
-            }
+            return TimedReceive.Receive(socket, memory, ref receivedAtNs);
         }
         catch (ObjectDisposedException)
         {
@@ -199,7 +196,4 @@ internal sealed partial class SocketReader : PipeReader, IValueTaskSource<ReadRe
             return 0;
         }
     }
-
-    [LibraryImport("libc")]
-    private static unsafe partial nint recv(SafeSocketHandle socket, byte* bytes, nint length, int flags);
 }

@@ -44,7 +44,8 @@ internal sealed class ClientConnection
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
-        client = new ClientContext(services, session) { Gone = gone.Token };
+        Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? () => socket.ReceivedAtNs : null;
+        client = new ClientContext(services, session) { Arrival = new(receivedAt), Gone = gone.Token };
         pending = new PendingCommand(services, session);
         executor = new ClientExecutor(services, session, client, pending, output, ring);
         hold = new HoldTimer(services);

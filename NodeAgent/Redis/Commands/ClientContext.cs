@@ -33,6 +33,9 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     /// <summary>Cancelled when the connection ends or is asked to.</summary>
     public CancellationToken Gone { get; init; }
 
+    /// <summary>Orders this connection's blocking calls among those of others.</summary>
+    public Blocking.ArrivalOrder Arrival { get; init; } = new();
+
     /// <summary>A new command begins.</summary>
     public void Begin()
     {

@@ -11,6 +11,7 @@ internal sealed class ClientServices(
 {
     private readonly Lock randomGate = new();
     private int longReads;
+    private int blockedKeys;
 
     public INodeView View { get; } = view;
 
@@ -39,6 +40,9 @@ internal sealed class ClientServices(
 
     /// <summary>Reads under way that may hold a segment's lock for long: who serves others must not wait for it then.</summary>
     public ref int LongReads => ref longReads;
+
+    /// <summary>The keys that blocking calls in progress name.</summary>
+    public ref int BlockedKeys => ref blockedKeys;
 
     public ReplySender Sender { get; } = new(hasThread: Environment.ProcessorCount > 1);
 

@@ -42,5 +42,6 @@ internal sealed class CommandExecutor(CommandTable commands) : ICommandExecutor
 
         table.WrittenAtMs = nowMs;
         spec.Write(new WriteContext(table, nowMs), args, new RespWriter(reply, protocol));
+        table.Listener?.OnApplied();
     }
 }

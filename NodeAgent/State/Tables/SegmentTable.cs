@@ -68,6 +68,9 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Of a scratch table: the source of the pages that it has not written itself. The caller holds that one's lock.</summary>
     public IPageSource? Underlay { get; init; }
 
+    /// <summary>Null, or the clients that are blocked on keys of this table.</summary>
+    public IKeyListener? Listener { get; set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -423,7 +426,11 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         }
     }
 
-    private void Tell(byte* item) => Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+    private void Tell(byte* item)
+    {
+        Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+        Listener?.OnSet(TableItem.Key(item), TableItem.Kind(item));
+    }
 
     private void BeginChange(ReadOnlySpan<byte> key, bool isPage = false)
     {
