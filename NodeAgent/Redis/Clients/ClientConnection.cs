@@ -46,8 +46,9 @@ internal sealed class ClientConnection
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
+        Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? () => socket.ReceivedAtNs : null;
         pushes = new PushSender(services, session, transport, output, ring, gone.Token);
-        client = new ClientContext(services, session) { Gone = gone.Token, PubSub = pushes };
+        client = new ClientContext(services, session) { Arrival = new(receivedAt), Gone = gone.Token, PubSub = pushes };
         pending = new PendingCommand(services, session);
         executor = new ClientExecutor(services, session, client, pending, output, ring);
         hold = new HoldTimer(services);
