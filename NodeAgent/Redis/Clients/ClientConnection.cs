@@ -23,6 +23,8 @@ internal sealed class ClientConnection
     private readonly PendingCommand pending;
     private readonly ClientExecutor executor;
     private readonly HoldTimer hold;
+    private readonly CancellationTokenSource gone = new();
+    private Task? parkedFor;
     private bool hasCommand;
     private bool isBroken;
 
@@ -42,7 +44,7 @@ internal sealed class ClientConnection
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
-        client = new ClientContext(services, session);
+        client = new ClientContext(services, session) { Gone = gone.Token };
         pending = new PendingCommand(services, session);
         executor = new ClientExecutor(services, session, client, pending, output, ring);
         hold = new HoldTimer(services);
@@ -57,6 +59,7 @@ internal sealed class ClientConnection
         // Registered once: a token given to each read would cost each read a registration.
         await using var whenClosed = closed.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
         await using var whenAsked = asked.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
+        await using var whenStopping = asked.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), gone);
         try
         {
             var goesOn = true;
@@ -82,6 +85,8 @@ internal sealed class ClientConnection
         }
         finally
         {
+            gone.Cancel();
+
             // The raft loop still answers what is under way, into this connection's memory.
             await ring.WhenIdleAsync();
             await output.FlushAsync();
@@ -131,6 +136,13 @@ internal sealed class ClientConnection
                 pending.IsOffloaded = true;
                 await Task.Yield();
             }
+            else if (step == ClientStep.Await && client.Late is { } late)
+            {
+                if (await ParkAsync(late, result.IsCompleted))
+                {
+                    break;
+                }
+            }
             else
             {
                 await WaitAsync(step);
@@ -150,6 +162,36 @@ internal sealed class ClientConnection
 
         executor.EndBatch(bytes);
         return step != ClientStep.Close;
+    }
+
+    /// <summary>
+    /// Waits for a late reply, or returns true: the connection then reads on, since only a read notices a disconnect. It buffers what
+    /// arrives, up to a limit, and the reply wakes it.
+    /// </summary>
+    private async ValueTask<bool> ParkAsync(Task late, bool hasInputEnded)
+    {
+        if (pending.Spec!.Has(CommandFlags.Blocking))
+        {
+            await output.FlushAsync();
+            if (hasInputEnded || output.IsClosed)
+            {
+                gone.Cancel();
+            }
+
+            if (!gone.IsCancellationRequested && input.Pending.Length - parser.Consumed < services.Options.MaxOutstandingBytes)
+            {
+                if (parkedFor != late)
+                {
+                    parkedFor = late;
+                    _ = late.ContinueWith(_ => reader.CancelPendingRead(), TaskScheduler.Default);
+                }
+
+                return true;
+            }
+        }
+
+        await late;
+        return false;
     }
 
     private ClientStep ExecuteOrRefuse()

@@ -73,7 +73,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     public ClientStep Execute(CommandArgs args, int bytesIn)
     {
         var spec = pending.Spec;
-        if (pending.Refusal is null && spec!.Write is not null)
+        if (pending.Refusal is null && spec!.Write is not null && spec.Late is null)
         {
             return Write(spec, args, bytesIn);
         }
@@ -88,7 +88,12 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
             return AnswerError(refusal);
         }
 
-        if (spec!.Has(CommandFlags.Slow) && !pending.IsOffloaded)
+        if (spec!.Late is not null)
+        {
+            return RunLate(spec, args);
+        }
+
+        if (spec.Has(CommandFlags.Slow) && !pending.IsOffloaded)
         {
             return ClientStep.Offload;
         }
@@ -236,8 +241,25 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         load.Served(segment, isWrite: false, bytesIn, bytesOut, ProcessorTime.Of(ticks) + overheadTicks, ticks);
         if (load.WantsSample)
         {
-            load.Sample(args[0], segment, args[spec.FirstKey], session.Id);
+            load.Sample(args[0], segment, args[pending.FirstKey], session.Id);
         }
+    }
+
+    private ClientStep RunLate(CommandSpec spec, CommandArgs args)
+    {
+        NoteCommand(spec);
+        var late = client.Late ??= spec.Late!(client, args, pending.Slot, client.Gone);
+        if (!late.IsCompleted)
+        {
+            return ClientStep.Await;
+        }
+
+        client.Late = null;
+        var reply = late.GetAwaiter().GetResult();
+        mark = output.Buffer.Length;
+        output.Buffer.Write(reply);
+        batch.Errors += reply is [(byte)'-', ..] ? 1 : 0;
+        return Finish();
     }
 
     private ClientStep RunNodeCommand(CommandSpec spec, CommandArgs args)
@@ -323,7 +345,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     {
         if (services.Load.WantsSample)
         {
-            services.Load.Sample(args[0], route.Segment, args[spec.FirstKey], session.Id);
+            services.Load.Sample(args[0], route.Segment, args[pending.FirstKey], session.Id);
         }
     }
 

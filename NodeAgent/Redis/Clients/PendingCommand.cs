@@ -13,8 +13,11 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
     /// <summary>The row it is judged by; null where there is none.</summary>
     public CommandSpec? Spec { get; private set; }
 
-    /// <summary>Hash slot of its keys; meaningless without keys.</summary>
+    /// <summary>Hash slot of its keys, or <see cref="CommandKeys.NoSlot"/>.</summary>
     public int Slot { get; private set; }
+
+    /// <summary>The index of its first key; 0 if there is none.</summary>
+    public int FirstKey { get; private set; }
 
     /// <summary>The error that answers it without anything being executed; null where there is none.</summary>
     public string? Refusal { get; set; }
@@ -58,23 +61,9 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
             return "NOAUTH Authentication required.";
         }
 
-        return Spec.FirstKey > 0 ? CheckKeys(args) : null;
-    }
-
-    private string? CheckKeys(CommandArgs args)
-    {
-        var limit = services.Options.MaxKeyBytes;
-        var end = Spec!.KeysEnd(args.Count);
-        for (var i = Spec.FirstKey; i < end; i += Spec.KeyStep)
-        {
-            if (args[i].Length > limit)
-            {
-                return $"ERR key of {args[i].Length} bytes is over the limit of {limit} bytes ({ClientProtocolOptions.Section}:{nameof(ClientProtocolOptions.MaxKeyBytes)})";
-            }
-        }
-
-        Slot = CommandRouter.SlotOf(args, Spec.FirstKey, Spec.KeyStep, Spec.KeysEnd(args.Count));
-        return Slot == CommandRouter.CrossSlot ? Replies.CrossSlot : null;
+        var error = CommandKeys.Locate(Spec, args, services.Options.MaxKeyBytes, out var slot, out var firstKey);
+        (Slot, FirstKey) = (slot, firstKey);
+        return error;
     }
 
     private static string UnknownCommand(CommandArgs args)

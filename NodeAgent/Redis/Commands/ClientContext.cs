@@ -27,6 +27,12 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     /// <summary>What the reply waits for; see <see cref="NodeVerdict.Await"/>.</summary>
     public Task<string?>? Continuation { get; set; }
 
+    /// <summary>The reply of the running <see cref="CommandSpec.Late"/> command; null if there is none.</summary>
+    public Task<byte[]>? Late { get; set; }
+
+    /// <summary>Cancelled when the connection ends or is asked to.</summary>
+    public CancellationToken Gone { get; init; }
+
     /// <summary>A new command begins.</summary>
     public void Begin()
     {

@@ -47,4 +47,10 @@ internal enum CommandFlags
 
     /// <summary>Keeps the connection's ASKING mark.</summary>
     Asking = 1 << 13,
+
+    /// <summary>May wait without limit in <see cref="CommandSpec.Late"/>; the connection watches for a disconnect meanwhile.</summary>
+    Blocking = 1 << 14,
+
+    /// <summary>Refused inside MULTI.</summary>
+    NoMulti = 1 << 15,
 }

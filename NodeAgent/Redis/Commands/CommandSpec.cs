@@ -25,6 +25,18 @@ internal delegate CommandSpec? FindRow(CommandArgs args);
 internal delegate NodeVerdict NodeCommand(ClientContext client, CommandArgs args, RespWriter reply);
 
 /// <summary>
+/// Finds the keys whose position depends on the arguments: those from <paramref name="first"/> up to, but excluding,
+/// <paramref name="end"/>. Returns null, or the error that refuses the call.
+/// </summary>
+internal delegate string? FindKeys(CommandArgs args, out int first, out int end);
+
+/// <summary>
+/// Replies later, with RESP bytes in the session's protocol. The connection's earlier writes have ended, and its later commands wait.
+/// The task must not fail, and must end soon after <paramref name="gone"/>: the client has left, or the node is stopping.
+/// </summary>
+internal delegate Task<byte[]> LateCommand(ClientContext client, CommandArgs args, int slot, CancellationToken gone);
+
+/// <summary>
 /// A row of the command table. Exactly one of <see cref="Read"/>, <see cref="Write"/> and <see cref="Node"/> is set, except on a container, which may have none.
 /// COMMAND, routing and access checks read the same row.
 /// </summary>
@@ -46,6 +58,9 @@ internal sealed class CommandSpec
 
     /// <summary>Distance from one key to the next.</summary>
     public int KeyStep { get; init; }
+
+    /// <summary>Finds further keys, such as those after a numkeys argument; null if all keys have fixed positions.</summary>
+    public FindKeys? MovableKeys { get; init; }
 
     /// <summary>
     /// Of a write: level that every member must read before it may be written to a log, as <see cref="MetaCommand.Level"/>. A replica that does not know a command of its
@@ -78,6 +93,15 @@ internal sealed class CommandSpec
     public FindRow? ReadRow { get; init; }
 
     public NodeCommand? Node { get; init; }
+
+    /// <summary>Executes a call that a client sends directly. Transactions and scripts use the row's other handler.</summary>
+    public LateCommand? Late { get; init; }
+
+    /// <summary>
+    /// For a <see cref="Node"/> command with a side effect: writes its reply without that effect. A script gets this reply, and
+    /// <see cref="Node"/> runs once the script has committed.
+    /// </summary>
+    public NodeCommand? Preview { get; init; }
 
     /// <summary>Rows of a container's subcommands.</summary>
     public IReadOnlyList<CommandSpec> Subcommands { get; init; } = [];

@@ -44,7 +44,7 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 internal abstract record MetaCommand(long UnixMs)
 {
     /// <summary>Highest level that this version reads. Raised by one with each release that adds a kind, or a write command of clients (<see cref="CommandSpec.Level"/>).</summary>
-    public const int NewestLevel = 6;
+    public const int NewestLevel = 7;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
