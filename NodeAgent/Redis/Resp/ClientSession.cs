@@ -56,6 +56,18 @@ internal sealed class ClientSession(long id, string address, string localAddress
     /// <summary>Bytes of replies that have not been sent.</summary>
     public long OutputBytes { get; set; }
 
+    /// <summary>How many channels, patterns and shard channels the client subscribes to.</summary>
+    public (int Channels, int Patterns, int ShardChannels) Subscriptions { get; set; }
+
+    /// <summary>Commands queued since MULTI; -1 outside a transaction.</summary>
+    public int QueuedCommands { get; set; } = -1;
+
+    /// <summary>
+    /// Set while the client waits in a blocking command. Ends the wait as if it had timed out or, given true, with an error. Returns false
+    /// if the wait has ended already. Called from any thread.
+    /// </summary>
+    public Func<bool, bool>? Unblock { get; set; }
+
     /// <summary>As after connecting.</summary>
     public void Reset(bool authenticated)
     {
