@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
@@ -331,14 +332,12 @@ internal sealed class ClientConnection
 
     private async Task ConfirmAsync()
     {
-        var (replica, term) = client.ToConfirm;
-        var confirmed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        replica.ConfirmLeadership(term, done => confirmed.TrySetResult(done));
-        if (await confirmed.Task)
+        if (await client.TryConfirmAsync())
         {
-            client.Confirm(replica, term);
+            return;
         }
-        else if (client.HoldEnded)
+
+        if (client.HoldEnded)
         {
             pending.Refusal = Replies.NoLeader;
         }
@@ -355,7 +354,7 @@ internal sealed class ClientConnection
     private async Task ExpireAsync()
     {
         var (segment, replica) = (pending.ReadRoute.Segment, pending.ReadRoute.Replica!);
-        foreach (var keys in executor.ExpiredKeys.Distinct(KeyComparer.Instance).Chunk(services.Options.ExpireBatch))
+        foreach (var keys in executor.ExpiredKeys.Distinct(ByteStringComparer.Instance).Chunk(services.Options.ExpireBatch))
         {
             var waiters = keys.Select(key =>
             {
@@ -390,20 +389,6 @@ internal sealed class ClientConnection
         else
         {
             client.HoldEnded = !await hold.WaitAsync(pending.Change, awaitsOwner: outcome == ProposalOutcome.NotOwned);
-        }
-    }
-
-    private sealed class KeyComparer : IEqualityComparer<byte[]>
-    {
-        public static readonly KeyComparer Instance = new();
-
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public int GetHashCode(byte[] key)
-        {
-            var hash = new HashCode();
-            hash.AddBytes(key);
-            return hash.ToHashCode();
         }
     }
 }

@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Commands.Transactions;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -22,6 +23,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
 
     /// <summary>Whether writes of this connection may be under way; if not, the output is the connection's.</summary>
     private bool mayBeBusy;
+    private bool proposesJobs;
 
     /// <summary>Where the reply of the command under way begins.</summary>
     private int mark;
@@ -65,7 +67,11 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     }
 
     /// <summary>Gives memory back.</summary>
-    public void End() => scratch.Dispose();
+    public void End()
+    {
+        scratch.Dispose();
+        client.Transaction?.End();
+    }
 
     /// <summary>Executes the pending command, or says what it waits for.</summary>
     /// <param name="args">Its arguments.</param>
@@ -73,7 +79,12 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     public ClientStep Execute(CommandArgs args, int bytesIn)
     {
         var spec = pending.Spec;
-        if (pending.Refusal is null && spec!.Write is not null && spec.Late is null)
+        if (client.Transaction is { } transaction && client.Late is null && TryQueue(transaction, args))
+        {
+            return Finish();
+        }
+
+        if (pending.Refusal is null && (spec!.Late is null ? spec.Write is not null : spec.Job is not null && pending.FirstKey > 0))
         {
             return Write(spec, args, bytesIn);
         }
@@ -126,6 +137,21 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         scratch.Clear();
         new RespWriter(scratch, session.Protocol).Error(error);
         AnswerPrepared();
+    }
+
+    /// <summary>MULTI has waited for the writes before it, so the output is the connection's while commands are queued.</summary>
+    private bool TryQueue(Transaction transaction, CommandArgs args)
+    {
+        scratch.Clear();
+        if (!transaction.TryQueue(pending.Spec, args, pending.Slot, pending.Refusal, new RespWriter(scratch, session.Protocol)))
+        {
+            return false;
+        }
+
+        mark = output.Buffer.Length;
+        output.Buffer.Write(scratch.Written);
+        batch.Errors += scratch.Written[0] == '-' ? 1 : 0;
+        return true;
     }
 
     private ClientStep Read(CommandSpec spec, CommandArgs args, int bytesIn)
@@ -298,6 +324,13 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
             return ClientStep.Flush;
         }
 
+        // Jobs and plain writes reach the log by different queues, and must not overtake each other.
+        if (proposesJobs != (spec.Job is not null) && !IsIdle)
+        {
+            return ClientStep.WaitIdle;
+        }
+
+        proposesJobs = spec.Job is not null;
         pending.Change = services.View.NextChange;
         var route = LocateOwned() ?? services.Router.Resolve(pending.Slot, mayBeStale: false, client.HoldEnded);
         if (route.Kind == RouteKind.Serve && spec.Level > 1 && spec.Level > services.View.CommandLevel)
@@ -336,7 +369,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         Sample(spec, args, route);
         lastTicks = services.Clock.GetTimestamp();
         slot.CpuTicks = ProcessorTime.Of(lastTicks - startedAt) + overheadTicks;
-        route.Replica.Propose(route.Segment, command, spec.Has(CommandFlags.DenyOom), slot);
+        slot.Propose(route.Replica);
         NoteExecuted();
         return ClientStep.Next;
     }

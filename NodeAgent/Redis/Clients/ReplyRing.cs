@@ -288,7 +288,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
                         slot.Proposals++;
                     }
 
-                    route.Replica!.Propose(slot.Segment, slot.Command, slot.Spec.Has(CommandFlags.DenyOom), slot);
+                    slot.Propose(route.Replica!);
                     return null;
                 case RouteKind.Hold:
                     holdEnded = !await hold.WaitAsync(change, route.AwaitsOwner);

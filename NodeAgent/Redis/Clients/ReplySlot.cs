@@ -76,6 +76,22 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services) : IProp
         State = SlotState.Proposed;
     }
 
+    /// <summary>Hands the write, or the script, to the replica that serves its segment.</summary>
+    public void Propose(IShardReplica replica)
+    {
+        if (Spec.Job is null)
+        {
+            replica.Propose(Segment, Command, Spec.Has(CommandFlags.DenyOom), this);
+        }
+        else
+        {
+            services.Jobs.Submit(replica, Segment, HashSlot, Spec.Job(services, Command), this);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Charge(long cpuTicks) => CpuTicks += cpuTicks;
+
     /// <inheritdoc/>
     public void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
     {

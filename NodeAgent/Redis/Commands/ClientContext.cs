@@ -30,6 +30,9 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     /// <summary>The reply of the running <see cref="CommandSpec.Late"/> command; null if there is none.</summary>
     public Task<byte[]>? Late { get; set; }
 
+    /// <summary>Null unless the connection watches keys or is inside MULTI.</summary>
+    public Transactions.Transaction? Transaction { get; set; }
+
     /// <summary>Cancelled when the connection ends or is asked to.</summary>
     public CancellationToken Gone { get; init; }
 
@@ -44,8 +47,20 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
         }
     }
 
-    /// <summary>Remembers that a round which began with this command has confirmed the leadership.</summary>
-    public void Confirm(IShardReplica replica, ulong term) => confirmed.Add((replica, term));
+    /// <summary>Confirms <see cref="ToConfirm"/> by a read-index round, and remembers it for the rest of this command.</summary>
+    public async Task<bool> TryConfirmAsync()
+    {
+        var (replica, term) = ToConfirm;
+        var round = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        replica.ConfirmLeadership(term, done => round.TrySetResult(done));
+        if (!await round.Task)
+        {
+            return false;
+        }
+
+        confirmed.Add((replica, term));
+        return true;
+    }
 
     public bool IsConfirmed(IShardReplica replica, ulong term) => confirmed.Count > 0 && confirmed.Contains((replica, term));
 }

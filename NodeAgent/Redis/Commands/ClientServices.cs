@@ -11,6 +11,7 @@ internal sealed class ClientServices(
 {
     private readonly Lock randomGate = new();
     private int longReads;
+    private Jobs.JobQueues? jobs;
 
     public INodeView View { get; } = view;
 
@@ -41,6 +42,9 @@ internal sealed class ClientServices(
     public ref int LongReads => ref longReads;
 
     public ReplySender Sender { get; } = new(hasThread: Environment.ProcessorCount > 1);
+
+    /// <summary>Runs transactions and scripts.</summary>
+    public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this));
 
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();

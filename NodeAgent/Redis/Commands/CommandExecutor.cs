@@ -37,6 +37,11 @@ internal sealed class CommandExecutor(CommandTable commands) : ICommandExecutor
         var spec = commands.Find(args[0]);
         if (spec?.Write is null)
         {
+            if (Jobs.WriteBatch.TryApply(args, this, table))
+            {
+                return;
+            }
+
             throw new InvalidDataException($"The log holds the command '{System.Text.Encoding.UTF8.GetString(args[0])}', which this node does not know.");
         }
 

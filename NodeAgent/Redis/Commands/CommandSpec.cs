@@ -94,6 +94,9 @@ internal sealed class CommandSpec
 
     public NodeCommand? Node { get; init; }
 
+    /// <summary>Of a command that executes other commands atomically. Calls without keys go through <see cref="Late"/>.</summary>
+    public Jobs.CreateJob? Job { get; init; }
+
     /// <summary>Executes a call that a client sends directly. Transactions and scripts use the row's other handler.</summary>
     public LateCommand? Late { get; init; }
 

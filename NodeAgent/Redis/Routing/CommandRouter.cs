@@ -1,4 +1,3 @@
-using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
@@ -12,24 +11,6 @@ namespace ShardConsole.NodeAgent.Redis.Routing;
 /// </summary>
 internal sealed class CommandRouter(INodeView view)
 {
-    /// <summary>What <see cref="SlotOf"/> returns if the keys are in several slots.</summary>
-    public const int CrossSlot = -1;
-
-    /// <summary>The one slot of a command's keys, or <see cref="CrossSlot"/>. The command has at least one key.</summary>
-    public static int SlotOf(CommandArgs args, int firstKey, int keyStep, int end)
-    {
-        var slot = Slot.Of(args[firstKey]);
-        for (var i = firstKey + keyStep; i < end; i += keyStep)
-        {
-            if (Slot.Of(args[i]) != slot)
-            {
-                return CrossSlot;
-            }
-        }
-
-        return slot;
-    }
-
     /// <summary>
     /// The fast path: true if the shard that owns the slot by the map has a replica on this node that leads. It does not check that the segment is Owned there; the caller
     /// does so under the segment's lock, and calls <see cref="Resolve"/> if it is not.

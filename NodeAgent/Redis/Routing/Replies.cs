@@ -37,6 +37,11 @@ internal static class Replies
 
     public static string Moved(int slot, NodeAddresses address) => $"MOVED {slot} {address.Host}:{address.ClientPort}";
 
+    public static bool IsMoved(string? error) => error?.StartsWith("MOVED ", StringComparison.Ordinal) == true;
+
+    /// <summary>Whether client libraries resend a command after this error.</summary>
+    public static bool IsRetried(string error) => error.Split(' ')[0] is "MOVED" or "TRYAGAIN" or "CLUSTERDOWN";
+
     /// <summary>Text of an outcome that is an error and whose text needs nothing else to be known; null for the others.</summary>
     public static string? Of(ProposalOutcome outcome) => outcome switch
     {

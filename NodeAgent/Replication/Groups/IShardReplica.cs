@@ -37,6 +37,11 @@ internal interface IProposalWaiter
     /// <summary>The most memory that the command may take beyond its own size, in bytes.</summary>
     long ExtraBytes => 0;
 
+    /// <summary>Adds the processor time that a worker has spent on the command, in clock ticks.</summary>
+    void Charge(long cpuTicks)
+    {
+    }
+
     /// <param name="outcome">How it ended.</param>
     /// <param name="reply">The command's RESP reply when applied; valid during the call only.</param>
     void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply);
@@ -78,6 +83,18 @@ internal interface IShardReplica
 
     /// <summary>Proposes the deletion of a key that a read met expired; replies as a nil bulk. Nothing happens where the key is gone or no longer expired at apply.</summary>
     void ProposeExpire(SegmentId segment, ReadOnlyMemory<byte> key, IProposalWaiter waiter);
+
+    /// <summary>Requests a hold on a segment: see <see cref="SegmentHolds"/>. A granted one must be committed or released.</summary>
+    void Hold(SegmentHold hold);
+
+    /// <summary>Ends a hold by proposing a command, which is refused as not executed if the hold is no longer valid.</summary>
+    void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter);
+
+    /// <summary>Ends a hold without a write.</summary>
+    void Release(SegmentHold hold);
+
+    /// <summary>Whether the node's memory limit is exceeded.</summary>
+    bool IsOutOfMemory { get; }
 
     /// <summary>True when READONLY reads may be served here: heard from the leader within the staleness limit and applied that message's commit index.</summary>
     bool FreshFollower { get; }

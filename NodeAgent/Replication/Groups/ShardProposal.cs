@@ -6,7 +6,7 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>A client's write on its way: from the connection's thread to the loop, through the log, and back as a reply.</summary>
 internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, IProposalWaiter waiter)
-    : ILoopProposal, IEntryWaiter
+    : ILoopProposal, IEntryWaiter, IQueuedWrite
 {
     private MemoryBudget? reservedIn;
 
@@ -22,17 +22,33 @@ internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, S
     /// <summary>The memory limit allows the write: reserves its memory and proposes it.</summary>
     public void Admit(MemoryBudget memory, long now)
     {
-        memory.Reserve(GrowthBytes);
-        reservedIn = memory;
+        Reserve(memory);
         Propose(now);
     }
 
-    /// <summary>Proposes an admitted write, unless a repair or a leader transfer holds it back; they call this again.</summary>
+    /// <summary>Counts the write's memory until it ends.</summary>
+    public void Reserve(MemoryBudget memory)
+    {
+        memory.Reserve(GrowthBytes);
+        reservedIn = memory;
+    }
+
+    /// <summary>Proposes an admitted write, unless a job, a repair or a leader transfer holds it back; they call this again.</summary>
     public void Propose(long now)
     {
         if (!replica.IsServing)
         {
             Fail(ProposalOutcome.NotLeader);
+            return;
+        }
+
+        if (replica.Holds.IsQueueing(segment) && kind != ShardEntryKind.Flush)
+        {
+            if (!replica.Holds.TryQueue(segment, this))
+            {
+                Fail(ProposalOutcome.Busy);
+            }
+
             return;
         }
 
@@ -46,6 +62,12 @@ internal sealed class ShardProposal(ShardReplica replica, ShardEntryKind kind, S
             return;
         }
 
+        Append(now);
+    }
+
+    /// <summary>Appends the write to the log.</summary>
+    public void Append(long now)
+    {
         if (!replica.TryPropose(kind, segment, body.Span, this, now))
         {
             Fail(ProposalOutcome.Busy);

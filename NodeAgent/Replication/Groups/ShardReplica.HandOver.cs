@@ -49,6 +49,7 @@ internal sealed partial class ShardReplica
     {
         heldBack.ForEach(p => p.Overwritten());
         heldBack.Clear();
+        Holds.RefuseAll();
         Admission.RefuseAll();
     }
 

@@ -232,7 +232,7 @@ internal sealed partial class ShardReplica
         for (var i = 0; i < owned.Count && entries.Count < limit; i++)
         {
             var segment = owned[(int)((expireFrom + (uint)i) % (uint)owned.Count)];
-            if (segment.Table is not { ExpiringCount: > 0 })
+            if (segment.Table is not { ExpiringCount: > 0 } || Holds.IsGranted(segment.Id))
             {
                 continue;
             }
@@ -251,8 +251,7 @@ internal sealed partial class ShardReplica
         expireFrom++;
         foreach (var entry in entries)
         {
-            Stamp(entry);
-            if (!TryPropose(entry, null))
+            if (!TryProposeControl(entry))
             {
                 break;
             }

@@ -58,6 +58,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         checkpoints = new CheckpointRound(this, loop, services);
         fetcher = new LogFetcher(this, loop, services.Store, services.Options);
         Admission = new WriteAdmission(services.Memory, services.Options.MaxWaitingPerGroup);
+        Holds = new SegmentHolds(machine, services.Options.MaxWaitingPerGroup);
     }
 
     /// <inheritdoc/>
@@ -83,6 +84,12 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
     /// <summary>Clients' writes pass through it first.</summary>
     public WriteAdmission Admission { get; }
+
+    /// <summary>The holds of transactions and scripts. On the loop's thread.</summary>
+    public SegmentHolds Holds { get; }
+
+    /// <inheritdoc/>
+    public bool IsOutOfMemory => services.Memory.Estimate(0, 0) > 0 && services.Memory.IsExceeded;
 
     /// <summary>Does what a leader owes to migrations; null on replicas of a node without them.</summary>
     public IShardLeading? Leading { get; set; }
@@ -127,6 +134,32 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     public void ProposeExpire(SegmentId segment, ReadOnlyMemory<byte> key, IProposalWaiter waiter) =>
         Propose(ShardEntryKind.Expire, segment, key, false, waiter);
 
+    /// <inheritdoc/>
+    public void Hold(SegmentHold hold)
+    {
+        // A proposal does not wake the loop during a disk write, but a hold need not wait for that.
+        loop.Propose(new HoldRequest(this, hold));
+        loop.Post(static () => { });
+    }
+
+    /// <inheritdoc/>
+    public void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter)
+    {
+        if (services.Writer.IsDiskFull)
+        {
+            Release(hold);
+            waiter.Complete(ProposalOutcome.StorageFailed, default);
+            return;
+        }
+
+        var growthBytes = services.Memory.Estimate(command.Length, 0);
+        var writes = new ShardProposal(this, ShardEntryKind.Command, hold.Segment, command, waiter) { GrowthBytes = growthBytes };
+        loop.Propose(new HoldCommit(this, hold, writes, services.Memory));
+    }
+
+    /// <inheritdoc/>
+    public void Release(SegmentHold hold) => loop.Post(() => Holds.Release(hold, loop.Now));
+
     /// <summary>The group's time is at least this from now on. On the loop's thread.</summary>
     public void RaiseTime(long toMs) => clock.Raise(toMs, CeilingMs);
 
@@ -140,14 +173,15 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         ShardEntryCodec.Write(entry.Span, kind, segment, body);
         Stamp(entry.Span, now == stampedAt ? lastStampMs : services.Time.GetUtcNow().ToUnixTimeMilliseconds());
         stampedAt = now;
-        return TryPropose(entry, proposal);
+        return TryAppend(entry, kind, segment, proposal);
     }
 
     /// <summary>Proposes an entry of a migration; nobody waits, its application is seen by <see cref="Leading"/>. On the loop's thread.</summary>
     public bool TryProposeControl(byte[] entry)
     {
         Stamp(entry);
-        return TryPropose(entry, null);
+        var head = ShardEntryCodec.Head(entry);
+        return TryAppend(entry, head.Kind, head.Segment, null);
     }
 
     /// <inheritdoc/>
@@ -233,12 +267,24 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         Leading?.OnStepped(now);
         Checking?.OnStepped(now);
         BeginHeldBack(now);
+        Holds.Advance(serving, Core.LastIndex, mayBegin: Core.TransferTarget == 0 && Checking is not { IsHolding: true }, now);
         if (serving == 0)
         {
             Admission.RefuseAll();
         }
 
         Admission.Resume(now);
+    }
+
+    private bool TryAppend(ReadOnlyMemory<byte> entry, ShardEntryKind kind, SegmentId segment, ShardProposal? proposal)
+    {
+        if (!TryPropose(entry, proposal))
+        {
+            return false;
+        }
+
+        Holds.OnProposed(kind, segment, Core.LastIndex);
+        return true;
     }
 
     private void NoteFollowing(long now)
