@@ -46,6 +46,8 @@ internal sealed class ClientServices(
     /// <summary>Runs transactions and scripts.</summary>
     public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this));
 
+    public Scripts.ScriptCache Scripts { get; } = new();
+
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -10,6 +10,7 @@ internal static class CommandArguments
     private const string Key = "key:key";
     private const string Keys = "key:key*";
     private const string KeyValue = "key:key value:string";
+    private const string Call = "numkeys:integer key:key*? arg:string*?";
     private const string Expiry = "condition{NX|XX|GT|LT}?";
     private const string Until = "EX=seconds:integer|PX=milliseconds:integer|EXAT=unix-time-seconds:unix-time|PXAT=unix-time-milliseconds:unix-time";
     private const string GetField = "GET=get-block(encoding:string offset:integer)";
@@ -38,7 +39,9 @@ internal static class CommandArguments
         ["hello"] = "arguments(protover:integer AUTH=credentials(username:string password:string)? SETNAME=clientname:string?)?", ["info"] = "section:string*?",
         ["client|list"] = "TYPE=client-type{NORMAL|MASTER|REPLICA|PUBSUB}? ID=client-id:integer*?", ["client|setname"] = "connection-name:string", ["client|setinfo"] = "attr{LIB-NAME=libname:string|LIB-VER=libver:string}", ["client|no-evict"] = "enabled{ON|OFF}", ["client|no-touch"] = "enabled{ON|OFF}",
         ["client|reply"] = "action{ON|OFF|SKIP}", ["command|info"] = "command-name:string*?", ["command|docs"] = "command-name:string*?", ["command|getkeys"] = "command:string arg:string*", ["command|list"] = "FILTERBY=filter{MODULE=module-name:string|ACLCAT=category:string|PATTERN=pattern:pattern}?",
-        ["watch"] = Keys,
+        ["watch"] = Keys, ["eval"] = $"script:string {Call}", ["eval_ro"] = $"script:string {Call}",
+        ["evalsha"] = $"sha1:string {Call}", ["evalsha_ro"] = $"sha1:string {Call}",
+        ["script|load"] = "script:string", ["script|exists"] = "sha1:string*", ["script|flush"] = Flush,
         ["config|get"] = "parameter:string*", ["config|set"] = "data(parameter:string value:string)*",
         ["cluster|keyslot"] = "key:string", ["cluster|countkeysinslot"] = "slot:integer", ["cluster|getkeysinslot"] = "slot:integer count:integer",
         ["cluster|slot-stats"] = "filter{SLOTSRANGE=slots(start-slot:integer end-slot:integer)|ORDERBY=order(metric:string LIMIT=limit:integer? order{ASC|DESC}?)}",

@@ -33,19 +33,33 @@ internal sealed class CommandExecutor(CommandTable commands) : ICommandExecutor
 
     private void Execute(CommandArgs args, SegmentTable table, long nowMs, int protocol, IBufferWriter<byte>? reply)
     {
-        // Only what a leader of a newer version proposed is not in the table. Skipping it would let this replica's data differ unseen.
-        var spec = commands.Find(args[0]);
-        if (spec?.Write is null)
+        table.WrittenAtMs = nowMs;
+        if (commands.Find(args[0])?.Write is { } write)
         {
-            if (Jobs.WriteBatch.TryApply(args, this, table))
-            {
-                return;
-            }
+            write(new WriteContext(table, nowMs), args, new RespWriter(reply, protocol));
+        }
+        else
+        {
+            ExecuteBatch(args, table);
+        }
+    }
 
-            throw new InvalidDataException($"The log holds the command '{System.Text.Encoding.UTF8.GetString(args[0])}', which this node does not know.");
+    private void ExecuteBatch(CommandArgs batch, SegmentTable table)
+    {
+        if (!Jobs.WriteBatch.TryRead(batch, out var nowMs, out var first))
+        {
+            throw Unknown(batch[0]);
         }
 
-        table.WrittenAtMs = nowMs;
-        spec.Write(new WriteContext(table, nowMs), args, new RespWriter(reply, protocol));
+        for (var i = first; i < batch.Count; i++)
+        {
+            var args = Jobs.DecodedCommand.Of(batch[i]);
+            var write = commands.Find(args[0])?.Write ?? throw Unknown(args[0]);
+            write(new WriteContext(table, nowMs), args, new RespWriter(null, 2));
+        }
     }
+
+    // Only what a leader of a newer version proposed is not in the table. Skipping it would let this replica's data differ unseen.
+    private static InvalidDataException Unknown(ReadOnlySpan<byte> name) =>
+        new($"The log holds the command '{System.Text.Encoding.UTF8.GetString(name)}', which this node does not know.");
 }

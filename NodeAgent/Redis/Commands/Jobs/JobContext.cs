@@ -1,5 +1,4 @@
 using System.Buffers;
-using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 
@@ -9,7 +8,7 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 /// <param name="draft">Null if the job has no slot.</param>
 internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot)
 {
-    private long writeTicks;
+    private readonly long earlierWriteTicks = draft?.WriteTicks ?? 0;
     private long deferredBytes;
 
     public JobWorker Worker => worker;
@@ -19,6 +18,9 @@ internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot
     public SegmentDraft? Draft => draft;
 
     public int Slot => slot;
+
+    /// <summary>The timestamp at which this run began.</summary>
+    public long BeganAt { get; } = worker.Services.Clock.GetTimestamp();
 
     /// <summary>Whether the node's memory limit is exceeded.</summary>
     public bool IsOutOfMemory => Services.View.Replicas is [{ IsOutOfMemory: true }, ..];
@@ -36,9 +38,8 @@ internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot
         {
             foreach (var key in draft!.Read(spec, args, new RespWriter(reply, protocol)))
             {
-                var began = BeginWrite();
+                CheckWriteTime();
                 draft.Delete(key);
-                EndWrite(began);
             }
         }
         else if (spec.Level > Services.View.CommandLevel)
@@ -47,11 +48,13 @@ internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot
         }
         else
         {
-            var began = BeginWrite();
+            CheckWriteTime();
             draft!.Write(spec, args, protocol, reply);
-            EndWrite(began);
             HasWritten = true;
         }
+
+        JobLimits.CheckDraft(draft.Bytes);
+        JobLimits.CheckBytes("writes", draft.Writes.Bytes, Services.Options.Limits.MaxCommandBytes);
     }
 
     /// <summary>Runs a node command after the commit.</summary>
@@ -62,16 +65,5 @@ internal sealed class JobContext(JobWorker worker, SegmentDraft? draft, int slot
         JobLimits.CheckBytes("messages", deferredBytes, Services.Options.Limits.MaxCommandBytes);
     }
 
-    private long BeginWrite()
-    {
-        JobLimits.CheckWriteTime(Services.Clock.GetElapsedTime(0, writeTicks));
-        return Services.Clock.GetTimestamp();
-    }
-
-    private void EndWrite(long began)
-    {
-        writeTicks += ProcessorTime.Of(Services.Clock.GetTimestamp() - began);
-        JobLimits.CheckDraft(draft!.Bytes);
-        JobLimits.CheckBytes("writes", draft.Writes.Bytes, Services.Options.Limits.MaxCommandBytes);
-    }
+    private void CheckWriteTime() => JobLimits.CheckWriteTime(Services.Clock.GetElapsedTime(earlierWriteTicks, draft!.WriteTicks));
 }

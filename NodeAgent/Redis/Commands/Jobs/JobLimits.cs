@@ -4,7 +4,7 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 internal static class JobLimits
 {
     /// <summary>Every replica repeats the writes on its raft loop, where it cannot send or answer heartbeats meanwhile.</summary>
-    public static readonly TimeSpan MaxWriteTime = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan MaxWriteTime = TimeSpan.FromMilliseconds(200);
 
     private const string Remedy = "; nothing was changed, split it";
     private const long MaxDraftBytes = 256 << 20;
@@ -14,7 +14,8 @@ internal static class JobLimits
     {
         if (spent > MaxWriteTime)
         {
-            throw new JobFailedException($"ERR The writes of one transaction or script took over {MaxWriteTime.TotalMilliseconds} ms{Remedy}");
+            throw new JobFailedException(
+                $"ERR The writes of one transaction or script took over {MaxWriteTime.TotalMilliseconds} ms{Remedy}");
         }
     }
 

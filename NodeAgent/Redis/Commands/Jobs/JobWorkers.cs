@@ -14,6 +14,27 @@ internal sealed class JobWorkers(ClientServices services)
     private readonly List<JobWorker> workers = [];
     private int idle;
 
+    /// <summary>The memory of all Lua states.</summary>
+    public long LuaBytes
+    {
+        get
+        {
+            lock (queue)
+            {
+                return workers.Sum(worker => worker.LuaBytes);
+            }
+        }
+    }
+
+    /// <summary>Kills the scripts that have run for that long. False if there is none.</summary>
+    public bool KillScripts(TimeSpan minAge)
+    {
+        lock (queue)
+        {
+            return workers.Count(worker => worker.TryKill(minAge)) > 0;
+        }
+    }
+
     /// <summary>Runs the work on a worker. Never blocks.</summary>
     public void Post(Action<JobWorker> work)
     {

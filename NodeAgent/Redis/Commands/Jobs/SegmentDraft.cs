@@ -1,4 +1,5 @@
 using System.Buffers;
+using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -46,6 +47,9 @@ internal sealed class SegmentDraft : IDisposable
 
     /// <summary>The memory that the copied and changed rows take.</summary>
     public long Bytes => changed.DataBytes;
+
+    /// <summary>The processor time of the write handlers so far, in clock ticks: about what applying them will take.</summary>
+    public long WriteTicks { get; private set; }
 
     public ulong Term => hold.Term;
 
@@ -137,7 +141,9 @@ internal sealed class SegmentDraft : IDisposable
 
             // A transaction later in this batch must see that its watched keys were written.
             changed.Watched = table.Watched;
+            var began = worker.Services.Clock.GetTimestamp();
             worker.Executor.Execute(command, changed, NowMs, protocol, reply);
+            WriteTicks += ProcessorTime.Of(worker.Services.Clock.GetTimestamp() - began);
             changed.Watched = null;
         }
 

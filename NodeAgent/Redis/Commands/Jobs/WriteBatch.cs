@@ -1,5 +1,4 @@
 using ShardConsole.NodeAgent.Redis.Resp;
-using ShardConsole.NodeAgent.State.Tables;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 
@@ -20,20 +19,13 @@ internal sealed class WriteBatch(long nowMs)
 
     private static ReadOnlySpan<byte> Name => "EXEC"u8;
 
-    /// <summary>Applies a command of the log if it is a batch. Its own time decides expiry, as in its draft.</summary>
-    public static bool TryApply(CommandArgs args, CommandExecutor executor, SegmentTable table)
+    /// <summary>False if a command of the log is no batch.</summary>
+    /// <param name="nowMs">The time at which to apply it, so that expiry is decided as in its draft.</param>
+    /// <param name="first">The index of its first command.</param>
+    public static bool TryRead(CommandArgs args, out long nowMs, out int first)
     {
-        if (!args.Is(0, Name) || args.Count < 2 || !RespNumber.TryParseInteger(args[1], out var nowMs))
-        {
-            return false;
-        }
-
-        for (var i = 2; i < args.Count; i++)
-        {
-            executor.Execute(args[i], table, nowMs, protocol: 2, reply: null);
-        }
-
-        return true;
+        (nowMs, first) = (0, 2);
+        return args.Count >= first && args.Is(0, Name) && RespNumber.TryParseInteger(args[1], out nowMs);
     }
 
     public void Add(byte[] command)

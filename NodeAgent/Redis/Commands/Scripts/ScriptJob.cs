@@ -1,0 +1,91 @@
+using System.Text;
+using ShardConsole.NodeAgent.Redis.Commands.Jobs;
+using ShardConsole.NodeAgent.Redis.Lua;
+using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.Redis.Routing;
+
+namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
+
+/// <summary>One call of EVAL, EVALSHA or their read-only forms, or of SCRIPT LOAD, which only compiles.</summary>
+internal sealed class ScriptJob : IAtomicJob
+{
+    private const int ShaLength = 40;
+
+    private readonly Script? script;
+    private readonly string? error;
+
+    // Null for SCRIPT LOAD.
+    private readonly byte[]? command;
+    private readonly bool isReadOnly;
+
+    private ScriptJob(Script? script, string? error, byte[]? command, bool isReadOnly) =>
+        (this.script, this.error, this.command, this.isReadOnly) = (script, error, command, isReadOnly);
+
+    /// <summary>The script is cached at once, so that an EVALSHA later in the same pipeline finds it.</summary>
+    public static ScriptJob Eval(ClientServices services, byte[] command, bool isReadOnly) =>
+        new(Script.Load(DecodedCommand.Of(command)[1], services.Scripts, out var error), error, command, isReadOnly);
+
+    public static ScriptJob EvalSha(ClientServices services, byte[] command, bool isReadOnly) =>
+        new(Find(services, DecodedCommand.Of(command)[1]), "NOSCRIPT No matching script. Please use EVAL.", command, isReadOnly);
+
+    public static ScriptJob Load(ClientServices services, byte[] command) =>
+        new(Script.Load(DecodedCommand.Of(command)[2], services.Scripts, out var error), error, command: null, isReadOnly: false);
+
+    public static Script? Find(ClientServices services, ReadOnlySpan<byte> sha) =>
+        sha.Length == ShaLength ? services.Scripts.Find(Encoding.Latin1.GetString(sha)) : null;
+
+    /// <inheritdoc/>
+    public void Run(JobContext context, int protocol, ReplyBuffer reply)
+    {
+        var writer = new RespWriter(reply, protocol);
+        if ((script is null ? error : Refusal(context, script)) is { } refusal)
+        {
+            writer.Error(refusal);
+            return;
+        }
+
+        var refusesGrowth = script!.Flags is null && context.IsOutOfMemory;
+        using var host = new ScriptHost(context, isReadOnly || script.Has("no-writes"), refusesGrowth);
+        var sandbox = context.Worker.BeginScript(context.BeganAt);
+        try
+        {
+            Run(context, script, sandbox, host, writer);
+        }
+        catch (LimitExceededException e)
+        {
+            throw new JobFailedException(e.Message);
+        }
+        finally
+        {
+            context.Worker.EndScript();
+        }
+    }
+
+    private void Run(JobContext context, Script source, LuaSandbox sandbox, ScriptHost host, RespWriter reply)
+    {
+        if (sandbox.Compile(source.Sha, source.Body, host) is { } invalid)
+        {
+            context.Services.Scripts.Remove(source.Sha);
+            reply.Error(invalid);
+        }
+        else if (command is null)
+        {
+            reply.Bulk(source.Sha);
+        }
+        else
+        {
+            var args = DecodedCommand.Of(command);
+            _ = ScriptCommands.FindKeys(args, out var first, out var end);
+            sandbox.Run(source.Sha, args, first, end, (uint)context.Services.NextRandom(), host, reply);
+        }
+    }
+
+    /// <summary>A script with a shebang has declared what it needs, and is refused before it starts.</summary>
+    private string? Refusal(JobContext context, Script source) =>
+        command is null || source.Flags is null ? null
+        : source.Has("no-cluster") ? "ERR Can not run script on cluster, 'no-cluster' flag is set."
+        : source.Has("no-writes") ? null
+        : isReadOnly ? "ERR Can not execute a script with write flag using *_ro command."
+        : !source.Has("allow-oom") && context.IsOutOfMemory ? Replies.OutOfMemory
+        : null;
+}
