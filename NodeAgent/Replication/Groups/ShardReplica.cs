@@ -267,7 +267,10 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         Leading?.OnStepped(now);
         Checking?.OnStepped(now);
         BeginHeldBack(now);
-        Holds.Advance(serving, Core.LastIndex, mayBegin: Core.TransferTarget == 0 && Checking is not { IsHolding: true }, now);
+
+        // Near the memory limit, jobs wait here for the writes in flight, as plain writes do in their admission.
+        var mayBegin = Core.TransferTarget == 0 && Checking is not { IsHolding: true } && !services.Memory.IsUndecided;
+        Holds.Advance(serving, Core.LastIndex, mayBegin, now);
         if (serving == 0)
         {
             Admission.RefuseAll();
