@@ -48,6 +48,8 @@ internal sealed class ClientServices(
 
     public Scripts.ScriptCache Scripts { get; } = new();
 
+    public Functions.LibraryStore Libraries { get; } = new(facts.DataFolder);
+
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -55,6 +55,8 @@ internal static class CommandArguments
         ["client|reply"] = "action{ON|OFF|SKIP}", ["command|info"] = "command-name:string*?", ["command|docs"] = "command-name:string*?", ["command|getkeys"] = "command:string arg:string*", ["command|list"] = "FILTERBY=filter{MODULE=module-name:string|ACLCAT=category:string|PATTERN=pattern:pattern}?",
         ["watch"] = Keys, ["eval"] = $"script:string {Call}", ["eval_ro"] = $"script:string {Call}",
         ["evalsha"] = $"sha1:string {Call}", ["evalsha_ro"] = $"sha1:string {Call}",
+        ["fcall"] = $"function:string {Call}", ["fcall_ro"] = $"function:string {Call}", ["function|delete"] = "library-name:string",
+        ["function|load"] = "REPLACE? function-code:string", ["function|list"] = "LIBRARYNAME=library-name-pattern:string? WITHCODE?",
         ["script|load"] = "script:string", ["script|exists"] = "sha1:string*", ["script|flush"] = Flush,
         ["config|get"] = "parameter:string*", ["config|set"] = "data(parameter:string value:string)*",
         ["cluster|keyslot"] = "key:string", ["cluster|countkeysinslot"] = "slot:integer", ["cluster|getkeysinslot"] = "slot:integer count:integer",

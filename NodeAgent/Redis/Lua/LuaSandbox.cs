@@ -18,13 +18,14 @@ internal sealed unsafe class LuaSandbox : IDisposable
 
     private const long MaxIdleBytes = 16 << 20;
 
-    private static readonly string[] Modules = ["core", "strings", "tables", "numbers", "bit", "struct", "cjson", "cmsgpack", "redis"];
+    private static readonly string[] Modules =
+        ["core", "strings", "tables", "numbers", "bit", "struct", "cjson", "cmsgpack", "redis", "functions"];
 
     [ThreadStatic]
     private static LuaSandbox? running;
 
     private readonly LuaHeap* heap = (LuaHeap*)NativeMemory.AllocZeroed((nuint)sizeof(LuaHeap));
-    private readonly HashSet<string> defined = [];
+    private readonly Dictionary<string, LuaFunction[]> defined = [];
     private nint state;
     private ExceptionDispatchInfo? stoppedBy;
 
@@ -74,10 +75,10 @@ internal sealed unsafe class LuaSandbox : IDisposable
         return 0;
     }
 
-    /// <summary>Returns the error reply if the script does not compile, else null.</summary>
-    public string? Compile(string sha, ReadOnlySpan<byte> source, IScriptHost host)
+    /// <summary>Returns the error reply if the source does not compile, else null. A library's top level is run.</summary>
+    public string? Compile(string sha, ReadOnlySpan<byte> source, bool isLibrary, IScriptHost host)
     {
-        if (defined.Contains(sha))
+        if (defined.ContainsKey(sha))
         {
             return null;
         }
@@ -88,13 +89,15 @@ internal sealed unsafe class LuaSandbox : IDisposable
             lua_pushvalue(state, Define);
             Push(state, Encoding.ASCII.GetBytes(sha));
             Push(state, source);
-            Call(arguments: 2, results: 1);
-            if (lua_type(state, -1) == LuaType.String)
+            lua_pushboolean(state, isLibrary ? 1 : 0);
+            Call(arguments: 3, results: 2);
+            var text = Encoding.Latin1.GetString(Bytes(state, -1));
+            if (lua_toboolean(state, -2) == 0)
             {
-                return "ERR Error compiling script (new function): " + Encoding.Latin1.GetString(Bytes(state, -1));
+                return text;
             }
 
-            defined.Add(sha);
+            defined[sha] = [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(LuaFunction.Parse)];
             return null;
         }
         finally
@@ -103,11 +106,15 @@ internal sealed unsafe class LuaSandbox : IDisposable
         }
     }
 
-    /// <summary>Runs a compiled script and writes its result or its error.</summary>
+    /// <summary>The functions of a compiled library.</summary>
+    public IReadOnlyList<LuaFunction> FunctionsOf(string sha) => defined[sha];
+
+    /// <summary>Runs a compiled script, or a function of a compiled library, and writes its result or its error.</summary>
     /// <param name="args">Holds KEYS from <paramref name="firstKey"/> on, and ARGV from <paramref name="firstArgument"/> on.</param>
     /// <param name="seed">Seeds math.random.</param>
     /// <exception cref="LimitExceededException">The script ran out of memory.</exception>
-    public void Run(string sha, CommandArgs args, int firstKey, int firstArgument, uint seed, IScriptHost host, RespWriter reply)
+    public void Run(
+        string sha, string? function, CommandArgs args, int firstKey, int firstArgument, uint seed, IScriptHost host, RespWriter reply)
     {
         Begin(host);
         try
@@ -117,7 +124,8 @@ internal sealed unsafe class LuaSandbox : IDisposable
             PushArray(args, firstKey, firstArgument);
             PushArray(args, firstArgument, args.Count);
             lua_pushnumber(state, seed);
-            Call(arguments: 4, results: 1);
+            Push(state, Encoding.ASCII.GetBytes(function ?? ""));
+            Call(arguments: 5, results: 1);
             new LuaToResp(this, state, reply).Write();
         }
         finally

@@ -11,6 +11,9 @@ internal sealed record Script(string Sha, byte[] Body, IReadOnlyList<string>? Fl
 {
     private static readonly string[] KnownFlags = ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
 
+    /// <summary>If the source is a library: the function to call.</summary>
+    public string? Function { get; init; }
+
     public bool Has(string flag) => Flags?.Contains(flag) == true;
 
     /// <summary>Returns the cached script of a source, or adds it. Null, with the error reply, if its size or shebang is invalid.</summary>
@@ -33,7 +36,7 @@ internal sealed record Script(string Sha, byte[] Body, IReadOnlyList<string>? Fl
         var start = flags is null ? 0 : source.IndexOf((byte)'\n');
         error = flags is null ? null
             : start < 0 ? "ERR Invalid script shebang"
-            : ReadShebang(Encoding.Latin1.GetString(source[..start]), flags);
+            : ReadShebang(Words(source[..start]), flags);
         if (error is not null)
         {
             return null;
@@ -44,9 +47,11 @@ internal sealed record Script(string Sha, byte[] Body, IReadOnlyList<string>? Fl
         return script;
     }
 
-    private static string? ReadShebang(string line, List<string> flags)
+    public static string[] Words(ReadOnlySpan<byte> shebang) =>
+        Encoding.Latin1.GetString(shebang).Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
+
+    private static string? ReadShebang(string[] words, List<string> flags)
     {
-        var words = line.Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);
         if (words[0] != "#!lua")
         {
             return $"ERR Unexpected engine in script shebang: {words[0]}";

@@ -53,25 +53,56 @@ internal sealed class ScriptCommands : ICommandFamily
         return error;
     }
 
-    private static CommandSpec Eval(string name, string since, string summary, CreateJob create) => new()
+    /// <summary>The row of a command that takes a script, numkeys, keys and arguments.</summary>
+    public static CommandSpec Eval(string name, string since, string summary, CreateJob create) => new()
     {
-        Name = name, Arity = -3, Since = since, Summary = summary, Group = Group, Complexity = "Depends on the script that is executed",
+        Name = name,
+        Arity = -3,
+        Since = since,
+        Summary = summary,
+        Group = Group,
+        Complexity = "Depends on the script that is executed",
         Flags = CommandFlags.NoScript | CommandFlags.Stale | (name.EndsWith("_ro", StringComparison.Ordinal) ? CommandFlags.ReadOnly : 0),
-        Level = WriteBatch.Level, MovableKeys = FindKeys, Job = create, Late = WithoutKeys(create, name),
+        Level = WriteBatch.Level,
+        MovableKeys = FindKeys,
+        Job = create,
+        Late = WithoutKeys(create, name),
     };
+
+    /// <summary>Runs a job that has no keys, or has not declared them.</summary>
+    public static LateCommand WithoutKeys(CreateJob create, string name) =>
+        (client, args, _, _) => RunAsync(client, create, CommandEncoder.Encode(args), name);
+
+    public static void Kill(ClientServices services, CommandArgs args, RespWriter reply)
+    {
+        if (services.Jobs.Workers.KillScripts(KillableAfter))
+        {
+            reply.Ok();
+        }
+        else
+        {
+            reply.Error("NOTBUSY No scripts in execution right now.");
+        }
+    }
+
+    /// <summary>Whether a FLUSH subcommand has no option or a valid one.</summary>
+    public static bool IsFlushMode(CommandArgs args) =>
+        args.Count == 2 || (args.Count == 3 && (args.Is(2, "SYNC"u8) || args.Is(2, "ASYNC"u8)));
 
     private static CommandSpec Row(string name, int arity, string summary, Action<ClientServices, CommandArgs, RespWriter> run) => new()
     {
-        Name = "script|" + name, Arity = arity, Since = "2.6.0", Summary = summary, Group = Group, Flags = CommandFlags.NoScript,
+        Name = "script|" + name,
+        Arity = arity,
+        Since = "2.6.0",
+        Summary = summary,
+        Group = Group,
+        Flags = CommandFlags.NoScript,
         Node = (client, args, reply) =>
         {
             run(client.Services, args, reply);
             return NodeVerdict.Replied;
         },
     };
-
-    private static LateCommand WithoutKeys(CreateJob create, string name) =>
-        (client, args, _, _) => RunAsync(client, create, CommandEncoder.Encode(args), name);
 
     private static async Task<byte[]> RunAsync(ClientContext client, CreateJob create, byte[] command, string name)
     {
@@ -90,7 +121,7 @@ internal sealed class ScriptCommands : ICommandFamily
 
     private static void Flush(ClientServices services, CommandArgs args, RespWriter reply)
     {
-        if (args.Count > 3 || (args.Count == 3 && !args.Is(2, "SYNC"u8) && !args.Is(2, "ASYNC"u8)))
+        if (!IsFlushMode(args))
         {
             reply.Error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
             return;
@@ -98,17 +129,5 @@ internal sealed class ScriptCommands : ICommandFamily
 
         services.Scripts.Clear();
         reply.Ok();
-    }
-
-    private static void Kill(ClientServices services, CommandArgs args, RespWriter reply)
-    {
-        if (services.Jobs.Workers.KillScripts(KillableAfter))
-        {
-            reply.Ok();
-        }
-        else
-        {
-            reply.Error("NOTBUSY No scripts in execution right now.");
-        }
     }
 }

@@ -13,6 +13,24 @@ internal sealed class ScriptHost(JobContext context, bool isReadOnly, bool refus
     private readonly ReplyBuffer reply = new(context.Services.Options.HardOutputBytes);
     private ClientContext? client;
 
+    /// <summary>Lends the worker's sandbox and a new host.</summary>
+    public static void Use(JobContext context, bool isReadOnly, bool refusesGrowth, Action<LuaSandbox, ScriptHost> use)
+    {
+        using var host = new ScriptHost(context, isReadOnly, refusesGrowth);
+        try
+        {
+            use(context.Worker.BeginScript(context.BeganAt), host);
+        }
+        catch (LimitExceededException e)
+        {
+            throw new JobFailedException(e.Message);
+        }
+        finally
+        {
+            context.Worker.EndScript();
+        }
+    }
+
     /// <inheritdoc/>
     public bool IsCommand(ReadOnlySpan<byte> name) => services.Commands.Find(name) is not null;
 

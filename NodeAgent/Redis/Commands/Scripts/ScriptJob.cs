@@ -6,20 +6,12 @@ using ShardConsole.NodeAgent.Redis.Routing;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
 
-/// <summary>One call of EVAL, EVALSHA or their read-only forms, or of SCRIPT LOAD, which only compiles.</summary>
-internal sealed class ScriptJob : IAtomicJob
+/// <summary>One call of a script or function.</summary>
+/// <param name="error">The reply if there is no script.</param>
+/// <param name="command">The call, encoded; null for SCRIPT LOAD, which only compiles.</param>
+internal sealed class ScriptJob(Script? script, string? error, byte[]? command, bool isReadOnly) : IAtomicJob
 {
     private const int ShaLength = 40;
-
-    private readonly Script? script;
-    private readonly string? error;
-
-    // Null for SCRIPT LOAD.
-    private readonly byte[]? command;
-    private readonly bool isReadOnly;
-
-    private ScriptJob(Script? script, string? error, byte[]? command, bool isReadOnly) =>
-        (this.script, this.error, this.command, this.isReadOnly) = (script, error, command, isReadOnly);
 
     /// <summary>The script is cached at once, so that an EVALSHA later in the same pipeline finds it.</summary>
     public static ScriptJob Eval(ClientServices services, byte[] command, bool isReadOnly) =>
@@ -37,33 +29,20 @@ internal sealed class ScriptJob : IAtomicJob
     /// <inheritdoc/>
     public void Run(JobContext context, int protocol, ReplyBuffer reply)
     {
-        var writer = new RespWriter(reply, protocol);
         if ((script is null ? error : Refusal(context, script)) is { } refusal)
         {
-            writer.Error(refusal);
+            new RespWriter(reply, protocol).Error(refusal);
             return;
         }
 
-        var refusesGrowth = script!.Flags is null && context.IsOutOfMemory;
-        using var host = new ScriptHost(context, isReadOnly || script.Has("no-writes"), refusesGrowth);
-        var sandbox = context.Worker.BeginScript(context.BeganAt);
-        try
-        {
-            Run(context, script, sandbox, host, writer);
-        }
-        catch (LimitExceededException e)
-        {
-            throw new JobFailedException(e.Message);
-        }
-        finally
-        {
-            context.Worker.EndScript();
-        }
+        ScriptHost.Use(
+            context, isReadOnly || script!.Has("no-writes"), refusesGrowth: script!.Flags is null && context.IsOutOfMemory,
+            (sandbox, host) => Run(context, script, sandbox, host, new RespWriter(reply, protocol)));
     }
 
     private void Run(JobContext context, Script source, LuaSandbox sandbox, ScriptHost host, RespWriter reply)
     {
-        if (sandbox.Compile(source.Sha, source.Body, host) is { } invalid)
+        if (sandbox.Compile(source.Sha, source.Body, isLibrary: source.Function is not null, host) is { } invalid)
         {
             context.Services.Scripts.Remove(source.Sha);
             reply.Error(invalid);
@@ -76,7 +55,7 @@ internal sealed class ScriptJob : IAtomicJob
         {
             var args = DecodedCommand.Of(command);
             _ = ScriptCommands.FindKeys(args, out var first, out var end);
-            sandbox.Run(source.Sha, args, first, end, (uint)context.Services.NextRandom(), host, reply);
+            sandbox.Run(source.Sha, source.Function, args, first, end, (uint)context.Services.NextRandom(), host, reply);
         }
     }
 

@@ -30,7 +30,12 @@ internal sealed class TransactionCommands : ICommandFamily
 
     private static CommandSpec Row(string name, string since, string summary, Func<ClientContext, string?> run) => new()
     {
-        Name = name, Arity = 1, Since = since, Summary = summary, Group = Group, Flags = Flags | CommandFlags.Fast,
+        Name = name,
+        Arity = 1,
+        Since = since,
+        Summary = summary,
+        Group = Group,
+        Flags = Flags | CommandFlags.Fast,
         Node = (client, _, reply) => Reply(run(client), reply),
     };
 

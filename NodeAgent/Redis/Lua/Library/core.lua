@@ -72,7 +72,7 @@ function core.integer(value, index, name, default)
 end
 
 -- Scripts share one Lua state, so they get only read-only views of its tables. This maps each view to its content.
-core.views = {}
+core.views = setmetatable({}, { __mode = 'k' })
 
 function core.refuse() core.fail('Attempt to modify a readonly table') end
 

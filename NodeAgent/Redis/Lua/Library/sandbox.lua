@@ -158,14 +158,6 @@ setmetatable(globals, {
   __index = function(_, name) fail("Script attempted to access nonexistent global variable '%s'", tostring(name)) end,
 })
 
-local scripts = {}
-
-local function define(sha, source)
-  local make, problem = compile(source, '@user_script')
-  scripts[sha] = make
-  return problem
-end
-
 local function locate(problem)
   local source, line = core.position()
   local message = type(problem) == 'table' and rawget(problem, 'err')
@@ -176,16 +168,54 @@ local function locate(problem)
   return { message = message, place = source .. ':' .. line }
 end
 
--- Returns the script's result, or its error as an error reply.
-local function run(sha, keys, arguments, seed)
-  globals.KEYS, globals.ARGV = keys, arguments
-  math.randomseed(math.tointeger(seed))
+-- An error in the handler itself, or a lack of memory, leaves a string.
+local function located(problem)
+  return type(problem) == 'table' and problem or { message = 'ERR ' .. tostring(problem), place = 'user_script:?' }
+end
+
+local scripts, libraries, api = {}, {}, globals.redis
+
+-- Sets all that one run can leave behind, also if it was stopped halfway.
+local function reset(redis, keys, arguments)
+  globals.redis, globals.KEYS, globals.ARGV = redis, keys, arguments
   cjson.reset()
-  local ok, result = xpcall(scripts[sha](environment, text), locate)
-  globals.KEYS, globals.ARGV = nil, nil
+end
+
+local function definelibrary(sha, source)
+  local make, problem = compile(source, '@user_function')
+  if not make then return false, 'ERR Error compiling function: ' .. problem end
+  local loader, callbacks, lines = functions()
+  reset(readonly(loader))
+  local ok, result = xpcall(make(environment, text), locate)
+  lines.complete = true
+  if not ok then return false, 'ERR Error registering functions: ' .. located(result).message end
+  if #lines == 0 then return false, 'ERR No functions registered' end
+  libraries[sha] = callbacks
+  return true, table.concat(lines, '\n')
+end
+
+-- Returns true and a library's functions, or false and an error reply.
+local function define(sha, source, islibrary)
+  if islibrary then return definelibrary(sha, source) end
+  local make, problem = compile(source, '@user_script')
+  scripts[sha] = make
+  return make ~= nil, make and '' or 'ERR Error compiling script (new function): ' .. problem
+end
+
+-- Runs a script, or the named function of a library. Returns its result, or its error as an error reply.
+local function run(sha, keys, arguments, seed, name)
+  math.randomseed(math.tointeger(seed))
+  local ok, result
+  if name == '' then
+    reset(api, keys, arguments)
+    ok, result = xpcall(scripts[sha](environment, text), locate)
+  else
+    reset(api)
+    ok, result = xpcall(libraries[sha][name], locate, keys, arguments)
+  end
   if ok then return result end
-  if type(result) ~= 'table' then result = { message = 'ERR ' .. tostring(result), place = 'user_script:?' } end
-  return { err = result.message .. ' script: ' .. sha .. ', on @' .. result.place .. '.' }
+  result = located(result)
+  return { err = result.message .. ' script: ' .. (name == '' and sha or name) .. ', on @' .. result.place .. '.' }
 end
 
 debug.sethook(check, '', 1000)
