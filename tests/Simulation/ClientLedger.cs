@@ -10,6 +10,12 @@ internal sealed class ClientLedger
     private readonly Dictionary<string, (string Key, int Version)> applied = [];
     private readonly Dictionary<string, int> floors = [];
     private readonly HashSet<string> denied = [];
+    private readonly Dictionary<string, string?> readByJobs = [];
+
+    public int JobsApplied { get; private set; }
+
+    /// <summary>A transaction has read this value, on which its write depends.</summary>
+    public void OnReadByJob(string attempt, string? value) => readByJobs[attempt] = value;
 
     /// <summary>A write was carried out by a committed entry.</summary>
     /// <param name="attempt">Id of the attempt.</param>
@@ -22,6 +28,15 @@ internal sealed class ClientLedger
         }
 
         var known = Versions(key);
+        if (readByJobs.Remove(attempt, out var read))
+        {
+            JobsApplied++;
+            if (read != known[^1])
+            {
+                throw new SimulationFailedException(Invariant.JobsAreAtomic, $"{attempt} read {read} in {key}, but replaces {known[^1]}.");
+            }
+        }
+
         known.Add(value);
         if (!applied.TryAdd(attempt, (key, known.Count - 1)))
         {

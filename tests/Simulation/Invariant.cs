@@ -90,6 +90,9 @@ internal enum Invariant
     /// <summary>No key outlives its expiry while a majority of clocks is right.</summary>
     NoLateExpiry,
 
+    /// <summary>A transaction or script is applied to exactly the state that it read.</summary>
+    JobsAreAtomic,
+
     /// <summary>A core raised an alarm for the operator.</summary>
     Alarm,
 }

@@ -125,4 +125,7 @@ internal enum Planted : long
 
     /// <summary>A shard keeps a time that ran ahead, and passes it on with its segments.</summary>
     ShardTimeStaysAhead = 1L << 45,
+
+    /// <summary>A transaction is proposed although another entry of its segment came after its reads.</summary>
+    CommitUnderInvalidHold = 1L << 52,
 }

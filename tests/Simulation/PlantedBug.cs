@@ -55,6 +55,7 @@ internal sealed record PlantedBug(Planted Bug, string Profile, int Nodes, params
         new(Planted.AddressNotRecorded, "addresses", 3, Invariant.AddressesFollowNodes),
         new(Planted.StampBySystemClock, "skew", 3, Invariant.NoEarlyExpiry),
         new(Planted.ShardTimeStaysAhead, "skew", 3, Invariant.NoEarlyExpiry, Invariant.NoLateExpiry),
+        new(Planted.CommitUnderInvalidHold, "migration", 3, Invariant.JobsAreAtomic),
     ];
 
     /// <summary>The run of a seed with the bug in it.</summary>

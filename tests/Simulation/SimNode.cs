@@ -302,6 +302,12 @@ internal sealed class SimNode
             return;
         }
 
+        if (isWrite && replica.Jobs is { } jobs && !replica.Holds(segment))
+        {
+            jobs.Write(command, segment, done => answer(Outcome(done), null));
+            return;
+        }
+
         if (isWrite)
         {
             if (replica.Holds(segment) || !replica.ProposeTimed(ShardEntryCodec.Command(segment, command.Encode()), done => answer(Outcome(done), null)))

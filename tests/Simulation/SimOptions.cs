@@ -33,6 +33,9 @@ internal sealed record SimOptions(int Seed)
     public bool Partitions { get; init; } = true;
     public int Clients { get; init; } = 5;
 
+    /// <summary>Half of the clients' writes are transactions: see <see cref="SimJobs"/>.</summary>
+    public bool Jobs { get; init; }
+
     /// <summary>Cuts come and go every few milliseconds.</summary>
     public bool Flapping { get; init; }
 

@@ -20,6 +20,9 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
 
     public ShardMachine? Machine { get; private set; }
 
+    /// <summary>Null unless the run has transactions and the replica is up.</summary>
+    public SimJobs? Jobs { get; private set; }
+
     public ShardLeaderCore? Leader { get; private set; }
 
     /// <summary>The time that the next entry gets, Unix milliseconds.</summary>
@@ -30,6 +33,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
         clock = new GroupClock();
         Leader = null;
         Machine = World.NewMachine(World.Options, World.Genesis, shard);
+        Jobs = World.Options.Jobs || World.Options.Planted.HasFlag(Planted.CommitUnderInvalidHold) ? new SimJobs(World, this) : null;
         foreach (var (segment, (state, data, index)) in checkpoints)
         {
             SegmentTable? table = null;
@@ -56,6 +60,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
     public override void Crash()
     {
         Leader = null;
+        Jobs = null;
         ForgetChecks();
         unapplied.Clear();
         base.Crash();
@@ -97,7 +102,13 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
         }
 
         ShardEntryCodec.RaiseTime(entry, TimeMs);
-        return Propose(entry, done);
+        if (!Propose(entry, done))
+        {
+            return false;
+        }
+
+        Jobs?.Holds.OnProposed(head.Kind, head.Segment, Core!.LastIndex);
+        return true;
     }
 
     protected override void Apply(in Entry entry, out bool refused)
@@ -126,6 +137,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
     {
         Carrier.Step();
         CarryChecks();
+        Jobs?.Holds.Advance(Serves ? Core!.Term : 0, Core?.LastIndex ?? 0, mayBegin: true, World.Now);
         if (Leader is not null && (!Serves || leaderTerm != Core!.Term))
         {
             Leader.Leave();

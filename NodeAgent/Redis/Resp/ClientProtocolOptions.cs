@@ -53,6 +53,12 @@ internal sealed class ClientProtocolOptions
     /// <summary>Most often that one write is proposed again after it was refused, 0 .. 100.</summary>
     public int MaxReproposals { get; set; } = 8;
 
+    /// <summary>A script that runs longer is stopped and changes nothing, milliseconds, 10 .. 600,000.</summary>
+    public int ScriptTimeMs { get; set; } = 5000;
+
+    /// <summary>A script that needs more memory is stopped and changes nothing, bytes, 4 MiB .. 1 GiB.</summary>
+    public int ScriptMemoryBytes { get; set; } = 128 * 1024 * 1024;
+
     /// <summary>Deletions of expired keys that one read has under way at once, 1 .. 10,000.</summary>
     public int ExpireBatch { get; set; } = 128;
 
@@ -89,6 +95,8 @@ internal sealed class ClientProtocolOptions
         .. Outside(nameof(NodeOutputBytes), NodeOutputBytes, HardOutputBytes, 1024L * 1024 * 1024 * 1024),
         .. Outside(nameof(StuckMs), StuckMs, 1000, 86_400_000),
         .. Outside(nameof(MaxReproposals), MaxReproposals, 0, 100),
+        .. Outside(nameof(ScriptTimeMs), ScriptTimeMs, 10, 600_000),
+        .. Outside(nameof(ScriptMemoryBytes), ScriptMemoryBytes, 4 * 1024 * 1024, 1024 * 1024 * 1024),
         .. Outside(nameof(ExpireBatch), ExpireBatch, 1, 10_000),
         .. Outside(nameof(LateQuietMs), LateQuietMs, 1, 10_000),
         .. Outside(nameof(LateMaxMs), LateMaxMs, 1, 60_000),

@@ -13,6 +13,6 @@ internal sealed record ShardServices(
     /// <summary>Says how far <see cref="Time"/> can be trusted. Null: without limit.</summary>
     public ClusterClock? Clock { get; init; }
 
-    /// <summary>Enforces <see cref="MaxMemoryBytes"/>.</summary>
-    public MemoryBudget Memory { get; init; } = new(MaxMemoryBytes, static () => NativeArena.Shared.BytesInUse);
+    /// <summary>Enforces <see cref="MaxMemoryBytes"/>. A limit too small for any key refuses the first write too, as in Redis.</summary>
+    public MemoryBudget Memory { get; init; } = new(MaxMemoryBytes, static () => Math.Max(64, NativeArena.Shared.BytesInUse));
 }

@@ -68,6 +68,9 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Of a scratch table: the source of the pages that it has not written itself. The caller holds that one's lock.</summary>
     public IPageSource? Underlay { get; init; }
 
+    /// <summary>Null until a client watches a key of this table.</summary>
+    public WatchedKeys? Watched { get; set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -423,7 +426,14 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         }
     }
 
-    private void Tell(byte* item) => Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+    private void Tell(byte* item)
+    {
+        Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+        if (Watched is not null && !TableItem.IsPage(item))
+        {
+            Watched.OnWritten(TableItem.Key(item));
+        }
+    }
 
     private void BeginChange(ReadOnlySpan<byte> key, bool isPage = false)
     {

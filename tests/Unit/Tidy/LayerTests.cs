@@ -32,7 +32,7 @@ public sealed class LayerTests
             "Load",
             "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy", "Coordination.Clocks", "Coordination.Recovery",
             "Replication.Groups", "Replication.Drivers",
-            "Redis.ClientSockets", "Redis.Resp", "Redis.Routing", "Redis.Commands", "Redis.Clients",
+            "Redis.ClientSockets", "Redis.Resp", "Redis.Lua", "Redis.Routing", "Redis.Commands", "Redis.Clients",
             "Hosting.Admin", "Hosting.Inspection", "Hosting.Recovery", "Hosting.Node",
         ],
     };

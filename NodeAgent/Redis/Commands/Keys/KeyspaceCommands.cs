@@ -17,28 +17,6 @@ internal sealed class KeyspaceCommands : ICommandFamily
         Row("randomkey", 1, CommandFlags.ReadOnly, "generic", "1.0.0", "Returns a random key name from the database.", RandomKey),
         Row("flushall", -1, CommandFlags.Write | CommandFlags.Dangerous, "server", "1.0.0", "Removes all keys from all databases.", Flush),
         Row("flushdb", -1, CommandFlags.Write | CommandFlags.Dangerous, "server", "1.0.0", "Remove all keys from the current database.", Flush),
-        new()
-        {
-            Name = "function", Arity = -2, Since = "7.0.0", Summary = "A container for function commands.", Group = "scripting",
-            Subcommands =
-            [
-                // There are no functions, so none is left after this.
-                Row("function|flush", -2, CommandFlags.Write | CommandFlags.NoScript, "scripting", "7.0.0", "Deletes all libraries and functions.", (_, args, reply) =>
-                {
-                    if (IsFlushMode(args, 2))
-                    {
-                        reply.Ok();
-                    }
-                    else
-                    {
-                        reply.Error("ERR FUNCTION FLUSH only supports SYNC|ASYNC option");
-                    }
-
-                    return NodeVerdict.Replied;
-                }),
-                Help.Row("function", "scripting", "7.0.0", "FLUSH [ASYNC|SYNC]", "    Delete all the libraries."),
-            ],
-        },
     ];
 
     private static CommandSpec Row(string name, int arity, CommandFlags flags, string group, string since, string summary, NodeCommand answer) => new()

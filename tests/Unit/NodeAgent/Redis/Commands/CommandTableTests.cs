@@ -34,7 +34,7 @@ public sealed class CommandTableTests
     {
         foreach (var spec in CommandTable.Default.All.SelectMany(c => c.Subcommands.Append(c)))
         {
-            var kinds = new object?[] { spec.Read, spec.Write, spec.Node }.Count(k => k is not null);
+            var kinds = new object?[] { spec.Read, spec.Write, spec.Node, spec is { Read: null, Write: null } ? spec.Late : null }.Count(k => k is not null);
             Assert.True(kinds == 1 || (kinds == 0 && spec.Subcommands.Count > 0), spec.Name);
             Assert.True(spec.Read is null || (spec.Has(CommandFlags.ReadOnly) && (spec.FirstKey > 0 || spec.MovableKeys is not null)), spec.Name);
             Assert.True(spec.Write is null || (spec.Has(CommandFlags.Write) && (spec.FirstKey > 0 || spec.MovableKeys is not null)), spec.Name);

@@ -124,6 +124,23 @@ internal sealed class FakeReplica : IShardReplica
         proposal.Waiter.Complete(outcome, reply.Written);
     }
 
+    public bool IsOutOfMemory { get; set; }
+
+    /// <summary>Null: a hold is decided at once. Else it is handed over, and the test calls <see cref="Decide"/>.</summary>
+    public Action<SegmentHold>? OnHold { get; set; }
+
+    public void Hold(SegmentHold hold) => (OnHold ?? Decide)(hold);
+
+    public void Decide(SegmentHold hold)
+    {
+        hold.Term = ServingTerm;
+        hold.Decided(hold.IsValid = ServingTerm > 0 && Segment(hold.Segment).State == SegmentState.Owned);
+    }
+
+    public void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter) => Propose(hold.Segment, command, false, waiter);
+
+    public void Release(SegmentHold hold) => hold.IsValid = false;
+
     public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter)
     {
         foreach (var segment in segments.Select(Segment))
