@@ -14,6 +14,7 @@ internal sealed class ClientServices(
     private readonly Lock randomGate = new();
     private int longReads;
     private int blockedKeys;
+    private Jobs.JobQueues? jobs;
 
     public INodeView View { get; } = view;
 
@@ -54,6 +55,13 @@ internal sealed class ClientServices(
     public ref int BlockedKeys => ref blockedKeys;
 
     public ReplySender Sender { get; } = new(hasThread: Environment.ProcessorCount > 1);
+
+    /// <summary>Runs transactions and scripts.</summary>
+    public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this));
+
+    public Scripts.ScriptCache Scripts { get; } = new();
+
+    public Functions.LibraryStore Libraries { get; } = new(facts.DataFolder);
 
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();

@@ -10,6 +10,7 @@ internal static class CommandArguments
     private const string Key = "key:key";
     private const string Keys = "key:key*";
     private const string KeyValue = "key:key value:string";
+    private const string Call = "numkeys:integer key:key*? arg:string*?";
     private const string Expiry = "condition{NX|XX|GT|LT}?";
     private const string Until = "EX=seconds:integer|PX=milliseconds:integer|EXAT=unix-time-seconds:unix-time|PXAT=unix-time-milliseconds:unix-time";
     private const string GetField = "GET=get-block(encoding:string offset:integer)";
@@ -72,6 +73,11 @@ internal static class CommandArguments
         ["acl|genpass"] = "bits:integer?", ["acl|dryrun"] = "username:string command:string arg:string*?",
         ["cluster|replicas"] = "node-id:string", ["cluster|slaves"] = "node-id:string", ["pfadd"] = "key:key element:string*?",
         ["pfcount"] = Keys, ["pfmerge"] = "destkey:key sourcekey:key*?", ["pfdebug"] = "subcommand:string key:key",
+        ["watch"] = Keys, ["eval"] = $"script:string {Call}", ["eval_ro"] = $"script:string {Call}",
+        ["evalsha"] = $"sha1:string {Call}", ["evalsha_ro"] = $"sha1:string {Call}",
+        ["fcall"] = $"function:string {Call}", ["fcall_ro"] = $"function:string {Call}", ["function|delete"] = "library-name:string",
+        ["function|load"] = "REPLACE? function-code:string", ["function|list"] = "LIBRARYNAME=library-name-pattern:string? WITHCODE?",
+        ["script|load"] = "script:string", ["script|exists"] = "sha1:string*", ["script|flush"] = Flush,
         ["config|get"] = "parameter:string*", ["config|set"] = "data(parameter:string value:string)*",
         ["lpush"] = "key:key element:string*", ["rpush"] = "key:key element:string*", ["lpushx"] = "key:key element:string*",
         ["rpushx"] = "key:key element:string*", ["lpop"] = "key:key count:integer?", ["rpop"] = "key:key count:integer?",

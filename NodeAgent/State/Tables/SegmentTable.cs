@@ -71,6 +71,9 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Null, or the clients that are blocked on keys of this table.</summary>
     public IKeyListener? Listener { get; set; }
 
+    /// <summary>Null until a client watches a key of this table.</summary>
+    public WatchedKeys? Watched { get; set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -433,6 +436,10 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
         Touch(item);
         Listener?.OnSet(TableItem.Key(item), TableItem.Kind(item));
+        if (Watched is not null && !TableItem.IsPage(item))
+        {
+            Watched.OnWritten(TableItem.Key(item));
+        }
     }
 
     private void BeginChange(ReadOnlySpan<byte> key, bool isPage = false)
