@@ -32,7 +32,8 @@ public sealed class LayerTests
             "Load",
             "Coordination.Migration", "Coordination.Replicas", "Coordination.AntiEntropy", "Coordination.Clocks", "Coordination.Recovery",
             "Replication.Groups", "Replication.Drivers",
-            "Redis.ClientSockets", "Redis.Resp", "Redis.Lua", "Redis.Routing", "Redis.PubSub", "Redis.Commands", "Redis.Clients", "Redis.Eviction",
+            "Redis.ClientSockets", "Redis.Resp", "Redis.Lua", "Redis.Routing", "Redis.PubSub", "Redis.Commands",
+            "Redis.Clients", "Redis.Eviction",
             "Hosting.Admin", "Hosting.Inspection", "Hosting.Recovery", "Hosting.Node",
         ],
     };
