@@ -40,7 +40,7 @@ internal static class CommandKeyRows
 
             reply.Array(2);
             reply.Bulk(call[keys[i]]);
-            CommandDescription.WriteSet(flags ?? groups[Math.Min(i, groups.Count - 1)].Flags, reply);
+            CommandDescription.WriteSet(flags ?? groups[i == 0 ? 0 : ^1].Flags, reply);
         }
     }
 

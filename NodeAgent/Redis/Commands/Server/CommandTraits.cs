@@ -9,13 +9,14 @@ internal static class CommandTraits
     private const string AllNodes = "request_policy:all_nodes";
     private const string AllShards = "request_policy:all_shards";
     private const string MultiShard = "request_policy:multi_shard";
-    private const string Scripts = "eval eval_ro evalsha evalsha_ro";
+    private const string Scripts = "eval eval_ro evalsha evalsha_ro fcall fcall_ro";
 
     private static readonly Dictionary<string, string> TipsByName = Index(
         (Varies, "client|list client|info cluster|slaves cluster|shards cluster|replicas cluster|nodes cluster|getkeysinslot"),
         (Varies, "cluster|slots cluster|info cluster|links object|freq object|idletime object|encoding object|refcount"),
         (Varies, "dump hrandfield hscan pttl spop srandmember sscan time ttl xadd xtrim zrandmember zscan"),
         ($"{Varies}_order", "command command|list command|info command|docs hgetall hkeys hvals sdiff sinter smembers sunion"),
+        ($"{Varies}_order", "function|list"),
         ($"{AllNodes} response_policy:all_succeeded", "config|set latency|reset script|flush script|load slowlog|reset"),
         ($"{Varies} {AllNodes} response_policy:special", "latency|latest latency|histogram latency|history latency|doctor"),
         ($"{AllNodes} {Varies}", "slowlog|get"),
@@ -23,8 +24,8 @@ internal static class CommandTraits
         ($"{AllShards} response_policy:agg_sum", "dbsize"),
         ($"{AllShards} response_policy:agg_min", "wait"),
         ($"{AllShards} response_policy:agg_logical_and", "script|exists"),
-        ($"{AllShards} response_policy:all_succeeded", "flushall flushdb function|flush ping"),
-        ($"{AllShards} response_policy:one_succeeded", "script|kill"),
+        ($"{AllShards} response_policy:all_succeeded", "flushall flushdb function|delete function|flush function|load ping"),
+        ($"{AllShards} response_policy:one_succeeded", "function|kill script|kill"),
         ($"{Varies} {AllShards} response_policy:special", "info memory|stats"),
         ($"{AllShards} {Varies}_order", "keys"),
         ($"{AllShards} {Varies}", "randomkey"),
@@ -39,7 +40,7 @@ internal static class CommandTraits
         ("connection", "asking readonly readwrite wait"),
         ("keyspace", "dbsize flushall flushdb restore-asking"),
         ("admin", "role"),
-        ("", "memory|usage pubsub|help"));
+        ("", "memory|usage pubsub|help sort sort_ro"));
 
     // NoMulti is left out: a node refuses more commands inside MULTI than Redis flags.
     private static readonly (string Name, Func<CommandSpec, bool> Holds)[] FlagRules =
@@ -50,7 +51,7 @@ internal static class CommandTraits
         ("skip_monitor", IsOneOf(Scripts)), ("skip_slowlog", IsOneOf("exec")), ("asking", Has(CommandFlags.Asking)),
         ("fast", Has(CommandFlags.Fast)), ("no_auth", Has(CommandFlags.NoAuth)), ("no_mandatory_keys", IsOneOf(Scripts)),
         ("movablekeys", spec => spec.MovableKeys is not null),
-        ("allow_busy", IsOneOf("auth discard hello multi quit reset script|kill unwatch watch")),
+        ("allow_busy", IsOneOf("auth discard function|kill hello multi quit reset script|kill unwatch watch")),
     ];
 
     public static IReadOnlyList<string> AllCategories { get; } =
@@ -75,6 +76,7 @@ internal static class CommandTraits
         return AllCategories.Where(category => category == own || category switch
         {
             "read" => spec.Has(CommandFlags.ReadOnly) && own != "scripting",
+            "set" or "sortedset" or "list" => spec.Name is "sort" or "sort_ro",
             "write" => spec.Has(CommandFlags.Write),
             "admin" => spec.Has(CommandFlags.Admin),
             "fast" => spec.Has(CommandFlags.Fast),

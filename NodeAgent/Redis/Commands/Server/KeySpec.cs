@@ -14,6 +14,9 @@ internal enum KeySearch : byte
 
     /// <summary>The first half of the arguments after the word STREAMS.</summary>
     Streams,
+
+    /// <summary>Only the server can find them, as with the options of SORT.</summary>
+    Unknown,
 }
 
 /// <summary>A group of a command's keys that are used alike, as COMMAND describes it.</summary>
@@ -22,8 +25,9 @@ internal enum KeySearch : byte
 /// <param name="Last">The last key of a range: relative to <paramref name="Begin"/>, or to the end if it is negative.</param>
 internal sealed record KeySpec(string[] Flags, KeySearch Search, int Begin, int Last, int Step)
 {
-    // Groups are separated by commas. "#n" marks keys that are counted by argument n, "STREAMS" those after that word. Of the other
-    // groups, each but the last is one key. A command that is not listed has "RW update" if it writes, else "RO access".
+    // Groups are separated by commas. "#n" marks keys that are counted by argument n, "STREAMS" those after that word, and "?"
+    // those that no rule finds. Of the other groups, each but the last is one key.
+    // A command that is not listed has "RW update" if it writes, else "RO access".
     private static readonly Dictionary<string, string> ByName = CommandTraits.Index(
         ("RO", "exists hexists hlen hstrlen llen scard sismember strlen touch type watch xlen zcard"),
         ("RO", "memory|usage object|freq object|idletime object|encoding object|refcount"),
@@ -45,11 +49,13 @@ internal sealed record KeySpec(string[] Flags, KeySearch Search, int Begin, int 
         ("RW access delete,OW update", "rename"),
         ("RW access delete,OW insert", "renamenx"),
         ("RO access #1", "sintercard zdiff zinter zintercard zunion"),
-        ("RO access #2", "eval_ro evalsha_ro"),
-        ("RW access update #2", "eval evalsha"),
+        ("RO access #2", "eval_ro evalsha_ro fcall_ro"),
+        ("RW access update #2", "eval evalsha fcall"),
         ("RW access delete #1", "lmpop zmpop"),
         ("RW access delete #2", "blmpop bzmpop"),
         ("OW update,RO access #2", "zdiffstore zinterstore zunionstore"),
+        ("RO access,RO access ?,OW update ?", "sort"),
+        ("RO access,RO access ?", "sort_ro"),
         ("RO access STREAMS", "xread"));
 
     /// <summary>The groups of a command, in the order of its arguments; empty if it has no keys.</summary>
@@ -69,6 +75,13 @@ internal sealed record KeySpec(string[] Flags, KeySearch Search, int Begin, int 
         reply.Map(3);
         reply.Bulk("flags"u8);
         CommandDescription.WriteSet(Flags, reply);
+        if (Search == KeySearch.Unknown)
+        {
+            BeginStep("begin_search", "unknown", 0, reply);
+            BeginStep("find_keys", "unknown", 0, reply);
+            return;
+        }
+
         if (Search == KeySearch.Streams)
         {
             BeginStep("begin_search", "keyword", 2, reply);
@@ -96,6 +109,7 @@ internal sealed record KeySpec(string[] Flags, KeySearch Search, int Begin, int 
 
     private static KeySpec Parse(string[] words, CommandSpec spec, int first, bool isLast) => words[^1] switch
     {
+        "?" => new(words[..^1], KeySearch.Unknown, 0, 0, 1),
         "STREAMS" => new(words[..^1], KeySearch.Streams, 1, -1, 1),
         ['#', .. var index] => new(words[..^1], KeySearch.Counted, int.Parse(index, CultureInfo.InvariantCulture), 0, 1),
         _ => new(words, KeySearch.Range, first, !isLast ? 0 : spec.LastKey < 0 ? spec.LastKey : spec.LastKey - first, spec.KeyStep),
