@@ -90,6 +90,7 @@ public sealed partial class InstallTests(Installation installation)
         await node.UntilAsync("a write", async () => (await client.TryAsync("SET", "a", "1")).Fate == Fate.Replied);
 
         Assert.Equal("1", (await client.RepeatAsync("GET", "a")).Text);
+        Assert.Equal("1", (await client.RepeatAsync("EVAL", "return redis.call('GET', KEYS[1])", "1", "a")).Text);
         Assert.Equal($"{node.Id}", File.ReadLines(Path.Combine(folder, "a földer.pid")).First());
         var assembly = File.ReadAllText($"/proc/{node.Id}/cmdline").Split('\0')[1];
         Assert.Contains("TieredCompilation.QuickJit\": false", File.ReadAllText(Path.ChangeExtension(assembly, ".runtimeconfig.json")));
