@@ -18,7 +18,12 @@ internal static class NodeRow
         Action<ClientContext, CommandArgs, RespWriter> answer,
         string group = "server") => new()
         {
-            Name = name, Arity = arity, Flags = flags, Since = since, Summary = summary, Group = group,
+            Name = name,
+            Arity = arity,
+            Flags = flags,
+            Since = since,
+            Summary = summary,
+            Group = group,
             Node = (client, args, reply) =>
             {
                 answer(client, args, reply);
