@@ -165,6 +165,7 @@ internal sealed class GroupOpener(NodeStore store, RaftLoop loop, ShardServices 
             HeartbeatTicks = services.Options.HeartbeatTicks,
             ElectionTicks = services.Options.ElectionTicks,
             VotesFrom = votesFrom,
+            MaxCommittedBytes = ApplyBudget.ChunkBytes,
             DeferCommitNotices = defersNotices,
             Random = new Random(RandomNumberGenerator.GetInt32(int.MaxValue)),
         },

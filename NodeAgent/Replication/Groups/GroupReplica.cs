@@ -19,6 +19,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     private readonly Dictionary<ulong, Confirmation> asked = [];
     private ulong nextContext = 1;
     private ulong ledTerm;
+    private int lastEntryBytes;
 
     /// <summary>The group.</summary>
     public GroupId Id => id;
@@ -37,6 +38,9 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
 
     /// <summary>Index of the last applied entry.</summary>
     public ulong Applied { get; private set; } = core.Applied;
+
+    /// <summary>The size of the committed entries that are not applied yet, estimated from the last applied one.</summary>
+    public long BacklogBytes => core.Commit > Applied ? (long)(core.Commit - Applied) * Math.Max(1, lastEntryBytes) : 0;
 
     /// <summary>Proposals of this node that wait for their end.</summary>
     public int WaitingCount => waiting.Count;
@@ -122,6 +126,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
             Failpoint.Hit("apply.after");
             Applied = entry.Index;
             AppliedTerm = entry.Term;
+            lastEntryBytes = entry.Data.Length;
         }
     }
 

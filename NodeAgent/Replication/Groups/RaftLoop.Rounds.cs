@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
@@ -8,6 +9,8 @@ internal sealed partial class RaftLoop
     private void Round()
     {
         Rounds++;
+        allTouched |= applyBudget.HasDeferred;
+        applyBudget.BeginRound();
         var taken = TakeItems(options.MaxItemsPerRound);
         ApplyCommitted();
         Applied?.Invoke();
@@ -117,7 +120,7 @@ internal sealed partial class RaftLoop
     /// <summary>What is committed and persisted is applied also while the next batch is being written: nobody waits for the disk twice.</summary>
     private void ApplyCommitted(GroupReplica group)
     {
-        while (group.Core.TakeCommitted() is { Count: > 0 } committed)
+        while (!Defers(group) && group.Core.TakeCommitted() is { Count: > 0 } committed)
         {
             Apply(group, committed);
             group.Core.NoteApplied(committed);
@@ -126,10 +129,14 @@ internal sealed partial class RaftLoop
 
     private void Apply(GroupReplica group, IReadOnlyList<Entry> committed)
     {
-        var waiting = group.WaitingCount;
+        var (waiting, began) = (group.WaitingCount, committed.Count > 0 ? NowMicros : 0);
         group.ApplyAll(committed);
         gather.Answered(waiting - group.WaitingCount);
+        applyBudget.Spend(committed.Count > 0 ? NowMicros - began : 0);
     }
+
+    // The meta group's entries are cheap, and every node routes by them.
+    private bool Defers(GroupReplica group) => group.Id != GroupId.Meta && applyBudget.Defers(group.BacklogBytes);
 
     private void Gather(long now)
     {
@@ -144,7 +151,7 @@ internal sealed partial class RaftLoop
                 GatherOf(group);
                 group.AfterStep(now);
             }
-            while (group.Outstanding is null ? group.Core.HasReady : group.Core.HasEarly);
+            while (group.Outstanding is null ? group.Core.HasReady && !Defers(group) : group.Core.HasEarly);
         }
 
         touched.Clear();
@@ -170,6 +177,10 @@ internal sealed partial class RaftLoop
             }
 
             Finish(group, ready);
+            if (Defers(group))
+            {
+                break;
+            }
         }
     }
 

@@ -20,6 +20,7 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
     private readonly Queue<StoreStep> steps = new();
     private readonly List<StoreStep> writing = [];
     private readonly CommitGather gather = new(options.GatherIdleMicros, options.MaxGatherMicros);
+    private readonly ApplyBudget applyBudget = new();
     private readonly object wake = new();
     private readonly long start = time.GetTimestamp();
     private Thread? thread;
@@ -222,7 +223,7 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
 
     private void Sleep()
     {
-        if (!inbox.IsEmpty)
+        if (!inbox.IsEmpty || applyBudget.HasDeferred)
         {
             return;
         }

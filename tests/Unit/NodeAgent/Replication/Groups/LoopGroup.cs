@@ -16,12 +16,14 @@ internal sealed class LoopGroup(GroupId id, RaftCore core, GroupLog log, RaftLoo
     /// <summary>Called whenever the group's leader is asked what it owes.</summary>
     public Action? Stepped { get; set; }
 
+    public Action? Applying { get; set; }
+
     public override ReadOnlyMemory<byte> SnapshotRecord => default;
 
     public static LoopGroup Of(ushort number, RaftLoopOptions options, params ulong[] voters)
     {
         var log = new GroupLog(new HardState(1, 0, 1), new SnapshotMark(1, 1, ConfigurationState.OfVoters(voters)));
-        var core = new RaftCore(new RaftOptions { Id = 1, TickMs = options.TickMs, ElectionTicks = options.ElectionTicks, HeartbeatTicks = options.HeartbeatTicks, Random = new Random(number) }, log, 1);
+        var core = new RaftCore(new RaftOptions { Id = 1, TickMs = options.TickMs, ElectionTicks = options.ElectionTicks, HeartbeatTicks = options.HeartbeatTicks, Random = new Random(number), MaxCommittedBytes = ApplyBudget.ChunkBytes }, log, 1);
         return new LoopGroup(new GroupId(number), core, log, options);
     }
 
@@ -45,6 +47,7 @@ internal sealed class LoopGroup(GroupId id, RaftCore core, GroupLog log, RaftLoo
 
     protected override void Apply(in Entry entry, IEntryWaiter? waiter)
     {
+        Applying?.Invoke();
         Texts.Add(entry.Data.ToArray());
         (waiter as LoopWaiter)?.Applied();
     }
