@@ -27,5 +27,7 @@ internal sealed class SimExecutor : ICommandExecutor
     }
 
     public static string? Look(SegmentReplica segment, string key) =>
-        segment.Table is { } table && table.TryGet(Encoding.UTF8.GetBytes(key), out var value) ? Encoding.UTF8.GetString(value.Bytes) : null;
+        segment.Table is { } table && table.TryGet(Encoding.UTF8.GetBytes(key), out var value)
+            ? value.Kind == ValueKind.String ? Encoding.UTF8.GetString(value.Bytes) : SimCollections.Newest(table, value)
+            : null;
 }

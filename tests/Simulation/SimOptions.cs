@@ -36,6 +36,12 @@ internal sealed record SimOptions(int Seed)
     /// <summary>Half of the clients' writes are transactions: see <see cref="SimJobs"/>.</summary>
     public bool Jobs { get; init; }
 
+    /// <summary>The clients' keys are collections: see <see cref="SimCollections"/>.</summary>
+    public bool Collections { get; init; }
+
+    /// <summary>A collection is this many times larger than a string, so copy rates are too.</summary>
+    public int DataScale => Collections ? 200 : 1;
+
     /// <summary>Cuts come and go every few milliseconds.</summary>
     public bool Flapping { get; init; }
 

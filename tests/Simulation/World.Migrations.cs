@@ -32,7 +32,7 @@ internal sealed partial class World
         if (state.Limits == MigrationLimits.Default)
         {
             // Slow enough that crashes and leaders' changes meet migrations in every phase.
-            ProposeToMeta(new ChangeLimits(UnixMs, new MigrationLimits(3, 4000, Random.Next(300, 3000), 0, Random.Next(3), 500)));
+            ProposeToMeta(new ChangeLimits(UnixMs, new MigrationLimits(3, 4000 * Options.DataScale, Random.Next(300, 3000) * Options.DataScale, 0, Random.Next(3), 500)));
         }
 
         var others = state.Map.Shards.Where(s => s.Id != from).ToList();
@@ -111,7 +111,7 @@ internal sealed partial class World
             3 => new RollBack(UnixMs, id, "sim", "worse than before"),
             4 => new FinishMigration(UnixMs, id),
             5 => new ChangeHalt(UnixMs, true, "sim", ""),
-            _ => new ChangeLimits(UnixMs, new MigrationLimits(aim.Next(1, 4), 4000, aim.Next(300, 3000), 0, aim.Next(3), 500, aim.Next(3), aim.Next(1, 4))),
+            _ => new ChangeLimits(UnixMs, new MigrationLimits(aim.Next(1, 4), 4000 * Options.DataScale, aim.Next(300, 3000) * Options.DataScale, 0, aim.Next(3), 500, aim.Next(3), aim.Next(1, 4))),
         };
         ProposeToMeta(command);
         switch (aim.Next(4))

@@ -77,7 +77,7 @@ internal sealed partial class World : IDisposable
     public static ShardMachine NewMachine(SimOptions options, Genesis genesis, ShardId shard) => new(
         shard, genesis.SegmentCount,
         genesis.Map.Owners.Select((owner, i) => (owner, i)).Where(x => x.owner == shard).Select(x => new SegmentId((ushort)x.i)),
-        SimExecutor.Instance, options.Rules, static () => new SegmentTable(splitBytes: 256));
+        options.Collections ? SimCollections.Instance : SimExecutor.Instance, options.Rules, static () => new SegmentTable(splitBytes: 256));
 
     /// <summary>Deletes what its nodes kept.</summary>
     public void Dispose() => Nodes.ForEach(n => n.Store?.Dispose());
