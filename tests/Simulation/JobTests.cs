@@ -11,6 +11,7 @@ public sealed class JobTests
     [Trait("Tier", "Soak")]
     [InlineData("chaos")]
     [InlineData("migration")]
+    [InlineData("disk")]
     [InlineData("churn")]
     public void That_holds_for_many_seeds(string profile)
     {

@@ -77,6 +77,13 @@ internal sealed class SegmentHolds(ShardMachine machine, int maxQueued)
             return;
         }
 
+        // An index from an earlier term may lie beyond a log that has been truncated since. This comes first, because a release
+        // below proposes queued writes past lastIndex.
+        foreach (var hold in holds)
+        {
+            lastProposed[hold.Segment.Value] = Math.Min(lastProposed[hold.Segment.Value], lastIndex);
+        }
+
         foreach (var hold in holds.ToArray())
         {
             if (servingTerm == 0 || (hold.Term != 0 && hold.Term != servingTerm) || (hold.WasGranted && !hold.IsValid))
@@ -87,8 +94,6 @@ internal sealed class SegmentHolds(ShardMachine machine, int maxQueued)
 
             if (hold.Term == 0 && mayBegin && First(hold.Segment) == hold)
             {
-                // An index from an earlier term may lie beyond a log that has been truncated since.
-                lastProposed[hold.Segment.Value] = Math.Min(lastProposed[hold.Segment.Value], lastIndex);
                 hold.Term = servingTerm;
             }
 
