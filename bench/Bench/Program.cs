@@ -7,6 +7,8 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     PeakBench.Create(),
     WatchBench.Create(),
     ThroughputBench.Create(),
+    CollectionsBench.Create(),
+    AppsBench.Create(),
     ReshardBench.Create(),
     FailoverBench.Create(),
     SoakBench.Create(),

@@ -53,20 +53,24 @@ internal sealed class ReshardCluster : IDisposable
         Map = (await http.GetFromJsonAsync<ClusterState>($"{admin}{AdminRoutes.Cluster}", JsonSerializerOptions.Web))!.Map;
     }
 
-    /// <summary>So many bytes a second (0: no limit), no retention, and so many segments of a pair under way at once.</summary>
-    public Task LimitAsync(int batch, long bytesPerSecond = 0, int guardMs = 0)
+    /// <summary>So many bytes a second (0: no limit), no retention by default, and so many segments of a pair under way at once.</summary>
+    public Task LimitAsync(int batch, long bytesPerSecond = 0, int guardMs = 0, int retainSeconds = 0)
     {
         var rate = bytesPerSecond == 0 ? 1_000_000_000 : bytesPerSecond;
         return SendAsync(
-            HttpMethod.Put, $"{admin}{AdminRoutes.Limits}", MigrationLimits.Default with { NodeBytesPerSecond = rate, ClusterBytesPerSecond = rate, RetainSeconds = 0, BatchSegments = batch, ClientP99GuardMicros = 1000 * guardMs });
+            HttpMethod.Put, $"{admin}{AdminRoutes.Limits}", MigrationLimits.Default with { NodeBytesPerSecond = rate, ClusterBytesPerSecond = rate, RetainSeconds = retainSeconds, BatchSegments = batch, ClientP99GuardMicros = 1000 * guardMs });
     }
 
     /// <summary>The first segments of a shard by genesis' map.</summary>
     public IReadOnlyList<SegmentId> SegmentsOf(int shard, int count) =>
         [.. Enumerable.Range(0, Map.SegmentCount).Select(s => new SegmentId((ushort)s)).Where(s => Map.OwnerOf(s) == Map.Shards[shard].Id).Take(count)];
 
+    /// <summary>The index of the shard that owns a segment in <see cref="Map"/>.</summary>
+    public int ShardOf(SegmentId segment) => Map.Shards.Index().First(s => s.Item.Id == Map.OwnerOf(segment)).Index;
+
     /// <summary>Moves segments and waits until all moves have ended; answers how long asking for them took.</summary>
-    public async Task<TimeSpan> MoveAsync(string plan, IReadOnlyList<SegmentId> segments, int from, int to)
+    /// <param name="untilCommit">Does not wait for the end of the rollback window.</param>
+    public async Task<TimeSpan> MoveAsync(string plan, IReadOnlyList<SegmentId> segments, int from, int to, bool untilCommit = false)
     {
         var (source, target) = (Map.Shards[from].Id, Map.Shards[to].Id);
 
@@ -87,7 +91,8 @@ internal sealed class ReshardCluster : IDisposable
         for (Moved = []; Moved.Count(m => m.RetriedBy == 0) < segments.Count;)
         {
             await Task.Delay(PollMs);
-            Moved = [.. (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}?after={after}", JsonSerializerOptions.Web))!.Where(m => m.PlanHash == plan && m.Phase.IsEnded())];
+            Moved = [.. (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}?after={after}", JsonSerializerOptions.Web))!
+                .Where(m => m.PlanHash == plan && (m.Phase.IsEnded() || (untilCommit && m.Phase == MigrationPhase.Retaining)))];
             if (time.GetElapsedTime(began) > Limit)
             {
                 throw new InvalidOperationException($"Only {Moved.Count} of {segments.Count} moves ended within {Limit.TotalMinutes:0} minutes.");
@@ -96,6 +101,11 @@ internal sealed class ReshardCluster : IDisposable
 
         return asking;
     }
+
+    /// <summary>True while a migration of the plan is in its rollback window.</summary>
+    public async Task<bool> IsRetainingAsync(string plan) =>
+        (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}", JsonSerializerOptions.Web))!
+        .Any(m => m.PlanHash == plan && m.Phase == MigrationPhase.Retaining);
 
     /// <summary>A counter of the nodes' metrics, summed over the nodes, by its first label's value (empty where it has none).</summary>
     public async Task<Dictionary<string, double>> CounterAsync(string name)

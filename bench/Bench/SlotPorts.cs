@@ -15,15 +15,19 @@ internal static class SlotPorts
         foreach (var port in ports)
         {
             var text = Peer.Run("redis-cli", ["-p", port.ToString(CultureInfo.InvariantCulture), "CLUSTER", "NODES"], acceptFailure: true);
-            foreach (var range in text.Split('\n').Where(l => l.Contains("myself", StringComparison.Ordinal)).SelectMany(l => l.Trim().Split(' ').Skip(8)).Where(r => !r.StartsWith('[')))
-            {
-                var ends = range.Split('-').Select(e => int.Parse(e, CultureInfo.InvariantCulture)).ToArray();
-                Array.Fill(portOf, port, ends[0], ends[^1] - ends[0] + 1);
-            }
+            Fill(portOf, text.Split('\n').Where(l => l.Contains("myself", StringComparison.Ordinal)));
         }
 
         return portOf;
     });
+
+    /// <summary>The port of each slot in one reply of CLUSTER NODES; 0 for a slot without an owner.</summary>
+    public static int[] Parse(string nodes)
+    {
+        var portOf = new int[Slot.Count];
+        Fill(portOf, nodes.Split('\n'));
+        return portOf;
+    }
 
     /// <summary>Sends ready commands and waits for as many lines "+OK".</summary>
     public static async Task PipeAsync(int port, string commands)
@@ -43,5 +47,17 @@ internal static class SlotPorts
         }
 
         await writing;
+    }
+
+    private static void Fill(int[] portOf, IEnumerable<string> lines)
+    {
+        foreach (var words in lines.Select(l => l.Trim().Split(' ')))
+        {
+            foreach (var range in words.Skip(8).Where(r => !r.StartsWith('[')))
+            {
+                var ends = range.Split('-').Select(e => int.Parse(e, CultureInfo.InvariantCulture)).ToArray();
+                Array.Fill(portOf, int.Parse(words[1].Split(':', '@')[1], CultureInfo.InvariantCulture), ends[0], ends[^1] - ends[0] + 1);
+            }
+        }
     }
 }

@@ -1,0 +1,41 @@
+using System.Net.Sockets;
+using System.Text;
+
+namespace ShardConsole.Bench;
+
+/// <summary>A blocking connection for commands whose reply is one line, such as an integer or OK.</summary>
+internal sealed class RespPipe : IDisposable
+{
+    private readonly TcpClient client;
+    private readonly StreamReader reader;
+
+    public RespPipe(int port)
+    {
+        client = new TcpClient("127.0.0.1", port) { NoDelay = true, ReceiveTimeout = 60_000, SendTimeout = 60_000 };
+        reader = new StreamReader(client.GetStream(), Encoding.ASCII);
+    }
+
+    /// <summary>Sends commands, so many at a time, and waits for their replies. Throws on an error reply.</summary>
+    public void Send(IEnumerable<string[]> commands, int pipeline)
+    {
+        foreach (var batch in commands.Chunk(pipeline))
+        {
+            var text = batch.SelectMany(words => words.Select(w => $"${w.Length}\r\n{w}\r\n").Prepend($"*{words.Length}\r\n"));
+            client.GetStream().Write(Encoding.ASCII.GetBytes(string.Concat(text)));
+            foreach (var words in batch)
+            {
+                if (reader.ReadLine() is var reply and not ['+' or ':', ..])
+                {
+                    throw new InvalidOperationException($"{words[0]} {words[1]} was answered with \"{reply}\".");
+                }
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        reader.Dispose();
+        client.Dispose();
+    }
+}
