@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
@@ -19,10 +20,13 @@ internal sealed class ClientConnection
     private readonly RespInput input = new();
     private readonly ReplyOutput output;
     private readonly ReplyRing ring;
+    private readonly PushSender pushes;
     private readonly ClientContext client;
     private readonly PendingCommand pending;
     private readonly ClientExecutor executor;
     private readonly HoldTimer hold;
+    private readonly CancellationTokenSource gone = new();
+    private Task? parkedFor;
     private bool hasCommand;
     private bool isBroken;
 
@@ -39,10 +43,13 @@ internal sealed class ClientConnection
         this.session = session;
         session.Authenticated = services.Options.Password.Length == 0;
         reader = transport.Input;
+        session.Wake = reader.CancelPendingRead;
         parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
-        client = new ClientContext(services, session);
+        Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? () => socket.ReceivedAtNs : null;
+        pushes = new PushSender(services, session, transport, output, ring, gone.Token);
+        client = new ClientContext(services, session) { Arrival = new(receivedAt), Gone = gone.Token, PubSub = pushes };
         pending = new PendingCommand(services, session);
         executor = new ClientExecutor(services, session, client, pending, output, ring);
         hold = new HoldTimer(services);
@@ -57,6 +64,7 @@ internal sealed class ClientConnection
         // Registered once: a token given to each read would cost each read a registration.
         await using var whenClosed = closed.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
         await using var whenAsked = asked.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
+        await using var whenStopping = asked.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), gone);
         try
         {
             var goesOn = true;
@@ -82,6 +90,9 @@ internal sealed class ClientConnection
         }
         finally
         {
+            gone.Cancel();
+            await pushes.EndAsync();
+
             // The raft loop still answers what is under way, into this connection's memory.
             await ring.WhenIdleAsync();
             await output.FlushAsync();
@@ -118,6 +129,12 @@ internal sealed class ClientConnection
     /// <summary>Executes what has arrived. False: the connection ends.</summary>
     private async ValueTask<bool> ServeAsync(ReadResult result)
     {
+        if (session.Monitor is { } monitor)
+        {
+            await ring.WhenIdleAsync();
+            monitor.MoveTo(output.Buffer);
+        }
+
         input.Attach(result.Buffer, parser.Needed);
         hold.Renew();
         executor.BeginBatch();
@@ -131,9 +148,21 @@ internal sealed class ClientConnection
                 pending.IsOffloaded = true;
                 await Task.Yield();
             }
+            else if (step == ClientStep.Await && client.Late is { } late)
+            {
+                if (await ParkAsync(late, result.IsCompleted))
+                {
+                    break;
+                }
+            }
             else
             {
                 await WaitAsync(step);
+            }
+
+            if (step != ClientStep.Await)
+            {
+                executor.Trace.Resume(services.Clock.GetTimestamp());
             }
 
             step = ExecuteOrRefuse();
@@ -143,6 +172,11 @@ internal sealed class ClientConnection
         var bytes = result.Buffer.Length;
         reader.AdvanceTo(result.Buffer.End);
         session.InputBytes = input.KeptLength;
+        if (pushes.IsUsed && step != ClientStep.Close && !await pushes.EndBatchAsync())
+        {
+            step = ClientStep.Close;
+        }
+
         if (executor.IsIdle)
         {
             await output.FlushAsync();
@@ -150,6 +184,36 @@ internal sealed class ClientConnection
 
         executor.EndBatch(bytes);
         return step != ClientStep.Close;
+    }
+
+    /// <summary>
+    /// Waits for a late reply, or returns true: the connection then reads on, since only a read notices a disconnect. It buffers what
+    /// arrives, up to a limit, and the reply wakes it.
+    /// </summary>
+    private async ValueTask<bool> ParkAsync(Task late, bool hasInputEnded)
+    {
+        if (pending.Spec!.Has(CommandFlags.Blocking))
+        {
+            await output.FlushAsync();
+            if (hasInputEnded || output.IsClosed)
+            {
+                gone.Cancel();
+            }
+
+            if (!gone.IsCancellationRequested && input.Pending.Length - parser.Consumed < services.Options.MaxOutstandingBytes)
+            {
+                if (parkedFor != late)
+                {
+                    parkedFor = late;
+                    _ = late.ContinueWith(_ => reader.CancelPendingRead(), TaskScheduler.Default);
+                }
+
+                return true;
+            }
+        }
+
+        await late;
+        return false;
     }
 
     private ClientStep ExecuteOrRefuse()
@@ -175,6 +239,11 @@ internal sealed class ClientConnection
                 if (output.Buffer.Length >= services.Options.SoftOutputBytes && executor.IsIdle)
                 {
                     return ClientStep.Flush;
+                }
+
+                if (pushes.IsUsed && pushes.ClaimTurn())
+                {
+                    return ClientStep.Push;
                 }
 
                 var parsed = Parse();
@@ -245,6 +314,11 @@ internal sealed class ClientConnection
 
     private void EndCommand()
     {
+        if (executor.Trace.WantsArguments)
+        {
+            executor.Trace.Describe(pending.Spec, parser.Args(input.Pending));
+        }
+
         hasCommand = false;
         input.Consume(parser.Consumed);
         parser.Authenticated = session.Authenticated;
@@ -263,6 +337,9 @@ internal sealed class ClientConnection
                     await Task.Yield();
                 }
 
+                break;
+            case ClientStep.Push:
+                await pushes.RunTurnAsync();
                 break;
             case ClientStep.WaitIdle:
                 await ring.WhenIdleAsync();
@@ -289,14 +366,12 @@ internal sealed class ClientConnection
 
     private async Task ConfirmAsync()
     {
-        var (replica, term) = client.ToConfirm;
-        var confirmed = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        replica.ConfirmLeadership(term, done => confirmed.TrySetResult(done));
-        if (await confirmed.Task)
+        if (await client.TryConfirmAsync())
         {
-            client.Confirm(replica, term);
+            return;
         }
-        else if (client.HoldEnded)
+
+        if (client.HoldEnded)
         {
             pending.Refusal = Replies.NoLeader;
         }
@@ -313,7 +388,7 @@ internal sealed class ClientConnection
     private async Task ExpireAsync()
     {
         var (segment, replica) = (pending.ReadRoute.Segment, pending.ReadRoute.Replica!);
-        foreach (var keys in executor.ExpiredKeys.Distinct(KeyComparer.Instance).Chunk(services.Options.ExpireBatch))
+        foreach (var keys in executor.ExpiredKeys.Distinct(ByteStringComparer.Instance).Chunk(services.Options.ExpireBatch))
         {
             var waiters = keys.Select(key =>
             {
@@ -348,20 +423,6 @@ internal sealed class ClientConnection
         else
         {
             client.HoldEnded = !await hold.WaitAsync(pending.Change, awaitsOwner: outcome == ProposalOutcome.NotOwned);
-        }
-    }
-
-    private sealed class KeyComparer : IEqualityComparer<byte[]>
-    {
-        public static readonly KeyComparer Instance = new();
-
-        public bool Equals(byte[]? x, byte[]? y) => x.AsSpan().SequenceEqual(y);
-
-        public int GetHashCode(byte[] key)
-        {
-            var hash = new HashCode();
-            hash.AddBytes(key);
-            return hash.ToHashCode();
         }
     }
 }

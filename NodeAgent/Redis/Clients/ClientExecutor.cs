@@ -1,5 +1,7 @@
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Commands.Server.Statistics;
+using ShardConsole.NodeAgent.Redis.Commands.Transactions;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -22,6 +24,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
 
     /// <summary>Whether writes of this connection may be under way; if not, the output is the connection's.</summary>
     private bool mayBeBusy;
+    private bool proposesJobs;
 
     /// <summary>Where the reply of the command under way begins.</summary>
     private int mark;
@@ -29,6 +32,8 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     private long lastTicks;
     private long overheadTicks;
     private int batchCommands;
+
+    public CommandTrace Trace { get; } = new(services.Observer, services.Clock, session);
 
     /// <summary>Keys that the last read met expired.</summary>
     public IReadOnlyList<byte[]> ExpiredKeys => reads.Expired;
@@ -48,6 +53,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     {
         lastTicks = services.Clock.GetTimestamp();
         session.LastCommandAt = lastTicks;
+        Trace.Resume(lastTicks);
         batchCommands = 0;
     }
 
@@ -65,7 +71,11 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     }
 
     /// <summary>Gives memory back.</summary>
-    public void End() => scratch.Dispose();
+    public void End()
+    {
+        scratch.Dispose();
+        client.Transaction?.End();
+    }
 
     /// <summary>Executes the pending command, or says what it waits for.</summary>
     /// <param name="args">Its arguments.</param>
@@ -73,9 +83,14 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     public ClientStep Execute(CommandArgs args, int bytesIn)
     {
         var spec = pending.Spec;
-        if (pending.Refusal is null && spec!.Write is not null)
+        if (client.Transaction is { } transaction && client.Late is null && TryQueue(transaction, args))
         {
-            return Write(spec, args, bytesIn);
+            return Finish();
+        }
+
+        if (pending.Refusal is null && (spec!.Late is null ? spec.Write is not null : spec.Job is not null && pending.FirstKey > 0))
+        {
+            return spec.Has(CommandFlags.Slow) && !pending.IsOffloaded ? ClientStep.Offload : Write(spec, args, bytesIn);
         }
 
         if (!IsIdle)
@@ -88,7 +103,12 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
             return AnswerError(refusal);
         }
 
-        if (spec!.Has(CommandFlags.Slow) && !pending.IsOffloaded)
+        if (spec!.Late is not null)
+        {
+            return RunLate(spec, args);
+        }
+
+        if (spec.Has(CommandFlags.Slow) && !pending.IsOffloaded)
         {
             return ClientStep.Offload;
         }
@@ -121,6 +141,21 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         scratch.Clear();
         new RespWriter(scratch, session.Protocol).Error(error);
         AnswerPrepared();
+    }
+
+    /// <summary>MULTI has waited for the writes before it, so the output is the connection's while commands are queued.</summary>
+    private bool TryQueue(Transaction transaction, CommandArgs args)
+    {
+        scratch.Clear();
+        if (!transaction.TryQueue(pending.Spec, args, pending.Slot, pending.Refusal, new RespWriter(scratch, session.Protocol)))
+        {
+            return false;
+        }
+
+        mark = output.Buffer.Length;
+        output.Buffer.Write(scratch.Written);
+        batch.Errors += scratch.Written[0] == '-' ? 1 : 0;
+        return true;
     }
 
     private ClientStep Read(CommandSpec spec, CommandArgs args, int bytesIn)
@@ -158,7 +193,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         batch.Hits += reads.Hits;
         batch.Misses += reads.Misses;
         Count(route.Segment, spec, args, bytesIn, output.Buffer.Length - mark);
-        return Finish();
+        return Finish(spec.Finish is null ? reads.CheckedAt : 0);
     }
 
     private ClientStep WaitFor(ReadVerdict verdict, in CommandRoute route)
@@ -236,8 +271,25 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         load.Served(segment, isWrite: false, bytesIn, bytesOut, ProcessorTime.Of(ticks) + overheadTicks, ticks);
         if (load.WantsSample)
         {
-            load.Sample(args[0], segment, args[spec.FirstKey], session.Id);
+            load.Sample(args[0], segment, args[pending.FirstKey], session.Id);
         }
+    }
+
+    private ClientStep RunLate(CommandSpec spec, CommandArgs args)
+    {
+        NoteCommand(spec);
+        var late = client.Late ??= spec.Late!(client, args, pending.Slot, client.Gone);
+        if (!late.IsCompleted)
+        {
+            return ClientStep.Await;
+        }
+
+        client.Late = null;
+        var reply = late.GetAwaiter().GetResult();
+        mark = output.Buffer.Length;
+        output.Buffer.Write(reply);
+        batch.Errors += reply is [(byte)'-', ..] ? 1 : 0;
+        return Finish();
     }
 
     private ClientStep RunNodeCommand(CommandSpec spec, CommandArgs args)
@@ -276,6 +328,13 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
             return ClientStep.Flush;
         }
 
+        // Jobs and plain writes reach the log by different queues, and must not overtake each other.
+        if (proposesJobs != (spec.Job is not null) && !IsIdle)
+        {
+            return ClientStep.WaitIdle;
+        }
+
+        proposesJobs = spec.Job is not null;
         pending.Change = services.View.NextChange;
         var route = LocateOwned() ?? services.Router.Resolve(pending.Slot, mayBeStale: false, client.HoldEnded);
         if (route.Kind == RouteKind.Serve && spec.Level > 1 && spec.Level > services.View.CommandLevel)
@@ -314,7 +373,8 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         Sample(spec, args, route);
         lastTicks = services.Clock.GetTimestamp();
         slot.CpuTicks = ProcessorTime.Of(lastTicks - startedAt) + overheadTicks;
-        route.Replica.Propose(route.Segment, command, spec.Has(CommandFlags.DenyOom), slot);
+        Trace.Proposed(lastTicks);
+        slot.Propose(route.Replica);
         NoteExecuted();
         return ClientStep.Next;
     }
@@ -323,7 +383,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     {
         if (services.Load.WantsSample)
         {
-            services.Load.Sample(args[0], route.Segment, args[spec.FirstKey], session.Id);
+            services.Load.Sample(args[0], route.Segment, args[pending.FirstKey], session.Id);
         }
     }
 
@@ -346,8 +406,9 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         return Finish();
     }
 
-    private ClientStep Finish()
+    private ClientStep Finish(long endedAt = 0)
     {
+        Trace.Replied(pending.Spec, pending.Refusal is not null, output.Buffer.Peek(mark), endedAt);
         if (session.Replies is ReplyMode.Off or ReplyMode.Skipping)
         {
             output.Buffer.Truncate(mark);

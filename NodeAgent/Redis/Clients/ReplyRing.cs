@@ -57,7 +57,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
             }
 
             var at = (head + count) % slots.Length;
-            var slot = slots[at] ??= new ReplySlot(this, services);
+            var slot = slots[at] ??= new ReplySlot(this, services, session);
             slot.Begin(spec, command, segment, hashSlot, session.Protocol, session.Replies != ReplyMode.On, bytesIn, startedAt);
             holdsLargeReply |= repliesLarge;
             commandBytes += command.Length;
@@ -288,7 +288,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
                         slot.Proposals++;
                     }
 
-                    route.Replica!.Propose(slot.Segment, slot.Command, slot.Spec.Has(CommandFlags.DenyOom), slot);
+                    slot.Propose(route.Replica!);
                     return null;
                 case RouteKind.Hold:
                     holdEnded = !await hold.WaitAsync(change, route.AwaitsOwner);

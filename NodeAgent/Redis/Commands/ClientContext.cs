@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Redis.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Replication.Groups;
 
@@ -11,6 +12,9 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     public ClientServices Services { get; } = services;
 
     public ClientSession Session { get; } = session;
+
+    /// <summary>Null if there is no connection, as for a command of a script.</summary>
+    public IPubSubConnection? PubSub { get; init; }
 
     /// <summary>Whether the time of holding is over: the command must answer now.</summary>
     public bool HoldEnded { get; set; }
@@ -27,6 +31,18 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
     /// <summary>What the reply waits for; see <see cref="NodeVerdict.Await"/>.</summary>
     public Task<string?>? Continuation { get; set; }
 
+    /// <summary>The reply of the running <see cref="CommandSpec.Late"/> command; null if there is none.</summary>
+    public Task<byte[]>? Late { get; set; }
+
+    /// <summary>Null unless the connection watches keys or is inside MULTI.</summary>
+    public Transactions.Transaction? Transaction { get; set; }
+
+    /// <summary>Cancelled when the connection ends or is asked to.</summary>
+    public CancellationToken Gone { get; init; }
+
+    /// <summary>Orders this connection's blocking calls among those of others.</summary>
+    public Blocking.ArrivalOrder Arrival { get; init; } = new();
+
     /// <summary>A new command begins.</summary>
     public void Begin()
     {
@@ -38,8 +54,20 @@ internal sealed class ClientContext(ClientServices services, ClientSession sessi
         }
     }
 
-    /// <summary>Remembers that a round which began with this command has confirmed the leadership.</summary>
-    public void Confirm(IShardReplica replica, ulong term) => confirmed.Add((replica, term));
+    /// <summary>Confirms <see cref="ToConfirm"/> by a read-index round, and remembers it for the rest of this command.</summary>
+    public async Task<bool> TryConfirmAsync()
+    {
+        var (replica, term) = ToConfirm;
+        var round = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        replica.ConfirmLeadership(term, done => round.TrySetResult(done));
+        if (!await round.Task)
+        {
+            return false;
+        }
+
+        confirmed.Add((replica, term));
+        return true;
+    }
 
     public bool IsConfirmed(IShardReplica replica, ulong term) => confirmed.Count > 0 && confirmed.Contains((replica, term));
 }

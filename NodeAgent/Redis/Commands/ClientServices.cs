@@ -1,4 +1,6 @@
 using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Redis.Commands.PubSub;
+using ShardConsole.NodeAgent.Redis.PubSub;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -11,6 +13,8 @@ internal sealed class ClientServices(
 {
     private readonly Lock randomGate = new();
     private int longReads;
+    private int blockedKeys;
+    private Jobs.JobQueues? jobs;
 
     public INodeView View { get; } = view;
 
@@ -26,9 +30,16 @@ internal sealed class ClientServices(
 
     public CommandRouter Router { get; } = new(view);
 
+    public Broker Broker { get; } = new(options.PubSub, clock, PubSubRow.Matches);
+
+    /// <summary>Carries PUBLISH to the other members. Set before the first client connects.</summary>
+    public PublishRelay? Relay { get; set; }
+
     public ClientRegistry Clients { get; } = new();
 
     public ServerStats Stats { get; } = new(clock);
+
+    public Server.Statistics.CommandObserver Observer { get; } = new(clock);
 
     public ConfigParameters Config { get; } = new(options, facts);
 
@@ -40,7 +51,17 @@ internal sealed class ClientServices(
     /// <summary>Reads under way that may hold a segment's lock for long: who serves others must not wait for it then.</summary>
     public ref int LongReads => ref longReads;
 
+    /// <summary>The keys that blocking calls in progress name.</summary>
+    public ref int BlockedKeys => ref blockedKeys;
+
     public ReplySender Sender { get; } = new(hasThread: Environment.ProcessorCount > 1);
+
+    /// <summary>Runs transactions and scripts.</summary>
+    public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this));
+
+    public Scripts.ScriptCache Scripts { get; } = new();
+
+    public Functions.LibraryStore Libraries { get; } = new(facts.DataFolder);
 
     /// <summary>Now, Unix milliseconds.</summary>
     public long NowMs => Clock.GetUtcNow().ToUnixTimeMilliseconds();

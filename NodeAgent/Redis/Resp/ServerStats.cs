@@ -11,6 +11,16 @@ internal sealed class ServerStats(TimeProvider clock)
     private long inputBytes;
     private long outputBytes;
     private long errors;
+    private long expiredAtReset;
+
+    /// <summary>Counts the keys that this node has expired as a leader. Set before the first client connects.</summary>
+    public Func<long> CountExpired { get; set; } = () => 0;
+
+    /// <summary>Counts this node's gossip datagrams. Set before the first client connects.</summary>
+    public Func<(long Sent, long Received)> CountGossip { get; set; } = () => default;
+
+    public long ExpiredKeys => CountExpired() - Interlocked.Read(ref expiredAtReset);
+    private long evictedAtReset;
 
     public DateTimeOffset StartedAt { get; } = clock.GetUtcNow();
 
@@ -29,6 +39,11 @@ internal sealed class ServerStats(TimeProvider clock)
     public long OutputBytes => Interlocked.Read(ref outputBytes);
 
     public long Errors => Interlocked.Read(ref errors);
+
+    /// <summary>Counts the keys that this node has evicted as a leader. Set before the first client connects.</summary>
+    public Func<long> CountEvicted { get; set; } = () => 0;
+
+    public long EvictedKeys => CountEvicted() - Interlocked.Read(ref evictedAtReset);
 
     public void Connected() => Interlocked.Increment(ref connections);
 
@@ -55,7 +70,9 @@ internal sealed class ServerStats(TimeProvider clock)
 
     public void Reset()
     {
+        Interlocked.Exchange(ref evictedAtReset, CountEvicted());
         commands = connections = rejected = hits = misses = inputBytes = outputBytes = errors = 0;
+        Interlocked.Exchange(ref expiredAtReset, CountExpired());
     }
 
     /// <summary>What a connection has counted by itself.</summary>

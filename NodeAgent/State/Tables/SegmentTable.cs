@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Runtime.Intrinsics.X86;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -10,8 +12,12 @@ namespace ShardConsole.NodeAgent.State.Tables;
 /// half a MiB on average: a write does one split at most, and one more for each half MiB that its value is long, so none is slow beside what it copies. Each bucket has its blocks of its own in the <see cref="NativeArena"/>, so that dropping the table
 /// frees a few blocks and not its keys.
 /// </para>
+/// <para>
+/// A row is a key or a page of a large <see cref="Collection"/>. Buckets, digests and the observer cover rows; counts, scans and
+/// expiry cover keys.
+/// </para>
 /// </summary>
-internal sealed unsafe partial class SegmentTable : IDisposable
+internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
 {
     /// <summary>Longest key.</summary>
     public const int MaxKeyBytes = 64 << 10;
@@ -59,6 +65,15 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Null, or the snapshot that is told of every change before it is made.</summary>
     public TableSnapshot? Snapshot { get; set; }
 
+    /// <summary>Of a scratch table: the source of the pages that it has not written itself. The caller holds that one's lock.</summary>
+    public IPageSource? Underlay { get; init; }
+
+    /// <summary>Null, or the clients that are blocked on keys of this table.</summary>
+    public IKeyListener? Listener { get; set; }
+
+    /// <summary>Null until a client watches a key of this table.</summary>
+    public WatchedKeys? Watched { get; set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -68,7 +83,13 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <summary>Keys held, expired ones included.</summary>
     public long Count { get; private set; }
 
-    /// <summary>Bytes of keys and values.</summary>
+    /// <summary>Pages of large collections.</summary>
+    public long PageCount { get; private set; }
+
+    /// <summary>Keys and pages.</summary>
+    public long RowCount => Count + PageCount;
+
+    /// <summary>Bytes of keys, values and pages.</summary>
     public long DataBytes { get; private set; }
 
     /// <summary>Keys that have an expiry.</summary>
@@ -129,9 +150,23 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     /// <param name="room">By how many bytes a large value may grow where it lies (<see cref="TryOverwrite"/>).</param>
     public void Set(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
     {
+        if (Store(key, kind, value, expiresAtMs, room, findsOrphans: true) is { } orphans)
+        {
+            RemovePages(orphans);
+        }
+    }
+
+    /// <summary>Sets one key or page and nothing else: the pages of a replaced collection stay. For copying rows between tables.</summary>
+    public void SetRow(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0) =>
+        Store(key, kind, value, expiresAtMs, room, findsOrphans: false);
+
+    /// <summary>Returns null, or the pages of the collection that was replaced.</summary>
+    private List<ulong>? Store(
+        ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room, bool findsOrphans)
+    {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, MaxValueBytes, nameof(value));
-        BeginChange(key);
+        BeginChange(key, kind == ValueKind.Page);
         if (current is null)
         {
             current = NewBuckets(1, out currentCapacity);
@@ -143,8 +178,9 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         var large = value.Length > LargeValueBytes ? LargeValue.Create(arena, value, room) : null;
         var valueHash = large is not null ? large->Hash : TableHash.OfValue(value);
         var digest = TableHash.OfItem(hash, kind, valueHash, value.Length, expiresAtMs);
-        var place = bucket.Find(hash, key, bucketLevel);
+        var place = bucket.Find(hash, key, bucketLevel, kind == ValueKind.Page);
         byte* item;
+        List<ulong>? orphans = null;
         TableBucket.Block left = default;
         if (place < 0)
         {
@@ -161,6 +197,7 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         else
         {
             item = bucket.At(place);
+            orphans = findsOrphans && MayHavePages ? PagesOf(TableItem.Stored(item)) : null;
             DataBytes += value.Length - TableItem.ValueLength(item);
             digest -= TableItem.Digest(item, hash);
             item = FitsInPlace(item, key.Length, value.Length, expiresAtMs, large)
@@ -178,6 +215,8 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         for (var owed = 1 + (value.Length / splitBytes); owed > 0 && MaybeSplit(); owed--)
         {
         }
+
+        return orphans;
     }
 
     /// <summary>Changes only the expiry (0: none). False when the key is not there.</summary>
@@ -223,12 +262,21 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         return true;
     }
 
-    /// <summary>Removes a key. False when it was not there.</summary>
+    /// <summary>Removes a key, with its pages. False when it was not there.</summary>
     public bool Remove(ReadOnlySpan<byte> key)
     {
-        BeginChange(key);
+        var orphans = MayHavePages && TryGet(key, out var value) ? PagesOf(value) : null;
+        var removed = RemoveRow(key, isPage: false);
+        RemovePages(orphans);
+        return removed;
+    }
+
+    /// <summary>Removes one key or page and nothing else. False when it was not there.</summary>
+    public bool RemoveRow(ReadOnlySpan<byte> key, bool isPage)
+    {
+        BeginChange(key, isPage);
         var hash = TableHash.OfKey(key);
-        var place = FindPlace(hash, key, out var bucket);
+        var place = FindPlace(hash, key, out var bucket, isPage);
         if (place < 0)
         {
             return false;
@@ -236,10 +284,53 @@ internal sealed unsafe partial class SegmentTable : IDisposable
 
         var before = Account.Of(*bucket);
         RemoveAt(ref *bucket, place, hash, LevelOf(hash));
-        Observer?.OnRemove(key);
+        if (isPage)
+        {
+            Observer?.OnRemovePage(key);
+        }
+        else
+        {
+            Observer?.OnRemove(key);
+        }
+
         bucket->MaybeShrink(arena, LevelOf(hash));
         Settle(before, *bucket);
         return true;
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlySpan<byte> ReadPage(ulong id)
+    {
+        Span<byte> name = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(name, id);
+        var item = FindItem(name, isPage: true);
+        if (item is null)
+        {
+            return Underlay is null ? default : Underlay.ReadPage(id);
+        }
+
+        // A binary search would otherwise wait for one cache line after another.
+        for (var at = 0; Sse.IsSupported && at < Math.Min(TableItem.Size(item), TreeBalance.PageBytes); at += 64)
+        {
+            Sse.Prefetch0(item + at);
+        }
+
+        return TableItem.Value(item);
+    }
+
+    /// <summary>Sets a page, or removes it if there are no bytes.</summary>
+    public void WritePage(ulong id, ReadOnlySpan<byte> page)
+    {
+        Span<byte> name = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(name, id);
+        if (!page.IsEmpty)
+        {
+            SetRow(name, ValueKind.Page, page, 0);
+        }
+        else if (!RemoveRow(name, isPage: true) && Underlay is not null)
+        {
+            Observer?.OnRemovePage(name);
+        }
     }
 
     /// <summary>Removes all keys and gives all memory back.</summary>
@@ -255,6 +346,19 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     {
         FreeAll();
         disposed = true;
+    }
+
+    private bool MayHavePages => PageCount > 0 || Underlay is not null;
+
+    private List<ulong>? PagesOf(in StoredValue value) =>
+        CollectionValue.HasPages(value) ? CollectionValue.Read(value.Bytes).PageIds(this) : null;
+
+    private void RemovePages(List<ulong>? ids)
+    {
+        for (var i = 0; i < ids?.Count; i++)
+        {
+            WritePage(ids[i], []);
+        }
     }
 
     private static bool FitsInPlace(byte* item, int keyLength, int valueLength, long expiresAtMs, LargeValue* large) =>
@@ -304,6 +408,8 @@ internal sealed unsafe partial class SegmentTable : IDisposable
     private void RemoveAt(ref TableBucket bucket, int place, ulong hash, int bucketLevel)
     {
         var item = bucket.At(place);
+        MayCompact = true;
+        Usage?.Forget(TableItem.Key(item));
         bucket.Digest -= TableItem.Digest(item, hash);
         DataBytes -= TableItem.KeyLength(item) + TableItem.ValueLength(item);
         if (TableItem.Expires(item))
@@ -325,12 +431,21 @@ internal sealed unsafe partial class SegmentTable : IDisposable
         }
     }
 
-    private void Tell(byte* item) => Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+    private void Tell(byte* item)
+    {
+        Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
+        Touch(item);
+        Listener?.OnSet(TableItem.Key(item), TableItem.Kind(item));
+        if (Watched is not null && !TableItem.IsPage(item))
+        {
+            Watched.OnWritten(TableItem.Key(item));
+        }
+    }
 
-    private void BeginChange(ReadOnlySpan<byte> key)
+    private void BeginChange(ReadOnlySpan<byte> key, bool isPage = false)
     {
         BeginChange();
-        Snapshot?.BeforeChange(key);
+        Snapshot?.BeforeChange(key, isPage);
     }
 
     private void BeginChange()

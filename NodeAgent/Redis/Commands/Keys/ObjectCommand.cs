@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.Redis.Commands.Keys;
 
@@ -25,7 +26,7 @@ internal sealed class ObjectCommand : ICommandFamily
             Subcommands =
             [
                 Row("object|encoding", 3, "2.2.3", "Returns the internal encoding of a Redis object.", Encoding),
-                Row("object|freq", 3, "4.0.0", "Returns the logarithmic access frequency counter of a Redis object.", RefuseFrequency),
+                Row("object|freq", 3, "4.0.0", "Returns the logarithmic access frequency counter of a Redis object.", Frequency),
                 Row("object|idletime", 3, "2.2.3", "Returns the time since the last access to a Redis object.", Idle),
                 Row("object|refcount", 3, "2.2.3", "Returns the reference count of a value of a key.", CountReferences),
                 Help.Row("object", "generic", "6.2.0",
@@ -41,7 +42,9 @@ internal sealed class ObjectCommand : ICommandFamily
             Subcommands =
             [
                 Row("memory|usage", -3, "4.0.0", "Estimates the memory usage of a key.", Usage),
+                Server.MemoryStatsRow.Row,
                 Help.Row("memory", "server", "4.0.0",
+                    "STATS", "    Return details of the node's memory use.",
                     "USAGE <key> [SAMPLES <count>]", "    Return memory in bytes used by <key> and its value."),
             ],
         },
@@ -61,9 +64,23 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Bulk(value.Kind != ValueKind.String ? "listpack"u8
+        reply.Bulk(value.Kind != ValueKind.String ? EncodingOf(context, value)
             : RespNumber.TryParseInteger(value.Bytes, out _) ? "int"u8
             : value.Bytes.Length <= LongestEmbedded ? "embstr"u8 : "raw"u8);
+    }
+
+    /// <summary>The name of the Redis 7.0 encoding that is closest to how the collection is stored.</summary>
+    private static ReadOnlySpan<byte> EncodingOf(ReadContext context, in StoredValue value)
+    {
+        using var collection = context.Open(value, value.Kind);
+        return value.Kind switch
+        {
+            ValueKind.Hash => collection.Fields.IsPacked ? "listpack"u8 : "hashtable"u8,
+            ValueKind.Set => Sets.IntegerSet.Sorted(collection.Fields) is null ? "hashtable"u8 : "intset"u8,
+            ValueKind.SortedSet => collection.Fields.Count == 0 ? "listpack"u8 : "skiplist"u8,
+            ValueKind.List => "quicklist"u8,
+            _ => "stream"u8,
+        };
     }
 
     /// <summary>Counted for all keys of a segment together: a key may have been idle for longer, not for less.</summary>
@@ -75,14 +92,20 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Integer((long)context.Idle().TotalSeconds);
+        reply.Integer(context.Usage?.IdleSeconds(args[2]) ?? (long)context.Idle().TotalSeconds);
     }
 
-    private static void RefuseFrequency(ReadContext context, CommandArgs args, RespWriter reply)
+    private static void Frequency(ReadContext context, CommandArgs args, RespWriter reply)
     {
         if (!context.TryPeek(args[2], out _))
         {
             reply.Null();
+            return;
+        }
+
+        if (context.Usage is { ByFrequency: true } usage)
+        {
+            reply.Integer(usage.Frequency(args[2]));
             return;
         }
 
@@ -123,6 +146,7 @@ internal sealed class ObjectCommand : ICommandFamily
             return;
         }
 
-        reply.Integer(args[2].Length + value.Bytes.Length + OverheadBytes);
+        var pageBytes = CollectionValue.HasPages(value) ? CollectionValue.Read(value.Bytes).PageBytes : 0;
+        reply.Integer(args[2].Length + value.Bytes.Length + pageBytes + OverheadBytes);
     }
 }

@@ -5,7 +5,7 @@ using ShardConsole.Unit.NodeAgent.Redis.Routing;
 
 namespace ShardConsole.Unit.NodeAgent.Redis.Commands;
 
-/// <summary>Values of other kinds than strings, which later commands will make: the commands for strings refuse them, those for keys take them.</summary>
+/// <summary>Values of other kinds than strings: the commands for strings refuse them, those for keys take them.</summary>
 public sealed class WrongTypeTests
 {
     private const string WrongType = "-WRONGTYPE Operation against a key holding the wrong kind of value\r\n";
