@@ -102,10 +102,10 @@ internal sealed class ReshardCluster : IDisposable
         return asking;
     }
 
-    /// <summary>True while a migration of the plan is in its rollback window.</summary>
-    public async Task<bool> IsRetainingAsync(string plan) =>
+    /// <summary>The plan's migration if it is in its rollback window; otherwise null.</summary>
+    public async Task<MigrationStatus?> RetainingAsync(string plan) =>
         (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}", JsonSerializerOptions.Web))!
-        .Any(m => m.PlanHash == plan && m.Phase == MigrationPhase.Retaining);
+        .FirstOrDefault(m => m.PlanHash == plan && m.Phase == MigrationPhase.Retaining);
 
     /// <summary>A counter of the nodes' metrics, summed over the nodes, by its first label's value (empty where it has none).</summary>
     public async Task<Dictionary<string, double>> CounterAsync(string name)

@@ -8,6 +8,7 @@ internal sealed class RespPipe : IDisposable
 {
     private readonly TcpClient client;
     private readonly StreamReader reader;
+    private readonly StringBuilder text = new();
 
     public RespPipe(int port)
     {
@@ -20,8 +21,14 @@ internal sealed class RespPipe : IDisposable
     {
         foreach (var batch in commands.Chunk(pipeline))
         {
-            var text = batch.SelectMany(words => words.Select(w => $"${w.Length}\r\n{w}\r\n").Prepend($"*{words.Length}\r\n"));
-            client.GetStream().Write(Encoding.ASCII.GetBytes(string.Concat(text)));
+            text.Clear();
+            foreach (var words in batch)
+            {
+                text.Append('*').Append(words.Length).Append("\r\n");
+                Array.ForEach(words, word => text.Append('$').Append(word.Length).Append("\r\n").Append(word).Append("\r\n"));
+            }
+
+            client.GetStream().Write(Encoding.ASCII.GetBytes(text.ToString()));
             foreach (var words in batch)
             {
                 if (reader.ReadLine() is var reply and not ['+' or ':', ..])

@@ -1,6 +1,7 @@
 using System.Text;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
 using static ShardConsole.Bench.CollectionsBench;
 
 namespace ShardConsole.Bench;
@@ -59,8 +60,8 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
             ratios.Add(new Cost(many.Latency / few.Latency, many.Cpu / few.Cpu, many.Log / few.Log, many.Stream / few.Stream));
         }
 
-        Console.WriteLine($"\n{"migration",-16}{"MB sent",10}{"seconds",10}{"pause ms",10}   other keys, p99/max in ms: before | during");
-        moves.ForEach(m => Console.WriteLine($"{m.Key,-16}{m.Bytes / 1e6,10:0.0}{m.Seconds,10:0.0}{m.PauseMs,10:0.0}   "
+        Console.WriteLine($"\n{"migration",-16}{"MB sent",10}{"seconds",10}   other keys, p99/max in ms: before | during");
+        moves.ForEach(m => Console.WriteLine($"{m.Key,-16}{m.Bytes / 1e6,10:0.0}{m.Seconds,10:0.0}   "
             + $"{m.Before.P99:0.0}/{m.Before.Max:0.0} | {m.During.P99:0.0}/{m.During.Max:0.0}"));
         foreach (var (type, ratio, move) in CollectionType.All.Zip(ratios, moves))
         {
@@ -108,8 +109,9 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
             }
         }
 
+        // The store's counter includes checkpoints, so the round with the fewest bytes shows the log alone.
         return [.. samples.Select(sample => measured[sample])
-            .Select(costs => new Cost(Median(costs, c => c.Latency), Median(costs, c => c.Cpu), Median(costs, c => c.Log), 0))];
+            .Select(costs => new Cost(Median(costs, c => c.Latency), Median(costs, c => c.Cpu), costs.Min(c => c.Log), 0))];
     }
 
     /// <summary>During the rollback window the new owner streams every write back, as the source did during the copy.</summary>
@@ -124,8 +126,8 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
             bytes.Add((await TotalAsync(SentBytes) - sent) / single);
         }
 
-        return await cluster.IsRetainingAsync(sample.Key)
-            ? Median(bytes, b => b) : throw new InvalidOperationException($"The rollback window of {sample.Key} ended early.");
+        await RetainingAsync(sample);
+        return Median(bytes, b => b);
     }
 
     private async Task<Move> MigrateUnderLoadAsync(Sample sample, OpenLoad others)
@@ -135,9 +137,9 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
         var moving = MigrateAsync(sample);
         var during = await others.RunAsync(OtherPerSecond, _ => !moving.IsCompleted);
         await moving;
-        var move = cluster.Moved.Single(m => m.RetriedBy == 0);
-        var wallMs = move.Log[^1].UnixMs - cluster.Moved.Min(m => m.Log[0].UnixMs);
-        return new Move(sample.Key, await TotalAsync(SentBytes) - sent, wallMs / 1e3, move.CutOverMicros / 1e3, before, during);
+        var move = await RetainingAsync(sample);
+        var wallMs = move.Log.First(e => e.Phase == MigrationPhase.Retaining).UnixMs - cluster.Moved.Min(m => m.Log[0].UnixMs);
+        return new Move(sample.Key, await TotalAsync(SentBytes) - sent, wallMs / 1e3, before, during);
     }
 
     private async Task MigrateAsync(Sample sample)
@@ -145,11 +147,10 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
         await cluster.ReadyAsync();
         var segment = cluster.Map.SegmentOf(sample.KeySlot);
         await cluster.MoveAsync(sample.Key, [segment], cluster.ShardOf(segment), (cluster.ShardOf(segment) + 1) % 3, untilCommit: true);
-        if (!await cluster.IsRetainingAsync(sample.Key))
-        {
-            throw new InvalidOperationException($"The migration of {sample.Key} ended: {cluster.Moved[^1].Log[^1].Reason}");
-        }
     }
+
+    private async Task<MigrationStatus> RetainingAsync(Sample sample) => await cluster.RetainingAsync(sample.Key)
+        ?? throw new InvalidOperationException($"The migration of {sample.Key} was aborted, or its rollback window ended early.");
 
     private async Task<RespPipe> ConnectAsync(Sample sample) => new((await SlotPorts.ReadAsync(cluster.Clients))[sample.KeySlot]);
 
@@ -167,5 +168,5 @@ internal sealed class SizeCost(ReshardCluster cluster, int rounds, double second
 
     private sealed record Cost(double Latency, double Cpu, double Log, double Stream);
 
-    private sealed record Move(string Key, double Bytes, double Seconds, double PauseMs, LoadFigures Before, LoadFigures During);
+    private sealed record Move(string Key, double Bytes, double Seconds, LoadFigures Before, LoadFigures During);
 }

@@ -28,23 +28,31 @@ internal sealed class Scenarios(string address, string tag, string stopFile)
     public async Task<string> LockAsync()
     {
         var clients = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => ConnectionMultiplexer.ConnectAsync(address)));
-        var (key, counter, repeated) = (tag + "lock", tag + "count", 0);
+        var (key, counter, refused, redirected) = (tag + "lock", tag + "count", 0, 0);
 
-        // LockExtend and LockRelease may run as a transaction, and the library follows no redirect inside one.
-        async Task RepeatAsync(Func<Task<bool>> call)
+        // LockExtend and LockRelease are WATCH transactions, which fail when their slot moves. The lock must then still be held.
+        async Task RepeatAsync(IDatabase db, int owner, Func<Task<bool>> call)
         {
-            for (var attempt = 1; ; attempt++)
+            for (var attempt = 0; attempt < 5; attempt++)
             {
                 try
                 {
-                    Expect(await call(), true);
-                    return;
+                    if (await call())
+                    {
+                        return;
+                    }
+
+                    Interlocked.Increment(ref refused);
                 }
-                catch (RedisServerException e) when (attempt < 5 && e.Message.Split(' ')[0] is "MOVED" or "EXECABORT")
+                catch (RedisServerException e) when (e.Message.Split(' ').Any(word => word is "MOVED" or "EXECABORT"))
                 {
-                    Interlocked.Increment(ref repeated);
+                    Interlocked.Increment(ref redirected);
                 }
+
+                Expect<RedisValue>(await db.LockQueryAsync(key), owner);
             }
+
+            throw new InvalidOperationException("The lock's owner was refused five times.");
         }
 
         var count = await RoundsAsync(async n =>
@@ -58,13 +66,13 @@ internal sealed class Scenarios(string address, string tag, string stopFile)
                 }
 
                 var before = (int)await db.StringGetAsync(counter);
-                await RepeatAsync(() => db.LockExtendAsync(key, owner, Hour));
+                await RepeatAsync(db, owner, () => db.LockExtendAsync(key, owner, Hour));
                 await db.StringSetAsync(counter, before + 1);
-                await RepeatAsync(() => db.LockReleaseAsync(key, owner));
+                await RepeatAsync(db, owner, () => db.LockReleaseAsync(key, owner));
             }));
             Expect((int)await clients[0].GetDatabase().StringGetAsync(counter), 3 * n);
         });
-        return $"{3 * count} updates under the lock, none lost; {repeated} calls were repeated";
+        return $"{3 * count} updates under the lock, none lost; repeated calls: {refused} after false, {redirected} after an error";
     }
 
     public async Task<string> DistributedCacheAsync()
