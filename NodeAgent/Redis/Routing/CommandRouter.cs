@@ -47,6 +47,7 @@ internal sealed class CommandRouter(INodeView view)
 
         var segment = map.SegmentOf(slot);
         var owner = map.OwnerOf(segment);
+        var isArriving = false;
         foreach (var replica in view.Replicas)
         {
             if (replica.ServingTerm is not (> 0 and var term))
@@ -55,10 +56,13 @@ internal sealed class CommandRouter(INodeView view)
             }
 
             // The leader here may know that the segment now belongs to its group before this node's map does.
-            if (IsServed(replica, segment))
+            var (isServed, isReady) = StandingOf(replica, segment);
+            if (isServed)
             {
                 return CommandRoute.Serve(segment, replica, term);
             }
+
+            isArriving |= isReady;
         }
 
         if (view.Replica(owner) is { } here)
@@ -81,7 +85,8 @@ internal sealed class CommandRouter(INodeView view)
             }
         }
 
-        return Redirect(slot, segment, owner, holdEnded);
+        // The source may learn of the commit first and send its clients here. Some libraries follow only one redirect, so none goes back.
+        return isArriving && !holdEnded ? CommandRoute.AwaitOwner(segment) : Redirect(slot, segment, owner, holdEnded);
     }
 
     private CommandRoute Redirect(int slot, SegmentId segment, ShardId owner, bool holdEnded)
@@ -98,11 +103,12 @@ internal sealed class CommandRouter(INodeView view)
             : CommandRoute.Hold(segment);
     }
 
-    private static bool IsServed(IShardReplica replica, SegmentId segment)
+    private static (bool IsServed, bool IsReady) StandingOf(IShardReplica replica, SegmentId segment)
     {
         lock (replica.Gate(segment))
         {
-            return replica.Segment(segment).IsServedBy(replica.Shard);
+            var held = replica.Segment(segment);
+            return (held.IsServedBy(replica.Shard), held is { State: SegmentState.Importing, Ready: true });
         }
     }
 

@@ -103,6 +103,22 @@ public sealed class CommandRouterTests
         Assert.Equal(served ? CommandRoute.Serve(Segment, target, 1) : CommandRoute.AwaitOwner(Segment), Resolve());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_ready_target_holds_clients_instead_of_sending_them_back_to_the_source(bool ready)
+    {
+        owner.ServingTerm = 0;
+        var n = view.Self.Value % 3 + 1;
+        view.Leaders[owner.Shard] = new NodeId(n);
+        var segment = Other.Segment(Segment);
+        (segment.State, segment.Ready) = (SegmentState.Importing, ready);
+
+        var moved = CommandRoute.Answer(Segment, $"MOVED 0 10.0.0.{n}:{7000 + n}");
+        Assert.Equal(ready ? CommandRoute.AwaitOwner(Segment) : moved, Resolve());
+        Assert.Equal(moved, Resolve(holdEnded: true));
+    }
+
     [Fact]
     public void A_leader_that_may_not_serve_yet_is_held_and_never_moved_to_itself()
     {
