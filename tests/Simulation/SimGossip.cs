@@ -4,7 +4,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;
 
-/// <summary>A node's gossip, run by the real core where addresses change. Its messages go to addresses, whoever listens there.</summary>
+/// <summary>A node's gossip, run by the real core where addresses change. Its messages go to addresses, not to node ids.</summary>
 internal sealed class SimGossip(World world, SimNode node)
 {
     private const int TickMs = 10;

@@ -11,7 +11,7 @@ internal sealed class WatchedKeys
     private readonly Lock gate = new();
     private readonly Dictionary<byte[], Counter> counters = new(ByteStringComparer.Instance);
 
-    /// <summary>Keys that somebody watches.</summary>
+    /// <summary>Keys that a client watches.</summary>
     public int Count => counters.Count;
 
     /// <summary>Adds a watcher. Returns the key's current <see cref="Writes"/>. Needs the segment's lock.</summary>
