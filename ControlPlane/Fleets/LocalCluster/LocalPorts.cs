@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
@@ -7,6 +8,9 @@ namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 /// <summary>Looks whether the local nodes can have their ports before anything is started, so that a taken one is one clear line.</summary>
 internal static class LocalPorts
 {
+    private const int FirstPort = 10_000;
+    private const int PortCount = 14_000;
+
     /// <summary>Listens at each port for a moment.</summary>
     /// <param name="nodes">Nodes that do not run yet.</param>
     /// <param name="bind">The address that they bind.</param>
@@ -31,25 +35,18 @@ internal static class LocalPorts
         }
     }
 
-    /// <summary>Different ports that the system says are free, for connections and for datagrams: gossip needs those, and another program's look free to a listener.</summary>
+    /// <summary>
+    /// Ports that are free for TCP and UDP. They lie below the ephemeral range, where any outgoing connection could take one while its
+    /// node is starting or down.
+    /// </summary>
+    /// <exception cref="StartupException">Too few are free.</exception>
     public static IReadOnlyList<int> Free(int count)
     {
-        var (held, free) = (new List<TcpListener>(), new List<int>());
-        while (free.Count < count)
-        {
-            var listener = new TcpListener(IPAddress.Loopback, 0);
-            listener.Start();
-            held.Add(listener);
-            var at = (IPEndPoint)listener.LocalEndpoint;
-            if (DatagramProblem(at) is null)
-            {
-                free.Add(at.Port);
-            }
-        }
-
-        // Only now: none is given twice.
-        held.ForEach(l => l.Dispose());
-        return free;
+        var start = RandomNumberGenerator.GetInt32(PortCount);
+        var free = Enumerable.Range(start, PortCount).Select(i => FirstPort + (i % PortCount))
+            .Where(port => Problem(new IPEndPoint(IPAddress.Loopback, port), alsoUdp: true) is null).Take(count).ToList();
+        return free.Count == count ? free
+            : throw new StartupException($"Fewer than {count} ports are free from {FirstPort} to {FirstPort + PortCount - 1}. Set --base-port.");
     }
 
     private static string? Problem(IPEndPoint at, bool alsoUdp)

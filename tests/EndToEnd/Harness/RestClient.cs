@@ -27,7 +27,15 @@ internal sealed class RestClient : IDisposable
     {
         var link = new Uri(console.SetupLink);
         var client = new RestClient(new Uri(link.GetLeftPart(UriPartial.Authority)));
-        await client.PostAsync("/api/v1/setup", new { code = HttpUtility.ParseQueryString(link.Fragment.TrimStart('#'))["code"], name = "ops-1", password = "a long password 1" });
+        try
+        {
+            await client.PostAsync("/api/v1/setup", new { code = HttpUtility.ParseQueryString(link.Fragment.TrimStart('#'))["code"], name = "ops-1", password = "a long password 1" });
+        }
+        catch (HttpRequestException e)
+        {
+            throw new InvalidOperationException($"The control plane does not answer:\n{console.Output}", e);
+        }
+
         var key = await client.PostAsync("/api/v1/tokens", new { name = "test", role = "administrator", days = 1 });
         client.http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key.GetProperty("secret").GetString());
         return client;

@@ -34,6 +34,7 @@ public sealed class LocalClusterFileTests : IDisposable
         File.WriteAllText(LocalClusterFile.KeyPath(folder), "");
 
         var made = LocalClusterFile.LoadOrCreate(folder, new LocalClusterOptions { BasePort = 0 });
+        Assert.All(made.Nodes, node => Assert.InRange(node.ClientPort, 1024, 32_767));
         var key = File.ReadAllText(LocalClusterFile.KeyPath(folder));
 
         Assert.Equal((3, 64), (made.Founders, key.Length));
