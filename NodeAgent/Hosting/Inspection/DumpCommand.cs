@@ -106,7 +106,8 @@ internal static class DumpCommand
         var lines = new List<string>();
         segment.Table?.ScanAll((key, in value) =>
         {
-            lines.Add($"key {shard}/{segment.Id} {Show(key)} {value.Kind} {Describe(segment.Table, value)}");
+            var content = TornCollections.IsTorn(segment, key, value) ? "partly copied" : Describe(segment.Table, value);
+            lines.Add($"key {shard}/{segment.Id} {Show(key)} {value.Kind} {content}");
             return true;
         });
         lines.Sort(StringComparer.Ordinal);

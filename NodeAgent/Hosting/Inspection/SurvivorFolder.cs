@@ -119,6 +119,11 @@ internal sealed class SurvivorFolder(string path, ICommandExecutor executor) : I
                 _ = machine.Apply(entry, 2, null);
             }
 
+            foreach (var segment in machine.Segments)
+            {
+                TornCollections.Remove(segment);
+            }
+
             use(machine);
         }
         finally

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Text;
+using ShardConsole.NodeAgent.Hosting.Inspection;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.State.Tables.Collections;
@@ -173,6 +174,18 @@ public sealed class CollectionTests
 
         Assert.Equal(("changed", "value:8", 1), (Get(draft, "big", "field:7"), Get(draft, "big", "field:8"), draft.PageCount));
         Assert.Equal(digest, Table.Digest(0, 1));
+    }
+
+    [Fact]
+    public void Recovery_drops_a_partly_copied_collection_with_its_pages()
+    {
+        shard.FillHash("big", Fields);
+        shard.Run("HSET", "small", "field", "value");
+        shard.Replica.Cursor = new ImportCursor(1, 1, 2, []);
+
+        TornCollections.Remove(shard.Replica);
+
+        Assert.Equal((1, 0, "value"), (Table.Count, Table.PageCount, Get(Table, "small", "field")));
     }
 
     private static string? Get(SegmentTable table, string key, string field)
