@@ -101,6 +101,11 @@ internal sealed class PublishCommands : ICommandFamily
         var error = kind == TopicKind.Channel && HasOlderMembers(client.Services)
             ? Replies.NotKnownToAll("publish")
             : PubSubRow.CheckChannel(client, args[1]);
+        if (error is null && kind == TopicKind.ShardChannel && ShardChannelRoute.Of(client, args[1]).Kind != RouteKind.Serve)
+        {
+            error = "ERR Script attempted to access a non local key in a cluster node";
+        }
+
         if (error is not null)
         {
             return PubSubRow.Refuse(reply, error);

@@ -96,12 +96,14 @@ end
 
 function globals.pcall(...) return unwrapped(pcall(...)) end
 
--- The handler of an error that the hook raised would run with the hook disabled.
-function globals.xpcall(f, handler)
-  return caught(xpcall(f, function(problem)
-    if pcall(check) then return handler(problem) end
-  end))
+-- The handler runs after the stack has unwound. For an error inside the hook, Lua would run it with the hook disabled.
+local function handled(handler, ok, ...)
+  if ok then return ok, ... end
+  check()
+  return false, (select(2, caught(pcall(handler, (...)))))
 end
+
+function globals.xpcall(f, handler) return handled(handler, pcall(f)) end
 
 local coroutines = { yield = coroutine.yield, status = coroutine.status }
 globals.coroutine = readonly(coroutines)

@@ -13,6 +13,7 @@ public sealed class ScriptLimitTests : OneNodeScript
     [InlineData("while true do end")]
     [InlineData($"while true do pcall({Forever}) end")]
     [InlineData($"xpcall({Forever}, {Forever})")]
+    [InlineData($"local function f() for i = 1, 1000 do end xpcall(f, {Forever}) end f() while true do end")]
     [InlineData($"while true do coroutine.resume(coroutine.create({Forever})) end")]
     [InlineData($"coroutine.wrap(function() local x <close> = setmetatable({{}}, {{__close = {Forever}}}) while true do end end)()")]
     [InlineData($"table.sort({{1, 2}}, {Forever})")]
