@@ -29,6 +29,7 @@ internal sealed class ClientConnection
     private Task? parkedFor;
     private bool hasCommand;
     private bool isBroken;
+    private volatile bool hasLeftBlocked;
 
     /// <summary>Bytes sent by this connection at which it lets others run.</summary>
     private long turnEnd;
@@ -64,6 +65,7 @@ internal sealed class ClientConnection
         // Registered once: a token given to each read would cost each read a registration.
         await using var whenClosed = closed.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
         await using var whenAsked = asked.UnsafeRegister(static reader => ((PipeReader)reader!).CancelPendingRead(), reader);
+        await using var whenKilled = closed.UnsafeRegister(static self => ((ClientConnection)self!).OnClientLeft(), this);
         await using var whenStopping = asked.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), gone);
         try
         {
@@ -92,6 +94,9 @@ internal sealed class ClientConnection
         {
             gone.Cancel();
             await pushes.EndAsync();
+
+            // A running EXEC still needs the watch, which is disposed below.
+            await (client.Late ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             // The raft loop still answers what is under way, into this connection's memory.
             await ring.WhenIdleAsync();
@@ -197,7 +202,7 @@ internal sealed class ClientConnection
             await output.FlushAsync();
             if (hasInputEnded || output.IsClosed)
             {
-                gone.Cancel();
+                OnClientLeft();
             }
 
             if (!gone.IsCancellationRequested && input.Pending.Length - parser.Consumed < services.Options.MaxOutstandingBytes)
@@ -214,6 +219,17 @@ internal sealed class ClientConnection
 
         await late;
         return false;
+    }
+
+    /// <summary>Ends a blocking call. As in Redis, the commands behind one that has blocked are not executed.</summary>
+    private void OnClientLeft()
+    {
+        if (session.Unblock is not null)
+        {
+            hasLeftBlocked = true;
+        }
+
+        gone.Cancel();
     }
 
     private ClientStep ExecuteOrRefuse()
@@ -236,6 +252,11 @@ internal sealed class ClientConnection
         {
             if (!hasCommand)
             {
+                if (hasLeftBlocked)
+                {
+                    return ClientStep.Close;
+                }
+
                 if (output.Buffer.Length >= services.Options.SoftOutputBytes && executor.IsIdle)
                 {
                     return ClientStep.Flush;

@@ -166,7 +166,7 @@ public sealed class BlockingTests : IAsyncDisposable
     [Fact]
     public async Task A_client_that_disconnects_takes_nothing_also_with_its_pipelined_pops()
     {
-        var client = await BlockAsync("BLPOP a 0\r\nBLPOP {a}x 0");
+        var client = await BlockAsync("BLPOP a 0\r\nBLPOP {a}x 0\r\nLPOP {a}x");
         Apply("RPUSH {a}x 1");
 
         client.EndSending();

@@ -145,4 +145,24 @@ public sealed class WatchTests : OneNodeScript
         await first.ExpectAsync("+OK\r\n+OK\r\n+QUEUED\r\n*1\r\n:1\r\n");
         await second.ExpectAsync("+OK\r\n+OK\r\n+QUEUED\r\n*-1\r\n");
     }
+
+    [Fact]
+    public async Task A_watch_guards_the_EXEC_of_a_client_that_has_disconnected()
+    {
+        var holds = Channel.CreateUnbounded<SegmentHold>();
+        await using var client = Connect();
+        await using var other = Connect();
+        await client.PipeAsync("WATCH a");
+        await other.PipeAsync("SET a 1|SETRANGE {a}big 4000000 x");
+        Replica.OnHold = hold => holds.Writer.TryWrite(hold);
+
+        client.Vanish();
+        await client.SendAsync("GET {a}big\r\nMULTI\r\nSET a 2\r\nEXEC\r\n");
+        var pending = await holds.Reader.ReadAsync().AsTask().WaitAsync(Patience.Limit);
+
+        Assert.Equal(1, Segment.Table!.Watched!.Count);
+        Replica.Decide(pending);
+        await client.Running.WaitAsync(Patience.Limit);
+        Assert.Equal("$1|1", await other.PipeAsync("GET a"));
+    }
 }
