@@ -369,7 +369,10 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         }
 
         mayBeBusy = true;
-        slot.ExtraBytes = prepares.ExtraBytes;
+
+        // Read without the segment's lock: the size is only an estimate.
+        var copiedBytes = prepares.CopiesCollections ? route.Replica.Segment(route.Segment).Table?.DataBytes ?? 0 : 0;
+        slot.ExtraBytes = Math.Max(prepares.ExtraBytes, copiedBytes);
         Sample(spec, args, route);
         lastTicks = services.Clock.GetTimestamp();
         slot.CpuTicks = ProcessorTime.Of(lastTicks - startedAt) + overheadTicks;

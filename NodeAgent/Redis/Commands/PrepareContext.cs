@@ -21,6 +21,9 @@ internal sealed class PrepareContext(TimeProvider clock, int maxValueBytes)
     /// <summary>The most memory that the command may take beyond its own size. Set by commands that pad or copy values.</summary>
     public long ExtraBytes { get; set; }
 
+    /// <summary>Whether the command may copy collections, which only the size of their segment bounds.</summary>
+    public bool CopiesCollections { get; set; }
+
     /// <summary>The leader's time, Unix milliseconds, never before the group's.</summary>
     public long NowMs => nowMs != 0 ? nowMs : nowMs = Math.Max(groupTimeMs, clock.GetUtcNow().ToUnixTimeMilliseconds());
 
@@ -42,7 +45,7 @@ internal sealed class PrepareContext(TimeProvider clock, int maxValueBytes)
     {
         this.groupTimeMs = groupTimeMs;
         nowMs = 0;
-        ExtraBytes = 0;
+        (ExtraBytes, CopiesCollections) = (0, false);
         RepliesLarge = spec.Has(CommandFlags.LargeReply);
         encoder.Clear();
         if (spec.Prepare is not null && !spec.Prepare(this, args, reply))

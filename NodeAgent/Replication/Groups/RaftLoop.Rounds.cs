@@ -21,6 +21,14 @@ internal sealed partial class RaftLoop
         {
             nextTick = Math.Max(nextTick + options.TickMs, now);
             allTouched = true;
+
+            // The first group gets freed memory and the apply budget first, so the groups take turns.
+            if (order.Count > 1)
+            {
+                order.Add(order[0]);
+                order.RemoveAt(0);
+            }
+
             foreach (var group in order)
             {
                 group.Core.Tick(now);

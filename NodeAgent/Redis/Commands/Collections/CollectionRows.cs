@@ -57,7 +57,7 @@ internal sealed class CollectionRows(string group)
     /// <summary>Prepares a STORE variant. Its size is unknown until it is applied, so it reserves as much memory as COPY does.</summary>
     public static bool ReserveForCopy(PrepareContext context, CommandArgs args, RespWriter reply)
     {
-        context.ExtraBytes = context.MaxValueBytes;
+        (context.ExtraBytes, context.CopiesCollections) = (context.MaxValueBytes, true);
         return true;
     }
 

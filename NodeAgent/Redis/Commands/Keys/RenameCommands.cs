@@ -51,7 +51,7 @@ internal sealed class RenameCommands : ICommandFamily
 
     private static bool PrepareCopy(PrepareContext context, CommandArgs args, RespWriter reply)
     {
-        context.ExtraBytes = context.MaxValueBytes;
+        (context.ExtraBytes, context.CopiesCollections) = (context.MaxValueBytes, true);
         var error = ReadOptions(args, out _);
         if (error is not null)
         {
