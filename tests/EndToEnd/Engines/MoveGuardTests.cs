@@ -83,7 +83,8 @@ public sealed class MoveGuardTests
         await scene.Steering.WaitsAsync(move, $"replica {replica.Name} is not linked");
         Assert.Empty(await cluster.B.JobsAsync());
 
-        await cluster.B.RunAsync("ACL SETUSER default +@all");
+        // SYNC stays forbidden. A replica falls back to it when PSYNC is refused, and then never learns its primary's offset.
+        await cluster.B.RunAsync("ACL SETUSER default +psync");
         await scene.Steering.DoneAsync(move);
         Assert.Equal("5", (await replica.RunAsync("CLUSTER COUNTKEYSINSLOT 15")).Text);
     }
