@@ -12,6 +12,9 @@ public sealed class DiskFailureTests
         using var disk = SmallDisk.TryMount(6);
         Assert.SkipWhen(disk is null, "A small disk can only be mounted by root (mount -t tmpfs).");
         await using var cluster = await TestCluster.StartAsync(1, more: ["--data", disk.Folder]);
+
+        // Killed before the disk is unmounted.
+        using var killed = cluster.Nodes[0];
         using var client = new ShardedClient([cluster.Nodes[0].ClientPort], Eventually.Guard);
         Assert.Equal("+OK", (await client.RepeatAsync("SET", "before", "1")).ToString());
         var value = new string('x', 200_000);

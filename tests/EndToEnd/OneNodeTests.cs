@@ -5,9 +5,13 @@ namespace ShardConsole.EndToEnd;
 
 /// <summary>One node, started without any seed, is a whole cluster.</summary>
 [Trait("Tier", "Slow")]
-public sealed class OneNodeTests(OneNodeTests.Alone alone) : IClassFixture<OneNodeTests.Alone>
+public sealed class OneNodeTests(OneNodeTests.Alone alone) : IClassFixture<OneNodeTests.Alone>, IAsyncLifetime
 {
     private int Port => alone.Cluster.Nodes[0].ClientPort;
+
+    public async ValueTask InitializeAsync() => await alone.Start.Value;
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
     [Fact]
     public async Task Redis_cli_sets_gets_counts_and_expires()
@@ -132,13 +136,13 @@ public sealed class OneNodeTests(OneNodeTests.Alone alone) : IClassFixture<OneNo
         return Enumerable.Range(from, int.Parse(last, CultureInfo.InvariantCulture) - from + 1);
     }
 
-    /// <summary>The node of all tests here.</summary>
-    public sealed class Alone : IAsyncLifetime
+    /// <summary>The node of all tests here. The first test starts it, since a fixture is created long before its tests have their turn.</summary>
+    public sealed class Alone : IAsyncDisposable
     {
-        internal TestCluster Cluster { get; private set; } = null!;
+        internal Lazy<Task<TestCluster>> Start { get; } = new(() => TestCluster.StartAsync(1));
 
-        public async ValueTask InitializeAsync() => Cluster = await TestCluster.StartAsync(1);
+        internal TestCluster Cluster => Start.Value.Result;
 
-        public ValueTask DisposeAsync() => Cluster.DisposeAsync();
+        public ValueTask DisposeAsync() => Start.IsValueCreated ? Cluster.DisposeAsync() : ValueTask.CompletedTask;
     }
 }

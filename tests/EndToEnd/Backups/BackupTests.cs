@@ -15,13 +15,20 @@ namespace ShardConsole.EndToEnd.Backups;
 
 /// <summary>The commands as an operator runs them, against real nodes and a real Redis server.</summary>
 [Trait("Tier", "Slow")]
-public sealed class BackupTests(BackupTests.Source source) : IClassFixture<BackupTests.Source>
+public sealed class BackupTests : IAsyncLifetime
 {
     private const string ExpiresAt = "4102444800123";
+
+    // No class fixture: that would run from the start of the suite until this test has its turn.
+    private readonly Source source = new();
 
     private readonly Dictionary<string, string> fixedKeys = Enumerable.Range(0, 3000).Select(i => KeyValuePair.Create($"key:{i}", $"{i}"))
         .Concat([new("", "empty key"), new("empty value", ""), new("\0\r\n\u00ff", "\u00fe\r\n\0"), new("large", new string('v', 3 << 20))])
         .ToDictionary();
+
+    public ValueTask InitializeAsync() => source.InitializeAsync();
+
+    public ValueTask DisposeAsync() => source.DisposeAsync();
 
     [Fact]
     public async Task A_backup_taken_under_load_and_migrations_restores_into_a_smaller_cluster_and_exports_into_Redis()

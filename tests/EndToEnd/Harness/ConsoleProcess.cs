@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace ShardConsole.EndToEnd.Harness;
 
@@ -11,18 +9,16 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     /// <summary>The environment variable with the number of segments of local nodes. Fewer segments make forecasts cheaper.</summary>
     public const string Segments = "Node__Segments";
 
-    private const int SigTerm = 15;
-
     private readonly ConcurrentQueue<string> output = new();
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-");
     private readonly List<string> arguments;
     private readonly Dictionary<string, string> environment;
-    private Process process;
+    private ReusableProcess process;
 
     private ConsoleProcess(Dictionary<string, string> environment, IEnumerable<string> flags)
     {
         this.environment = environment;
-        arguments = [Program, "--data", folder.FullName, "--port", "0", "--base-port", "0", .. flags];
+        arguments = ["--data", folder.FullName, "--port", "0", "--base-port", "0", .. flags];
         process = Launch();
     }
 
@@ -73,47 +69,21 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     }
 
     /// <summary>Asks it to stop, which stops its nodes, and removes the folder.</summary>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        if (!process.HasExited)
-        {
-            _ = kill(process.Id, SigTerm);
-            using var limit = new CancellationTokenSource(Eventually.Guard);
-            try
-            {
-                await process.WaitForExitAsync(limit.Token);
-            }
-            catch (OperationCanceledException)
-            {
-                process.Kill(entireProcessTree: true);
-                await process.WaitForExitAsync(CancellationToken.None);
-            }
-        }
-
-        process.Dispose();
-        folder.Delete(recursive: true);
+        Teardown.DeleteAfter(process.ReleaseAsync(Eventually.Guard), Folder);
+        return ValueTask.CompletedTask;
     }
 
     /// <summary>Fails if the program has ended, so that a wait for a line ends at once.</summary>
     private ConcurrentQueue<string> Lines() => process.HasExited ? throw new InvalidOperationException($"Exit code {process.ExitCode}:\n{Output}") : output;
 
-    private Process Launch()
+    private ReusableProcess Launch()
     {
-        var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-
         // On the real clock a look that found nothing would cost a test a minute.
-        start.Environment["SHARDCONSOLE_Planning__LookSeconds"] = "2";
-        foreach (var (name, value) in environment)
-        {
-            start.Environment[name] = value;
-        }
-
-        var launched = Process.Start(start)!;
-        launched.OutputDataReceived += (_, e) => output.Enqueue(e.Data ?? "");
-        launched.ErrorDataReceived += (_, e) => output.Enqueue(e.Data ?? "");
-        launched.BeginOutputReadLine();
-        launched.BeginErrorReadLine();
-        return launched;
+        var variables = new Dictionary<string, string>(environment);
+        variables.TryAdd("SHARDCONSOLE_Planning__LookSeconds", "2");
+        return ReusableProcess.Start(Program, arguments, variables, output.Enqueue);
     }
 
     private static string? Link(string line)
@@ -121,9 +91,4 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         var at = line.StartsWith("First sign-in", StringComparison.Ordinal) ? line.IndexOf("http", StringComparison.Ordinal) : -1;
         return at < 0 ? null : line[at..].Trim();
     }
-
-#pragma warning disable SYSLIB1054, CA5392 // one call without marshalling does not need generated code
-    [DllImport("libc", SetLastError = true)]
-    private static extern int kill(int pid, int signal);
-#pragma warning restore SYSLIB1054, CA5392
 }

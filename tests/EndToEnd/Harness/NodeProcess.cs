@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
-using System.Runtime.InteropServices;
 
 namespace ShardConsole.EndToEnd.Harness;
 
@@ -9,8 +8,10 @@ namespace ShardConsole.EndToEnd.Harness;
 internal sealed class NodeProcess(string name, int[] ports, string folder, IReadOnlyList<string> arguments) : IDisposable
 {
     private const int KeptLines = 200;
+    private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(15);
     private readonly ConcurrentQueue<string> output = new();
-    private Process? process;
+    private ReusableProcess? process;
+    private bool isReusable;
 
     public string Name => name;
 
@@ -77,40 +78,30 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     public void Start(string failpoint = "")
     {
         process?.Dispose();
-        var dotnet = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
-        var start = new ProcessStartInfo(SystemGroup is null ? dotnet : "setpriv")
+        output.Enqueue($"(starts) {failpoint}");
+        var variables = new Dictionary<string, string>(Variables)
         {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            ["SHARDCONSOLE_FAILPOINT"] = failpoint,
+            ["SHARDCONSOLE_JOIN_TOKEN"] = JoinToken,
         };
-        start.Environment["SHARDCONSOLE_FAILPOINT"] = failpoint;
-        start.Environment["SHARDCONSOLE_JOIN_TOKEN"] = JoinToken;
-        foreach (var (variable, value) in Variables)
+
+        isReusable = failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
+        if (isReusable)
+        {
+            process = ReusableProcess.Start(Program, arguments, variables, Keep);
+            return;
+        }
+
+        // setpriv becomes the node: the process id stays.
+        string[] prefix = SystemGroup is { } group ? ["setpriv", "--regid", $"{group}", "--clear-groups"] : [];
+        string[] command = [.. prefix, Install.Checkout.Dotnet, Program, .. arguments];
+        var start = new ProcessStartInfo(command[0], command[1..]);
+        foreach (var (variable, value) in variables)
         {
             start.Environment[variable] = value;
         }
 
-        if (SystemGroup is { } group)
-        {
-            // It becomes the node: the process id stays.
-            foreach (var word in new[] { "--regid", group.ToString(CultureInfo.InvariantCulture), "--clear-groups", dotnet })
-            {
-                start.ArgumentList.Add(word);
-            }
-        }
-
-        start.ArgumentList.Add(Program);
-        foreach (var argument in arguments)
-        {
-            start.ArgumentList.Add(argument);
-        }
-
-        output.Enqueue($"(starts) {failpoint}");
-        process = Process.Start(start)!;
-        process.OutputDataReceived += (_, e) => Keep(e.Data);
-        process.ErrorDataReceived += (_, e) => Keep(e.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
+        process = ReusableProcess.StartFresh(start, Keep);
     }
 
     /// <summary>kill -9.</summary>
@@ -140,21 +131,30 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
         await process!.WaitForExitAsync(guard.Token);
     }
 
-    public void Dispose()
+    /// <summary>Ends the node when its test is over, and leaves its process to a later test where it can.</summary>
+    public Task ReleaseAsync()
     {
-        if (process is { HasExited: false })
+        if (!isReusable || process is not { } running)
         {
-            process.Kill();
-            process.WaitForExit();
+            Dispose();
+            return Task.CompletedTask;
         }
 
+        process = null;
+        return running.ReleaseAsync(StopPatience);
+    }
+
+    public void Dispose()
+    {
         process?.Dispose();
+        process = null;
     }
 
     private void Signal(int signal)
     {
         output.Enqueue($"(signal {signal})");
-        Assert.Equal(0, kill(process!.Id, signal));
+        isReusable = false;
+        process!.Signal(signal);
     }
 
     private void Keep(string? line)
@@ -170,9 +170,4 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
             _ = output.TryDequeue(out _);
         }
     }
-
-#pragma warning disable SYSLIB1054, CA5392 // one call without marshalling does not need generated code
-    [DllImport("libc", SetLastError = true)]
-    private static extern int kill(int pid, int signal);
-#pragma warning restore SYSLIB1054, CA5392
 }

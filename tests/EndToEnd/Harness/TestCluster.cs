@@ -5,7 +5,7 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.EndToEnd.Harness;
 
-/// <summary>A cluster of real node processes on free ports in a folder of its own. Disposing kills them and removes the folder.</summary>
+/// <summary>A cluster of real node processes on free ports in a folder of its own. Disposing stops them and removes the folder.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
     /// <summary>The default limits, with time for a cut-over on a machine that is busy with other things: a test that waits for one attempt at a move is not about slowness.</summary>
@@ -299,13 +299,8 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
-        foreach (var node in Nodes)
-        {
-            node.Dispose();
-        }
-
+        Teardown.DeleteAfter(Task.WhenAll(Nodes.Select(node => node.ReleaseAsync())), folder);
         Admin.Dispose();
-        Directory.Delete(folder, recursive: true);
         return ValueTask.CompletedTask;
     }
 }
