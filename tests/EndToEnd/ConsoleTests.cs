@@ -86,10 +86,9 @@ public sealed class ConsoleTests
     {
         Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
 
-        // Forecasts are most of the CPU time of the demo and of a what-if replay.
+        // Forecasts are most of the CPU time of a what-if replay.
         var small = new Dictionary<string, string>
         {
-            ["SHARDCONSOLE_Demo__Days"] = "8",
             ["SHARDCONSOLE_WhatIf__MaxSeries"] = "16",
             ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
         };

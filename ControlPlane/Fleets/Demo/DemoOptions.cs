@@ -30,8 +30,8 @@ internal sealed class DemoOptions
     /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;
 
-    /// <summary>Model days of generated history, 1..28.</summary>
-    public int Days { get; set; } = 14;
+    /// <summary>Model days of generated history, 1..28. Each day delays the first plan by about a second.</summary>
+    public int Days { get; set; } = 8;
 
     /// <summary>Cap on the request rate of the background load, which covers all segments, 1..10000.</summary>
     public double BaseOpsPerSecond { get; set; } = 10_000;

@@ -13,8 +13,8 @@ internal static class QuickStart
     {
         Environment.SetEnvironmentVariable("DOTNET_TC_QuickJit", "1");
 
-        // The runtime's default of 100 ms, in hexadecimal.
-        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "64");
+        // Count calls from the start. By default nothing is optimized while new methods are still being compiled.
+        Environment.SetEnvironmentVariable("DOTNET_TC_CallCountingDelayMs", "0");
 
         // Optimize a method after 16,384 calls instead of 30. For most methods of a short-lived process it never pays.
         Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "4000");
