@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace ShardConsole.Bench;
 
-/// <summary>Memory of a node beside redis-server: the same keys, each written several times; then both again after a restart.</summary>
+/// <summary>Memory of a node beside Valkey and Redis: the same keys, each written several times; then both again after a restart.</summary>
 internal static class MemoryBench
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
@@ -13,7 +13,7 @@ internal static class MemoryBench
     {
         var keys = Given.Whole("--keys", 500_000, "Keys");
         var writes = Given.Whole("--writes", 4, "How often each is written, on average");
-        var command = new Command("memory", "Memory of a node beside redis-server, for values of 100 and 1000 bytes.") { keys, writes };
+        var command = new Command("memory", "Memory of a node beside Valkey and Redis, for values of 100 and 1000 bytes.") { keys, writes };
         command.SetAction((given, _) => Task.FromResult(Run(given.GetValue(keys), given.GetValue(writes))));
         return command;
     }
@@ -27,13 +27,14 @@ internal static class MemoryBench
             return 1;
         }
 
+        Engine.Announce();
         var ratios = new List<string>();
-        Console.WriteLine($"{"MB",-28}{"written",10}{"at most",10}{"restarted",12}   {keys} keys, {writes} writes of each");
+        Console.WriteLine($"{"MB",-28}{"written",10}{"at most",10}{"restarted",12}{"restart s",11}   {keys} keys, {writes} writes of each");
         foreach (var bytes in new[] { 100, 1000 })
         {
-            var redis = Measure($"redis-server, {bytes} bytes", keys, writes, bytes, Redis($"memory-redis-{bytes}"));
+            var best = Engine.Installed.Min(engine => Measure($"{engine.Name}, {bytes} bytes", keys, writes, bytes, Server(engine)));
             var node = Measure($"node, {bytes} bytes", keys, writes, bytes, Node($"memory-node-{bytes}"));
-            ratios.Add(string.Create(CultureInfo.InvariantCulture, $"ratio_{bytes}={node / redis:0.00}"));
+            ratios.Add(string.Create(CultureInfo.InvariantCulture, $"ratio_{bytes}={node / best:0.00}"));
         }
 
         Console.WriteLine($"RESULT memory {string.Join(' ', ratios)}");
@@ -50,22 +51,24 @@ internal static class MemoryBench
             (written, most) = process.Megabytes();
         }
 
+        var began = TimeProvider.System.GetTimestamp();
         var (again, _) = start();
+        var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
         using (again)
         {
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-28}{written,10:0}{most,10:0}{again.Megabytes().Now,12:0}"));
+            Console.WriteLine(string.Create(
+                CultureInfo.InvariantCulture, $"{name,-28}{written,10:0}{most,10:0}{again.Megabytes().Now,12:0}{seconds,11:0.0}"));
         }
 
         return written;
     }
 
-    private static Func<(Peer Process, int Port)> Redis(string name)
+    private static Func<(Peer Process, int Port)> Server(Engine engine)
     {
-        var folder = Directory.CreateDirectory(Path.Combine(Peer.Folder, name)).FullName;
+        var port = Peer.FreePorts(1)[0];
         return () =>
         {
-            var port = Peer.FreePorts(1)[0];
-            var process = Peer.Start("redis-server", ["--port", $"{port}", "--dir", folder, "--save", "", "--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"]);
+            var process = engine.Start(port, ["--appendonly", "yes", "--auto-aof-rewrite-percentage", "0"], core: null);
             RedisClient.WaitFor(port, "PING", "+PONG", TimeProvider.System, Limit);
             return (process, port);
         };

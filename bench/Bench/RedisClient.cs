@@ -30,7 +30,7 @@ internal static class RedisClient
             }
 
             using var pause = new ManualResetEventSlim(false);
-            pause.Wait(50);
+            pause.Wait(10);
         }
 
         throw new InvalidOperationException($"The server at port {port} did not answer \"{command}\" with \"{expected}\" within {limit.TotalSeconds} s; last: {last}");

@@ -9,7 +9,8 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// Moves one sixth of the slots of three loaded nodes under an open-loop load of 30 % of what they bear; beside it a three-node Redis Cluster with
-/// "redis-cli --cluster reshard" at pipelines of 10 and 100. What is moved is counted the same way for both: keys and values of the slots that changed their owner.
+/// "redis-cli --cluster reshard" at pipelines of 10 and 100, and the atomic migration of Valkey 9 and Redis 8.
+/// What is moved is counted the same way for both: keys and values of the slots that changed their owner.
 /// </summary>
 internal static class ReshardBench
 {
@@ -36,8 +37,10 @@ internal static class ReshardBench
         var rate = Given.Whole("--rate", (int)MigrationLimits.Default.NodeBytesPerSecond, "Bytes that a node copies in a second at most; 0: no limit", least: 0);
         var perSecond = Given.Whole("--load", 0, "Commands a second; 0: 30 % of what the cluster bears, which takes a minute to find", least: 0);
         var guard = Given.Whole("--guard", 0, "Milliseconds that clients may wait before copying slows down; 0: three times as long as usual", least: 0);
-        var only = Given.Only("One cluster alone; cost: what moves cost without clients", "rf1", "rf3", "redis10", "redis100", "cost");
-        var command = new Command("reshard", "A sixth of the slots moved under load, beside redis-cli --cluster reshard.") { keys, large, seconds, batch, rate, perSecond, guard, only };
+        var only = Given.Only(
+            "One part alone; idle: the copy rate without limit and clients; cost: what moves cost without clients",
+            "rf1", "rf3", "redis10", "redis100", "atomic", "idle", "cost");
+        var command = new Command("reshard", "A sixth of the slots moved under load, beside Valkey and Redis.") { keys, large, seconds, batch, rate, perSecond, guard, only };
         command.SetAction((given, _) => RunAsync(
             new Load(given.GetValue(keys), given.GetValue(large), given.GetValue(seconds), given.GetValue(batch), given.GetValue(rate), given.GetValue(perSecond), given.GetValue(guard)), given.GetValue(only)));
         return command;
@@ -64,26 +67,40 @@ internal static class ReshardBench
             return await CostAsync(load);
         }
 
+        Engine.Announce();
         Console.WriteLine($"{"",-22}{"moved MB",10}{"wall s",9}{"MB/s",8}   p50/p99/max/longest gap in ms: before | during | after");
+        var oldest = Engine.Installed.MinBy(engine => engine.Version)!;
         Row? rf1 = null, redis10 = null, redis100 = null;
         foreach (var name in new[] { "rf1", "rf3", "redis10", "redis100" }.Where(n => only is null || n == only))
         {
             var row = name.StartsWith("redis", StringComparison.Ordinal)
-                ? await RedisAsync(load, int.Parse(name[5..], CultureInfo.InvariantCulture))
+                ? await EngineAsync(load, oldest, cluster => cluster.Reshard(int.Parse(name[5..], CultureInfo.InvariantCulture)))
                 : await OwnAsync(load, int.Parse(name[2..], CultureInfo.InvariantCulture));
             Console.WriteLine(row.Text(name));
             (rf1, redis10, redis100) = (name == "rf1" ? row : rf1, name == "redis10" ? row : redis10, name == "redis100" ? row : redis100);
         }
 
+        var atomic = 0.0;
+        foreach (var engine in Engine.Installed.Where(engine => engine.MigratesAtomically && (only is null or "atomic")))
+        {
+            var row = await EngineAsync(load, engine, cluster => cluster.Migrate());
+            Console.WriteLine(row.Text(engine.Name));
+            atomic = Math.Max(atomic, row.MegabytesPerSecond);
+        }
+
+        var idle = only is null or "idle" ? await IdleAsync() : "";
         if (rf1 is null)
         {
+            Console.WriteLine(idle);
             return 0;
         }
 
         var redis = Math.Max(redis10?.MegabytesPerSecond ?? 0, redis100?.MegabytesPerSecond ?? 0);
+        var ratios = only is null
+            ? string.Create(CultureInfo.InvariantCulture, $" ratio={rf1.MegabytesPerSecond / Math.Max(redis, atomic):0.00} {idle}") : "";
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"RESULT reshard mbps={rf1.MegabytesPerSecond:0.0} redis_mbps={redis:0.0} p99_before_ms={rf1.Before.P99:0.00} p99_during_ms={rf1.During.P99:0.00} pause_p50_ms={rf1.Pause(0.5):0.0} pause_p99_ms={rf1.Pause(0.99):0.0} pause_max_ms={rf1.Pause(1):0.0} errors={rf1.Errors}"));
+            $"RESULT reshard mbps={rf1.MegabytesPerSecond:0.0} redis_mbps={redis:0.0} p99_before_ms={rf1.Before.P99:0.00} p99_during_ms={rf1.During.P99:0.00} pause_p50_ms={rf1.Pause(0.5):0.0} pause_p99_ms={rf1.Pause(0.99):0.0} pause_max_ms={rf1.Pause(1):0.0} errors={rf1.Errors}{ratios}"));
         return rf1.Errors == 0 ? 0 : 1;
     }
 
@@ -182,33 +199,20 @@ internal static class ReshardBench
             $"  {name}: asked for {moves.Count} moves in {asked.TotalMilliseconds:0} ms; ms from the first to (median..last): admitted {At(e => e.Reason == "A concurrency slot is free")}, copying {At(e => e.Phase == MigrationPhase.Shadowing)}, equal {At(e => e.Phase == MigrationPhase.Verifying)}, cut over {At(e => e.Phase == MigrationPhase.CuttingOver)}, committed {At(e => e.Phase == MigrationPhase.Retaining)}, cleaning {At(e => e.Phase == MigrationPhase.Cleaning)}, done {At(e => e.Phase == MigrationPhase.Done)}");
     }
 
-    private static async Task<Row> RedisAsync(Load load, int pipeline)
+    private static async Task<string> IdleAsync()
     {
-        int[] ports = [.. Peer.FreePorts(3)];
-        var nodes = ports.Select(p => Peer.Start(
-            "redis-server",
-            ["--port", $"{p}", "--cluster-enabled", "yes", "--cluster-port", $"{Peer.FreePorts(1)[0]}", "--dir", Directory.CreateDirectory(Path.Combine(Peer.Folder, $"reshard-redis-{p}")).FullName, "--save", "", "--appendonly", "yes", "--appendfsync", "everysec"],
-            core: 0)).ToList();
-        try
-        {
-            foreach (var port in ports)
-            {
-                RedisClient.WaitFor(port, "PING", "+PONG", TimeProvider.System, Limit);
-            }
+        using var cluster = new ReshardCluster(1);
+        await WaitForClusterAsync(cluster.Clients);
+        await cluster.ReadyAsync();
+        return await IdleMove.CompareAsync(cluster);
+    }
 
-            _ = Peer.Run("redis-cli", ["--cluster", "create", .. ports.Select(p => $"127.0.0.1:{p}"), "--cluster-yes"]);
-            await WaitForClusterAsync(ports);
-            var ids = ports.Select(p => Peer.Run("redis-cli", ["-p", $"{p}", "CLUSTER", "MYID"]).Trim()).ToList();
-
-            // The first 2731 slots of the first node, as redis-cli takes them.
-            return await MeasureAsync(load, ports, slot => slot < Slot.Count / 6, () => Task.CompletedTask, () => Task.Run(() => Peer.Run("redis-cli", [
-                "--cluster", "reshard", $"127.0.0.1:{ports[0]}", "--cluster-from", ids[0], "--cluster-to", ids[1], "--cluster-slots", $"{Slot.Count / 6}",
-                "--cluster-yes", "--cluster-pipeline", $"{pipeline}"])));
-        }
-        finally
-        {
-            nodes.ForEach(n => n.Dispose());
-        }
+    private static async Task<Row> EngineAsync(Load load, Engine engine, Action<EngineCluster> move)
+    {
+        using var cluster = new EngineCluster(engine);
+        cluster.Create();
+        return await MeasureAsync(
+            load, cluster.Ports, slot => slot < EngineCluster.MovedSlots, () => Task.CompletedTask, () => Task.Run(() => move(cluster)));
     }
 
     private static async Task<Row> MeasureAsync(Load load, int[] ports, Func<int, bool> isMoved, Func<Task> warm, Func<Task> move)

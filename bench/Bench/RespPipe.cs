@@ -3,7 +3,7 @@ using System.Text;
 
 namespace ShardConsole.Bench;
 
-/// <summary>A blocking connection for commands whose reply is one line, such as an integer or OK.</summary>
+/// <summary>A blocking connection for commands whose reply is an integer, a status or a string of one line.</summary>
 internal sealed class RespPipe : IDisposable
 {
     private readonly TcpClient client;
@@ -31,7 +31,12 @@ internal sealed class RespPipe : IDisposable
             client.GetStream().Write(Encoding.ASCII.GetBytes(text.ToString()));
             foreach (var words in batch)
             {
-                if (reader.ReadLine() is var reply and not ['+' or ':', ..])
+                var reply = reader.ReadLine();
+                if (reply is ['$', not '-', ..])
+                {
+                    _ = reader.ReadLine();
+                }
+                else if (reply is not ['+' or ':', ..])
                 {
                     throw new InvalidOperationException($"{words[0]} {words[1]} was answered with \"{reply}\".");
                 }

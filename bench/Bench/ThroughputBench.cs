@@ -4,7 +4,7 @@ using System.Globalization;
 namespace ShardConsole.Bench;
 
 /// <summary>
-/// GET and SET beside redis-server in the same run: 50 clients, values of 100 bytes, pipelines of 1 and 16, the server on core 0, the load on core 1.
+/// GET and SET beside Valkey and Redis in the same run: 50 clients, values of 100 bytes, pipelines of 1 and 16, the server on core 0, the load on core 1.
 /// Durable SETs beside "--appendfsync always"; replicated SETs of three nodes beside three nodes of etcd.
 /// </summary>
 internal static class ThroughputBench
@@ -16,15 +16,15 @@ internal static class ThroughputBench
     public static Command Create()
     {
         var seconds = Given.Number("--seconds", 2, "Seconds for each figure", least: 0.1);
-        var only = Given.Only("A part alone", "durable", "replicated");
-        var command = new Command("throughput", "GET and SET beside redis-server, replicated SET beside etcd: operations a second, and CPU for each.") { seconds, only };
+        var only = Given.Only("A part alone", "durable", "cores", "replicated");
+        var command = new Command("throughput", "GET and SET beside Valkey and Redis, replicated SET beside etcd: operations a second, and CPU for each.") { seconds, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(seconds), given.GetValue(only)));
         return command;
     }
 
     private static async Task<int> RunAsync(double seconds, string? only)
     {
-        var missing = Peer.Missing("redis-server", "redis-benchmark", "etcd", "taskset");
+        var missing = Peer.Missing(["redis-server", "redis-benchmark", "taskset", .. only is null or "replicated" ? new[] { "etcd" } : []]);
         if (missing.Count > 0)
         {
             Console.WriteLine($"missing: {string.Join(", ", missing)} (Debian packages redis-server, redis-tools, etcd-server, util-linux)");
@@ -32,7 +32,8 @@ internal static class ThroughputBench
         }
 
         var time = TimeProvider.System;
-        Console.WriteLine($"{"",-26}{"ops/s",12}{"CPU µs/op",12}   median of {Rounds} rounds, both in turn");
+        Engine.Announce();
+        Console.WriteLine($"{"",-36}{"ops/s",12}{"CPU µs/op",12}{"Raft thread",13}   median of {Rounds} rounds, all in turn");
         if (only == "replicated")
         {
             var ratio = ThreeNodes(time, seconds) / await ThreeEtcdAsync(time, seconds);
@@ -40,83 +41,95 @@ internal static class ThroughputBench
             return 0;
         }
 
-        using var durable = Redis("always", time);
-        using var node = OneNode(time);
-        if (only == "durable")
+        if (only == "cores")
         {
-            var (single, batched) = (Compare("SET, fsync, pipe 1", durable, node, "set", 1, seconds, time), Compare("SET, fsync, pipe 16", durable, node, "set", 16, seconds, time));
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"durable {single.Rate:0.00} {batched.Rate:0.00}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"cores {AllCores(seconds, time):0.00}"));
             return 0;
         }
 
-        using var memory = Redis("no", time);
-        var get1 = Compare("GET, pipeline 1", memory, node, "get", 1, seconds, time);
-        var get16 = Compare("GET, pipeline 16", memory, node, "get", 16, seconds, time);
-        var set1 = Compare("SET, fsync, pipe 1", durable, node, "set", 1, seconds, time);
-        var set16 = Compare("SET, fsync, pipe 16", durable, node, "set", 16, seconds, time);
-        Row("redis SET, in memory", [Measure(memory, "set", 1, seconds)]);
-        node.Dispose();
-        memory.Dispose();
-        durable.Dispose();
+        var (set1, set16) = OneCore("SET, fsync", "set", seconds, time);
+        if (only == "durable")
+        {
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"durable {set1.Rate:0.00} {set16.Rate:0.00}"));
+            return 0;
+        }
+
+        var (get1, get16) = OneCore("GET", "get", seconds, time);
+        var cores = AllCores(seconds, time);
         var replicated = ThreeNodes(time, seconds);
         var etcd = await ThreeEtcdAsync(time, seconds);
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"RESULT throughput get_p1={get1.Cpu:0.00} get_p16={get16.Cpu:0.00} durable_set_p1={set1.Rate:0.00} durable_set_p16={set16.Rate:0.00} rf3_set_p1={replicated / etcd:0.00}"));
+            $"RESULT throughput get_p1={get1.Cpu:0.00} get_p16={get16.Cpu:0.00} durable_set_p1={set1.Rate:0.00} durable_set_p16={set16.Rate:0.00} rf3_set_p1={replicated / etcd:0.00} all_cores_set_p16={cores:0.00}"));
         return 0;
     }
 
-    private readonly record struct Figure(double Rate, double CpuMicros);
+    private readonly record struct Figure(double Rate, double CpuMicros, double RaftMicros);
 
     /// <summary>A server that is measured.</summary>
-    private sealed record Server(int Port, Peer Process) : IDisposable
+    private sealed record Server(string Name, int Port, Peer Process, int? ClientCore) : IDisposable
     {
         public void Dispose() => Process.Dispose();
     }
 
-    /// <summary>
-    /// Both in turn, so that what else the machine does meets both, and each as often first, so that neither always finds the disk and the caches as the other left them;
-    /// of each the medians.
-    /// </summary>
-    private static (double Cpu, double Rate) Compare(string what, Server redis, Server node, string test, int pipeline, double seconds, TimeProvider time)
+    private static (Ratios Single, Ratios Batched) OneCore(string what, string test, double seconds, TimeProvider time) => With(
+        test == "set", core: 0, time,
+        servers => (Compare($"{what}, pipe 1", servers, test, 1, seconds, time), Compare($"{what}, pipe 16", servers, test, 16, seconds, time)));
+
+    /// <summary>Server and clients share all cores. However many there are, the Raft thread's time per write bounds a node's rate.</summary>
+    private static double AllCores(double seconds, TimeProvider time) =>
+        With(durable: true, core: null, time, servers => Compare("SET, all cores", servers, "set", 16, seconds, time)).Rate;
+
+    /// <summary>Runs a measurement on every engine and, last in the list, a node.</summary>
+    private static T With<T>(bool durable, int? core, TimeProvider time, Func<List<Server>, T> measure)
     {
-        var (theirs, ours) = (new List<Figure>(), new List<Figure>());
+        var servers = new List<Server>();
+        var clientCore = core + 1;
+        try
+        {
+            foreach (var engine in Engine.Installed)
+            {
+                var port = Peer.FreePorts(1)[0];
+                string[] options = ["--appendonly", durable ? "yes" : "no", "--appendfsync", "always"];
+                servers.Add(new(engine.Name, port, engine.Start(port, options, core), clientCore));
+                RedisClient.WaitFor(port, "PING", "+PONG", time, TimeSpan.FromSeconds(10));
+            }
+
+            var ports = Peer.FreePorts(4);
+            var node = Peer.Start("dotnet", Peer.Product("NodeAgent", NodeArguments($"one-{ports[0]}", ports, [])), core);
+            servers.Add(new("node", ports[0], node, clientCore));
+            RedisClient.WaitFor(ports[0], "CLUSTER INFO", "$", time, TimeSpan.FromSeconds(30));
+            WaitForCluster(ports[0], cluster: false, time);
+            servers.ForEach(server => Warm(server.Port));
+            return measure(servers);
+        }
+        finally
+        {
+            servers.ForEach(server => server.Dispose());
+        }
+    }
+
+    /// <summary>The node relative to the best engine; above 1 it is better.</summary>
+    private readonly record struct Ratios(double Cpu, double Rate);
+
+    /// <summary>All in turn, and in both directions, so that the machine's other work and the state of disk and caches affect each alike.</summary>
+    private static Ratios Compare(string what, List<Server> servers, string test, int pipeline, double seconds, TimeProvider time)
+    {
+        var figures = servers.ToDictionary(server => server, _ => new List<Figure>());
         for (var round = 0; round < Rounds; round++)
         {
-            var order = new[] { (redis, theirs), (node, ours) };
-            foreach (var (server, figures) in round % 2 == 0 ? order : order.Reverse())
+            foreach (var server in round % 2 == 0 ? servers : servers.AsEnumerable().Reverse())
             {
-                figures.Add(Measure(server, test, pipeline, seconds));
+                figures[server].Add(Measure(server, test, pipeline, seconds));
 
-                // What redis-server still rewrites of its file is its own cost, not the next one's.
-                RedisClient.WaitFor(redis.Port, "INFO persistence", "aof_rewrite_in_progress:0", time, TimeSpan.FromMinutes(1));
+                // What an engine still rewrites of its file is its own cost, not the next one's.
+                servers[..^1].ForEach(
+                    engine => RedisClient.WaitFor(engine.Port, "INFO persistence", "aof_rewrite_in_progress:0", time, TimeSpan.FromMinutes(1)));
             }
         }
 
-        var (their, our) = (Row($"redis {what}", theirs), Row($"node {what}", ours));
-        return (their.CpuMicros / our.CpuMicros, our.Rate / their.Rate);
-    }
-
-    private static Server Redis(string sync, TimeProvider time)
-    {
-        var port = Peer.FreePorts(1)[0];
-        var folder = Directory.CreateDirectory(Path.Combine(Peer.Folder, $"redis-{sync}")).FullName;
-        var server = new Server(port, Peer.Start(
-            "redis-server",
-            ["--port", $"{port}", "--dir", folder, "--save", "", "--appendonly", sync == "no" ? "no" : "yes", "--appendfsync", "always"], core: 0));
-        RedisClient.WaitFor(port, "PING", "+PONG", time, TimeSpan.FromSeconds(10));
-        Warm(port);
-        return server;
-    }
-
-    private static Server OneNode(TimeProvider time)
-    {
-        var ports = Peer.FreePorts(4);
-        var server = new Server(ports[0], Peer.Start("dotnet", Peer.Product("NodeAgent", NodeArguments("one", ports, [])), core: 0));
-        RedisClient.WaitFor(ports[0], "CLUSTER INFO", "$", time, TimeSpan.FromSeconds(30));
-        WaitForCluster(ports[0], cluster: false, time);
-        Warm(ports[0]);
-        return server;
+        var rows = servers.ConvertAll(server => Row($"{server.Name} {what}", figures[server]));
+        return new(rows[..^1].Min(row => row.CpuMicros) / rows[^1].CpuMicros, rows[^1].Rate / rows[..^1].Max(row => row.Rate));
     }
 
     private static double ThreeNodes(TimeProvider time, double seconds)
@@ -135,7 +148,7 @@ internal static class ThroughputBench
             _ = Benchmark(ports[0][0], "set", 1, 20_000, cluster: true, core: null);
             var rate = Benchmark(ports[0][0], "set", 1, 20_000, cluster: true, core: null);
             rate = Benchmark(ports[0][0], "set", 1, (int)Math.Max(20_000, rate * seconds), cluster: true, core: null);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{"3 nodes SET, replicas 3",-26}{rate,12:0}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{"3 nodes SET, replicas 3",-36}{rate,12:0}"));
             return rate;
         }
         finally
@@ -189,7 +202,7 @@ internal static class ThroughputBench
             }
 
             var rate = await EtcdLoad.PutsPerSecondAsync(ports[0], Clients, seconds, time);
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{"3 nodes etcd, put",-26}{rate,12:0}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{"3 nodes etcd, put",-36}{rate,12:0}"));
             return rate;
         }
         finally
@@ -215,8 +228,9 @@ internal static class ThroughputBench
 
     private static Figure Row(string name, List<Figure> rounds)
     {
-        var median = new Figure(Median(rounds.Select(r => r.Rate)), Median(rounds.Select(r => r.CpuMicros)));
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name,-26}{median.Rate,12:0}{median.CpuMicros,12:0.00}"));
+        var median = new Figure(Median(rounds.Select(r => r.Rate)), Median(rounds.Select(r => r.CpuMicros)), Median(rounds.Select(r => r.RaftMicros)));
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture, $"{name,-36}{median.Rate,12:0}{median.CpuMicros,12:0.00}{median.RaftMicros,13:0.00;;-}"));
         return median;
     }
 
@@ -228,11 +242,11 @@ internal static class ThroughputBench
 
     private static Figure Measure(Server on, string test, int pipeline, double seconds)
     {
-        var rate = Benchmark(on.Port, test, pipeline, 20_000, cluster: false, core: 1);
+        var rate = Benchmark(on.Port, test, pipeline, 20_000, cluster: false, on.ClientCore);
         var count = (int)Math.Max(20_000, rate * seconds);
-        var before = on.Process.CpuSeconds();
-        rate = Benchmark(on.Port, test, pipeline, count, cluster: false, core: 1);
-        return new Figure(rate, (on.Process.CpuSeconds() - before) * 1e6 / count);
+        var (before, raft) = (on.Process.CpuSeconds(), RaftThread.CpuSeconds(on.Process));
+        rate = Benchmark(on.Port, test, pipeline, count, cluster: false, on.ClientCore);
+        return new Figure(rate, (on.Process.CpuSeconds() - before) * 1e6 / count, (RaftThread.CpuSeconds(on.Process) - raft) * 1e6 / count);
     }
 
     private static double Benchmark(int port, string test, int pipeline, int count, bool cluster, int? core)
