@@ -4,7 +4,8 @@ namespace ShardConsole.NodeAgent.State.Tables;
 internal interface ITableObserver
 {
     /// <summary>A key, or a page if the kind is <see cref="ValueKind.Page"/>.</summary>
-    void OnSet(ReadOnlySpan<byte> key, in StoredValue value);
+    /// <param name="old">The row that is replaced; the default value if there is none, or if it was changed in place.</param>
+    void OnSet(ReadOnlySpan<byte> key, in StoredValue value, in StoredValue old);
     void OnRemove(ReadOnlySpan<byte> key);
     void OnRemovePage(ReadOnlySpan<byte> name);
     void OnClear();

@@ -36,6 +36,7 @@ internal sealed unsafe class NativeArena(bool poison = false)
     private readonly Lock gate = new();
     private readonly nint[] partial = new nint[ClassCount];
     private readonly Stack<nint> spare = new();
+    private long sweep = 1;
     private long bytesInUse;
     private long bytesReserved;
 
@@ -116,6 +117,37 @@ internal sealed unsafe class NativeArena(bool poison = false)
         while (excess is not null);
     }
 
+    /// <summary>
+    /// Gives the system the unused memory of each slab to which nothing was returned since the previous call; call it periodically.
+    /// Tables that grow together leave behind slabs of smaller blocks, each of which a few live blocks would otherwise keep resident.
+    /// </summary>
+    /// <returns>The bytes that were discarded, resident or not.</returns>
+    public long ReleaseIdle()
+    {
+        Trim();
+        var released = 0L;
+        while (true)
+        {
+            // One slab at a time, so that no table waits long for the lock.
+            lock (gate)
+            {
+                var slab = FindIdle_NeedsLock();
+                if (slab is null)
+                {
+                    sweep++;
+                    return released;
+                }
+
+                slab->FreedInSweep = 0;
+                released += SystemPages.Discard((byte*)slab + slab->Untouched, SlabBytes - slab->Untouched);
+                for (var block = slab->Free; block is not null && slab->Size > 2 * Environment.SystemPageSize; block = *(byte**)block)
+                {
+                    released += SystemPages.Discard(block + sizeof(byte*), slab->Size - sizeof(byte*));
+                }
+            }
+        }
+    }
+
     /// <summary>The size class of a block: four classes to each doubling from 64 bytes on.</summary>
     internal static int ClassOf(long bytes)
     {
@@ -173,12 +205,38 @@ internal sealed unsafe class NativeArena(bool poison = false)
 
         *(byte**)block = slab->Free;
         slab->Free = block;
+        slab->FreedInSweep = sweep;
         slab->Live--;
         if (slab->Live == 0)
         {
             Unlink_NeedsLock(slab);
+            *slab = new Slab { Untouched = HeaderBytes, FreedInSweep = sweep };
             spare.Push((nint)slab);
         }
+    }
+
+    private Slab* FindIdle_NeedsLock()
+    {
+        foreach (var empty in spare)
+        {
+            if (((Slab*)empty)->IsIdle(sweep))
+            {
+                return (Slab*)empty;
+            }
+        }
+
+        foreach (var first in partial)
+        {
+            for (var slab = (Slab*)first; slab is not null; slab = slab->Next)
+            {
+                if (slab->IsIdle(sweep))
+                {
+                    return slab;
+                }
+            }
+        }
+
+        return null;
     }
 
     private void* TakeExcess_NeedsLock() => spare.Count > MaxSpareSlabs ? (void*)spare.Pop() : null;
@@ -205,7 +263,7 @@ internal sealed unsafe class NativeArena(bool poison = false)
             Interlocked.Add(ref bytesReserved, SlabBytes);
         }
 
-        *slab = new Slab { SizeClass = sizeClass, Size = size, Untouched = HeaderBytes };
+        *slab = new Slab { SizeClass = sizeClass, Size = size, Untouched = HeaderBytes, FreedInSweep = sweep };
         return slab;
     }
 
@@ -254,6 +312,11 @@ internal sealed unsafe class NativeArena(bool poison = false)
         public int Untouched;
         public int Live;
 
+        /// <summary>When it last gained free room; 0 once that room has been released.</summary>
+        public long FreedInSweep;
+
         public readonly bool IsFull => Free is null && Untouched + Size > SlabBytes;
+
+        public readonly bool IsIdle(long sweep) => FreedInSweep != 0 && FreedInSweep < sweep;
     }
 }

@@ -8,9 +8,8 @@ namespace ShardConsole.NodeAgent.State.Tables;
 /// The keys of one segment in one replica, outside the garbage collector's heap. Never locks: the caller holds the segment's lock, and spans that it hands out are valid until
 /// the table is next changed. Expiry is data here, never acted on. Spans handed in may point into the table itself.
 /// <para>
-/// Keys fall into physical buckets, ranges of the key's hash, split one at a time in the order of the hash (linear hashing) whenever they hold more than
-/// half a MiB on average: a write does one split at most, and one more for each half MiB that its value is long, so none is slow beside what it copies. Each bucket has its blocks of its own in the <see cref="NativeArena"/>, so that dropping the table
-/// frees a few blocks and not its keys.
+/// <see cref="BucketDirectory"/> holds the buckets, and <see cref="RowEditor"/> changes their rows. This class tells the observer, the
+/// snapshot and waiting clients of each change, and frees a collection's pages with its key.
 /// </para>
 /// <para>
 /// A row is a key or a page of a large <see cref="Collection"/>. Buckets, digests and the observer cover rows; counts, scans and
@@ -31,33 +30,15 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Mean bytes per physical bucket above which the next one is split.</summary>
     public const int DefaultSplitBytes = 512 << 10;
 
-    /// <summary>At most 2 to this power buckets.</summary>
-    private const int MaxLevel = 16;
-
-    private readonly NativeArena arena;
-    private readonly int splitBytes;
-
-    // Buckets at level: those before split have been shared out to next, which has twice as many places; next is null while split is 0.
-    private TableBucket* current;
-    private TableBucket* next;
-    private long currentCapacity;
-    private long nextCapacity;
-    private int level;
-    private int split;
-
-    // Bytes of items and large values: what splitting goes by.
-    private long footprint;
+    private BucketDirectory buckets;
     private int walking;
     private bool disposed;
 
     /// <summary>An empty table, which holds no native memory.</summary>
     /// <param name="arena">Where its memory comes from; null: the process's.</param>
     /// <param name="splitBytes">Mean bytes per bucket above which one is split.</param>
-    public SegmentTable(NativeArena? arena = null, int splitBytes = DefaultSplitBytes)
-    {
-        this.arena = arena ?? NativeArena.Shared;
-        this.splitBytes = splitBytes;
-    }
+    public SegmentTable(NativeArena? arena = null, int splitBytes = DefaultSplitBytes) =>
+        buckets = new BucketDirectory(arena ?? NativeArena.Shared, splitBytes);
 
     /// <summary>Null, or sees every change.</summary>
     public ITableObserver? Observer { get; set; }
@@ -74,6 +55,12 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>Null until a client watches a key of this table.</summary>
     public WatchedKeys? Watched { get; set; }
 
+    /// <summary>Null unless this replica leads under an LRU or LFU policy.</summary>
+    public KeyUsage? Usage { get; set; }
+
+    /// <summary>Whether rows were removed since the last complete <see cref="Compact"/>.</summary>
+    public bool MayCompact { get; private set; }
+
     /// <summary>Timestamp of the last read of a key; 0: none since this node holds it.</summary>
     public long ReadAt { get; set; }
 
@@ -81,10 +68,10 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     public long WrittenAtMs { get; set; }
 
     /// <summary>Keys held, expired ones included.</summary>
-    public long Count { get; private set; }
+    public long Count => buckets.Keys;
 
     /// <summary>Pages of large collections.</summary>
-    public long PageCount { get; private set; }
+    public long PageCount => buckets.Pages;
 
     /// <summary>Keys and pages.</summary>
     public long RowCount => Count + PageCount;
@@ -93,21 +80,24 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     public long DataBytes { get; private set; }
 
     /// <summary>Keys that have an expiry.</summary>
-    public long ExpiringCount { get; private set; }
+    public long ExpiringCount => buckets.ExpiringKeys;
 
     /// <summary>Native bytes held, with index, rounding and waste; large values that only a lease still holds are not counted.</summary>
-    public long NativeBytes { get; private set; }
+    public long NativeBytes => buckets.NativeBytes;
 
     /// <summary>
     /// Number of buckets for which digests are kept: a power of two that doubles as the table grows and falls only when it is cleared. Replicas may differ in it; they compare
     /// at the smaller one.
     /// </summary>
-    public int BucketCount => 1 << level;
+    public int BucketCount => buckets.BucketCount;
 
     /// <summary>Finds a key.</summary>
-    public bool TryGet(ReadOnlySpan<byte> key, out StoredValue value)
+    public bool TryGet(ReadOnlySpan<byte> key, out StoredValue value) => TryGetRow(key, isPage: false, out value);
+
+    /// <summary>Finds a key or a page.</summary>
+    public bool TryGetRow(ReadOnlySpan<byte> key, bool isPage, out StoredValue value)
     {
-        var item = FindItem(key);
+        var item = buckets.Find(key, isPage);
         value = item is null ? default : TableItem.Stored(item);
         return item is not null;
     }
@@ -120,145 +110,86 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <returns>The key's hash; 0: nothing is to be fetched.</returns>
     public ulong ExpectPlace(ReadOnlySpan<byte> key)
     {
-        if (!Sse.IsSupported || current is null)
+        if (!Sse.IsSupported || !buckets.IsAllocated)
         {
             return 0;
         }
 
         var hash = TableHash.OfKey(key);
-        BucketOf(hash, out var bucketLevel).FetchPlace(hash, bucketLevel);
+        buckets.Of(hash, out var bucketLevel).FetchPlace(hash, bucketLevel);
         return hash;
     }
 
     /// <summary>The second half of the hint, once the first one had time to take effect: fetches the item that may be the key's.</summary>
     public void ExpectItem(ulong hash)
     {
-        if (Sse.IsSupported && current is not null)
+        if (Sse.IsSupported && buckets.IsAllocated)
         {
-            BucketOf(hash, out var bucketLevel).FetchItem(hash, bucketLevel);
+            buckets.Of(hash, out var bucketLevel).FetchItem(hash, bucketLevel);
         }
     }
 
     /// <summary>Holds a large value beyond the lock. Null where the key is missing or its value at most <see cref="LargeValueBytes"/>.</summary>
     public LargeValueLease? AcquireLarge(ReadOnlySpan<byte> key)
     {
-        var item = FindItem(key);
-        return item is not null && TableItem.IsLarge(item) ? new LargeValueLease(arena, TableItem.Large(item)) : null;
+        var item = buckets.Find(key);
+        return item is not null && TableItem.IsLarge(item) ? new LargeValueLease(buckets.Arena, TableItem.Large(item)) : null;
     }
 
     /// <summary>Sets a key, whatever was there. Key and value are within <see cref="MaxKeyBytes"/> and <see cref="MaxValueBytes"/>.</summary>
     /// <param name="room">By how many bytes a large value may grow where it lies (<see cref="TryOverwrite"/>).</param>
-    public void Set(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0)
-    {
-        if (Store(key, kind, value, expiresAtMs, room, findsOrphans: true) is { } orphans)
-        {
-            RemovePages(orphans);
-        }
-    }
+    public void Set(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0) =>
+        RemovePages(Store(key, new StoredValue(kind, value, expiresAtMs), room, findsOrphans: MayHavePages));
 
     /// <summary>Sets one key or page and nothing else: the pages of a replaced collection stay. For copying rows between tables.</summary>
     public void SetRow(ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room = 0) =>
-        Store(key, kind, value, expiresAtMs, room, findsOrphans: false);
-
-    /// <summary>Returns null, or the pages of the collection that was replaced.</summary>
-    private List<ulong>? Store(
-        ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, long expiresAtMs, int room, bool findsOrphans)
-    {
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, MaxValueBytes, nameof(value));
-        BeginChange(key, kind == ValueKind.Page);
-        if (current is null)
-        {
-            current = NewBuckets(1, out currentCapacity);
-        }
-
-        var hash = TableHash.OfKey(key);
-        ref var bucket = ref BucketOf(hash, out var bucketLevel);
-        var before = Account.Of(bucket);
-        var large = value.Length > LargeValueBytes ? LargeValue.Create(arena, value, room) : null;
-        var valueHash = large is not null ? large->Hash : TableHash.OfValue(value);
-        var digest = TableHash.OfItem(hash, kind, valueHash, value.Length, expiresAtMs);
-        var place = bucket.Find(hash, key, bucketLevel, kind == ValueKind.Page);
-        byte* item;
-        List<ulong>? orphans = null;
-        TableBucket.Block left = default;
-        if (place < 0)
-        {
-            item = bucket.Reserve(arena, TableItem.Size(key.Length, value.Length, expiresAtMs != 0, large is not null), out left);
-            TableItem.Write(item, hash, key, kind, value, large, expiresAtMs);
-            bucket.Link(arena, item, hash, bucketLevel);
-            if (expiresAtMs != 0)
-            {
-                bucket.PushExpiry(arena, item);
-            }
-
-            DataBytes += key.Length + value.Length;
-        }
-        else
-        {
-            item = bucket.At(place);
-            orphans = findsOrphans && MayHavePages ? PagesOf(TableItem.Stored(item)) : null;
-            DataBytes += value.Length - TableItem.ValueLength(item);
-            digest -= TableItem.Digest(item, hash);
-            item = FitsInPlace(item, key.Length, value.Length, expiresAtMs, large)
-                ? Overwrite(ref bucket, item, kind, value, large, expiresAtMs)
-                : Replace(ref bucket, place, hash, key, kind, value, large, expiresAtMs, out left);
-        }
-
-        bucket.LargeBytes += large is not null ? large->Capacity : 0;
-        bucket.Digest += digest;
-        Settle(before, bucket);
-        Tell(item);
-        left.Return(arena);
-
-        // Of large values only the addresses are moved. Without room of their own several would share a bucket, and a bucket goes to another shard in one piece.
-        for (var owed = 1 + (value.Length / splitBytes); owed > 0 && MaybeSplit(); owed--)
-        {
-        }
-
-        return orphans;
-    }
+        Store(key, new StoredValue(kind, value, expiresAtMs), room, findsOrphans: false);
 
     /// <summary>Changes only the expiry (0: none). False when the key is not there.</summary>
     public bool SetExpiry(ReadOnlySpan<byte> key, long expiresAtMs)
     {
         BeginChange(key);
-        var hash = TableHash.OfKey(key);
-        var place = FindPlace(hash, key, out var bucket);
-        if (place < 0)
+        if (!buckets.IsAllocated)
         {
             return false;
         }
 
-        var before = Account.Of(*bucket);
-        var item = bucket->At(place);
-        var valueHash = TableItem.ValueHash(item);
-        var kind = TableItem.Kind(item);
-        var length = TableItem.ValueLength(item);
-        bucket->Digest += TableHash.OfItem(hash, kind, valueHash, length, expiresAtMs) - TableHash.OfItem(hash, kind, valueHash, length, TableItem.ExpiresAt(item));
-        TableBucket.Block left = default;
-        if (TableItem.Expires(item) && expiresAtMs != 0)
+        using (var row = new RowEditor(ref buckets, key, isPage: false))
         {
-            TableItem.SetExpiresAt(item, expiresAtMs);
-            bucket->MoveExpiry(item);
-        }
-        else if (TableItem.Expires(item) || expiresAtMs != 0)
-        {
-            var large = TableItem.IsLarge(item) ? TableItem.Large(item) : null;
-            if (large is not null)
+            if (row.Item is null)
             {
-                // Replacing gives the old item's reference back, and this one is the new item's.
-                LargeValue.AddReference(large);
-                bucket->LargeBytes += large->Capacity;
+                return false;
             }
 
-            item = Replace(ref *bucket, place, hash, key, kind, TableItem.Value(item), large, expiresAtMs, out left);
+            row.SetExpiry(expiresAtMs);
+            Observer?.OnSet(TableItem.Key(row.Item), TableItem.Stored(row.Item), old: default);
+            Tell(row.Item);
         }
 
-        Settle(before, *bucket);
-        Tell(item);
-        left.Return(arena);
-        _ = MaybeSplit();
+        _ = buckets.MaybeSplit();
+        return true;
+    }
+
+    /// <summary>Overwrites part of a large value in place, and fills a gap before the part with zeros. The expiry stays.</summary>
+    /// <returns>False if nothing changed and the value must be set whole: it is missing, not large, leased, or has no room.</returns>
+    public bool TryOverwrite(ReadOnlySpan<byte> key, int offset, ReadOnlySpan<byte> part)
+    {
+        BeginChange(key);
+        if (!buckets.IsAllocated)
+        {
+            return false;
+        }
+
+        using var row = new RowEditor(ref buckets, key, isPage: false);
+        var bytesBefore = BytesOf(row.Item);
+        if (!row.TryOverwritePart(offset, part))
+        {
+            return false;
+        }
+
+        DataBytes += BytesOf(row.Item) - bytesBefore;
+        Observer?.OnSet(TableItem.Key(row.Item), TableItem.Stored(row.Item), old: default);
+        Tell(row.Item);
         return true;
     }
 
@@ -275,15 +206,18 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     public bool RemoveRow(ReadOnlySpan<byte> key, bool isPage)
     {
         BeginChange(key, isPage);
-        var hash = TableHash.OfKey(key);
-        var place = FindPlace(hash, key, out var bucket, isPage);
-        if (place < 0)
+        if (!buckets.IsAllocated)
         {
             return false;
         }
 
-        var before = Account.Of(*bucket);
-        RemoveAt(ref *bucket, place, hash, LevelOf(hash));
+        using var row = new RowEditor(ref buckets, key, isPage);
+        if (row.Item is null)
+        {
+            return false;
+        }
+
+        Forget(row.Item);
         if (isPage)
         {
             Observer?.OnRemovePage(key);
@@ -293,8 +227,7 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
             Observer?.OnRemove(key);
         }
 
-        bucket->MaybeShrink(arena, LevelOf(hash));
-        Settle(before, *bucket);
+        row.Remove();
         return true;
     }
 
@@ -303,19 +236,8 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     {
         Span<byte> name = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(name, id);
-        var item = FindItem(name, isPage: true);
-        if (item is null)
-        {
-            return Underlay is null ? default : Underlay.ReadPage(id);
-        }
-
-        // A binary search would otherwise wait for one cache line after another.
-        for (var at = 0; Sse.IsSupported && at < Math.Min(TableItem.Size(item), TreeBalance.PageBytes); at += 64)
-        {
-            Sse.Prefetch0(item + at);
-        }
-
-        return TableItem.Value(item);
+        var item = buckets.Find(name, isPage: true);
+        return item is not null ? TableItem.Value(item) : Underlay is null ? default : Underlay.ReadPage(id);
     }
 
     /// <summary>Sets a page, or removes it if there are no bytes.</summary>
@@ -323,13 +245,13 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     {
         Span<byte> name = stackalloc byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64LittleEndian(name, id);
-        if (!page.IsEmpty)
+        if (page.IsEmpty)
+        {
+            _ = RemoveRow(name, isPage: true);
+        }
+        else
         {
             SetRow(name, ValueKind.Page, page, 0);
-        }
-        else if (!RemoveRow(name, isPage: true) && Underlay is not null)
-        {
-            Observer?.OnRemovePage(name);
         }
     }
 
@@ -361,80 +283,62 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
         }
     }
 
-    private static bool FitsInPlace(byte* item, int keyLength, int valueLength, long expiresAtMs, LargeValue* large) =>
-        TableItem.Expires(item) == (expiresAtMs != 0) && TableItem.IsLarge(item) == (large is not null)
-        && TableItem.Size(keyLength, valueLength, expiresAtMs != 0, large is not null) <= TableItem.Size(item);
+    private static int BytesOf(byte* item) => item is null ? 0 : TableItem.KeyLength(item) + TableItem.ValueLength(item);
 
-    private byte* Overwrite(ref TableBucket bucket, byte* item, ValueKind kind, ReadOnlySpan<byte> value, LargeValue* large, long expiresAtMs)
+    /// <summary>Returns null, or the pages of the collection that was replaced.</summary>
+    private List<ulong>? Store(ReadOnlySpan<byte> key, in StoredValue value, int room, bool findsOrphans)
     {
-        var old = TableItem.IsLarge(item) ? TableItem.Large(item) : null;
-        bucket.LiveBytes -= TableItem.Size(item);
-        TableItem.Overwrite(item, kind, value, large);
-        bucket.LiveBytes += TableItem.Size(item);
-        if (expiresAtMs != 0)
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(key.Length, MaxKeyBytes, nameof(key));
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Bytes.Length, MaxValueBytes, nameof(value));
+        BeginChange(key, value.Kind == ValueKind.Page);
+        buckets.Allocate();
+        List<ulong>? orphans;
+        using (var row = new RowEditor(ref buckets, key, value.Kind == ValueKind.Page))
         {
-            TableItem.SetExpiresAt(item, expiresAtMs);
-            bucket.MoveExpiry(item);
+            orphans = findsOrphans && row.Item is not null ? PagesOf(TableItem.Stored(row.Item)) : null;
+            Observer?.OnSet(key, value, row.Item is null ? default : TableItem.Stored(row.Item));
+            DataBytes += key.Length + value.Bytes.Length - BytesOf(row.Item);
+            row.Set(value, room);
+            Tell(row.Item);
         }
 
-        ReleaseLarge(ref bucket, old);
-        return item;
+        // A split moves only the addresses of large values. Each gets a bucket of its own, because a bucket migrates in one piece.
+        for (var owed = 1 + (value.Bytes.Length / buckets.SplitBytes); owed > 0 && buckets.MaybeSplit(); owed--)
+        {
+        }
+
+        return orphans;
     }
 
-    private byte* Replace(
-        ref TableBucket bucket, int place, ulong hash, ReadOnlySpan<byte> key, ValueKind kind, ReadOnlySpan<byte> value, LargeValue* large, long expiresAtMs,
-        out TableBucket.Block left)
+    /// <summary>Called before an item is removed.</summary>
+    private void Forget(byte* item)
     {
-        var item = bucket.Reserve(arena, TableItem.Size(key.Length, value.Length, expiresAtMs != 0, large is not null), out left);
-        var old = bucket.At(place);
-        TableItem.Write(item, hash, key, kind, value, large, expiresAtMs);
-        bucket.LiveBytes -= TableItem.Size(old);
-        if (TableItem.Expires(old))
-        {
-            bucket.RemoveExpiry(old);
-        }
-
-        bucket.Relink(place, item);
-        if (expiresAtMs != 0)
-        {
-            bucket.PushExpiry(arena, item);
-        }
-
-        ReleaseLarge(ref bucket, TableItem.IsLarge(old) ? TableItem.Large(old) : null);
-        return item;
-    }
-
-    /// <summary>Takes an item out; the caller settles the account and gives memory back.</summary>
-    private void RemoveAt(ref TableBucket bucket, int place, ulong hash, int bucketLevel)
-    {
-        var item = bucket.At(place);
         MayCompact = true;
         Usage?.Forget(TableItem.Key(item));
-        bucket.Digest -= TableItem.Digest(item, hash);
-        DataBytes -= TableItem.KeyLength(item) + TableItem.ValueLength(item);
-        if (TableItem.Expires(item))
-        {
-            bucket.RemoveExpiry(item);
-        }
-
-        var large = TableItem.IsLarge(item) ? TableItem.Large(item) : null;
-        bucket.Unlink(place, bucketLevel);
-        ReleaseLarge(ref bucket, large);
+        DataBytes -= BytesOf(item);
     }
 
-    private void ReleaseLarge(ref TableBucket bucket, LargeValue* large)
+    private void FreeAll()
     {
-        if (large is not null)
+        if (Snapshot is { } snapshot)
         {
-            bucket.LargeBytes -= large->Capacity;
-            LargeValue.Release(arena, large);
+            // The snapshot takes the buckets over, so that clearing or dropping this table copies nothing.
+            var heir = new SegmentTable(buckets.Arena, buckets.SplitBytes);
+            (heir.buckets, buckets, Snapshot) = (buckets, heir.buckets, null);
+            snapshot.Inherit(heir);
         }
+
+        buckets.Free();
+        DataBytes = 0;
     }
 
     private void Tell(byte* item)
     {
-        Observer?.OnSet(TableItem.Key(item), TableItem.Stored(item));
-        Touch(item);
+        if (Usage is not null && !TableItem.IsPage(item))
+        {
+            Usage.Touch(TableItem.Key(item), Count);
+        }
+
         Listener?.OnSet(TableItem.Key(item), TableItem.Kind(item));
         if (Watched is not null && !TableItem.IsPage(item))
         {

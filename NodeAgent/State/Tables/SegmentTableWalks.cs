@@ -1,14 +1,10 @@
-using System.Numerics;
-
 namespace ShardConsole.NodeAgent.State.Tables;
 
 /// <summary>Walks by hash, bucket and expiry, and what is asked of a bucket under any bucket count.</summary>
 internal sealed unsafe partial class SegmentTable
 {
-    private const int RandomTries = 128;
-
     /// <summary>Largest bucket count that may be named.</summary>
-    public const int MaxBucketCount = 1 << 24;
+    public const int MaxBucketCount = HashRange.MaxBucketCount;
 
     /// <summary>
     /// Walks on from a cursor (0 begins) over at least count keys; answers the next cursor, 0 at the end. A key present during the whole walk is met at least once, however the table
@@ -30,41 +26,15 @@ internal sealed unsafe partial class SegmentTable
     /// <summary>Some key, each about as likely, chosen by the given random bits. False when the table is empty.</summary>
     public bool TryRandomKey(ulong random, out ReadOnlySpan<byte> key)
     {
-        key = default;
-        if (Count == 0)
-        {
-            return false;
-        }
+        key = Count > 0 ? RandomKeys.Any(buckets, random) : default;
+        return Count > 0;
+    }
 
-        var state = random;
-        var rank = (long)Math.BigMul(TableHash.Next(ref state), (ulong)Count, out _);
-        var hash = 0UL;
-        ref var bucket = ref BucketOf(hash, out var bucketLevel);
-        while (rank >= bucket.Count - bucket.Pages)
-        {
-            rank -= bucket.Count - bucket.Pages;
-            hash = EndOf(hash, bucketLevel) + 1;
-            bucket = ref BucketOf(hash, out bucketLevel);
-        }
-
-        // Each key has one place: a random full place is a random key.
-        var place = 0;
-        for (var tries = 0; tries < RandomTries; tries++)
-        {
-            place = (int)Math.BigMul(TableHash.Next(ref state), (ulong)bucket.Places, out _);
-            if (IsKey(bucket.At(place)))
-            {
-                break;
-            }
-        }
-
-        while (!IsKey(bucket.At(place)))
-        {
-            place = (place + 1) % bucket.Places;
-        }
-
-        key = TableItem.Key(bucket.At(place));
-        return true;
+    /// <summary>A key with an expiry, each equally likely, chosen by the given random bits. False if there is none.</summary>
+    public bool TryRandomExpiringKey(ulong random, out ReadOnlySpan<byte> key)
+    {
+        key = ExpiringCount > 0 ? RandomKeys.Expiring(buckets, random) : default;
+        return ExpiringCount > 0;
     }
 
     /// <summary>Visits up to limit keys whose expiry is at or before nowMs; costs what it visits and a look at each bucket. Keys that stay are visited again by the next call.</summary>
@@ -82,13 +52,13 @@ internal sealed unsafe partial class SegmentTable
         {
             do
             {
-                ref var bucket = ref BucketOf(hash, out var bucketLevel);
+                ref var bucket = ref buckets.Of(hash, out var bucketLevel);
                 if (bucket.Expiring > 0 && bucket.EarliestExpiry <= nowMs && bucket.VisitExpired(nowMs, limit, visit, ref visited))
                 {
                     break;
                 }
 
-                hash = EndOf(hash, bucketLevel) + 1;
+                hash = HashRange.EndOf(hash, bucketLevel) + 1;
             }
             while (hash != 0 && visited < limit);
         }
@@ -101,38 +71,19 @@ internal sealed unsafe partial class SegmentTable
     }
 
     /// <summary>The bucket of a key under a bucket count, a power of two.</summary>
-    public static int BucketOf(ReadOnlySpan<byte> key, int bucketCount) => (int)HighBits(TableHash.OfKey(key), BitsOf(bucketCount));
+    public static int BucketOf(ReadOnlySpan<byte> key, int bucketCount) =>
+        (int)HashRange.HighBits(TableHash.OfKey(key), HashRange.BitsOf(bucketCount));
 
     /// <summary>
     /// Digest of one bucket under a bucket count: keys, kinds, values, expiries. Up to <see cref="BucketCount"/> it is a sum of what is kept; beyond, the bucket's keys are hashed.
     /// </summary>
-    public BucketDigest Digest(int bucket, int bucketCount)
-    {
-        var (first, last) = RangeOf(bucket, bucketCount);
-        var sum = UInt128.Zero;
-        if (RowCount == 0)
-        {
-            return default;
-        }
-
-        var hash = first;
-        do
-        {
-            ref var physical = ref BucketOf(hash, out var bucketLevel);
-            var end = EndOf(hash, bucketLevel);
-            Refresh(ref physical);
-            sum += StartOf(hash, bucketLevel) >= first && end <= last ? physical.Digest : DigestOf(physical, first, last);
-            hash = end + 1;
-        }
-        while (hash != 0 && hash <= last);
-
-        return BucketDigest.Of(sum);
-    }
+    public BucketDigest Digest(int bucket, int bucketCount) =>
+        HashRange.Of(bucket, bucketCount) is var range && RowCount > 0 ? BucketDigests.Sum(buckets, range) : default;
 
     /// <summary>Visits the keys and pages of one bucket under a bucket count.</summary>
     public void VisitBucket(int bucket, int bucketCount, KeyVisitor visit)
     {
-        var (first, last) = RangeOf(bucket, bucketCount);
+        var (first, last) = HashRange.Of(bucket, bucketCount);
         if (RowCount == 0)
         {
             return;
@@ -153,7 +104,7 @@ internal sealed unsafe partial class SegmentTable
     public void ClearBucket(int bucket, int bucketCount)
     {
         BeginChange();
-        var (first, last) = RangeOf(bucket, bucketCount);
+        var (first, last) = HashRange.Of(bucket, bucketCount);
         if (RowCount == 0)
         {
             return;
@@ -162,8 +113,8 @@ internal sealed unsafe partial class SegmentTable
         var hash = first;
         do
         {
-            ref var physical = ref BucketOf(hash, out var bucketLevel);
-            var before = Account.Of(physical);
+            ref var physical = ref buckets.Of(hash, out var bucketLevel);
+            var before = BucketSums.Of(physical);
             RemoveRange(ref physical, first, last, bucketLevel);
             if (physical.Count == 0)
             {
@@ -171,9 +122,9 @@ internal sealed unsafe partial class SegmentTable
                 physical.Digest = UInt128.Zero;
             }
 
-            physical.MaybeShrink(arena, bucketLevel);
-            Settle(before, physical);
-            hash = EndOf(hash, bucketLevel) + 1;
+            physical.MaybeShrink(buckets.Arena, bucketLevel);
+            buckets.Settle(before, physical);
+            hash = HashRange.EndOf(hash, bucketLevel) + 1;
         }
         while (hash != 0 && hash <= last);
     }
@@ -187,23 +138,19 @@ internal sealed unsafe partial class SegmentTable
     public void Expect(int bucket, int bucketCount, int keys, long bytes)
     {
         BeginChange();
-        if (keys <= 0 || bytes > splitBytes)
+        if (keys <= 0 || bytes > buckets.SplitBytes)
         {
             return;
         }
 
-        if (current is null)
+        buckets.Allocate();
+        var (first, last) = HashRange.Of(bucket, bucketCount);
+        ref var physical = ref buckets.Of(first, out var bucketLevel);
+        if (HashRange.EndOf(first, bucketLevel) >= last && physical.IsUnused)
         {
-            current = NewBuckets(1, out currentCapacity);
-        }
-
-        var (first, last) = RangeOf(bucket, bucketCount);
-        ref var physical = ref BucketOf(first, out var bucketLevel);
-        if (EndOf(first, bucketLevel) >= last && physical.IsUnused)
-        {
-            var before = Account.Of(physical);
-            physical.Prepare(arena, (int)Math.Min(keys, bytes), (int)bytes);
-            Settle(before, physical);
+            var before = BucketSums.Of(physical);
+            physical.Prepare(buckets.Arena, (int)Math.Min(keys, bytes), (int)bytes);
+            buckets.Settle(before, physical);
         }
     }
 
@@ -214,72 +161,34 @@ internal sealed unsafe partial class SegmentTable
     /// <param name="bytes">Bytes that were read.</param>
     /// <param name="differed">The bytes are not those that were written.</param>
     /// <returns>The next cursor, 0 at the end.</returns>
-    public ulong Scrub(ulong cursor, out long bytes, out bool differed)
-    {
-        (bytes, differed) = (0, false);
-        if (RowCount == 0)
-        {
-            return 0;
-        }
+    public ulong Scrub(ulong cursor, out long bytes, out bool differed) => BucketDigests.Scrub(buckets, cursor, out bytes, out differed);
 
-        ref var physical = ref BucketOf(cursor, out var bucketLevel);
-        Refresh(ref physical);
-        var sum = UInt128.Zero;
-        for (var place = 0; place < physical.Places; place++)
+    /// <summary>
+    /// Moves buckets into smaller blocks where they fit. A removal alone frees nothing until three quarters of a block are unused.
+    /// </summary>
+    /// <param name="budgetBytes">The bytes that may still be copied; it stops once they are spent.</param>
+    public void Compact(ref long budgetBytes)
+    {
+        BeginChange();
+        for (var hash = 0UL; buckets.IsAllocated;)
         {
-            var item = physical.At(place);
-            if (item is not null)
+            if (budgetBytes <= 0)
             {
-                var key = TableItem.Key(item);
-                var value = TableItem.Stored(item);
-                sum += TableHash.OfItem(TableHash.OfKey(key), value.Kind, TableHash.OfValue(value.Bytes), value.Bytes.Length, value.ExpiresAtMs);
-                bytes += key.Length + value.Bytes.Length;
+                return;
+            }
+
+            ref var bucket = ref buckets.Of(hash, out var bucketLevel);
+            var before = BucketSums.Of(bucket);
+            budgetBytes -= bucket.Compact(buckets.Arena);
+            buckets.Settle(before, bucket);
+            hash = HashRange.EndOf(hash, bucketLevel) + 1;
+            if (hash == 0)
+            {
+                break;
             }
         }
 
-        differed = sum != physical.Digest;
-        physical.Digest = sum;
-        return EndOf(cursor, bucketLevel) + 1;
-    }
-
-    private static bool IsKey(byte* item) => item is not null && !TableItem.IsPage(item);
-
-    private static ulong StartOf(ulong hash, int bits) => bits == 0 ? 0 : hash & ~(ulong.MaxValue >> bits);
-
-    private static ulong EndOf(ulong hash, int bits) => hash | (ulong.MaxValue >> bits);
-
-    private static int BitsOf(int bucketCount)
-    {
-        if (bucketCount is < 1 or > MaxBucketCount || !BitOperations.IsPow2(bucketCount))
-        {
-            throw new ArgumentOutOfRangeException(nameof(bucketCount), bucketCount, $"A bucket count is a power of two from 1 to {MaxBucketCount}.");
-        }
-
-        return BitOperations.Log2((uint)bucketCount);
-    }
-
-    private static (ulong First, ulong Last) RangeOf(int bucket, int bucketCount)
-    {
-        var bits = BitsOf(bucketCount);
-        ArgumentOutOfRangeException.ThrowIfNegative(bucket);
-        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(bucket, bucketCount);
-        var first = bits == 0 ? 0 : (ulong)bucket << (64 - bits);
-        return (first, EndOf(first, bits));
-    }
-
-    private static UInt128 DigestOf(in TableBucket bucket, ulong first, ulong last)
-    {
-        var sum = UInt128.Zero;
-        for (var place = 0; place < bucket.Places; place++)
-        {
-            var item = bucket.At(place);
-            if (item is not null && TableHash.OfKey(TableItem.Key(item)) is var hash && hash >= first && hash <= last)
-            {
-                sum += TableItem.Digest(item, hash);
-            }
-        }
-
-        return sum;
+        MayCompact = false;
     }
 
     private void RemoveRange(ref TableBucket bucket, ulong first, ulong last, int bucketLevel)
@@ -291,7 +200,8 @@ internal sealed unsafe partial class SegmentTable
             {
                 // Another item may have moved to this place.
                 Snapshot?.BeforeChange(TableItem.Key(item), TableItem.IsPage(item));
-                RemoveAt(ref bucket, place, hash, bucketLevel);
+                Forget(item);
+                RowEditor.RemoveAt(buckets.Arena, ref bucket, place, hash, bucketLevel);
                 continue;
             }
 
@@ -304,10 +214,10 @@ internal sealed unsafe partial class SegmentTable
         var hash = first;
         do
         {
-            ref var physical = ref BucketOf(hash, out var bucketLevel);
-            var end = EndOf(hash, bucketLevel);
+            ref var physical = ref buckets.Of(hash, out var bucketLevel);
+            var end = HashRange.EndOf(hash, bucketLevel);
             var left = int.MaxValue;
-            var whole = StartOf(hash, bucketLevel) >= first && end <= last;
+            var whole = new HashRange(first, last).Contains(HashRange.Around(hash, bucketLevel));
             if (whole ? physical.Visit(visit) : physical.VisitInOrder(hash, last, bucketLevel, withPages: true, visit, ref left, out _))
             {
                 return;
@@ -332,13 +242,13 @@ internal sealed unsafe partial class SegmentTable
             var hash = first;
             do
             {
-                ref var physical = ref BucketOf(hash, out var bucketLevel);
+                ref var physical = ref buckets.Of(hash, out var bucketLevel);
                 if (physical.VisitInOrder(hash, last, bucketLevel, withPages: false, visit, ref left, out goOn))
                 {
                     return true;
                 }
 
-                hash = EndOf(hash, bucketLevel) + 1;
+                hash = HashRange.EndOf(hash, bucketLevel) + 1;
             }
             while (hash != 0 && hash <= last);
         }

@@ -144,6 +144,20 @@ internal unsafe partial struct TableBucket
         ShrinkHeap(arena);
     }
 
+    /// <summary>Moves the items into a smaller block if they fit. Returns the bytes that it copied.</summary>
+    public int Compact(NativeArena arena)
+    {
+        var wanted = DataRoom(LiveBytes);
+        var needed = wanted > NativeArena.MaxSlabBlockBytes ? wanted + (wanted / 8) : NativeArena.SizeOf(NativeArena.ClassOf(wanted));
+        if (needed >= dataCapacity)
+        {
+            return 0;
+        }
+
+        MoveData(arena, 0).Return(arena);
+        return LiveBytes;
+    }
+
     /// <summary>Frees everything, large values too; the bucket is empty after it.</summary>
     public void Free(NativeArena arena)
     {

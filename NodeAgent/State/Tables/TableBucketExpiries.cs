@@ -5,6 +5,9 @@ internal unsafe partial struct TableBucket
 {
     private const int MinHeapEntries = 4;
 
+    /// <summary>The item at a place of the expiry heap.</summary>
+    public readonly byte* ExpiringAt(int place) => data + ((long)heap[place].Units << UnitShift);
+
     /// <summary>The earliest expiry; meaningful where <see cref="Expiring"/> is not 0.</summary>
     public readonly long EarliestExpiry => heap[0].ExpiresAtMs;
 

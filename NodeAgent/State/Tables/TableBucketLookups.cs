@@ -32,6 +32,12 @@ internal unsafe partial struct TableBucket
                 {
                     // The value most often begins on the next line; it is wanted as soon as the key is known to be equal.
                     Sse.Prefetch0(item + CacheLineBytes);
+
+                    // A binary search in a page would otherwise wait for one cache line after another.
+                    for (var at = 2 * CacheLineBytes; isPage && at < Collections.TreeBalance.PageBytes; at += CacheLineBytes)
+                    {
+                        Sse.Prefetch0(item + at);
+                    }
                 }
 
                 if (TableItem.HashHigh(item) == high && TableItem.IsPage(item) == isPage && TableItem.Key(item).SequenceEqual(key))

@@ -1,4 +1,5 @@
 using System.IO.Hashing;
+using System.Runtime.CompilerServices;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -33,6 +34,7 @@ internal static class TableHash
     /// <summary>The next of a row of well-mixed bits.</summary>
     public static ulong Next(ref ulong state) => Mix(state += Prime1);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Mix(ulong x)
     {
         x ^= x >> 32;

@@ -16,9 +16,11 @@ internal static unsafe class TableItem
     private const uint ExpiryFlag = 1u << 21;
     private const uint LargeFlag = 1u << 22;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Size(int keyLength, int valueLength, bool expires, bool large) =>
         ((expires ? ExpiryHeaderBytes : PlainHeaderBytes) + keyLength + (large ? sizeof(nint) : valueLength) + 7) & ~7;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int Size(byte* item) => Size(KeyLength(item), ValueLength(item), Expires(item), IsLarge(item));
 
     public static uint HashHigh(byte* item) => *(uint*)item;
@@ -40,8 +42,10 @@ internal static unsafe class TableItem
 
     public static long ExpiresAt(byte* item) => Expires(item) ? *(long*)(item + 16) : 0;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> Key(byte* item) => new(KeyStart(item), KeyLength(item));
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ReadOnlySpan<byte> Value(byte* item) =>
         IsLarge(item) ? Large(item)->Bytes : new(KeyStart(item) + KeyLength(item), ValueLength(item));
 
@@ -98,6 +102,7 @@ internal static unsafe class TableItem
     /// <summary>Changes the expiry of an item that has one and keeps one.</summary>
     public static void SetExpiresAt(byte* item, long expiresAtMs) => *(long*)(item + 16) = expiresAtMs;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static byte* KeyStart(byte* item) => item + (Expires(item) ? ExpiryHeaderBytes : PlainHeaderBytes);
 
     private struct LargePointer

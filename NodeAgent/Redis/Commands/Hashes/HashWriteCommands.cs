@@ -41,10 +41,10 @@ internal sealed class HashWriteCommands : ICommandFamily
             return;
         }
 
-        var before = hash.Count;
+        var added = 0;
         for (var i = 2; i + 1 < args.Count; i += 2)
         {
-            hash.Fields.Put(args[i], args[i + 1]);
+            added += hash.Fields.Put(args[i], args[i + 1]) ? 1 : 0;
         }
 
         hash.Save();
@@ -54,7 +54,7 @@ internal sealed class HashWriteCommands : ICommandFamily
         }
         else
         {
-            reply.Integer(hash.Count - before);
+            reply.Integer(added);
         }
     }
 

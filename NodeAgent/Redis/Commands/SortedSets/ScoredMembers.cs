@@ -14,7 +14,7 @@ internal readonly struct ScoredMembers(Collection set)
     private const int MaxUnindexedBytes = 4096;
     private const int KeyOnStack = 256;
 
-    public bool IsIndexed => set.Fields.Count > 0;
+    public bool IsIndexed => set.Fields.Tree.Root.Count > 0;
 
     public static ReadOnlySpan<byte> MemberOf(in Element item) => item.Key[ScoreKey.Bytes..];
 

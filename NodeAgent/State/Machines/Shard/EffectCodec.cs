@@ -12,9 +12,11 @@ internal enum EffectKind : byte
     Remove = 2,
     Clear = 3,
     RemovePage = 4,
+    Patch = 5,
+    PatchPage = 6,
 }
 
-/// <summary>Effects one behind the other: kind; key; for Set also value kind, expiry, value.</summary>
+/// <summary>Effects one behind the other: kind; key; for Set also value kind, expiry, value; for a patch a delta.</summary>
 internal static class EffectCodec
 {
     /// <summary>Longest key or value that is read.</summary>
@@ -44,6 +46,23 @@ internal static class EffectCodec
         to.Advance(at + value.Bytes.Length);
     }
 
+    /// <summary>Writes a patch where one can express the change, and otherwise a Set.</summary>
+    public static void Change(IBufferWriter<byte> to, ReadOnlySpan<byte> key, in StoredValue value, in StoredValue old)
+    {
+        // Strings are never patched: they also go to nodes below command level 7, which know no patches.
+        if (value.Kind == ValueKind.String || (value.Kind, value.ExpiresAtMs) != (old.Kind, old.ExpiresAtMs)
+            || Math.Max(value.Bytes.Length, old.Bytes.Length) > RowDelta.MaxValueBytes)
+        {
+            Set(to, key, value);
+            return;
+        }
+
+        Span<byte> delta = stackalloc byte[value.Bytes.Length + RowDelta.MaxOverheadBytes];
+        to.U8((byte)(value.Kind == ValueKind.Page ? EffectKind.PatchPage : EffectKind.Patch));
+        to.Bytes(key);
+        to.Bytes(delta[..RowDelta.Encode(old.Bytes, value.Bytes, delta)]);
+    }
+
     public static void Remove(IBufferWriter<byte> to, ReadOnlySpan<byte> key)
     {
         to.U8((byte)EffectKind.Remove);
@@ -65,7 +84,7 @@ internal static class EffectCodec
         while (!reader.AtEnd && !reader.Failed)
         {
             var kind = (EffectKind)reader.U8();
-            if (kind is < EffectKind.Set or > EffectKind.RemovePage || (onlySets && kind != EffectKind.Set))
+            if (kind is < EffectKind.Set or > EffectKind.PatchPage || (onlySets && kind != EffectKind.Set))
             {
                 return false;
             }
@@ -79,6 +98,10 @@ internal static class EffectCodec
             {
                 reader.U8();
                 reader.I64();
+            }
+
+            if (kind is EffectKind.Set or EffectKind.Patch or EffectKind.PatchPage)
+            {
                 reader.Bytes(SizeLimit);
             }
         }
@@ -129,6 +152,17 @@ internal static class EffectCodec
                 continue;
             }
 
+            if (kind is EffectKind.Patch or EffectKind.PatchPage)
+            {
+                var delta = reader.Bytes(SizeLimit);
+                if (held)
+                {
+                    Patch(table, key, isPage: kind == EffectKind.PatchPage, delta);
+                }
+
+                continue;
+            }
+
             var valueKind = (ValueKind)reader.U8();
             var expiresAtMs = reader.I64();
             var value = reader.Bytes(SizeLimit);
@@ -141,6 +175,16 @@ internal static class EffectCodec
         if (reader.Failed)
         {
             throw new InvalidDataException($"{effects.Length} bytes of effects end in the middle of one: the entry was checked before it was proposed, so it is damaged.");
+        }
+    }
+
+    /// <summary>A row that differs from the source's stays as it is. The digests then differ, and the source resends its bucket.</summary>
+    private static void Patch(SegmentTable table, ReadOnlySpan<byte> key, bool isPage, ReadOnlySpan<byte> delta)
+    {
+        Span<byte> value = stackalloc byte[RowDelta.MaxValueBytes];
+        if (table.TryGetRow(key, isPage, out var old) && RowDelta.TryDecode(old.Bytes, delta, value, out var length))
+        {
+            table.SetRow(key, old.Kind, value[..length], old.ExpiresAtMs);
         }
     }
 }

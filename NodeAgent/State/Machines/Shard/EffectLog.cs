@@ -36,11 +36,11 @@ internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes)
     // One entry may copy a collection of any size. Beyond the limit the log overflows anyway, so the rest is not recorded.
     private bool HasRoom => current.WrittenCount <= maxBytes;
 
-    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value)
+    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value, in StoredValue old)
     {
         if (HasRoom)
         {
-            EffectCodec.Set(current, key, value);
+            EffectCodec.Change(current, key, value, old);
         }
     }
 

@@ -104,7 +104,7 @@ internal sealed class Collection : IDisposable
 
         var target = table ?? throw new InvalidOperationException("The collection was opened for reading.");
         pages.Flush(target);
-        if (Count > 0 || Kind == ValueKind.Stream)
+        if (Items.Root.Count > 0 || Fields.Tree.Root.Count > 0 || Kind == ValueKind.Stream)
         {
             Store(target);
         }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace ShardConsole.NodeAgent.State.Tables.Collections;
 
@@ -19,6 +20,7 @@ internal readonly ref struct Page
     private readonly ReadOnlySpan<byte> ends;
     private readonly bool isWide;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Page(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
@@ -38,6 +40,9 @@ internal readonly ref struct Page
 
     public ReadOnlySpan<byte> Entries { get; }
 
+    /// <summary>The end offsets of the entries; empty if they have four bytes.</summary>
+    public ReadOnlySpan<byte> NarrowEnds => isWide ? default : ends;
+
     public int Level { get; }
 
     public int Count { get; }
@@ -45,17 +50,19 @@ internal readonly ref struct Page
     public bool IsLeaf => Level == 0;
 
     /// <summary>Where an entry starts in <see cref="Entries"/>; for <see cref="Count"/>, where the last one ends.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public int Start(int index) => index == 0 ? 0
         : isWide ? BinaryPrimitives.ReadInt32LittleEndian(ends[(4 * (index - 1))..])
         : BinaryPrimitives.ReadUInt16LittleEndian(ends[(2 * (index - 1))..]);
 
     public Element this[int index]
     {
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             var entry = Entries[Start(index)..Start(index + 1)];
-            var (keyLength, at) = (0, 0);
-            for (var shift = 0; shift == 0 || entry[at - 1] >= 0x80; shift += 7)
+            var (keyLength, at) = (entry[0] & 0x7f, 1);
+            for (var shift = 7; entry[at - 1] >= 0x80; shift += 7)
             {
                 keyLength |= (entry[at++] & 0x7f) << shift;
             }
@@ -64,8 +71,10 @@ internal readonly ref struct Page
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong ChildId(int index) => BinaryPrimitives.ReadUInt64LittleEndian(Entries[(Start(index + 1) - ChildBytes)..]);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public long ChildCount(int index) => (long)(BinaryPrimitives.ReadUInt64LittleEndian(Entries[(Start(index + 1) - 8)..]) >> 24);
 
     /// <summary>The number of elements in and under the first <paramref name="entries"/> entries.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Numerics;
+using System.Runtime.Intrinsics;
 using ShardConsole.NodeAgent.Platform.Primitives;
 
 namespace ShardConsole.NodeAgent.State.Tables.Collections;
@@ -91,7 +92,7 @@ internal readonly struct PageImage
         {
             var (start, end) = (page.Start(from), page.Start(to));
             page.Entries[start..end].CopyTo(entries[used..]);
-            for (var i = from; i < to; i++)
+            for (var i = from + AddEndsVectorized(page, from, to, used - start); i < to; i++)
             {
                 AddEnd(used + page.Start(i + 1) - start);
             }
@@ -106,6 +107,23 @@ internal readonly struct PageImage
             entry.Value.CopyTo(entries[(used + entry.Key.Length)..]);
             used += entry.Key.Length + entry.Value.Length;
             AddEnd(used);
+        }
+
+        /// <summary>Copies whole vectors of narrow offsets, and returns how many offsets that was.</summary>
+        private int AddEndsVectorized(scoped in Page page, int from, int to, int shift)
+        {
+            var done = 0;
+            if (width == 2 && BitConverter.IsLittleEndian && !page.NarrowEnds.IsEmpty)
+            {
+                for (; from + done + Vector128<ushort>.Count <= to; done += Vector128<ushort>.Count)
+                {
+                    var offsets = Vector128.Create(page.NarrowEnds[(2 * (from + done))..]).AsUInt16();
+                    (offsets + Vector128.Create((ushort)shift)).AsByte().CopyTo(ends);
+                    ends = ends[Vector128<byte>.Count..];
+                }
+            }
+
+            return done;
         }
 
         private void AddEnd(int end)

@@ -12,7 +12,10 @@ internal sealed class Tree(PageBuffer pages)
     private int depth;
     private PageImage root;
 
-    public long Count { get; private set; }
+    // Summed from the root on first use, which an access by key never makes.
+    private long? knownCount;
+
+    public long Count => knownCount ??= Root.ElementsBefore(Root.Count);
 
     internal bool IsChanged { get; set; }
 
@@ -107,12 +110,11 @@ internal sealed class Tree(PageBuffer pages)
     {
         root.Release();
         root = PageImage.CopyOf(rootPage);
-        Count = Root.ElementsBefore(Root.Count);
-        IsChanged = false;
+        (knownCount, IsChanged) = (null, false);
     }
 
     /// <summary>Fills this empty tree with a copy of another, page by page.</summary>
-    internal void CopyFrom(Tree source) => (root, Count, IsChanged) = (Copy(source, source.Root), source.Count, true);
+    internal void CopyFrom(Tree source) => (root, knownCount, IsChanged) = (Copy(source, source.Root), source.Count, true);
 
     internal Page ReadPage(ulong id) => pages.Read(id);
 
@@ -192,7 +194,7 @@ internal sealed class Tree(PageBuffer pages)
     /// <summary>Replaces the leaf of the last descent, and updates its ancestors.</summary>
     private void Commit(PageImage page, long added, bool hasShrunk)
     {
-        (Count, IsChanged) = (Count + added, true);
+        (knownCount, IsChanged) = (knownCount + added, true);
         for (var level = depth - 1; level >= 0; level--)
         {
             var parent = PageAt(level);

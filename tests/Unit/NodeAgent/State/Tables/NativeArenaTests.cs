@@ -52,6 +52,25 @@ public sealed unsafe class NativeArenaTests
     }
 
     [Fact]
+    public void Room_that_stays_free_for_a_whole_period_is_released_once_and_can_be_rented_again()
+    {
+        const int Size = 256 << 10;
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux releases the pages of a slab.");
+        var arena = new NativeArena(poison: true);
+        var blocks = Enumerable.Range(0, 4).Select(_ => (nint)arena.Rent(Size, out var _)).ToArray();
+        arena.Return((byte*)blocks[0], Size);
+        arena.Return((byte*)blocks[2], Size);
+
+        Assert.Equal(0, arena.ReleaseIdle());
+        Assert.InRange(arena.ReleaseIdle(), NativeArena.SlabBytes - (3 * Size), NativeArena.SlabBytes - (2 * Size));
+        Assert.Equal(0, arena.ReleaseIdle());
+
+        Assert.Equal(0, ((byte*)blocks[2])[Size / 2]);
+        Assert.False(new Span<byte>((byte*)blocks[1], Size).Contains((byte)0) || new Span<byte>((byte*)blocks[3], Size).Contains((byte)0));
+        Assert.Equal((blocks[2], blocks[0]), ((nint)arena.Rent(Size, out _), (nint)arena.Rent(Size, out _)));
+    }
+
+    [Fact]
     public void A_returned_block_is_overwritten_where_poison_is_asked_for()
     {
         var arena = new NativeArena(poison: true);

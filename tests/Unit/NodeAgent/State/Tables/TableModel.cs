@@ -25,7 +25,8 @@ internal sealed class TableModel : ITableObserver
         return true;
     }
 
-    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value) => Keys[Text(key)] = (value.Kind, Text(value.Bytes), value.ExpiresAtMs);
+    public void OnSet(ReadOnlySpan<byte> key, in StoredValue value, in StoredValue old) =>
+        Keys[Text(key)] = (value.Kind, Text(value.Bytes), value.ExpiresAtMs);
 
     public void OnRemove(ReadOnlySpan<byte> key) => Keys.Remove(Text(key));
 
