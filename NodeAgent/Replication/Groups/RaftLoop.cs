@@ -57,6 +57,9 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
     /// <summary>Rounds of the loop so far.</summary>
     public long Rounds { get; private set; }
 
+    /// <summary>For how long the next tick is overdue; negative before it is due. Safe from any thread.</summary>
+    public long TickDelayMs => Now - Volatile.Read(ref nextTick);
+
     /// <summary>The groups. Only on the loop's thread.</summary>
     public IReadOnlyList<GroupReplica> Groups => order;
 
@@ -75,6 +78,10 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
 
     /// <summary>Runs something on the loop's thread. From any thread.</summary>
     public void Post(Action action) => Enqueue(new Item(action, default, null, null));
+
+    /// <summary>A peer's <see cref="StallWatch"/> says that its loop is stalled. From any thread.</summary>
+    public void ReportStall(NodeId peer) =>
+        Post(() => order.ForEach(group => group.Core.ReportStall(peer.Value, Now, StallWatch.MaxStallMs)));
 
     /// <summary>Hands a frame of a peer's messages to their groups, all before the loop is woken. From any thread.</summary>
     public void Receive(ReadOnlySpan<byte> frame)
