@@ -37,6 +37,8 @@ internal ref struct ByteReader(ReadOnlySpan<byte> bytes)
 
     public ulong LittleEndian(int width) => BinaryPrimitives.ReverseEndianness(BigEndian(width)) >> (64 - (8 * width));
 
-    /// <summary>A little-endian two's complement integer, as text.</summary>
-    public byte[] SignedDigits(int width) => Digits((long)(LittleEndian(width) << (64 - (8 * width))) >> (64 - (8 * width)));
+    /// <summary>A little-endian two's complement integer.</summary>
+    public long Signed(int width) => (long)(LittleEndian(width) << (64 - (8 * width))) >> (64 - (8 * width));
+
+    public byte[] SignedDigits(int width) => Digits(Signed(width));
 }

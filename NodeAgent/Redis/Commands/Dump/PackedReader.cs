@@ -10,7 +10,7 @@ internal enum Packing
     Intset,
 }
 
-/// <summary>Reads the elements of a packed container in order, integers as text. It skips the backward links.</summary>
+/// <summary>Reads the elements of a packed container in order, integers as text. It checks the structure as Redis does.</summary>
 internal ref struct PackedReader
 {
     private const byte End = 0xFF;
@@ -18,8 +18,11 @@ internal ref struct PackedReader
     private readonly Packing packing;
     private readonly int intsetWidth;
     private readonly bool isCounted;
+    private readonly long lastEntryBytes;
     private ByteReader bytes;
     private long countLeft;
+    private long? previousInteger;
+    private int previousEntryBytes;
 
     public PackedReader(ReadOnlySpan<byte> container, Packing packing)
     {
@@ -34,17 +37,17 @@ internal ref struct PackedReader
         }
 
         // A ziplist also has the offset of its last element.
-        _ = bytes.Take(packing == Packing.Ziplist ? 4UL : 0);
+        lastEntryBytes = packing == Packing.Ziplist ? container.Length - 1 - (long)bytes.LittleEndian(4) : 0;
         countLeft = (long)bytes.LittleEndian(2);
         isCounted = countLeft != ushort.MaxValue;
         PayloadException.Require(first == (ulong)container.Length && bytes.Left > 0 && container[^1] == End);
         bytes = new ByteReader(container[^bytes.Left..^1]);
     }
 
-    /// <summary>False after the last element, where it also checks the container's count.</summary>
+    /// <summary>False after the last element, where it also checks the container's header.</summary>
     public readonly bool HasMore()
     {
-        PayloadException.Require(bytes.Left > 0 || !isCounted || countLeft == 0);
+        PayloadException.Require(bytes.Left > 0 || ((!isCounted || countLeft == 0) && previousEntryBytes == lastEntryBytes));
         return bytes.Left > 0;
     }
 
@@ -55,11 +58,19 @@ internal ref struct PackedReader
         {
             Packing.Listpack => NextOfListpack(),
             Packing.Ziplist => NextOfZiplist(),
-            _ => bytes.SignedDigits(intsetWidth),
+            _ => NextOfIntset(),
         };
     }
 
     public long NextInteger() => RespNumber.TryParseInteger(Next(), out var number) ? number : throw PayloadException.Malformed();
+
+    private byte[] NextOfIntset()
+    {
+        var number = bytes.Signed(intsetWidth);
+        PayloadException.Require(previousInteger is null || previousInteger < number);
+        previousInteger = number;
+        return ByteReader.Digits(number);
+    }
 
     private ReadOnlySpan<byte> NextOfListpack()
     {
@@ -76,17 +87,25 @@ internal ref struct PackedReader
             0xF4 => bytes.SignedDigits(8),
             _ => throw PayloadException.Malformed(),
         };
-        _ = bytes.Take((ulong)ListpackWriter.BackLinkBytes(before - bytes.Left));
+
+        // The back link repeats the entry's length, seven bits a byte. The high bit marks all its bytes but the first.
+        var length = before - bytes.Left;
+        var link = bytes.Take((ulong)ListpackWriter.BackLinkBytes(length));
+        for (var i = 0; i < link.Length; i++)
+        {
+            PayloadException.Require(link[i] == (((length >> (7 * (link.Length - 1 - i))) & 0x7F) | (i > 0 ? 0x80 : 0)));
+        }
+
         return element;
     }
 
     private ReadOnlySpan<byte> NextOfZiplist()
     {
+        var before = bytes.Left;
         var backLink = bytes.Byte();
-        PayloadException.Require(backLink != End);
-        _ = bytes.Take(backLink == 0xFE ? 4UL : 0);
+        PayloadException.Require(backLink != End && (backLink == 0xFE ? bytes.LittleEndian(4) : backLink) == (ulong)previousEntryBytes);
         var first = bytes.Byte();
-        return first switch
+        var element = first switch
         {
             < 0x40 => bytes.Take(first),
             < 0x80 => bytes.Take(((first & 0x3FUL) << 8) | bytes.Byte()),
@@ -99,5 +118,7 @@ internal ref struct PackedReader
             >= 0xF1 and <= 0xFD => ByteReader.Digits(first - 0xF1),
             _ => throw PayloadException.Malformed(),
         };
+        previousEntryBytes = before - bytes.Left;
+        return element;
     }
 }

@@ -10,6 +10,7 @@ public sealed class RestoreTests : OneNodeScript
 
     [Theory]
     [InlineData("14 0C  0C000000 0200  816102  0701  FF", "SISMEMBER a 7", ":1\r\n")]
+    [InlineData("0A 10  10000000 0D000000 0200  00 0161  03 F6  FF", "LINDEX a 1", "$1\r\n5\r\n")]
     [InlineData("15 00  00 0501 0000 0000 03  00", "XADD a 5-* f v", "$3\r\n5-2\r\n")]
     [InlineData("00 C3 05 0C  0061 E00200", "GET a", "$12\r\naaaaaaaaaaaa\r\n")]
     public async Task Encodings_of_Redis_7_2_and_compressed_strings_are_restored(string value, string command, string reply)
@@ -32,6 +33,10 @@ public sealed class RestoreTests : OneNodeScript
     [InlineData("00 C3 04 04 0061 2005", Malformed)]
     [InlineData("10 0A  0A000000 0100 816102 FF", Malformed)]
     [InlineData("0B 0A  02000000 05000000 0100", Malformed)]
+    [InlineData("0B 0C  02000000 02000000 0200 0100", Malformed)]
+    [InlineData("14 0C  0C000000 0200  816103  0701  FF", Malformed)]
+    [InlineData("0A 10  10000000 0D000000 0200  00 0161  02 F6  FF", Malformed)]
+    [InlineData("0A 10  10000000 0A000000 0200  00 0161  03 F6  FF", Malformed)]
     [InlineData("13 00  01 0501 0000 0000 01  00", Malformed)]
     [InlineData("13 00  00 0501 0000 0000 00  01 0167", "-ERR stream consumer groups are not supported")]
     [InlineData("07 00", "-ERR Bad data format: RDB type 7 is not supported")]
