@@ -26,6 +26,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     private readonly PeerHub hub;
     private readonly ShardServices services;
     private readonly StoreWriter writer;
+    private readonly StallWatch stalls;
     private readonly GroupOpener opener;
     private readonly SnapshotSender snapshotSender;
     private readonly SnapshotReceiver snapshotReceiver;
@@ -48,6 +49,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         writer = new StoreWriter(store, loopOptions, time);
         services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes) { Clock = time };
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
+        stalls = new StallWatch(Loop, options.TickMs, NotifyStall);
         opener = new GroupOpener(store, Loop, services, store.Identity.Node);
         snapshotSender = new SnapshotSender(hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var snapshots = new SnapshotOptions();
@@ -99,6 +101,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     public void Start()
     {
         hub.Handle(PeerFrameKind.Raft, (_, frame) => Loop.Receive(frame));
+        hub.Handle(PeerFrameKind.Stalled, (from, _) => Loop.ReportStall(from));
         hub.Handle(PeerFrameKind.SnapshotPiece, OnSnapshotPiece);
         hub.Handle(PeerFrameKind.SnapshotAnswer, OnSnapshotAnswer);
         hub.ConnectionLost += OnConnectionLost;
@@ -112,6 +115,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         Loop.Ticked += snapshotSender.Tick;
         Loop.Ticked += LeaveLeadershipWhileFull;
         Loop.Start();
+        stalls.Start();
     }
 
     /// <summary>
@@ -176,6 +180,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        stalls.Dispose();
         Loop.Dispose();
         writer.Dispose();
         hub.Dispose();
@@ -234,6 +239,14 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
             group.Core.SuspectLeader(peer.Value);
         }
     });
+
+    private void NotifyStall()
+    {
+        foreach (var peer in knowledge.Members.Keys.Where(id => id != knowledge.Self))
+        {
+            _ = hub.Send(peer, PeerLane.Control, PeerFrameKind.Stalled, ReadOnlyMemory<byte>.Empty);
+        }
+    }
 
     private void SendSnapshot(GroupId group, SnapshotRequest request)
     {

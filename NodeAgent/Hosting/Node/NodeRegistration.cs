@@ -62,6 +62,7 @@ internal static class NodeRegistration
         .AddSingleton<StateExchange>().AddHostedService(p => p.GetRequiredService<StateExchange>())
         .AddHostedService<GossipPublisher>()
         .AddHostedService<StatsSampler>()
+        .AddHostedService<ArenaTrimmer>()
         .AddCapacityMeter()
         .AddEviction()
         .AddHostedService<CompilerThreads>()

@@ -55,6 +55,9 @@ internal enum PeerFrameKind : byte
 
     /// <summary>How cold the leader's next victims are.</summary>
     EvictionOffer = 41,
+
+    /// <summary>The sender is alive, but its raft loop is stalled. It has no body.</summary>
+    Stalled = 50,
 }
 
 /// <summary>Each lane is a connection of its own, so that a heartbeat never waits behind bulk data. On the wire.</summary>

@@ -223,7 +223,7 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
         }
 
         reads.WorkLeft = WorkHere;
-        return Volatile.Read(ref services.LongReads) == 0 ? ReadNow(route, spec, args) : ReadBesideLong(route, spec, args);
+        return ReadBesideLong(route, spec, args);
     }
 
     private ReadVerdict ReadNow(in CommandRoute route, CommandSpec spec, CommandArgs args) =>
@@ -247,8 +247,15 @@ internal sealed class ClientExecutor(ClientServices services, ClientSession sess
     private ReadVerdict ReadBesideLong(in CommandRoute route, CommandSpec spec, CommandArgs args)
     {
         var gate = route.Replica!.Gate(route.Segment);
-        if (!gate.TryEnter())
+        var hasLongReads = Volatile.Read(ref services.LongReads) > 0;
+        if (!gate.TryEnter(hasLongReads ? 0 : 2))
         {
+            // The raft loop is applying a long command. ReadIndex waits for that without a thread, which gossip would otherwise lack.
+            if (!hasLongReads && route.Kind == RouteKind.Serve)
+            {
+                return ReadVerdict.Confirm;
+            }
+
             reads.WorkLeft = -1;
             return ReadVerdict.Done;
         }

@@ -36,9 +36,14 @@ internal static class ValkeyComparison
         Console.WriteLine($"\n{"",-34}{$"Valkey {Valkey.Find()}",14}{"node",10}{"ratio",8}   medians of {rounds} rounds");
         var empty = servers.Select(s => s.Process.Megabytes().Now).ToArray();
         var filled = servers.Select(Fill).ToArray();
+
+        // The node returns the room that its growing tables have left behind within two seconds.
+        Task.Delay(TimeSpan.FromSeconds(3)).Wait();
+        var settled = servers.Select(s => s.Process.Megabytes().Now).ToArray();
         List<string> results =
         [
             $"memory={Row("resident MB", filled):0.00}",
+            $"memory_settled={Row("resident MB, 3 s later", settled):0.00}",
             $"memory_growth={Row("resident MB, less the empty server", [filled[0] - empty[0], filled[1] - empty[1]]):0.00}",
         ];
         foreach (var (command, isWrite) in Commands)
