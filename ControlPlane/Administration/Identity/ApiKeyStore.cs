@@ -14,7 +14,7 @@ internal sealed record ApiKey(
     long Id, string Name, string Role, string CreatedBy, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt, DateTimeOffset? LastUsedAt, IReadOnlyList<string> Scopes, string Person);
 
 /// <summary>Keys by which programs sign in. Only SHA-256 of a key is kept (keys are 256 random bits, so no salt is needed).</summary>
-internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimeProvider time)
+internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimeProvider time, SecurityOptions? options = null)
 {
     /// <summary>What every key begins with, so that it can be found in the wrong places.</summary>
     public const string Prefix = "sck_";
@@ -98,7 +98,7 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
 
         var person = row.Person.Length > 0 ? row.Person : row.CreatedBy;
         var user = await db.Users.AsNoTracking().FirstOrDefaultAsync(u => u.Name == person, cancellation);
-        if (user?.Disabled == true)
+        if (!await OwnerHasAccessAsync(db, row, user, now, cancellation))
         {
             return null;
         }
@@ -125,6 +125,26 @@ internal sealed class ApiKeyStore(IDbContextFactory<ControlPlaneDb> dbs, TimePro
 
     /// <summary>What the audit tells of a new key.</summary>
     public static string WordsOf(ApiKey key) => $"{key.Role}, expires {key.ExpiresAt:u}, {(key.Scopes.Count == 0 ? "all scopes" : string.Join(' ', key.Scopes))}";
+
+    private async Task<bool> OwnerHasAccessAsync(
+        ControlPlaneDb db, ApiKeyRow key, UserRow? owner, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var localAccounts = options?.LocalAccounts ?? true;
+        if (owner is null)
+        {
+            // An open page outlasts a rename by seconds. A key that it creates then has no owner who could be disabled.
+            return localAccounts && !PersonName.HasTag(key.Person);
+        }
+
+        if (owner.Disabled || owner.Role == ProviderAccounts.NoRole)
+        {
+            return false;
+        }
+
+        return localAccounts || ProviderIdentity.Of(owner) is not null
+            || (await EmergencyAccess.FindAsync(db, now, cancellation) is { } access
+                && access.UserId == owner.Id && key.CreatedAt >= access.Since);
+    }
 
     private static string Hash(string secret) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(secret)));
 

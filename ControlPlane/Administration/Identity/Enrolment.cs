@@ -3,9 +3,12 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Administration.Identity;
 
-/// <summary>What signing in and the first set-up decide. Errors are words for programs: "code", "done", "invalid", "wrong", "locked", "disabled".</summary>
+/// <summary>What signing in and the first set-up decide. Errors are words for programs: "code", "done", "invalid", "wrong", "locked", "disabled", "local-accounts-off".</summary>
 internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupCode setup, AuditTrail audit, TimeProvider time)
 {
+    /// <summary>The error of anything that needs a local account while those are off.</summary>
+    public const string LocalAccountsOff = "local-accounts-off";
+
     private const string Strangers = "somebody";
 
     private readonly SemaphoreSlim oneSetup = new(1, 1);
@@ -20,6 +23,11 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
     /// <summary>Creates the first administrator, once.</summary>
     public async Task<(User? User, string Error, string Detail)> SetupAsync(string? code, string? name, string? password, CancellationToken cancellation)
     {
+        if (!users.HasLocalAccounts)
+        {
+            return (null, LocalAccountsOff, UserStore.LocalAccountsOff);
+        }
+
         await oneSetup.WaitAsync(cancellation);
         try
         {
@@ -68,6 +76,11 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
             return (null, "wrong", "Incorrect name or password.");
         }
 
+        if (!await users.MayUsePasswordAsync(name, cancellation))
+        {
+            return (null, LocalAccountsOff, UserStore.LocalAccountsOff);
+        }
+
         var now = time.GetUtcNow();
         if (throttle.LockedUntil(name, address, now) is { } until)
         {
@@ -95,7 +108,7 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
             return (null, "disabled", $"{user.Name} is disabled. Ask an administrator.");
         }
 
-        await audit.AddAsync(user.Name, "signed-in", user.Name, user.Role, cancellation);
+        await audit.AddAsync(user.Name, "signed-in", user.Name, users.HasLocalAccounts ? user.Role : $"{user.Role}; emergency access", cancellation);
         return (user, "", "");
     }
 
@@ -126,7 +139,9 @@ internal sealed class Enrolment(UserStore users, SignInThrottle throttle, SetupC
 
         if (await users.ResetAsync(code ?? "", password!, cancellation) is not { } user)
         {
-            return (null, "code", "The link is invalid, used or expired. Ask an administrator for a new one.");
+            return users.HasLocalAccounts
+                ? (null, "code", "The link is invalid, used or expired. Ask an administrator for a new one.")
+                : (null, LocalAccountsOff, $"The link is invalid, used or expired. {UserStore.LocalAccountsOff}");
         }
 
         throttle.Succeeded(user.Name);

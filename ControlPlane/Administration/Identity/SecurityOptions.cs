@@ -24,6 +24,12 @@ internal sealed class SecurityOptions
     /// <summary>Idle timeout of a session, 1..720.</summary>
     public int SessionHours { get; set; } = 12;
 
+    /// <summary>Maximum lifetime of a single sign-on session, however active it is, 1..720.</summary>
+    public int SsoSessionHours { get; set; } = 8;
+
+    /// <summary>Whether local users and their API keys work. If not, only single sign-on and "admin reset-password" give access.</summary>
+    public bool LocalAccounts { get; set; } = true;
+
     /// <summary>Sessions per user, 1..10000. A further one ends the oldest.</summary>
     public int MaxSessions { get; set; } = 100;
 
@@ -85,6 +91,16 @@ internal sealed class SecurityOptions
         if (SessionHours is < 1 or > 720)
         {
             yield return $"Security:SessionHours {SessionHours} is outside 1..720.";
+        }
+
+        if (SsoSessionHours is < 1 or > 720)
+        {
+            yield return $"Security:SsoSessionHours {SsoSessionHours} is outside 1..720.";
+        }
+
+        if (!LocalAccounts && $"{AdminPassword}{AdminPasswordFile}{AdminKey}{AdminKeyFile}".Length > 0)
+        {
+            yield return "The first administrator's password and API key do not work with --local-accounts false. Remove them.";
         }
 
         if (MaxSessions is < 1 or > 10_000)

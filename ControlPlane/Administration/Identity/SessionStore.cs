@@ -42,9 +42,9 @@ internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, Securi
             return false;
         }
 
-        var (now, oldest, stamp) = (time.GetUtcNow(), Oldest, person!.FindFirstValue(SessionClaims.Stamp) ?? "");
+        var (now, stamp) = (time.GetUtcNow(), person!.FindFirstValue(SessionClaims.Stamp) ?? "");
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var seen = await db.Sessions.Where(s => s.Id == id && s.UserId == user && s.SeenAt >= oldest && db.Users.Any(u => u.Id == user && u.Stamp == stamp && !u.Disabled))
+        var seen = await (await OpenAsync(db, cancellation)).Where(s => s.Id == id && s.UserId == user && db.Users.Any(u => u.Id == user && u.Stamp == stamp && !u.Disabled))
             .Select(s => (DateTimeOffset?)s.SeenAt).FirstOrDefaultAsync(cancellation);
         if (now - seen > SeenResolution)
         {
@@ -64,9 +64,8 @@ internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, Securi
     /// <summary>All that hold, who was heard of last first.</summary>
     public async Task<IReadOnlyList<OpenSession>> ListAsync(CancellationToken cancellation)
     {
-        var oldest = Oldest;
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        return await db.Sessions.Where(s => s.SeenAt >= oldest).Join(db.Users, s => s.UserId, u => u.Id, (s, u) => new { Session = s, User = u })
+        return await (await OpenAsync(db, cancellation)).Join(db.Users, s => s.UserId, u => u.Id, (s, u) => new { Session = s, User = u })
             .OrderByDescending(x => x.Session.SeenAt).ThenByDescending(x => x.Session.Id)
             .Select(x => new OpenSession(x.Session.Id, x.User.Name, x.User.Role, x.Session.Device, x.Session.Address, x.Session.SignedInAt, x.Session.SeenAt)).ToListAsync(cancellation);
     }
@@ -81,6 +80,19 @@ internal sealed class SessionStore(IDbContextFactory<ControlPlaneDb> dbs, Securi
 
     /// <summary>Id of the session that somebody is signed in by; null where it is none: a key, say.</summary>
     public static long? IdOf(ClaimsPrincipal? person) => TryRead(person, SessionClaims.Session, out var id) ? id : null;
+
+    /// <summary>
+    /// The sessions that have not timed out. Single sign-on sessions also have a maximum age, because only a new sign-in shows that the
+    /// provider still grants the role.
+    /// </summary>
+    private async Task<IQueryable<SessionRow>> OpenAsync(ControlPlaneDb db, CancellationToken cancellation)
+    {
+        var now = time.GetUtcNow();
+        var (oldest, oldestSignIn, localAccounts) = (Oldest, now.AddHours(-options.SsoSessionHours), options.LocalAccounts);
+        var emergencyUser = localAccounts ? 0 : (await EmergencyAccess.FindAsync(db, now, cancellation))?.UserId ?? 0;
+        return db.Sessions.Where(s => s.SeenAt >= oldest && db.Users.Any(u => u.Id == s.UserId
+            && (u.PasswordHash.StartsWith(ProviderIdentity.Prefix) ? s.SignedInAt > oldestSignIn : localAccounts || u.Id == emergencyUser)));
+    }
 
     private static bool TryRead(ClaimsPrincipal? person, string claim, out long value) =>
         long.TryParse(person?.FindFirstValue(claim), NumberStyles.None, CultureInfo.InvariantCulture, out value);

@@ -1,8 +1,10 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Api.Security.SingleSignOn;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
 
@@ -25,11 +27,12 @@ internal static class SecurityRegistration
         services.AddSingleton(options).AddSingleton<SignInThrottle>();
         services.AddSingleton(p => new UserStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), options, TimeProvider.System));
         services.AddSingleton(p => new SessionStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), options, TimeProvider.System));
-        services.AddSingleton(p => new ApiKeyStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System));
+        services.AddSingleton(p => new ApiKeyStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System, options));
         services.AddSingleton(p => new AuditTrail(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System));
         services.AddSingleton(_ => new SetupCode(TimeProvider.System.GetUtcNow().AddMinutes(options.SetupLinkMinutes)));
         services.AddSingleton(p => new Enrolment(
             p.GetRequiredService<UserStore>(), p.GetRequiredService<SignInThrottle>(), p.GetRequiredService<SetupCode>(), p.GetRequiredService<AuditTrail>(), TimeProvider.System));
+        services.TryAddSingleton(new OidcOptions());
         services.AddAuthentication(Either)
             .AddPolicyScheme(Either, Either, o => o.ForwardDefaultSelector = context =>
                 ApiKeyHandler.KeyOf(context.Request) is null ? CookieAuthenticationDefaults.AuthenticationScheme : ApiKeyHandler.SchemeName)
@@ -52,13 +55,14 @@ internal static class SecurityRegistration
     public static void MapSecurity(this IEndpointRouteBuilder routes)
     {
         SessionEndpoints.Map(routes);
+        SingleSignOnRegistration.Map(routes);
         TokenEndpoints.Map(routes);
         UserEndpoints.Map(routes);
     }
 
-    /// <summary>The one-time link, or null when there is an administrator. Its code is behind "#": browsers send that to nobody, so it is in no log of a proxy.</summary>
+    /// <summary>The one-time link, or null when there is a user or local accounts are off. Its code is behind "#": browsers send that to nobody, so it is in no log of a proxy.</summary>
     public static async Task<string?> SetupLinkAsync(IServiceProvider services, string address, CancellationToken cancellation) =>
-        await services.GetRequiredService<UserStore>().AnyAsync(cancellation)
+        !services.GetRequiredService<SecurityOptions>().LocalAccounts || await services.GetRequiredService<UserStore>().AnyAsync(cancellation)
             ? null
             : $"{address.TrimEnd('/')}/welcome#code={services.GetRequiredService<SetupCode>().Text}";
 

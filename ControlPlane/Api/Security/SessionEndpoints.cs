@@ -133,7 +133,8 @@ internal static class SessionEndpoints
         if (user is null)
         {
             return error == "locked" ? Refusals.Problem(StatusCodes.Status429TooManyRequests, "locked", detail)
-                : error == "disabled" ? Refusals.Problem(StatusCodes.Status403Forbidden, "disabled", detail) : Refusals.Problem(StatusCodes.Status401Unauthorized, "wrong", detail);
+                : error is "disabled" or Enrolment.LocalAccountsOff ? Refusals.Problem(StatusCodes.Status403Forbidden, error, detail)
+                : Refusals.Problem(StatusCodes.Status401Unauthorized, "wrong", detail);
         }
 
         await BeginSessionAsync(http, user);
@@ -167,7 +168,8 @@ internal static class SessionEndpoints
 
     private static string AddressOf(HttpContext http) => http.Connection.RemoteIpAddress is { } from ? (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString() : "unknown";
 
-    private static async Task BeginSessionAsync(HttpContext http, User user)
+    /// <summary>Stores a session and sets its cookie.</summary>
+    public static async Task BeginSessionAsync(HttpContext http, User user)
     {
         var session = await http.RequestServices.GetRequiredService<SessionStore>().BeginAsync(user.Id, DeviceWords.Of(http.Request.Headers.UserAgent), AddressOf(http), http.RequestAborted);
         var identity = new ClaimsIdentity(
@@ -181,6 +183,8 @@ internal static class SessionEndpoints
             CookieAuthenticationDefaults.AuthenticationScheme, new ClaimsPrincipal(identity), new AuthenticationProperties { IsPersistent = true });
     }
 
-    private static bool IsLocal(string target) =>
-        target.StartsWith('/') && !target.StartsWith("//", StringComparison.Ordinal) && !target.StartsWith("/\\", StringComparison.Ordinal);
+    /// <summary>Whether a browser stays on this host. It drops tabs and line breaks from an address, so those are refused too.</summary>
+    public static bool IsLocal(string target) =>
+        target.StartsWith('/') && !target.StartsWith("//", StringComparison.Ordinal) && !target.StartsWith("/\\", StringComparison.Ordinal)
+        && !target.Any(char.IsControl);
 }

@@ -28,7 +28,11 @@ internal static class UserEndpoints
     internal sealed record ResetLink(string Link, string Code, DateTimeOffset ExpiresAt);
 
     /// <summary>A user, without credentials.</summary>
-    internal sealed record UserView(long Id, string Name, string Role, DateTimeOffset CreatedAt, bool Disabled, DateTimeOffset? SignedInAt);
+    /// <param name="Role">"none" for a single sign-on user who was in no group with a role at the last sign-in.</param>
+    /// <param name="Issuer">The identity provider of a single sign-on user; null for a local user.</param>
+    /// <param name="Subject">The user's identifier at that provider.</param>
+    internal sealed record UserView(
+        long Id, string Name, string Role, DateTimeOffset CreatedAt, bool Disabled, DateTimeOffset? SignedInAt, string? Issuer, string? Subject);
 
     /// <summary>Maps GET, POST, PATCH and DELETE below /api/v1/users.</summary>
     public static void Map(IEndpointRouteBuilder routes)
@@ -41,17 +45,23 @@ internal static class UserEndpoints
         api.MapPatch("/{id:long}", ChangeAsync).WithSummary("Change a user's role, password or disabled state; ends the user's sessions")
             .Produces<UserView>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
         api.MapPost("/{id:long}/password-reset", MakeResetAsync).WithSummary("Create a one-time password reset link; it is returned only once")
-            .Produces<ResetLink>(StatusCodes.Status201Created).ProducesProblem(404).WithMetadata(new SecretAnswerAttribute());
+            .Produces<ResetLink>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
         api.MapDelete("/{id:long}", RemoveAsync).WithSummary("Delete a user with their API keys and sessions").Produces(StatusCodes.Status204NoContent).ProducesProblem(404).ProducesProblem(409);
     }
 
-    private static UserView View(User user) => new(user.Id, user.Name, user.Role, user.CreatedAt, user.Disabled, user.SignedInAt);
+    private static UserView View(User user) =>
+        new(user.Id, user.Name, user.Role, user.CreatedAt, user.Disabled, user.SignedInAt, user.Provider?.Issuer, user.Provider?.Subject);
 
     private static async Task<IResult> AddAsync(NewUser request, UserStore users, AuditTrail audit, HttpContext http, CancellationToken cancellation)
     {
         if (AccessCheck.LeadsOut(http) is { } bound)
         {
             return bound;
+        }
+
+        if (!users.HasLocalAccounts)
+        {
+            return Refusals.Of(new Outcome("conflict", UserStore.LocalAccountsOff));
         }
 
         var problems = users.Problems(request.Name, request.Password).ToDictionary();
@@ -132,6 +142,11 @@ internal static class UserEndpoints
         if (AccessCheck.LeadsOut(http) is { } bound)
         {
             return bound;
+        }
+
+        if (await users.WhyNotEditableAsync(id, cancellation) is { } refusal)
+        {
+            return Refused(id, refusal);
         }
 
         if (await users.MakeResetAsync(id, cancellation) is not { } made)

@@ -72,7 +72,7 @@ internal sealed class PlanDesk(
                     : new Outcome("changed", $"Plan {plan.Id[..4]} has changed. Reload it and try again.", plan.Id);
             }
 
-            if (plan.RequestedBy == by.Person)
+            if (PersonName.Same(plan.RequestedBy, by.Person))
             {
                 return new Outcome("second-person", $"Plan {plan.Id[..4]} needs two-person approval ({why}). {by.Person} requested it, so another person must approve it.", plan.Id);
             }

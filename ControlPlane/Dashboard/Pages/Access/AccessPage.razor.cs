@@ -136,6 +136,12 @@ public sealed partial class AccessPage
         return null;
     }
 
+    private string? WhyNoAccess(User user) =>
+        user.Disabled ? "Disabled"
+        : user.Role == ProviderAccounts.NoRole ? "In no group"
+        : user.Provider is null && !Limits.LocalAccounts ? "Emergency only"
+        : null;
+
     private bool IsLast(User user) => user is { Role: Roles.Administrator, Disabled: false } && users.Count(u => u is { Role: Roles.Administrator, Disabled: false }) == 1;
 
     private async Task EditAsync(User user)
@@ -173,7 +179,9 @@ public sealed partial class AccessPage
 
     private Task RemoveAsync(User user) => ConfirmAsync(
         $"Remove {user.Name}", [$"{user.Name} is signed out everywhere and deleted. Audit log entries remain.", $"The user's API keys ({KeysOf(user)}) are revoked."],
-        new ApiCall("DELETE", $"/api/v1/users/{user.Id}"), "This cannot be undone. To block access temporarily, disable the user instead.",
+        new ApiCall("DELETE", $"/api/v1/users/{user.Id}"),
+        user.Provider is null ? "This cannot be undone. To block access temporarily, disable the user instead."
+            : "The user is created again at the next single sign-on. To block access, disable the user instead.",
         async () =>
         {
             var (removed, refusal) = await Users.RemoveAsync(user.Id, Gone);

@@ -14,6 +14,7 @@ internal static class EntryWords
         "locked" => "Too many failed attempts. Wait a few minutes, then try again.",
         "expired" => "Your session has expired. Sign in again.",
         "disabled" => "This account is disabled. Ask an administrator.",
+        "local-accounts-off" => "This account cannot sign in, because local accounts are turned off. Use single sign-on.",
         "reset" => "Your password was changed. Sign in with the new one.",
         "form" => "The form has expired. Submit it again.",
         _ => "Incorrect name or password.",
@@ -40,6 +41,8 @@ internal static class EntryWords
         null or "" => null,
         "password" => $"The password must be {shortestPassword} to 256 characters.",
         "form" => "The form has expired. Submit it again.",
+        "local-accounts-off" => "This link is invalid, used or expired. Local accounts are turned off, "
+            + "so only an administrator's link from \"shardconsole admin reset-password\" works.",
         _ => "This link is invalid, used or expired. Ask an administrator for a new one.",
     };
 }
