@@ -54,9 +54,9 @@ internal static class AdminCommand
         using var audit = new AuditTrail(databases, TimeProvider.System);
         try
         {
-            var user = Choose(await users.ListAsync(cancellation), name);
+            var user = Choose(await EmergencyAccess.CandidatesAsync(users, audit, name, security, cancellation), name);
             await audit.AddAsync("system", "password-reset-made", user.Name, $"command line, as {Environment.UserName}", cancellation);
-            var made = await users.MakeResetAsync(user.Id, cancellation) ?? throw new StartupException($"{user.Name} was just removed.");
+            var made = await users.MakeResetAsync(user.Id, cancellation, fromCommand: true) ?? throw new StartupException($"{user.Name} was just removed.");
             return (user.Name, made.Code);
         }
         catch (Exception e) when (e is DbException or DbUpdateException)
@@ -74,7 +74,6 @@ internal static class AdminCommand
         {
             [{ Disabled: false } user] => user,
             [var user] => throw new StartupException($"{user.Name} is disabled. An administrator can enable the user: {names}."),
-            _ when users.Count == 0 => throw new StartupException("There are no users yet. Start the control plane: it prints a link."),
             _ when name is null => throw new StartupException($"Name the user. The administrators are: {names}."),
             _ => throw new StartupException($"There is no user \"{name}\". The administrators are: {names}."),
         };

@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api;
 using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Api.Security.SingleSignOn;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard;
@@ -54,6 +55,7 @@ internal static class ControlPlaneHost
         builder.Services.AddSingleton(certificates);
         var tls = settings.ControlPlane.HasTls ? certificates.LoadServer(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey) : null;
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
+        builder.Services.AddSingleSignOn(settings.Oidc, certificates);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
         using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
         FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null, settings.Fleet.IsRedis);

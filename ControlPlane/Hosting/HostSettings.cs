@@ -32,6 +32,9 @@ internal sealed record HostSettings(
     /// <summary>Options of a Valkey or Redis Cluster.</summary>
     public RedisOptions Redis { get; init; } = new();
 
+    /// <summary>Options of single sign-on.</summary>
+    public OidcOptions Oidc { get; init; } = new();
+
     /// <summary>No threshold is configured, so it follows from the cluster.</summary>
     public bool DerivesThreshold { get; init; }
 
@@ -89,6 +92,7 @@ internal sealed record HostSettings(
             Bind<WebhookOptions>(configuration, WebhookOptions.Section))
         {
             Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
+            Oidc = Bind<OidcOptions>(configuration, OidcOptions.Section),
             DerivesThreshold = configuration["Scoring:ThresholdMillicores"] is null,
         };
         if (settings is { ControlPlane.Demo: true, HasAgents: true })
@@ -172,7 +176,7 @@ internal sealed record HostSettings(
 
     private IEnumerable<string> Problems() =>
         ControlPlane.Problems().Concat(LocalCluster.Problems()).Concat(Fleet.Problems()).Concat(Intake.Problems()).Concat(History.Problems())
-            .Concat(Jobs.Problems()).Concat(Import.Problems()).Concat(Demo.Problems()).Concat(Forecasting.Problems()).Concat(Scoring.Problems())
+            .Concat(Oidc.Problems(Security)).Concat(Jobs.Problems()).Concat(Import.Problems()).Concat(Demo.Problems()).Concat(Forecasting.Problems()).Concat(Scoring.Problems())
             .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Redis.Problems()).Concat(Reachable());
 
     private IEnumerable<string> Reachable()

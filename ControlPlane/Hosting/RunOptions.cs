@@ -23,6 +23,16 @@ internal sealed class RunOptions
         Add<string>(command, "--admin-name", "Security:AdminName", "Name of the first administrator. Default: admin");
         Add<string>(command, "--admin-password-file", "Security:AdminPasswordFile", "File with the first administrator's password. Used only while there is no user");
         Add<string>(command, "--admin-key-file", "Security:AdminKeyFile", "File with the first API key. Used only while there is no user");
+        Add<string>(command, "--oidc-issuer", "Oidc:Issuer", "Issuer URL of an OpenID Connect provider; turns on single sign-on");
+        Add<string>(command, "--oidc-client-id", "Oidc:ClientId", "The console's client ID at the provider");
+        Add<string>(command, "--oidc-client-secret-file", "Oidc:ClientSecretFile", "File with the client secret. Default: the variable SHARDCONSOLE_Oidc__ClientSecret");
+        Add<string>(command, "--oidc-ca", "Oidc:Ca", "PEM file with the CA of the provider's certificate. Default: the system's CAs");
+        Add<string>(command, "--oidc-scopes", "Oidc:Scopes", "Comma-separated scopes to request besides openid. Default: profile,email");
+        Add<string>(command, "--oidc-groups-claim", "Oidc:GroupsClaim", "The claim that lists a user's groups. Default: groups");
+        Add<string>(command, "--oidc-viewer-groups", "Oidc:ViewerGroups", "Comma-separated groups whose members are viewers");
+        Add<string>(command, "--oidc-operator-groups", "Oidc:OperatorGroups", "Comma-separated groups whose members are operators");
+        Add<string>(command, "--oidc-administrator-groups", "Oidc:AdministratorGroups", "Comma-separated groups whose members are administrators");
+        Add<bool>(command, "--local-accounts", "Security:LocalAccounts", "false turns off local users and their API keys; needs single sign-on. Default: true");
         Add<string>(command, "--log-format", "ControlPlane:LogFormat", "text or json. Default: text");
         Add<string>(command, "--name", "ControlPlane:Name", "Display name of the cluster. Default: local");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");

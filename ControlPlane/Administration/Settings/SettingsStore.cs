@@ -83,7 +83,9 @@ internal sealed class SettingsStore : IDisposable
             }
 
             await using var db = await dbs.CreateDbContextAsync(cancellation);
-            var isAlone = !await db.Users.AnyAsync(u => u.Name != by.Person && !u.Disabled && u.Role != Roles.Viewer, cancellation);
+
+            // The identity provider may know approvers who have not signed in yet.
+            var isAlone = !PersonName.HasTag(by.Person) && !await db.Users.AnyAsync(u => u.Name != by.Person && !u.Disabled && u.Role != Roles.Viewer, cancellation);
             values = values with { LoosenedFourEyes = FourEyesRules.Binding(now.Values, values, by.Person, isAlone) };
             var changes = SettingsCatalog.Changes(now.Values, values);
             if (changes.Count == 0)

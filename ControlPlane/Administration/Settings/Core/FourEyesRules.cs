@@ -18,16 +18,16 @@ internal static class FourEyesRules
         if (Same(now, next))
         {
             // Another person who sets the rule to what it is agrees: both have decided it.
-            return now.LoosenedFourEyes is { } bound && next.LoosenedFourEyes is null && bound.By != person ? null : now.LoosenedFourEyes;
+            return now.LoosenedFourEyes is { } bound && next.LoosenedFourEyes is null && !PersonName.Same(bound.By, person) ? null : now.LoosenedFourEyes;
         }
 
-        var before = now.LoosenedFourEyes is { } own && own.By == person ? own : new LoosenedFourEyes(person, now.FourEyes, now.FourEyesAboveMoves, now.FourEyesAboveBytes);
+        var before = now.LoosenedFourEyes is { } own && PersonName.Same(own.By, person) ? own : new LoosenedFourEyes(person, now.FourEyes, now.FourEyesAboveMoves, now.FourEyesAboveBytes);
         return isAlone || AsksForAsMuch(next, before) ? null : before;
     }
 
     /// <summary>The settings with the rule that binds a person: as it is, or as it was before that person loosened it.</summary>
     /// <param name="person">Null: a policy, which is bound like whoever loosened it.</param>
-    public static SettingsValues For(SettingsValues settings, string? person) => settings.LoosenedFourEyes is { } rule && (person is null || rule.By == person)
+    public static SettingsValues For(SettingsValues settings, string? person) => settings.LoosenedFourEyes is { } rule && (person is null || PersonName.Same(rule.By, person))
         ? settings with { FourEyes = rule.When, FourEyesAboveMoves = rule.AboveMoves, FourEyesAboveBytes = rule.AboveBytes } : settings;
 
     private static bool Same(SettingsValues one, SettingsValues other) =>
