@@ -1,9 +1,6 @@
 using System.IO.Pipelines;
-using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
-using ShardConsole.NodeAgent.Redis.Routing;
-using ShardConsole.NodeAgent.Replication.Groups;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
 
@@ -16,20 +13,17 @@ internal sealed class ClientConnection
     private readonly ClientServices services;
     private readonly ClientSession session;
     private readonly PipeReader reader;
-    private readonly RespParser parser;
-    private readonly RespInput input = new();
     private readonly ReplyOutput output;
     private readonly ReplyRing ring;
     private readonly PushSender pushes;
     private readonly ClientContext client;
     private readonly PendingCommand pending;
     private readonly ClientExecutor executor;
-    private readonly HoldTimer hold;
+    private readonly CommandCompletion completion;
+    private readonly CommandLoop commands;
+    private readonly RouteWaits waits;
     private readonly CancellationTokenSource gone = new();
     private Task? parkedFor;
-    private bool hasCommand;
-    private bool isBroken;
-    private volatile bool hasLeftBlocked;
 
     /// <summary>Bytes sent by this connection at which it lets others run.</summary>
     private long turnEnd;
@@ -45,15 +39,17 @@ internal sealed class ClientConnection
         session.Authenticated = services.Options.Password.Length == 0;
         reader = transport.Input;
         session.Wake = reader.CancelPendingRead;
-        parser = new RespParser(services.Options.Limits) { Authenticated = session.Authenticated };
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
         Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? () => socket.ReceivedAtNs : null;
         pushes = new PushSender(services, session, transport, output, ring, gone.Token);
         client = new ClientContext(services, session) { Arrival = new(receivedAt), Gone = gone.Token, PubSub = pushes };
         pending = new PendingCommand(services, session);
-        executor = new ClientExecutor(services, session, client, pending, output, ring);
-        hold = new HoldTimer(services);
+        completion = new CommandCompletion(services, session, pending, output);
+        executor = new ClientExecutor(client, pending, output, ring, completion);
+        var hold = new HoldTimer(services);
+        commands = new CommandLoop(services, session, client, pending, executor, completion, output, pushes, hold);
+        waits = new RouteWaits(client, pending, hold);
     }
 
     /// <summary>
@@ -81,9 +77,9 @@ internal sealed class ClientConnection
                 }
             }
 
-            if (parser.Refused > 0)
+            if (commands.RefusedBytes > 0)
             {
-                await RefusedInput.DiscardAsync(reader, parser.Refused, services.Clock);
+                await RefusedInput.DiscardAsync(reader, commands.RefusedBytes, services.Clock);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)
@@ -102,7 +98,7 @@ internal sealed class ClientConnection
             await ring.WhenIdleAsync();
             await output.FlushAsync();
             output.Dispose();
-            input.Dispose();
+            commands.Dispose();
             executor.End();
         }
     }
@@ -140,11 +136,9 @@ internal sealed class ClientConnection
             monitor.MoveTo(output.Buffer);
         }
 
-        input.Attach(result.Buffer, parser.Needed);
-        hold.Renew();
-        executor.BeginBatch();
+        commands.BeginInput(result.Buffer);
         turnEnd = output.SentBytes + ReplyOutput.TurnBytes;
-        var step = ExecuteOrRefuse();
+        var step = commands.Run();
         while (step is not (ClientStep.NeedMore or ClientStep.Close) && !output.IsClosed)
         {
             if (step == ClientStep.Offload)
@@ -167,16 +161,15 @@ internal sealed class ClientConnection
 
             if (step != ClientStep.Await)
             {
-                executor.Trace.Resume(services.Clock.GetTimestamp());
+                completion.Trace.Resume(services.Clock.GetTimestamp());
             }
 
-            step = ExecuteOrRefuse();
+            step = commands.Run();
         }
 
-        input.Detach();
+        commands.EndInput();
         var bytes = result.Buffer.Length;
         reader.AdvanceTo(result.Buffer.End);
-        session.InputBytes = input.KeptLength;
         if (pushes.IsUsed && step != ClientStep.Close && !await pushes.EndBatchAsync())
         {
             step = ClientStep.Close;
@@ -187,7 +180,7 @@ internal sealed class ClientConnection
             await output.FlushAsync();
         }
 
-        executor.EndBatch(bytes);
+        completion.EndBatch(bytes);
         return step != ClientStep.Close;
     }
 
@@ -205,7 +198,7 @@ internal sealed class ClientConnection
                 OnClientLeft();
             }
 
-            if (!gone.IsCancellationRequested && input.Pending.Length - parser.Consumed < services.Options.MaxOutstandingBytes)
+            if (!gone.IsCancellationRequested && commands.BytesBehind < services.Options.MaxOutstandingBytes)
             {
                 if (parkedFor != late)
                 {
@@ -226,123 +219,10 @@ internal sealed class ClientConnection
     {
         if (session.Unblock is not null)
         {
-            hasLeftBlocked = true;
+            commands.Stop();
         }
 
         gone.Cancel();
-    }
-
-    private ClientStep ExecuteOrRefuse()
-    {
-        try
-        {
-            return Execute();
-        }
-        catch (ReplyTooLargeException e)
-        {
-            executor.Refuse(e.Message);
-            EndCommand();
-            return ClientStep.Next;
-        }
-    }
-
-    private ClientStep Execute()
-    {
-        while (true)
-        {
-            if (!hasCommand)
-            {
-                if (hasLeftBlocked)
-                {
-                    return ClientStep.Close;
-                }
-
-                if (output.Buffer.Length >= services.Options.SoftOutputBytes && executor.IsIdle)
-                {
-                    return ClientStep.Flush;
-                }
-
-                if (pushes.IsUsed && pushes.ClaimTurn())
-                {
-                    return ClientStep.Push;
-                }
-
-                var parsed = Parse();
-                if (parsed != ClientStep.Next)
-                {
-                    return parsed;
-                }
-            }
-
-            var step = executor.Execute(parser.Args(input.Pending), parser.Consumed);
-            if (step != ClientStep.Next)
-            {
-                return step;
-            }
-
-            EndCommand();
-        }
-    }
-
-    private ClientStep Parse()
-    {
-        while (!isBroken)
-        {
-            var data = input.Pending;
-            if (data.IsEmpty)
-            {
-                return ClientStep.NeedMore;
-            }
-
-            switch (parser.Parse(data))
-            {
-                case ParseStatus.NeedMore:
-                    return ClientStep.NeedMore;
-                case ParseStatus.Nothing:
-                    input.Consume(parser.Consumed);
-                    break;
-                case ParseStatus.Command:
-                    BeginCommand(parser.Args(data));
-                    return ClientStep.Next;
-                default:
-                    isBroken = true;
-                    break;
-            }
-        }
-
-        // Replies keep their order: the error comes after those of the commands before it.
-        if (!executor.IsIdle)
-        {
-            return ClientStep.WaitIdle;
-        }
-
-        new RespWriter(output.Buffer, session.Protocol).Error("ERR " + parser.Error);
-        return ClientStep.Close;
-    }
-
-    private void BeginCommand(CommandArgs args)
-    {
-        hasCommand = true;
-        hold.Reset();
-        client.Begin();
-        if (session.Replies == ReplyMode.SkipNext)
-        {
-            session.Replies = ReplyMode.Skipping;
-        }
-
-        pending.Begin(args);
-    }
-
-    private void EndCommand()
-    {
-        if (executor.Trace.WantsArguments)
-        {
-            executor.Trace.Describe(pending.Spec, parser.Args(input.Pending));
-        }
-
-        hasCommand = false;
-        input.Consume(parser.Consumed);
-        parser.Authenticated = session.Authenticated;
     }
 
     private async ValueTask WaitAsync(ClientStep step)
@@ -369,81 +249,17 @@ internal sealed class ClientConnection
                 await ring.WhenRoomAsync();
                 break;
             case ClientStep.Hold:
-                client.HoldEnded = !await hold.WaitAsync(pending.Change, client.AwaitsOwner);
-                client.AwaitsOwner = false;
+                await waits.HoldAsync();
                 break;
             case ClientStep.Confirm:
-                await ConfirmAsync();
+                await waits.ConfirmAsync();
                 break;
             case ClientStep.Expire:
-                await ExpireAsync();
+                await waits.ExpireAsync(executor.ExpiredKeys);
                 break;
             case ClientStep.Await:
-                executor.AnswerError(await client.Continuation!);
-                EndCommand();
+                commands.Answer(await client.Continuation!);
                 break;
-        }
-    }
-
-    private async Task ConfirmAsync()
-    {
-        if (await client.TryConfirmAsync())
-        {
-            return;
-        }
-
-        if (client.HoldEnded)
-        {
-            pending.Refusal = Replies.NoLeader;
-        }
-        else
-        {
-            client.HoldEnded = !await hold.WaitAsync(pending.Change);
-        }
-    }
-
-    /// <summary>
-    /// Proposes the deletion of the expired keys that the read met; when that is committed, the read is done again. It answers nil only for what is gone then: an entry may carry a
-    /// time a little before the one by which the read judged, and delete nothing, and a leader whose clock is behind would find the key alive.
-    /// </summary>
-    private async Task ExpireAsync()
-    {
-        var (segment, replica) = (pending.ReadRoute.Segment, pending.ReadRoute.Replica!);
-        foreach (var keys in executor.ExpiredKeys.Distinct(ByteStringComparer.Instance).Chunk(services.Options.ExpireBatch))
-        {
-            var waiters = keys.Select(key =>
-            {
-                var waiter = new OutcomeWaiter();
-                replica.ProposeExpire(segment, key, waiter);
-                return waiter.Outcome;
-            }).ToArray();
-            foreach (var outcome in await Task.WhenAll(waiters))
-            {
-                if (outcome == ProposalOutcome.Applied)
-                {
-                    continue;
-                }
-
-                await RetryExpireAsync(outcome);
-                return;
-            }
-        }
-    }
-
-    /// <summary>The deletion does no harm if it is done twice, so also where its fate is unknown the read is just routed again.</summary>
-    private async Task RetryExpireAsync(ProposalOutcome outcome)
-    {
-        if (outcome != ProposalOutcome.Unknown && Replies.Of(outcome) is { } error)
-        {
-            pending.Refusal = error;
-        }
-        else if (client.HoldEnded)
-        {
-            pending.Refusal = Replies.TryAgain;
-        }
-        else
-        {
-            client.HoldEnded = !await hold.WaitAsync(pending.Change, awaitsOwner: outcome == ProposalOutcome.NotOwned);
         }
     }
 }

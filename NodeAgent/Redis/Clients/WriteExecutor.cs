@@ -1,0 +1,112 @@
+using ShardConsole.NodeAgent.Redis.Commands;
+using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.State.Machines.Shard;
+
+namespace ShardConsole.NodeAgent.Redis.Clients;
+
+/// <summary>Routes, prepares and proposes the writes and scripts of one connection. The <see cref="ReplyRing"/> answers them.</summary>
+/// <param name="scratch">Takes a reply that may have to wait for those of earlier writes.</param>
+internal sealed class WriteExecutor(
+    ClientServices services, ClientSession session, ClientContext client, PendingCommand pending, ReplyOutput output, ReplyRing ring,
+    CommandCompletion completion, ReplyBuffer scratch)
+{
+    private readonly PrepareContext prepares = new(services.Clock, services.Options.Limits.MaxBulkBytes);
+
+    /// <summary>False while the ring is known to be idle, which spares its lock.</summary>
+    private bool mayBeBusy;
+    private bool proposesJobs;
+
+    /// <summary>Whether no write is under way: then the output is the connection's.</summary>
+    public bool IsIdle
+    {
+        get
+        {
+            mayBeBusy = mayBeBusy && !ring.IsIdle;
+            return !mayBeBusy;
+        }
+    }
+
+    /// <summary>Proposes the pending write, or says what it waits for.</summary>
+    public ClientStep Execute(CommandSpec spec, CommandArgs args, int bytesIn)
+    {
+        // Replies that are ready go out first: what comes behind them waits for a commit.
+        if (output.Buffer.Length > 0 && IsIdle)
+        {
+            return ClientStep.Flush;
+        }
+
+        // Jobs and plain writes reach the log by different queues, and must not overtake each other.
+        if (proposesJobs != (spec.Job is not null) && !IsIdle)
+        {
+            return ClientStep.WaitIdle;
+        }
+
+        proposesJobs = spec.Job is not null;
+        pending.Change = services.View.NextChange;
+        var route = LocateOwned() ?? services.Router.Resolve(pending.Slot, mayBeStale: false, client.HoldEnded);
+        if (route.Kind == RouteKind.Serve && spec.Level > 1 && spec.Level > services.View.CommandLevel)
+        {
+            // Behind the founding of a cluster this is over in a moment; among nodes of several versions it lasts.
+            route = client.HoldEnded
+                ? CommandRoute.Answer(route.Segment, Replies.NotKnownToAll(spec.Name))
+                : CommandRoute.Hold(route.Segment);
+        }
+
+        if (route.Kind == RouteKind.Hold)
+        {
+            client.AwaitsOwner = route.AwaitsOwner;
+            return ClientStep.Hold;
+        }
+
+        if (route.Kind == RouteKind.Answer)
+        {
+            return IsIdle ? completion.AnswerError(route.Error!) : ClientStep.WaitIdle;
+        }
+
+        scratch.Clear();
+        var command = prepares.Prepare(spec, args, route.Replica!.GroupTimeMs, new RespWriter(scratch, session.Protocol));
+        if (command is null)
+        {
+            return IsIdle ? completion.Answer(scratch.Written) : ClientStep.WaitIdle;
+        }
+
+        var slot = ring.TryAppend(spec, command, prepares.RepliesLarge, route.Segment, pending.Slot, session, bytesIn, completion.StartedAt);
+        if (slot is null)
+        {
+            return ClientStep.WaitRoom;
+        }
+
+        mayBeBusy = true;
+
+        // Read without the segment's lock: the size is only an estimate.
+        var copiedBytes = prepares.CopiesCollections ? route.Replica.Segment(route.Segment).Table?.DataBytes ?? 0 : 0;
+        slot.ExtraBytes = Math.Max(prepares.ExtraBytes, copiedBytes);
+        Sample(spec, args, route);
+        var now = services.Clock.GetTimestamp();
+        slot.CpuTicks = completion.Charge(now);
+        completion.Trace.Proposed(now);
+        slot.Propose(route.Replica);
+        completion.NoteExecuted();
+        return ClientStep.Next;
+    }
+
+    private void Sample(CommandSpec spec, CommandArgs args, in CommandRoute route)
+    {
+        if (services.Load.WantsSample)
+        {
+            services.Load.Sample(args[0], route.Segment, args[pending.FirstKey], session.Id);
+        }
+    }
+
+    private CommandRoute? LocateOwned()
+    {
+        if (!services.Router.TryLocate(pending.Slot, out var route))
+        {
+            return null;
+        }
+
+        // Without its lock: the entry is gated again when it is applied, this only spares a proposal that would be refused.
+        return route.Replica!.Segment(route.Segment).State == SegmentState.Owned ? route : null;
+    }
+}
