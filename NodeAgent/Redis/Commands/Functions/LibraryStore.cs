@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using ShardConsole.NodeAgent.Redis.Commands.Scripts;
 using ShardConsole.Shared.Startup;
@@ -100,19 +101,26 @@ internal sealed class LibraryStore(string folder)
         }
     }
 
+    /// <summary>Whether FUNCTION LOAD could have stored it. A character beyond Latin-1 would silently become a question mark.</summary>
+    private static bool IsValid(Library? library) =>
+        library is not null && library.Code.All(c => c <= byte.MaxValue)
+        && Library.Parse(Encoding.Latin1.GetBytes(library.Code), out _)?.Name == library.Name
+        && library.Functions.All(function => function?.Flags.Contains(null) == false);
+
     private List<Library> Read()
     {
         try
         {
             var options = new JsonSerializerOptions { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
-            var libraries = File.Exists(FilePath) ? JsonSerializer.Deserialize<List<Library?>>(File.ReadAllBytes(FilePath), options) : [];
-            return libraries?.TrueForAll(library => library?.Code.Contains('\n') == true && !library.Functions.Contains(null)) == true
+            var libraries = File.Exists(FilePath) ? JsonSerializer.Deserialize<List<Library?>>(File.ReadAllText(FilePath), options) : [];
+            var invalid = libraries?.FindIndex(library => !IsValid(library)) ?? throw new JsonException("It holds no list.");
+            return invalid < 0
                 ? [.. libraries.OfType<Library>()]
-                : throw new JsonException();
+                : throw new JsonException($"Library {invalid + 1} has an invalid name, code or function.");
         }
         catch (JsonException e)
         {
-            throw new IOException($"{FileName} is damaged; send FUNCTION FLUSH, and load the libraries again", e);
+            throw new IOException($"{FileName} is damaged; send FUNCTION FLUSH, and load the libraries again. {e.Message}", e);
         }
     }
 

@@ -51,16 +51,31 @@ public sealed class FunctionTests : OneNodeScript, IDisposable
         Assert.Equal(":5|:1", await after.PipeAsync("FCALL add 1 a 5|FCALL_RO one 0"));
     }
 
+    [Fact]
+    public async Task A_file_that_an_editor_saved_with_a_byte_order_mark_is_read()
+    {
+        await using var before = Start();
+        await before.PipeAsync($"FUNCTION LOAD {Source}");
+        var path = Path.Combine(folder.FullName, LibraryStore.FileName);
+        await File.WriteAllBytesAsync(path, [0xEF, 0xBB, 0xBF, .. await File.ReadAllBytesAsync(path)]);
+        await using var after = Start();
+
+        Assert.Equal(":1", await after.PipeAsync("FCALL_RO one 0"));
+    }
+
     [Theory]
     [InlineData("[{")]
     [InlineData("[null]")]
     [InlineData("[{}]")]
+    [InlineData("""[{"Name":"other","Code":"#!lua name=lib\n","Functions":[]}]""")]
+    [InlineData("""[{"Name":"lib","Code":"#!lua name=lib\n--\u0301","Functions":[]}]""")]
+    [InlineData("""[{"Name":"lib","Code":"#!lua name=lib\n","Functions":[{"Name":"one","Flags":[null],"Description":null}]}]""")]
     public async Task A_damaged_file_is_named_until_it_is_flushed(string text)
     {
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, LibraryStore.FileName), text);
         await using var client = Start();
 
-        Assert.Matches(@"^(-ERR [^|]*functions.json is damaged[^|]*\|){2}\+OK\|\*0$",
+        Assert.Matches(@"^(-ERR [^|]*functions.json is damaged.*\|){2}\+OK\|\*0$",
             await client.PipeAsync("FCALL one 0|FUNCTION LIST|FUNCTION FLUSH|FUNCTION LIST"));
     }
 
