@@ -15,7 +15,7 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
 {
     private const int PubSubFramesPerTurn = 64;
 
-    private readonly ConcurrentDictionary<NodeId, PubSubOrder> orders = new();
+    private readonly ConcurrentDictionary<(NodeId, PeerLane), PubSubOrder> orders = new();
     private long connections;
 
     /// <inheritdoc/>
@@ -31,8 +31,8 @@ internal sealed class PeerConnectionHandler(PeerHub hub, TimeProvider time) : Co
                 return;
             }
 
-            // The pub/sub lane can break under its own load, which is no reason to suspect a Raft leader.
-            var order = lane == PeerLane.PubSub ? orders.GetOrAdd(caller, _ => new PubSubOrder()) : null;
+            // A lane that serves clients can break under its own load, which is no reason to suspect a Raft leader.
+            var order = lane.ServesClients() ? orders.GetOrAdd((caller, lane), _ => new PubSubOrder()) : null;
             known = order is null ? caller : null;
 
             // A server that stops asks first and would wait for this connection until it loses its patience with all of them, clients' too. A little later: what clients

@@ -50,6 +50,12 @@ internal enum PeerFrameKind : byte
     /// <summary>One published message: the channel with its length, then the payload. Since command level 7.</summary>
     Publish = 30,
 
+    /// <summary>Requests a script by its SHA-1. Since command level 7.</summary>
+    ScriptRequest = 31,
+
+    /// <summary>The script, or that the sender lacks it.</summary>
+    ScriptResponse = 32,
+
     /// <summary>Asks a leader to evict keys, or how cold they are.</summary>
     EvictionRequest = 40,
 
@@ -71,7 +77,16 @@ internal enum PeerLane : byte
     /// dropped, and arrive in order. Both ends work on the thread pool, away from the socket threads that Raft depends on.
     /// </summary>
     PubSub = 2,
+
+    /// <summary>Script lookups, opened by the first one. It works like <see cref="PubSub"/>, but never waits behind messages.</summary>
+    Scripts = 3,
 }
 
-/// <summary>Takes the frames of one kind. Must not keep the span, and must not block unless its lane is the pub/sub lane.</summary>
+internal static class PeerLanes
+{
+    /// <summary>Whether a lane works for clients, not for consensus: see <see cref="PeerLane.PubSub"/>.</summary>
+    public static bool ServesClients(this PeerLane lane) => lane is PeerLane.PubSub or PeerLane.Scripts;
+}
+
+/// <summary>Takes the frames of one kind. Must not keep the span, and must not block unless its lane serves clients.</summary>
 internal delegate void PeerFrameHandler(NodeId from, ReadOnlySpan<byte> body);

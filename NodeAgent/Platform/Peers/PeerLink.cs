@@ -12,7 +12,7 @@ namespace ShardConsole.NodeAgent.Platform.Peers;
 
 /// <summary>
 /// The way to one peer on one lane: frames are collected in a buffer and sent together; while the peer cannot be reached, frames are dropped.
-/// On <see cref="PeerLane.PubSub"/> they wait for the next connection attempt.
+/// On a lane that serves clients, they wait for the next connection attempt.
 /// One send is under way at a time; what comes meanwhile waits for the next. Over TLS where a trust is given.
 /// </summary>
 internal sealed class PeerLink : IDisposable
@@ -68,7 +68,7 @@ internal sealed class PeerLink : IDisposable
     /// <summary>Ends when the link was disposed.</summary>
     public Task Connecting { get; }
 
-    private bool IsPubSub => lane == PeerLane.PubSub;
+    private bool ServesClients => lane.ServesClients();
 
     /// <summary>Queues a frame; <see cref="Flush"/> sends. False when it was dropped.</summary>
     public bool Queue<TState>(PeerFrameKind kind, TState state, Action<TState, IBufferWriter<byte>> write)
@@ -76,7 +76,7 @@ internal sealed class PeerLink : IDisposable
     {
         lock (gate)
         {
-            if ((stream is null && !IsPubSub) || pending.WrittenCount > options.MaxQueuedBytes)
+            if ((stream is null && !ServesClients) || pending.WrittenCount > options.MaxQueuedBytes)
             {
                 Dropped++;
                 return false;
@@ -148,7 +148,7 @@ internal sealed class PeerLink : IDisposable
         {
             while (true)
             {
-                if (IsPubSub)
+                if (ServesClients)
                 {
                     // Leaves the socket thread. What is published meanwhile shares the next send.
                     await Task.Yield();
@@ -180,7 +180,7 @@ internal sealed class PeerLink : IDisposable
             }
         }
 
-        if (IsPubSub)
+        if (ServesClients)
         {
             // A new connection may have found this link busy.
             Flush();
@@ -199,7 +199,7 @@ internal sealed class PeerLink : IDisposable
     {
         lock (gate)
         {
-            if (!IsPubSub || pendingFrames == 0)
+            if (!ServesClients || pendingFrames == 0)
             {
                 return;
             }
@@ -210,7 +210,8 @@ internal sealed class PeerLink : IDisposable
             (room, pendingFrames) = (null, 0);
         }
 
-        complain?.Invoke($"Dropped published messages for node {peer}: it is unreachable.");
+        var what = lane == PeerLane.PubSub ? "published messages" : "script lookups";
+        complain?.Invoke($"Dropped {what} for node {peer}: it is unreachable.");
     }
 
     private static void Reuse(ref ArrayBufferWriter<byte> buffer)
@@ -298,7 +299,7 @@ internal sealed class PeerLink : IDisposable
             await fresh.WriteAsync(PeerHandshake.Proof(key, (byte)'C', call, answer), limit.Token);
             lock (gate)
             {
-                if (!IsPubSub)
+                if (!ServesClients)
                 {
                     pending.ResetWrittenCount();
                     pendingFrames = 0;

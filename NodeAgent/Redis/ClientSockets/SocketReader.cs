@@ -12,6 +12,9 @@ namespace ShardConsole.NodeAgent.Redis.ClientSockets;
 /// </summary>
 internal sealed class SocketReader : PipeReader, IValueTaskSource<ReadResult>
 {
+    /// <summary>A timestamp costs 2 % of a GET, so a connection that has not asked for one within this many reads gets none.</summary>
+    public const int TrialReads = 64;
+
     private const int UsualBytes = 16 << 10;
     private const int LargeBytes = 256 << 10;
     private const int MostInARow = 4;
@@ -23,6 +26,7 @@ internal sealed class SocketReader : PipeReader, IValueTaskSource<ReadResult>
     private ManualResetValueTaskSourceCore<ReadResult> source;
     private byte[]? held;
     private long receivedAtNs;
+    private long timedReadsLeft = TrialReads;
     private int inARow;
     private bool mayHaveMore;
     private bool isFilled;
@@ -39,8 +43,15 @@ internal sealed class SocketReader : PipeReader, IValueTaskSource<ReadResult>
         key = poller.Watch(socket, this);
     }
 
-    /// <summary>When the kernel received the last bytes read, in Unix nanoseconds; 0 if it does not say.</summary>
-    public long ReceivedAtNs => receivedAtNs;
+    /// <summary>When the kernel received the last bytes read, in Unix nanoseconds; 0 if unknown. All later reads are timed.</summary>
+    public long RequestTimestamp()
+    {
+        lock (gate)
+        {
+            timedReadsLeft = long.MaxValue;
+            return receivedAtNs;
+        }
+    }
 
     /// <summary>From the poller's thread. The reader that waits goes on there.</summary>
     public void OnEvents(SocketEvents what)
@@ -188,6 +199,13 @@ internal sealed class SocketReader : PipeReader, IValueTaskSource<ReadResult>
     {
         try
         {
+            if (timedReadsLeft == 0)
+            {
+                receivedAtNs = 0;
+                return TimedReceive.Receive(socket, memory);
+            }
+
+            timedReadsLeft--;
             return TimedReceive.Receive(socket, memory, ref receivedAtNs);
         }
         catch (ObjectDisposedException)

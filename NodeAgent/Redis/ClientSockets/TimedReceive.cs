@@ -19,6 +19,15 @@ internal static unsafe partial class TimedReceive
         _ = setsockopt(listener.SafeHandle, SocketLevel, TimestampNs, &on, sizeof(int));
     }
 
+    /// <summary>Calls recv(2), which is cheaper than asking for the timestamp.</summary>
+    public static int Receive(SafeSocketHandle socket, byte[] memory)
+    {
+        fixed (byte* start = memory)
+        {
+            return (int)recv(socket, start, memory.Length, NeverWait);
+        }
+    }
+
     /// <summary>Returns what recv(2) returns. Without a timestamp, <paramref name="receivedAtNs"/> stays as it is.</summary>
     public static int Receive(SafeSocketHandle socket, byte[] memory, ref long receivedAtNs)
     {
@@ -36,6 +45,9 @@ internal static unsafe partial class TimedReceive
             return count;
         }
     }
+
+    [LibraryImport("libc")]
+    private static partial nint recv(SafeSocketHandle socket, byte* bytes, nint length, int flags);
 
     [LibraryImport("libc")]
     private static partial nint recvmsg(SafeSocketHandle socket, void* message, int flags);

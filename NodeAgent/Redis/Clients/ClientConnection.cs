@@ -41,7 +41,7 @@ internal sealed class ClientConnection
         session.Wake = reader.CancelPendingRead;
         output = new ReplyOutput(services, session, transport, direct);
         ring = new ReplyRing(services, output);
-        Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? () => socket.ReceivedAtNs : null;
+        Func<long>? receivedAt = reader is ClientSockets.SocketReader socket ? socket.RequestTimestamp : null;
         pushes = new PushSender(services, session, transport, output, ring, gone.Token);
         client = new ClientContext(services, session) { Arrival = new(receivedAt), Gone = gone.Token, PubSub = pushes };
         pending = new PendingCommand(services, session);
@@ -50,6 +50,7 @@ internal sealed class ClientConnection
         var hold = new HoldTimer(services);
         commands = new CommandLoop(services, session, client, pending, executor, completion, output, pushes, hold);
         waits = new RouteWaits(client, pending, hold);
+        session.OnDisconnected = OnClientLeft;
     }
 
     /// <summary>
@@ -128,17 +129,28 @@ internal sealed class ClientConnection
     }
 
     /// <summary>Executes what has arrived. False: the connection ends.</summary>
-    private async ValueTask<bool> ServeAsync(ReadResult result)
-    {
-        if (session.Monitor is { } monitor)
-        {
-            await ring.WhenIdleAsync();
-            monitor.MoveTo(output.Buffer);
-        }
+    private ValueTask<bool> ServeAsync(in ReadResult result) =>
+        session.Monitor is { } monitor ? ServeMonitorAsync(monitor, result) : ExecuteAsync(result);
 
+    private async ValueTask<bool> ServeMonitorAsync(MonitorQueue monitor, ReadResult result)
+    {
+        await ring.WhenIdleAsync();
+        monitor.MoveTo(output.Buffer);
+        return await ExecuteAsync(result);
+    }
+
+    /// <summary>Most batches wait for nothing, and are spared the cost of an async method.</summary>
+    private ValueTask<bool> ExecuteAsync(in ReadResult result)
+    {
         commands.BeginInput(result.Buffer);
         turnEnd = output.SentBytes + ReplyOutput.TurnBytes;
         var step = commands.Run();
+        return step == ClientStep.NeedMore && !pushes.IsUsed ? EndBatchAsync(EndInput(result), goesOn: true) : ResumeAsync(result, step);
+    }
+
+    /// <summary>Waits for what a command needs and goes on, until the batch has ended.</summary>
+    private async ValueTask<bool> ResumeAsync(ReadResult result, ClientStep step)
+    {
         while (step is not (ClientStep.NeedMore or ClientStep.Close) && !output.IsClosed)
         {
             if (step == ClientStep.Offload)
@@ -167,21 +179,42 @@ internal sealed class ClientConnection
             step = commands.Run();
         }
 
-        commands.EndInput();
-        var bytes = result.Buffer.Length;
-        reader.AdvanceTo(result.Buffer.End);
+        var bytes = EndInput(result);
         if (pushes.IsUsed && step != ClientStep.Close && !await pushes.EndBatchAsync())
         {
             step = ClientStep.Close;
         }
 
-        if (executor.IsIdle)
+        return await EndBatchAsync(bytes, goesOn: step != ClientStep.Close);
+    }
+
+    /// <summary>Gives a read's memory back, and returns its size.</summary>
+    private long EndInput(in ReadResult result)
+    {
+        commands.EndInput();
+        var bytes = result.Buffer.Length;
+        reader.AdvanceTo(result.Buffer.End);
+        return bytes;
+    }
+
+    /// <summary>Sends the replies, unless the ring will, and counts the batch.</summary>
+    private ValueTask<bool> EndBatchAsync(long bytes, bool goesOn)
+    {
+        var flush = executor.IsIdle ? output.FlushAsync() : ValueTask.CompletedTask;
+        if (!flush.IsCompletedSuccessfully)
         {
-            await output.FlushAsync();
+            return EndBatchAfterAsync(flush, bytes, goesOn);
         }
 
         completion.EndBatch(bytes);
-        return step != ClientStep.Close;
+        return new ValueTask<bool>(goesOn);
+    }
+
+    private async ValueTask<bool> EndBatchAfterAsync(ValueTask flush, long bytes, bool goesOn)
+    {
+        await flush;
+        completion.EndBatch(bytes);
+        return goesOn;
     }
 
     /// <summary>
@@ -247,6 +280,9 @@ internal sealed class ClientConnection
                 break;
             case ClientStep.WaitRoom:
                 await ring.WhenRoomAsync();
+                break;
+            case ClientStep.Fetch:
+                await pending.Fetching;
                 break;
             case ClientStep.Hold:
                 await waits.HoldAsync();

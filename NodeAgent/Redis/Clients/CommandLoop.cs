@@ -120,8 +120,7 @@ internal sealed class CommandLoop(
                     input.Consume(parser.Consumed);
                     break;
                 case ParseStatus.Command:
-                    BeginCommand(parser.Args(data));
-                    return ClientStep.Next;
+                    return BeginCommand(parser.Args(data));
                 default:
                     isBroken = true;
                     break;
@@ -138,7 +137,7 @@ internal sealed class CommandLoop(
         return ClientStep.Close;
     }
 
-    private void BeginCommand(CommandArgs args)
+    private ClientStep BeginCommand(CommandArgs args)
     {
         hasCommand = true;
         hold.Reset();
@@ -148,7 +147,7 @@ internal sealed class CommandLoop(
             session.Replies = ReplyMode.Skipping;
         }
 
-        pending.Begin(args);
+        return pending.Begin(args);
     }
 
     private void EndCommand()

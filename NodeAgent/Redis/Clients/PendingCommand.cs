@@ -32,12 +32,22 @@ internal sealed class PendingCommand(ClientServices services, ClientSession sess
     /// <summary>The change that a held command waits for: taken before the decision to hold it.</summary>
     public Task Change { get; set; } = Task.CompletedTask;
 
-    /// <summary>Looks at a command that was just parsed.</summary>
-    public void Begin(CommandArgs args)
+    /// <summary>The latest <see cref="CommandSpec.Fetch"/> that a command had to wait for.</summary>
+    public Task Fetching { get; private set; } = Task.CompletedTask;
+
+    /// <summary>Looks at a command that was just parsed, and says whether it has to wait before it is executed.</summary>
+    public ClientStep Begin(CommandArgs args)
     {
         IsOffloaded = false;
         Spec = services.Commands.Find(args);
         Refusal = Check(args);
+        if (Refusal is not null || Spec!.Fetch?.Invoke(services, args) is not { IsCompleted: false } fetching)
+        {
+            return ClientStep.Next;
+        }
+
+        Fetching = fetching;
+        return ClientStep.Fetch;
     }
 
     private string? Check(CommandArgs args)

@@ -15,6 +15,7 @@ internal sealed class ClientServices(
     private int longReads;
     private int blockedKeys;
     private Jobs.JobQueues? jobs;
+    private Jobs.JobWorkers? workers;
 
     public INodeView View { get; } = view;
 
@@ -57,9 +58,14 @@ internal sealed class ClientServices(
     public ReplySender Sender { get; } = new(hasThread: Environment.ProcessorCount > 1);
 
     /// <summary>Runs transactions and scripts.</summary>
-    public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this));
+    public Jobs.JobQueues Jobs => jobs ?? LazyInitializer.EnsureInitialized(ref jobs, () => new Jobs.JobQueues(this, Workers.Post));
 
-    public Scripts.ScriptCache Scripts { get; } = new();
+    public Jobs.JobWorkers Workers => workers ?? LazyInitializer.EnsureInitialized(ref workers, () => new Jobs.JobWorkers(this));
+
+    public Scripts.ScriptCache Scripts { get; } = new(clock);
+
+    /// <summary>Fetches missing scripts from the other members. Set before the first client connects.</summary>
+    public Scripts.ScriptExchange? ScriptExchange { get; set; }
 
     public Functions.LibraryStore Libraries { get; } = new(facts.DataFolder);
 

@@ -36,6 +36,9 @@ internal delegate string? FindKeys(CommandArgs args, out int first, out int end)
 /// </summary>
 internal delegate Task<byte[]> LateCommand(ClientContext client, CommandArgs args, int slot, CancellationToken gone);
 
+/// <summary>Gets what a call needs from other nodes. The task must not fail, and must end within a limit.</summary>
+internal delegate Task FetchForCommand(ClientServices services, CommandArgs args);
+
 /// <summary>
 /// A row of the command table. Exactly one of <see cref="Read"/>, <see cref="Write"/> and <see cref="Node"/> is set, except on a container, which may have none.
 /// COMMAND, routing and access checks read the same row.
@@ -96,6 +99,9 @@ internal sealed class CommandSpec
 
     /// <summary>Of a command that executes other commands atomically. Calls without keys go through <see cref="Late"/>.</summary>
     public Jobs.CreateJob? Job { get; init; }
+
+    /// <summary>Runs before a client's call is executed, or queued by MULTI. The connection waits for it, but no segment does.</summary>
+    public FetchForCommand? Fetch { get; init; }
 
     /// <summary>Executes a call that a client sends directly. Transactions and scripts use the row's other handler.</summary>
     public LateCommand? Late { get; init; }

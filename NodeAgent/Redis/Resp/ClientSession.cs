@@ -79,12 +79,16 @@ internal sealed class ClientSession(long id, string address, string localAddress
     /// <summary>Makes the connection look for output that others have queued for it. It may run the connection inline.</summary>
     public Action? Wake { get; set; }
 
+    /// <summary>Ends a blocking call. Kestrel reports an abort only later, and the call could take an element meanwhile.</summary>
+    public Action? OnDisconnected { get; set; }
+
     /// <summary>Closes the connection without sending what it owes. Called from any thread; it may run the connection inline.</summary>
     public void Disconnect()
     {
         try
         {
             abort?.Invoke();
+            OnDisconnected?.Invoke();
         }
         catch (ObjectDisposedException)
         {

@@ -21,6 +21,9 @@ internal enum ClientStep : byte
     /// <summary>Too many writes are under way.</summary>
     WaitRoom,
 
+    /// <summary>The command needs something from other nodes.</summary>
+    Fetch,
+
     /// <summary>Nobody may serve the command now.</summary>
     Hold,
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using ShardConsole.NodeAgent.Redis.Commands.Scripts;
 using ShardConsole.NodeAgent.Redis.Lua;
@@ -39,6 +38,6 @@ internal sealed record Library(string Name, string Code, IReadOnlyList<LuaFuncti
     public Script ToScript()
     {
         var source = Encoding.Latin1.GetBytes(Code);
-        return new Script(Convert.ToHexStringLower(SHA1.HashData(source)), source[Code.IndexOf('\n')..], Flags: null);
+        return new Script(Script.ShaOf(source), source[Code.IndexOf('\n')..], Flags: null);
     }
 }

@@ -7,7 +7,8 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 /// Runs the jobs of each segment in order. All jobs that wait when a hold is granted share its draft and its log entry, so a contended
 /// key gets more jobs per commit, not retries. Thread-safe.
 /// </summary>
-internal sealed class JobQueues(ClientServices services)
+/// <param name="post">Runs a batch on a worker, later. Never blocks.</param>
+internal sealed class JobQueues(ClientServices services, Action<Action<JobWorker>> post)
 {
     // A batch takes no further job beyond these, since plain writes wait behind it.
     private const int BatchBytes = 1 << 20;
@@ -18,8 +19,6 @@ internal sealed class JobQueues(ClientServices services)
     // A queue exists exactly while a hold is requested or in use for it.
     private readonly Dictionary<(IShardReplica Replica, SegmentId Segment), Queue<JobRun>> queues = [];
     private Task deferred = Task.CompletedTask;
-
-    public JobWorkers Workers { get; } = new(services);
 
     /// <summary>Queues a job. The waiter is told as if it had proposed a write.</summary>
     public void Submit(IShardReplica replica, SegmentId segment, int slot, IAtomicJob job, IProposalWaiter waiter)
@@ -46,7 +45,7 @@ internal sealed class JobQueues(ClientServices services)
         {
             if (granted)
             {
-                Workers.Post(worker => RunBatch(worker, replica, hold!));
+                post(worker => RunBatch(worker, replica, hold!));
             }
             else
             {

@@ -24,7 +24,7 @@ internal static class JobRouter
         }
 
         var waiter = new Waiter(protocol);
-        services.Jobs.Workers.Post(worker => RunWithoutSlot(worker, new JobRun(services, job, slot, waiter), waiter));
+        services.Workers.Post(worker => RunWithoutSlot(worker, new JobRun(services, job, slot, waiter), waiter));
         if (await waiter.Outcome == ProposalOutcome.Applied)
         {
             return new JobResult(waiter.Reply, null);

@@ -9,27 +9,38 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
 /// <param name="Flags">Null if there is no shebang.</param>
 internal sealed record Script(string Sha, byte[] Body, IReadOnlyList<string>? Flags)
 {
+    public const int ShaLength = 40;
+
     private static readonly string[] KnownFlags = ["no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys"];
+
+    /// <summary>The text of the shebang line, if any. With <see cref="Body"/> behind it, it is the source.</summary>
+    public byte[] Shebang { get; init; } = [];
 
     /// <summary>If the source is a library: the function to call.</summary>
     public string? Function { get; init; }
 
     public bool Has(string flag) => Flags?.Contains(flag) == true;
 
-    /// <summary>Returns the cached script of a source, or adds it. Null, with the error reply, if its size or shebang is invalid.</summary>
+    /// <summary>Caches the script of a client's source. Null, with the error reply, if its size or shebang is invalid.</summary>
     public static Script? Load(ReadOnlySpan<byte> source, ScriptCache cache, out string? error)
     {
         error = null;
+        var script = (source.Length > LuaTranslator.MaxSourceBytes ? null : cache.Find(ShaOf(source))) ?? Parse(source, out error);
+        if (script is not null)
+        {
+            cache.Add(script);
+        }
+
+        return script;
+    }
+
+    /// <summary>Null, with the error reply, if the size or the shebang is invalid.</summary>
+    public static Script? Parse(ReadOnlySpan<byte> source, out string? error)
+    {
         if (source.Length > LuaTranslator.MaxSourceBytes)
         {
             error = $"ERR script of {source.Length} bytes exceeds the limit of {LuaTranslator.MaxSourceBytes} bytes; use ARGV for data";
             return null;
-        }
-
-        var sha = Convert.ToHexStringLower(SHA1.HashData(source));
-        if (cache.Find(sha) is { } cached)
-        {
-            return cached;
         }
 
         List<string>? flags = source.StartsWith("#!"u8) ? [] : null;
@@ -37,15 +48,10 @@ internal sealed record Script(string Sha, byte[] Body, IReadOnlyList<string>? Fl
         error = flags is null ? null
             : start < 0 ? "ERR Invalid script shebang"
             : ReadShebang(Words(source[..start]), flags);
-        if (error is not null)
-        {
-            return null;
-        }
-
-        var script = new Script(sha, source[start..].ToArray(), flags);
-        cache.Add(script);
-        return script;
+        return error is null ? new Script(ShaOf(source), source[start..].ToArray(), flags) { Shebang = source[..start].ToArray() } : null;
     }
+
+    public static string ShaOf(ReadOnlySpan<byte> source) => Convert.ToHexStringLower(SHA1.HashData(source));
 
     public static string[] Words(ReadOnlySpan<byte> shebang) =>
         Encoding.Latin1.GetString(shebang).Split([' ', '\t', '\r'], StringSplitOptions.RemoveEmptyEntries);

@@ -1,46 +1,59 @@
 namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
 
 /// <summary>
-/// The scripts that clients have sent to this node, by SHA-1. As in Redis, it is neither replicated nor persisted: clients load a script
-/// again on NOSCRIPT. The least recently used ones are evicted beyond a limit. Thread-safe.
+/// This node's scripts by SHA-1, in memory: those that clients have sent, and those from <see cref="ScriptExchange"/>. The least
+/// recently used ones are evicted beyond a limit. Thread-safe.
 /// </summary>
-internal sealed class ScriptCache(long maxBytes = 64 << 20)
+internal sealed class ScriptCache(TimeProvider clock, long maxBytes = 64 << 20)
 {
     // The managed objects around a source.
     private const int EntryBytes = 256;
 
     private readonly Lock gate = new();
-    private readonly Dictionary<string, LinkedListNode<Script>> scripts = new(StringComparer.OrdinalIgnoreCase);
-    private readonly LinkedList<Script> byLastUse = [];
+    private readonly Dictionary<string, LinkedListNode<(Script Script, long LoadedAt)>> scripts = new(StringComparer.OrdinalIgnoreCase);
+    private readonly LinkedList<(Script Script, long LoadedAt)> byLastUse = [];
     private long bytes;
+    private long flushedAt = long.MinValue;
 
     public int Count => scripts.Count;
 
-    public Script? Find(string sha)
+    public Script? Find(string sha) => Find(sha, out _);
+
+    /// <param name="loadedAt">The timestamp at which a client last sent the source, to any node that this one knows of.</param>
+    public Script? Find(string sha, out long loadedAt)
     {
         lock (gate)
         {
             if (!scripts.TryGetValue(sha, out var node))
             {
+                loadedAt = 0;
                 return null;
             }
 
             byLastUse.Remove(node);
             byLastUse.AddLast(node);
-            return node.Value;
+            loadedAt = node.Value.LoadedAt;
+            return node.Value.Script;
         }
     }
 
+    /// <summary>A client has sent the source just now.</summary>
     public void Add(Script script)
     {
         lock (gate)
         {
-            Remove(script.Sha);
-            scripts[script.Sha] = byLastUse.AddLast(script);
-            bytes += EntryBytes + script.Body.Length;
-            while (bytes > maxBytes)
+            Put_NeedsGate(script, clock.GetTimestamp());
+        }
+    }
+
+    /// <summary>Adds another node's script, unless it was loaded there before this cache's last <see cref="Clear"/>.</summary>
+    public void AddUnlessFlushed(Script script, long loadedAt)
+    {
+        lock (gate)
+        {
+            if (loadedAt > flushedAt)
             {
-                Remove(byLastUse.First!.Value.Sha);
+                Put_NeedsGate(script, loadedAt);
             }
         }
     }
@@ -52,7 +65,7 @@ internal sealed class ScriptCache(long maxBytes = 64 << 20)
             if (scripts.Remove(sha, out var node))
             {
                 byLastUse.Remove(node);
-                bytes -= EntryBytes + node.Value.Body.Length;
+                bytes -= SizeOf(node.Value.Script);
             }
         }
     }
@@ -63,7 +76,25 @@ internal sealed class ScriptCache(long maxBytes = 64 << 20)
         {
             scripts.Clear();
             byLastUse.Clear();
-            bytes = 0;
+            (bytes, flushedAt) = (0, clock.GetTimestamp());
+        }
+    }
+
+    private static int SizeOf(Script script) => EntryBytes + script.Shebang.Length + script.Body.Length;
+
+    private void Put_NeedsGate(Script script, long loadedAt)
+    {
+        if (Find(script.Sha, out var before) is { } cached)
+        {
+            scripts[script.Sha].Value = (cached, Math.Max(before, loadedAt));
+            return;
+        }
+
+        scripts[script.Sha] = byLastUse.AddLast((script, loadedAt));
+        bytes += SizeOf(script);
+        while (bytes > maxBytes)
+        {
+            Remove(byLastUse.First!.Value.Script.Sha);
         }
     }
 }

@@ -65,6 +65,7 @@ internal sealed class ScriptCommands : ICommandFamily
         Flags = CommandFlags.NoScript | CommandFlags.Stale | (name.EndsWith("_ro", StringComparison.Ordinal) ? CommandFlags.ReadOnly : 0),
         Level = WriteBatch.Level,
         MovableKeys = FindKeys,
+        Fetch = name.StartsWith("evalsha", StringComparison.Ordinal) ? ScriptJob.FetchAsync : null,
         Job = create,
         Late = WithoutKeys(create, name),
     };
@@ -75,7 +76,7 @@ internal sealed class ScriptCommands : ICommandFamily
 
     public static void Kill(ClientServices services, CommandArgs args, RespWriter reply)
     {
-        if (services.Jobs.Workers.KillScripts(KillableAfter))
+        if (services.Workers.KillScripts(KillableAfter))
         {
             reply.Ok();
         }

@@ -11,8 +11,6 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
 /// <param name="command">The call, encoded; null for SCRIPT LOAD, which only compiles.</param>
 internal sealed class ScriptJob(Script? script, string? error, byte[]? command, bool isReadOnly) : IAtomicJob
 {
-    private const int ShaLength = 40;
-
     /// <summary>The script is cached at once, so that an EVALSHA later in the same pipeline finds it.</summary>
     public static ScriptJob Eval(ClientServices services, byte[] command, bool isReadOnly) =>
         new(Script.Load(DecodedCommand.Of(command)[1], services.Scripts, out var error), error, command, isReadOnly);
@@ -24,7 +22,14 @@ internal sealed class ScriptJob(Script? script, string? error, byte[]? command, 
         new(Script.Load(DecodedCommand.Of(command)[2], services.Scripts, out var error), error, command: null, isReadOnly: false);
 
     public static Script? Find(ClientServices services, ReadOnlySpan<byte> sha) =>
-        sha.Length == ShaLength ? services.Scripts.Find(Encoding.Latin1.GetString(sha)) : null;
+        sha.Length == Script.ShaLength ? services.Scripts.Find(Encoding.Latin1.GetString(sha)) : null;
+
+    /// <summary>The <see cref="CommandSpec.Fetch"/> of EVALSHA.</summary>
+    public static Task FetchAsync(ClientServices services, CommandArgs args) =>
+        services.ScriptExchange is { } exchange && Find(services, args[1]) is null && args[1].Length == Script.ShaLength
+            && Ascii.IsValid(args[1])
+            ? exchange.FetchAsync(Encoding.ASCII.GetString(args[1]))
+            : Task.CompletedTask;
 
     /// <inheritdoc/>
     public void Run(JobContext context, int protocol, ReplyBuffer reply)

@@ -65,7 +65,7 @@ internal static class InfoSections
             ("allocator_active", Text(reserved)), ("allocator_frag_ratio", Ratio(reserved, used)),
             ("allocator_frag_bytes", Text(reserved - used)), ("mem_fragmentation_ratio", Ratio(resident, used)),
             ("mem_fragmentation_bytes", Text(resident - used)), ("mem_clients_normal", Text(node.Clients.BufferBytes)),
-            ("used_memory_lua", Text(node.Jobs.Workers.LuaBytes)), ("number_of_cached_scripts", Text(node.Scripts.Count)),
+            ("used_memory_lua", Text(node.Workers.LuaBytes)), ("number_of_cached_scripts", Text(node.Scripts.Count)),
         ];
     }
 

@@ -63,6 +63,22 @@ public sealed class PubSubLaneTests : IDisposable
     }
 
     [Fact]
+    public async Task A_script_lookup_waits_for_its_own_connection_which_does_not_replace_that_of_messages()
+    {
+        receiver.Handle(PeerFrameKind.ScriptRequest, (_, body) => received.Writer.TryWrite(body[0]));
+        Publish(sender, 1);
+        _ = Serve(await listener.AcceptSocketAsync(guard.Token));
+        Assert.Equal(1, await NextAsync());
+
+        sender.Send(To, PeerLane.Scripts, PeerFrameKind.ScriptRequest, new byte[] { 2 });
+        _ = Serve(await listener.AcceptSocketAsync(guard.Token));
+        Assert.Equal(2, await NextAsync());
+
+        Publish(sender, 3);
+        Assert.Equal(3, await NextAsync());
+    }
+
+    [Fact]
     public async Task Messages_that_waited_for_a_failed_attempt_are_dropped_counted_and_logged()
     {
         isReachable = false;

@@ -39,6 +39,23 @@ public sealed class ClientListenerTests : IAsyncLifetime
         await Assert.ThrowsAsync<AddressInUseException>(async () => await transport.BindAsync(taken, TestContext.Current.CancellationToken));
     }
 
+    [Fact]
+    public async Task A_connection_that_asks_for_a_timestamp_late_gets_no_stale_one()
+    {
+        var (client, connection) = await ConnectAsync();
+        var reader = (SocketReader)connection.Transport.Input;
+        for (var i = 0; i <= SocketReader.TrialReads; i++)
+        {
+            await client.SendAsync(new[] { (byte)i });
+            var read = await reader.ReadAsync(TestContext.Current.CancellationToken);
+            Assert.Equal(i, read.Buffer.FirstSpan[0]);
+            reader.AdvanceTo(read.Buffer.End);
+        }
+
+        Assert.Equal(0, reader.RequestTimestamp());
+        await connection.DisposeAsync();
+    }
+
     [Theory]
     [InlineData(1)]
     [InlineData(16 << 10)]

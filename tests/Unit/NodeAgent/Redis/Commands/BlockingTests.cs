@@ -177,6 +177,36 @@ public sealed class BlockingTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData("BLPOP a 0", "RPUSH a 1", "*2 $1 a $1 1")]
+    [InlineData("BLMOVE a {a}to LEFT LEFT 0", "RPUSH a 1", "$1 1")]
+    [InlineData("BZPOPMIN a 0", "ZADD a 2 x", "*3 $1 a $1 x $1 2")]
+    public async Task The_element_goes_past_a_killed_and_a_disconnected_client_to_the_next(string pop, string push, string reply)
+    {
+        var (killed, disconnected, next) = (await BlockAsync($"{pop}\r\nDEL a"), await BlockAsync(pop), await BlockAsync(pop));
+
+        // As with TLS, the killed client's transport has not yet reported its end.
+        disconnected.EndSending();
+        Assert.Equal(":1\r\n:1\r\n", await Connect().CallAsync($"CLIENT KILL ID {killed.Session.Id}\r\n{push}"));
+
+        Assert.StartsWith("-TRYAGAIN", await killed.ReadToEndAsync(), StringComparison.Ordinal);
+        await next.ExpectAsync(reply.Replace(" ", "\r\n", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_client_that_is_killed_with_its_move_in_flight_leaves_the_element_in_the_target()
+    {
+        var killed = await BlockAsync("BLMOVE a {a}to LEFT LEFT 0\r\nDEL {a}to");
+        replica.Keeps = true;
+        Apply("RPUSH a 1");
+
+        await Connect().CallAsync($"CLIENT KILL ID {killed.Session.Id}");
+        ApplyKept();
+        await killed.ReadToEndAsync();
+
+        Assert.Equal(":0\r\n:1\r\n", await Connect().CallAsync("LLEN a\r\nLLEN {a}to"));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_cut_over_redirects_a_blocked_client_whose_pop_was_refused_or_never_proposed(bool isInFlight)

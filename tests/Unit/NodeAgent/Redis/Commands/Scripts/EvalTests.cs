@@ -134,7 +134,7 @@ public sealed class EvalTests : OneNodeScript
     [Fact]
     public void The_cache_evicts_the_least_recently_used_script()
     {
-        var cache = new ScriptCache(maxBytes: 2600);
+        var cache = new ScriptCache(Clock, maxBytes: 2600);
         cache.Add(new Script("a", new byte[1000], null));
         cache.Add(new Script("b", new byte[1000], null));
         _ = cache.Find("A");
