@@ -40,19 +40,30 @@ internal sealed class ClusterTopology
         var map = view.Map;
         var members = view.Members;
         var leaders = map.Shards.ToDictionary(s => s.Id, s => view.LeaderOf(s.Id) is var leader && members.ContainsKey(leader) ? leader : default);
-        var ranges = Merge(map, leaders);
+        var ranges = Merge(view, map, leaders);
         var nodes = members.Values.OrderBy(m => m.Name, StringComparer.Ordinal).ThenBy(m => m.Id).Select(member => new AnnouncedNode(
             member, member.Id == view.Self || view.IsAlive(member.Id),
             [.. ranges.Where(r => r.Leader == member.Id).Select(r => r.Range)]));
         return new ClusterTopology(map.Epoch, [.. nodes], ranges);
     }
 
-    private static ImmutableArray<(SlotRange Range, NodeId Leader)> Merge(ShardMap map, Dictionary<ShardId, NodeId> leaders)
+    /// <summary>
+    /// The owner that this node's MOVED names, which a source learns before its map does. After a MOVED, node-redis routes by the same
+    /// node's CLUSTER SLOTS, and gives up after 16 redirects.
+    /// </summary>
+    private static ShardId OwnerOf(INodeView view, ShardMap map, SegmentId segment)
+    {
+        var owner = map.OwnerOf(segment);
+        return view.Replica(owner) is { ServingTerm: > 0 } here && CommandRouter.GivenTo(here.Segment(segment)) is { } next ? next : owner;
+    }
+
+    private static ImmutableArray<(SlotRange Range, NodeId Leader)> Merge(
+        INodeView view, ShardMap map, Dictionary<ShardId, NodeId> leaders)
     {
         var ranges = ImmutableArray.CreateBuilder<(SlotRange Range, NodeId Leader)>();
         for (var segment = 0; segment < map.SegmentCount; segment++)
         {
-            var leader = leaders.GetValueOrDefault(map.Owners[segment]);
+            var leader = leaders.GetValueOrDefault(OwnerOf(view, map, new SegmentId((ushort)segment)));
             if (leader.IsNone)
             {
                 continue;

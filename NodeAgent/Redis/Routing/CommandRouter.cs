@@ -70,7 +70,7 @@ internal sealed class CommandRouter(INodeView view)
             if (here.ServingTerm > 0)
             {
                 // Or the segment was given to another shard: send the clients there at once.
-                if (StateOf(here, segment) is (SegmentState.Frozen or SegmentState.Retained, { Value: > 0 } taken))
+                if (StateOf(here, segment).GivenTo is { } taken)
                 {
                     return Redirect(slot, segment, taken, holdEnded);
                 }
@@ -88,6 +88,10 @@ internal sealed class CommandRouter(INodeView view)
         // The source may learn of the commit first and send its clients here. Some libraries follow only one redirect, so none goes back.
         return isArriving && !holdEnded ? CommandRoute.AwaitOwner(segment) : Redirect(slot, segment, owner, holdEnded);
     }
+
+    /// <summary>The shard that a source knows to be the segment's new owner, or null. Without the segment's lock it is a hint.</summary>
+    public static ShardId? GivenTo(SegmentReplica segment) =>
+        segment is { State: SegmentState.Frozen or SegmentState.Retained, DecidedOwner: { Value: > 0 } owner } ? owner : null;
 
     private CommandRoute Redirect(int slot, SegmentId segment, ShardId owner, bool holdEnded)
     {
@@ -112,12 +116,12 @@ internal sealed class CommandRouter(INodeView view)
         }
     }
 
-    private static (SegmentState State, ShardId Decided) StateOf(IShardReplica replica, SegmentId segment)
+    private static (SegmentState State, ShardId? GivenTo) StateOf(IShardReplica replica, SegmentId segment)
     {
         var held = replica.Segment(segment);
         lock (replica.Gate(segment))
         {
-            return (held.State, held.DecidedOwner);
+            return (held.State, GivenTo(held));
         }
     }
 }

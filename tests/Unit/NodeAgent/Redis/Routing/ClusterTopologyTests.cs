@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Unit.NodeAgent.Redis.Clients;
 
@@ -19,6 +20,28 @@ public sealed class ClusterTopologyTests
             Assert.Equal(pair.First.Range.End + 1, pair.Second.Range.Start);
             Assert.NotEqual(pair.First.Leader, pair.Second.Leader);
         });
+    }
+
+    [Theory]
+    [InlineData(nameof(SegmentState.Frozen), true)]
+    [InlineData(nameof(SegmentState.Retained), true)]
+    [InlineData(nameof(SegmentState.Frozen), false)]
+    public void A_source_announces_the_node_that_it_redirects_to_while_its_map_is_behind(string state, bool isDecided)
+    {
+        var (view, slot, segment) = (new FakeNodeView(nodes: 3, segmentCount: 64), 15495, new SegmentId(60));
+        var source = new FakeReplica(view.Map.OwnerOf(segment), 64, TestClient.NewClock());
+        var target = view.Map.Shards.First(shard => shard.Id != source.Shard).Id;
+        view.Self = view.Leaders[source.Shard];
+        view.Add(source);
+        source.Segment(segment).State = Enum.Parse<SegmentState>(state);
+        source.Segment(segment).DecidedOwner = isDecided ? target : default;
+
+        var announced = ClusterTopology.Of(view).Ranges.Single(r => r.Range.Start <= slot && slot <= r.Range.End).Leader;
+
+        Assert.Equal(isDecided ? view.Leaders[target] : view.Self, announced);
+        Assert.Equal(
+            isDecided ? Replies.Moved(slot, view.Members[announced].Addresses) : null,
+            new CommandRouter(view).Resolve(slot, mayBeStale: false, holdEnded: false).Error);
     }
 
     [Fact]
