@@ -44,6 +44,9 @@ internal sealed class ClientLedger
         }
     }
 
+    /// <summary>The value that the last applied write has left.</summary>
+    public string? Latest(string key) => Versions(key)[^1];
+
     /// <summary>A node said "not executed".</summary>
     public void OnDenied(string attempt)
     {

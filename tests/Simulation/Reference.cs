@@ -5,6 +5,7 @@ using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Simulation.Redis;
 
 namespace ShardConsole.Simulation;
 
@@ -27,6 +28,7 @@ internal sealed class Reference
     {
         (this.ledger, met) = (ledger, options.Met);
         copies = new CopyWatch(this);
+        Contents = new ContentModel(ledger);
         Meta = new MetaMachine(options.MetaRules);
         foreach (var shard in shards)
         {
@@ -40,6 +42,8 @@ internal sealed class Reference
     }
 
     public MetaMachine Meta { get; }
+
+    public ContentModel Contents { get; }
 
     public Dictionary<ShardId, ShardMachine> Machines { get; } = [];
 
@@ -181,9 +185,9 @@ internal sealed class Reference
             cleared.ForEach(k => ledger.OnApplied(k, $"{k}, cleared by {shard} at {machine.AppliedIndex}", null));
         }
 
-        if (result is { Kind: ShardEntryKind.Command, Outcome: ApplyOutcome.Applied } && SimCommand.Decode(ShardEntryCodec.Body(entry.Data.Span)) is { ExpiresAtMs: 0 } command)
+        if (result is { Kind: ShardEntryKind.Command, Outcome: ApplyOutcome.Applied })
         {
-            ledger.OnApplied(command.Key, command.Attempt, command.Value);
+            OnCommand(ShardEntryCodec.Body(entry.Data.Span));
         }
 
         var touched = new List<SegmentReplica>();
@@ -226,6 +230,18 @@ internal sealed class Reference
         if (!Machines.Values.Any(m => m.Segment(segment.Id) is { } s && (s.State is SegmentState.Owned or SegmentState.Frozen or SegmentState.Retained || s.Ready)))
         {
             throw new SimulationFailedException(Invariant.DataIsHeld, $"Segment {segment.Id}: no group holds the data any more.");
+        }
+    }
+
+    private void OnCommand(ReadOnlySpan<byte> body)
+    {
+        if (RedisExecutor.IsRedis(body))
+        {
+            Contents.OnApplied(body);
+        }
+        else if (SimCommand.Decode(body) is { ExpiresAtMs: 0 } command)
+        {
+            ledger.OnApplied(command.Key, command.Attempt, command.Value);
         }
     }
 

@@ -18,10 +18,9 @@ internal sealed class SimJobs(World world, SimShard replica)
     /// <param name="done">True: applied. False: certainly not executed. Null: unknown.</param>
     public void Write(SimCommand command, SegmentId segment, Action<bool?> done)
     {
-        var write = new QueuedWrite(this, command, segment, done);
         if (world.Random.Next(2) == 0)
         {
-            write.Propose(world.Now);
+            Propose(command.Encode(), segment, done);
             return;
         }
 
@@ -35,12 +34,17 @@ internal sealed class SimJobs(World world, SimShard replica)
             }
 
             world.Ledger.OnReadByJob(command.Attempt, SimExecutor.Look(replica.Machine!.Segment(segment), command.Key));
-            world.After(world.Random.Next(MaxWorkMs), () => replica.Node.WhenRunning(() => Commit(hold!, command, done)));
+            world.After(world.Random.Next(MaxWorkMs), () => replica.Node.WhenRunning(() => Commit(hold!, command.Encode(), done)));
         });
         Holds.Request(hold);
     }
 
-    private void Commit(SegmentHold hold, SimCommand command, Action<bool?> done)
+    /// <summary>Proposes a plain write, behind the segment's hold if there is one.</summary>
+    public void Propose(byte[] command, SegmentId segment, Action<bool?> done) =>
+        new QueuedWrite(this, command, segment, done).Propose(world.Now);
+
+    /// <summary>Proposes a job's writes if its hold is still valid, and ends the hold.</summary>
+    public void Commit(SegmentHold hold, byte[] command, Action<bool?> done)
     {
         if (replica.Jobs != this)
         {
@@ -61,15 +65,15 @@ internal sealed class SimJobs(World world, SimShard replica)
         Holds.Release(hold, world.Now);
     }
 
-    private void Append(SimCommand command, SegmentId segment, Action<bool?> done)
+    private void Append(byte[] command, SegmentId segment, Action<bool?> done)
     {
-        if (!replica.Serves || !replica.ProposeTimed(ShardEntryCodec.Command(segment, command.Encode()), done))
+        if (!replica.Serves || !replica.ProposeTimed(ShardEntryCodec.Command(segment, command), done))
         {
             done(false);
         }
     }
 
-    private sealed class QueuedWrite(SimJobs jobs, SimCommand command, SegmentId segment, Action<bool?> done) : IQueuedWrite
+    private sealed class QueuedWrite(SimJobs jobs, byte[] command, SegmentId segment, Action<bool?> done) : IQueuedWrite
     {
         public void Propose(long now)
         {

@@ -302,6 +302,18 @@ internal sealed class SimNode
             return;
         }
 
+        if (world.Redis is { } redis && isWrite && !replica.Holds(segment))
+        {
+            redis.Write(replica, command, segment, answered => answer(answered, null));
+            return;
+        }
+
+        if (world.Redis is not null && !isWrite && world.Random.Next(3) == 0)
+        {
+            world.Redis.Read(replica, key, segment, answer);
+            return;
+        }
+
         if (isWrite && replica.Jobs is { } jobs && !replica.Holds(segment))
         {
             jobs.Write(command, segment, done => answer(Outcome(done), null));
@@ -324,7 +336,7 @@ internal sealed class SimNode
 
         // Take the value, then check that lease, term and epoch are those of the moment when it was taken, then reply.
         var state = replica.Machine!.Segment(segment);
-        var (seen, term, epoch, lived) = (SimExecutor.Look(state, key), replica.Core!.Term, state.Epoch, life);
+        var (seen, term, epoch, lived) = (world.Look(state, key), replica.Core!.Term, state.Epoch, life);
         world.After(world.Random.Next(0, 3), () => WhenRunning(() =>
         {
             var good = anyRole || IsUp && life == lived && replica.HoldsLease && replica.Core!.Term == term && replica.Serves && Served(replica.Machine!, segment) && state.Epoch == epoch;

@@ -39,8 +39,11 @@ internal sealed record SimOptions(int Seed)
     /// <summary>The clients' keys are collections: see <see cref="SimCollections"/>.</summary>
     public bool Collections { get; init; }
 
+    /// <summary>The clients send Redis commands, transactions and scripts: see <see cref="Simulation.Redis.RedisRequests"/>.</summary>
+    public bool Redis { get; init; }
+
     /// <summary>A collection is this many times larger than a string, so copy rates are too.</summary>
-    public int DataScale => Collections ? 200 : 1;
+    public int DataScale => Collections || Redis ? 200 : 1;
 
     /// <summary>Cuts come and go every few milliseconds.</summary>
     public bool Flapping { get; init; }
@@ -117,7 +120,8 @@ internal sealed record SimOptions(int Seed)
 
     /// <summary>Repeats the run.</summary>
     public string Command =>
-        $"--seed {Seed} --nodes {Nodes} --steps {DisturbedMs} --profile {Profile}{(Planted == Planted.None ? "" : $" --planted {Planted}")}";
+        $"--seed {Seed} --nodes {Nodes} --steps {DisturbedMs} --profile {Profile}{(Planted == Planted.None ? "" : $" --planted {Planted}")}"
+        + (Redis ? " --clients redis" : "");
 
     /// <summary>Any fault beside loss, partitions and crashes.</summary>
     public bool Hinders => DiskFaults || Pauses || Clocks || Transfers || Squeezes || Splits;

@@ -33,7 +33,8 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
         clock = new GroupClock();
         Leader = null;
         Machine = World.NewMachine(World.Options, World.Genesis, shard);
-        Jobs = World.Options.Jobs || World.Options.Planted.HasFlag(Planted.CommitUnderInvalidHold) ? new SimJobs(World, this) : null;
+        var hasJobs = World.Options.Jobs || World.Options.Redis || World.Options.Planted.HasFlag(Planted.CommitUnderInvalidHold);
+        Jobs = hasJobs ? new SimJobs(World, this) : null;
         foreach (var (segment, (state, data, index)) in checkpoints)
         {
             SegmentTable? table = null;
@@ -96,7 +97,7 @@ internal sealed partial class SimShard(World world, SimNode node, ShardId shard)
             entry = ShardEntryCodec.Activate(head.Segment, ShardEntryCodec.Control(entry).Migration, 1, head.TimeMs);
         }
 
-        if (head.Kind == ShardEntryKind.Command)
+        if (head.Kind == ShardEntryKind.Command && !World.Options.Redis)
         {
             unapplied[head.Segment] = SimCommand.Decode(ShardEntryCodec.Body(entry));
         }

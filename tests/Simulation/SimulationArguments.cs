@@ -8,7 +8,10 @@ internal sealed record SimulationArguments(int First, int Last, int Steps, int N
     private const int MaxSteps = 10_000_000;
     private const int MaxNodes = 9;
 
-    public SimOptions Options(int seed) => SimOptions.Of(Profile, seed)! with { DisturbedMs = Steps, Nodes = Nodes, Planted = Planted };
+    public bool Redis { get; init; }
+
+    public SimOptions Options(int seed) =>
+        SimOptions.Of(Profile, seed)! with { DisturbedMs = Steps, Nodes = Nodes, Planted = Planted, Redis = Redis };
 
     /// <summary>The arguments, or null and what is wrong with them.</summary>
     public static (SimulationArguments? Run, string? Error) Parse(string[] args)
@@ -36,6 +39,7 @@ internal sealed record SimulationArguments(int First, int Last, int Steps, int N
         "--steps" when Number(value, MaxSteps) is { } steps => run with { Steps = steps },
         "--nodes" when Number(value, MaxNodes) is { } nodes and > 0 => run with { Nodes = nodes },
         "--profile" when SimOptions.Profiles.Contains(value) => run with { Profile = value },
+        "--clients" when value is "simple" or "redis" => run with { Redis = value == "redis" },
         "--planted" when Enum.TryParse<Planted>(value, out var planted) && Enum.IsDefined(planted) => run with { Planted = planted },
         _ => null,
     };

@@ -6,6 +6,7 @@ using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Simulation.Redis;
 
 namespace ShardConsole.Simulation;
 
@@ -34,6 +35,7 @@ internal sealed partial class World : IDisposable
         Keys = [.. FindKeys("k", 10, null)];
         ExpiringKeys = [.. FindKeys("x", 2, [.. Keys.Select(k => k.Segment).Distinct()])];
         Clients = [.. Enumerable.Range(0, options.Clients).Select(i => new SimClient(this, i))];
+        Redis = options.Redis ? new RedisRequests(this) : null;
         Skew = options.Skews ? new ClockSkew(this) : null;
     }
 
@@ -49,6 +51,7 @@ internal sealed partial class World : IDisposable
     public AddressFaults? Addresses { get; }
     public ClientLedger Ledger { get; } = new();
     public SimClient[] Clients { get; }
+    public RedisRequests? Redis { get; }
     public ClockSkew? Skew { get; }
     public (string Key, SegmentId Segment)[] Keys { get; }
 
@@ -77,10 +80,18 @@ internal sealed partial class World : IDisposable
     public static ShardMachine NewMachine(SimOptions options, Genesis genesis, ShardId shard) => new(
         shard, genesis.SegmentCount,
         genesis.Map.Owners.Select((owner, i) => (owner, i)).Where(x => x.owner == shard).Select(x => new SegmentId((ushort)x.i)),
-        options.Collections ? SimCollections.Instance : SimExecutor.Instance, options.Rules, static () => new SegmentTable(splitBytes: 256));
+        options.Redis ? RedisExecutor.Instance : options.Collections ? SimCollections.Instance : (ICommandExecutor)SimExecutor.Instance,
+        options.Rules, static () => new SegmentTable(splitBytes: 256));
 
     /// <summary>Deletes what its nodes kept.</summary>
-    public void Dispose() => Nodes.ForEach(n => n.Store?.Dispose());
+    public void Dispose()
+    {
+        Nodes.ForEach(n => n.Store?.Dispose());
+        Redis?.Dispose();
+    }
+
+    /// <summary>The value of a client's key in one replica.</summary>
+    public string? Look(SegmentReplica segment, string key) => Redis is null ? SimExecutor.Look(segment, key) : Redis.Look(segment, key);
 
     /// <summary>Runs it all; throws where a promise is broken.</summary>
     public RunSummary Run()
@@ -346,7 +357,7 @@ internal sealed partial class World : IDisposable
         {
             var history = History.GetValueOrDefault(key) ?? [];
             history.AddRange(flushes.Where(f => f.Done != false && f.Segments.Contains(segment)).Select(f => new Operation(true, null, f.Start, f.Done is null ? long.MaxValue : f.End)));
-            history.Add(new Operation(false, SimExecutor.Look(Reference.Machines[map.OwnerOf(segment)].Segment(segment), key), Now, Now));
+            history.Add(new Operation(false, Look(Reference.Machines[map.OwnerOf(segment)].Segment(segment), key), Now, Now));
             if (Linearizability.WhyNot(history) is { } why)
             {
                 throw new SimulationFailedException(Invariant.Linearizable, $"The history of {key} (segment {segment}) is not linearizable: {why}");
