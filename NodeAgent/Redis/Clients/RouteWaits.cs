@@ -62,7 +62,7 @@ internal sealed class RouteWaits(ClientContext client, PendingCommand pending, H
         }
     }
 
-    /// <summary>The deletion does no harm if it is done twice, so also where its fate is unknown the read is just routed again.</summary>
+    /// <summary>The deletion is idempotent, so the read is routed again even if the outcome is unknown.</summary>
     private async Task RetryExpireAsync(ProposalOutcome outcome)
     {
         if (outcome != ProposalOutcome.Unknown && Replies.Of(outcome) is { } error)

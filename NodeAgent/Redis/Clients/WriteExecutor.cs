@@ -17,7 +17,7 @@ internal sealed class WriteExecutor(
     private bool mayBeBusy;
     private bool proposesJobs;
 
-    /// <summary>Whether no write is under way: then the output is the connection's.</summary>
+    /// <summary>Whether no write is in flight. Only then may the connection use the output.</summary>
     public bool IsIdle
     {
         get
@@ -47,7 +47,7 @@ internal sealed class WriteExecutor(
         var route = LocateOwned() ?? services.Router.Resolve(pending.Slot, mayBeStale: false, client.HoldEnded);
         if (route.Kind == RouteKind.Serve && spec.Level > 1 && spec.Level > services.View.CommandLevel)
         {
-            // Behind the founding of a cluster this is over in a moment; among nodes of several versions it lasts.
+            // In a new cluster this ends within a moment; in a cluster of mixed versions it lasts.
             route = client.HoldEnded
                 ? CommandRoute.Answer(route.Segment, Replies.NotKnownToAll(spec.Name))
                 : CommandRoute.Hold(route.Segment);
@@ -71,7 +71,8 @@ internal sealed class WriteExecutor(
             return IsIdle ? completion.Answer(scratch.Written) : ClientStep.WaitIdle;
         }
 
-        var slot = ring.TryAppend(spec, command, prepares.RepliesLarge, route.Segment, pending.Slot, session, bytesIn, completion.StartedAt);
+        var slot = ring.TryAppend(
+            spec, command, prepares.RepliesLarge, route.Segment, pending.Slot, session, bytesIn, completion.StartedAt);
         if (slot is null)
         {
             return ClientStep.WaitRoom;
@@ -106,7 +107,7 @@ internal sealed class WriteExecutor(
             return null;
         }
 
-        // Without its lock: the entry is gated again when it is applied, this only spares a proposal that would be refused.
+        // No lock is needed: ownership is checked again at apply, and this only spares a proposal that would be refused.
         return route.Replica!.Segment(route.Segment).State == SegmentState.Owned ? route : null;
     }
 }
