@@ -124,6 +124,7 @@ try
     node.UseAdminRefusals();
     node.MapAdmin();
     node.Services.StartPubSub();
+    node.Services.StartScriptExchange();
     node.Services.StartNode();
     using var pidFile = PidFile.Write(options.PidFile);
     await node.RunAsync();
