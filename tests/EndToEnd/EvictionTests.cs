@@ -25,10 +25,12 @@ public sealed class EvictionTests
         await client.RepeatAsync("XADD", "level 7 is reached", "*", "f", "v");
         await full.ExecuteAsync("CONFIG", "SET", "maxmemory", $"{Limit}");
         var hot = Enumerable.Range(0, 30).Select(i => $"hot:{i}").ToList();
+        var terms = await TermsAsync(cluster);
         foreach (var key in hot)
         {
+            // The counter is logarithmic and loses 1 at each full minute. So many uses put it about 20 above a new key's.
             await client.RepeatAsync("SET", key, "hot");
-            await client.RepeatAsync("TOUCH", key, key, key, key);
+            await client.RepeatAsync(["TOUCH", .. Enumerable.Repeat(key, 2000)]);
         }
 
         // Four times the limit.
@@ -42,9 +44,12 @@ public sealed class EvictionTests
             survivors.AddRange((await client.RepeatAsync("EXISTS", key)).Text == "1" ? [key] : []);
         }
 
-        // A new leader has no hints, so a busy machine may cost a shard its hot keys. At random, five of six would go.
-        Assert.InRange(hot.Intersect(survivors).Count(), hot.Count / 2, hot.Count);
-        var byShard = survivors.Except(hot).CountBy(key => map.OwnerOf(map.SegmentOf(Slot.Of(Encoding.ASCII.GetBytes(key))))).ToList();
+        // A new leader has no hints, so only shards without an election keep their hot keys. At random, five of six would go.
+        ShardId ShardOf(string key) => map.OwnerOf(map.SegmentOf(Slot.Of(Encoding.ASCII.GetBytes(key))));
+        var steady = terms.Intersect(await TermsAsync(cluster)).Select(shard => shard.Key).ToHashSet();
+        var expected = hot.FindAll(key => steady.Contains(ShardOf(key)));
+        Assert.InRange(expected.Intersect(survivors).Count(), expected.Count / 2, expected.Count);
+        var byShard = survivors.Except(hot).CountBy(ShardOf).ToList();
         Assert.Equal(3, byShard.Count);
         Assert.InRange(byShard.Sum(shard => shard.Value) * 4 * Value.Length, Limit / 3, Limit * 1.2);
         var evicted = await Task.WhenAll(cluster.Nodes.Select(node => cluster.Admin.MetricAsync(node, "shardconsole_evicted_keys_total")));
@@ -81,6 +86,10 @@ public sealed class EvictionTests
     }
 
     private static ShardedClient NewClient(TestCluster cluster) => new([.. cluster.Nodes.Select(node => node.ClientPort)]);
+
+    private static async Task<Dictionary<ShardId, ulong>> TermsAsync(TestCluster cluster) =>
+        (await Task.WhenAll(cluster.Nodes.Select(node => cluster.Admin.StateAsync(node)))).SelectMany(state => state.Status.Replicas)
+        .GroupBy(replica => replica.Shard).ToDictionary(shard => shard.Key, shard => shard.Max(replica => replica.Term));
 
     /// <summary>Returns how many writes got OOM.</summary>
     private static async Task<int> WriteColdKeysAsync(TestCluster cluster, int writer)
