@@ -16,8 +16,8 @@ internal static class FolderCheck
         if (folder.ClusterId.Length > 0 && folder.ClusterId.StartsWith(ClusterRecord.IdPrefix, StringComparison.Ordinal) != isRedis)
         {
             throw new StartupException(isRedis
-                ? $"{folder.Path} holds the history of cluster {folder.ClusterId}, which is not a Valkey or Redis Cluster. Name another folder with --data."
-                : $"{folder.Path} holds the history of a Valkey or Redis Cluster. Start it with --fleet redis, or name another folder with --data.");
+                ? $"{folder.Name} holds the history of cluster {folder.ClusterId}, which is not a Valkey or Redis Cluster. Name {folder.Another}."
+                : $"{folder.Name} holds the history of a Valkey or Redis Cluster. Start it with --fleet redis, or name {folder.Another}.");
         }
 
         var isGameDay = folder.ClusterId.StartsWith(SimulatedOptions.ClusterIdPrefix, StringComparison.Ordinal);
@@ -27,8 +27,8 @@ internal static class FolderCheck
         }
 
         throw new StartupException(
-            simulated is null ? $"{folder.Path} holds a simulated cluster. Start it with --fleet simulated, or name another folder with --data."
-            : isGameDay ? $"{folder.Path} holds a simulated cluster of a different size ({folder.ClusterId}). Use the same --nodes and --segments, or name another folder with --data."
-            : $"{folder.Path} holds the history of a real cluster ({folder.ClusterId}). Name another folder for the simulation with --data.");
+            simulated is null ? $"{folder.Name} holds a simulated cluster. Start it with --fleet simulated, or name {folder.Another}."
+            : isGameDay ? $"{folder.Name} holds a simulated cluster of a different size ({folder.ClusterId}). Use the same --nodes and --segments, or name {folder.Another}."
+            : $"{folder.Name} holds the history of a real cluster ({folder.ClusterId}). For the simulation, name {folder.Another}.");
     }
 }

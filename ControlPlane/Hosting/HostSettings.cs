@@ -16,6 +16,7 @@ using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.WhatIf;
 using ShardConsole.Shared.Startup;
@@ -31,6 +32,9 @@ internal sealed record HostSettings(
 {
     /// <summary>Options of a Valkey or Redis Cluster.</summary>
     public RedisOptions Redis { get; init; } = new();
+
+    /// <summary>Where the state is, if not in the data folder.</summary>
+    public DatabaseOptions Database { get; init; } = new();
 
     /// <summary>No threshold is configured, so it follows from the cluster.</summary>
     public bool DerivesThreshold { get; init; }
@@ -89,6 +93,7 @@ internal sealed record HostSettings(
             Bind<WebhookOptions>(configuration, WebhookOptions.Section))
         {
             Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
+            Database = Bind<DatabaseOptions>(configuration, DatabaseOptions.Section),
             DerivesThreshold = configuration["Scoring:ThresholdMillicores"] is null,
         };
         if (settings is { ControlPlane.Demo: true, HasAgents: true })
@@ -101,9 +106,9 @@ internal sealed record HostSettings(
     }
 
     /// <summary>The cluster key: the local cluster's, or that of the file that is named. Other fleets have none, so that nobody can report for it.</summary>
-    public static ClusterKey ReadKey(HostSettings settings, string dataFolder) =>
+    public static ClusterKey ReadKey(HostSettings settings, DataFolder folder) =>
         !settings.HasAgents ? new ClusterKey(Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)))
-        : ClusterKey.Read(settings.Fleet.ClusterKeyFile.Length > 0 ? settings.Fleet.ClusterKeyFile : LocalClusterFile.KeyPath(dataFolder));
+        : settings.Fleet.ClusterKeyFile.Length > 0 ? ClusterKey.Read(settings.Fleet.ClusterKeyFile) : ClusterKey.Read(folder);
 
     /// <summary>Defaults that follow from other options: they give way to everything that was said. Demo and game day have folders of their own, so that neither meets the other's history, nor one's own data.</summary>
     private static Dictionary<string, string?> Derived(ControlPlaneOptions control, JobsOptions jobs, FleetOptions fleet)

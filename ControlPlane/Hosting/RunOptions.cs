@@ -12,6 +12,7 @@ internal sealed class RunOptions
     public RunOptions(Command command)
     {
         Add<string>(command, "--data", "ControlPlane:Data", "Data folder. Default: data, or a subfolder of it with --demo, --fleet redis or --fleet simulated");
+        AddDatabase(command);
         Add<int>(command, "--port", "ControlPlane:Port", "Port of the console; 0 picks a free one. Default: 5080");
         Add<string>(command, "--bind", "ControlPlane:Bind", "Address to listen on. Default: 127.0.0.1");
         Add<string>(command, "--urls", "ControlPlane:Urls", "URLs to listen on, instead of --bind and --port");
@@ -76,6 +77,12 @@ internal sealed class RunOptions
     public static string? Idle(IReadOnlyDictionary<string, string?> given, bool isSimulated) =>
         !isSimulated && given.Keys.Any(k => k is "Simulated:Nodes" or "Simulated:Segments")
             ? "--nodes and --segments need --fleet simulated. To set the number of real nodes on this machine, use --local-nodes." : null;
+
+    private void AddDatabase(Command command)
+    {
+        Add<string>(command, "--database", "Database:Url", "PostgreSQL database for the control plane's state: postgresql://USER@HOST:PORT/NAME. Default: SQLite in the data folder");
+        Add<string>(command, "--database-password-file", "Database:PasswordFile", "File with the database's password. Default: the variable SHARDCONSOLE_Database__Password");
+    }
 
     private void AddRedis(Command command)
     {

@@ -1,3 +1,4 @@
+using System.Data;
 using System.Globalization;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit.Core;
@@ -27,7 +28,7 @@ internal sealed record AuditFilter(
 /// <param name="Problem">The first break in the chain; null if it is intact.</param>
 internal sealed record AuditVerdict(bool Intact, long Rows, long Unchained, string Head, string? Problem);
 
-/// <summary>Keeps who changed what, and why. Append-only and chained by hashes. One process writes a data folder, so the chain's head is held here. Safe for concurrent use.</summary>
+/// <summary>Keeps who changed what, and why. Append-only and chained by hashes. Safe for concurrent use, also by several processes.</summary>
 internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProvider time) : IDisposable
 {
     /// <summary>Longest detail that is kept, characters.</summary>
@@ -57,6 +58,9 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
         await one.WaitAsync(cancellation);
         try
         {
+            // A command beside the control plane appends too. Its transaction waits for this one.
+            await using var transaction = await db.Database.BeginTransactionAsync(IsolationLevel.Serializable, cancellation);
+
             // The next row follows the last one that was written, not the last one that is there: else it would hide that rows were taken off the end.
             var newest = await db.Audit.AsNoTracking().OrderByDescending(a => a.Id).FirstOrDefaultAsync(cancellation);
             var head = await db.Settings.FirstOrDefaultAsync(s => s.Name == HeadName, cancellation);
@@ -85,6 +89,7 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
             }
 
             await db.SaveChangesAsync(cancellation);
+            await transaction.CommitAsync(CancellationToken.None);
         }
         finally
         {
@@ -182,7 +187,7 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
         var rows = db.Audit.AsNoTracking();
         rows = string.IsNullOrEmpty(filter.Who) ? rows : rows.Where(a => a.By == filter.Who);
         rows = string.IsNullOrEmpty(filter.What) ? rows : rows.Where(a => a.Action == filter.What);
-        rows = string.IsNullOrEmpty(filter.Plan) ? rows : rows.Where(a => a.Plan.StartsWith(filter.Plan));
+        rows = filter.Plan?.ToLowerInvariant() is { Length: > 0 } plan ? rows.Where(a => a.Plan.StartsWith(plan)) : rows;
         rows = filter.Automatic ? rows
             : rows.Where(a => !AutomaticActors.Names.Contains(a.By) && !a.By.StartsWith(AutomaticActors.PolicyPrefix));
         if (filter.Text?.Trim() is { Length: > 0 } text)

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Fleets.Agents;
@@ -7,6 +9,8 @@ namespace ShardConsole.ControlPlane.Fleets.Agents;
 /// <summary>The secret that nodes and control plane share.</summary>
 internal sealed class ClusterKey(string value)
 {
+    public const string DocumentName = "cluster.key";
+
     private readonly byte[] bytes = Encoding.UTF8.GetBytes(value);
 
     /// <summary>The key as it is sent.</summary>
@@ -14,6 +18,29 @@ internal sealed class ClusterKey(string value)
 
     /// <summary>Whether a sent key is this one. Takes the same time for every wrong key of the right length.</summary>
     public bool Matches(string? sent) => sent is not null && CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(sent), bytes);
+
+    /// <summary>
+    /// Reads the key file of the data folder, or else the key in PostgreSQL. The first key is stored there for other instances. A later
+    /// one never replaces it, because it may be that of local nodes which were started by mistake.
+    /// </summary>
+    /// <exception cref="StartupException">Neither has a key.</exception>
+    public static ClusterKey Read(DataFolder folder)
+    {
+        var path = Path.Combine(folder.Path, DocumentName);
+        if (folder.Postgres is null)
+        {
+            return Read(path);
+        }
+
+        if (folder.Documents.ReadText(DocumentName)?.Trim() is { Length: > 0 } stored)
+        {
+            return File.Exists(path) ? Read(path) : new ClusterKey(stored);
+        }
+
+        var key = Read(path);
+        folder.Documents.WriteText(DocumentName, key.Value);
+        return key;
+    }
 
     /// <summary>Reads a key file.</summary>
     /// <exception cref="StartupException">There is no such file, or it is empty.</exception>

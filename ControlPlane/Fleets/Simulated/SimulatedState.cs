@@ -1,5 +1,6 @@
 using System.Text.Json;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Startup;
@@ -41,17 +42,17 @@ internal sealed record SimulatedState(int Format, ulong Epoch, IReadOnlyList<ush
 
     /// <summary>Reads it; null where there is none yet.</summary>
     /// <exception cref="StartupException">It cannot be read, or is of another number of segments.</exception>
-    public static SimulatedState? Load(string folder, int segments)
+    public static SimulatedState? Load(IDocumentStore documents, int segments)
     {
-        var path = Path.Combine(folder, Name);
-        if (!File.Exists(path))
+        var path = documents.Describe(Name);
+        if (documents.ReadText(Name) is not { } text)
         {
             return null;
         }
 
         try
         {
-            return JsonSerializer.Deserialize<SimulatedState>(File.ReadAllText(path), Json) is { Format: CurrentFormat, Owners: not null, Limits: not null } kept && kept.Owners.Count == segments
+            return JsonSerializer.Deserialize<SimulatedState>(text, Json) is { Format: CurrentFormat, Owners: not null, Limits: not null } kept && kept.Owners.Count == segments
                 ? kept : throw new StartupException($"{path} has a different format or segment count. Name another folder with --data.");
         }
         catch (JsonException e)
@@ -61,10 +62,5 @@ internal sealed record SimulatedState(int Format, ulong Epoch, IReadOnlyList<ush
     }
 
     /// <summary>Writes it whole, or not at all.</summary>
-    public void Save(string folder)
-    {
-        var path = Path.Combine(folder, Name);
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(this, Json));
-        File.Move(path + ".new", path, overwrite: true);
-    }
+    public void Save(IDocumentStore documents) => documents.WriteText(Name, JsonSerializer.Serialize(this, Json));
 }

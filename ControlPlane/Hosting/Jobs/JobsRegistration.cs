@@ -3,6 +3,7 @@ using Hangfire.Common;
 using Hangfire.InMemory;
 using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
 
@@ -18,18 +19,18 @@ internal static class JobsRegistration
     public static IServiceCollection AddModelClock(this IServiceCollection services, ModelClock clock) =>
         services.AddSingleton(TimeProvider.System).AddSingleton(clock);
 
-    /// <summary>Adds the jobs. Their storage is memory: they are registered at each start, and what must survive is a row in our own tables.</summary>
-    public static IServiceCollection AddJobs(this IServiceCollection services, JobsOptions options)
+    /// <summary>Adds the jobs. Their storage is PostgreSQL, or else memory. They are registered at each start, and what must survive is a row in our own tables.</summary>
+    public static IServiceCollection AddJobs(this IServiceCollection services, JobsOptions options, PostgresDatabase? database = null)
     {
         services.AddSingleton(options).AddSingleton<TrimJob>().AddSingleton<ForecastStateFile>().AddSingleton<ForecastJob>().AddSingleton<IForecastTrigger>(p => p.GetRequiredService<ForecastJob>()).AddSingleton<IHorizonQueries>(p => p.GetRequiredService<ForecastJob>());
         services.AddHangfire(hangfire => hangfire.UseSimpleAssemblyNameTypeSerializer().UseRecommendedSerializerSettings()
             .UseDashboardStylesheet(typeof(JobsRegistration).Assembly, "jobs.css").UseDashboardJavaScript(typeof(JobsRegistration).Assembly, "jobs.js")
-            .UseInMemoryStorage(new InMemoryStorageOptions { MaxExpirationTime = TimeSpan.FromHours(3) }));
+            .UseStorage(database is null ? new InMemoryStorage(new() { MaxExpirationTime = TimeSpan.FromHours(3) }) : PostgresJobs.Storage(database)));
         services.AddHangfireServer((provider, server) =>
         {
             server.FilterProvider = new JobFilterProviderCollection(JobFilterProviders.Providers, new JobFilterCollection { provider.GetRequiredService<JobMetrics>() });
             server.WorkerCount = options.Workers;
-            server.SchedulePollingInterval = TimeSpan.FromSeconds(1);
+            server.SchedulePollingInterval = TimeSpan.FromSeconds(database is null ? 1 : 15);
         });
         return services.AddHostedService<RecurringJobs>();
     }

@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
-using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Load.Import;
 
@@ -31,8 +30,7 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
         fileName = Path.GetFileName(fileName.Replace('\\', '/'));
         var row = await store.AddAsync(fileName, ImportStore.Running, settings, 0, by, clock.GetUtcNow(), cancellation);
         var storedAs = string.Create(CultureInfo.InvariantCulture, $"{row.Id}.log");
-        var path = Path.Combine(folder.ImportsPath, storedAs);
-        PrivateFolder.Create(folder.ImportsPath);
+        var path = $"{ImportStore.Uploads}/{storedAs}";
         try
         {
             if (await KeepAsync(content, path, cancellation) is not { } bytes)
@@ -94,7 +92,8 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
     private async Task<long?> KeepAsync(Stream content, string path, CancellationToken cancellation)
     {
         var limit = options.MaxFileMegabytes * (1L << 20);
-        await using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.None);
+        using var draft = folder.Documents.Create(path);
+        var file = draft.Content;
         var buffer = new byte[CopyBytes];
         for (int read; (read = await content.ReadAsync(buffer, cancellation)) > 0;)
         {
@@ -106,12 +105,14 @@ internal sealed class ImportDesk(ImportStore store, ImportQueue queue, DataFolde
             await file.WriteAsync(buffer.AsMemory(0, read), cancellation);
         }
 
-        return file.Position;
+        var bytes = file.Position;
+        draft.Commit();
+        return bytes;
     }
 
     private async Task DropAsync(long id, string path)
     {
-        File.Delete(path);
+        folder.Documents.Delete(path);
         await store.RemoveAsync(id, CancellationToken.None);
     }
 }

@@ -103,7 +103,7 @@ internal sealed partial class ImportQueue(
 
     private async Task RunAsync(ImportLogRow row, CancellationToken stopping)
     {
-        var path = Path.Combine(folder.ImportsPath, row.StoredAs);
+        var path = $"{ImportStore.Uploads}/{row.StoredAs}";
         var settings = JsonSerializer.Deserialize<ImportSettings>(row.Settings) ?? new ImportSettings();
         var cost = intake.Live?.Cost ?? (OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow);
         var task = new ImportTask(path, settings, row.Id, history.SegmentCount, clock.Factor, clock.GetUtcNow(), cost) { Patterns = patterns.NewSketch(), Layout = await store.LayoutAsync(stopping) };
@@ -112,9 +112,10 @@ internal sealed partial class ImportQueue(
         try
         {
             Follow(last);
-            last = File.Exists(path)
-                ? await ImportRunner.RunAsync(task, table, historyOptions, Follow, realTime, cancel.Token)
-                : last with { Failure = $"{path} is missing." };
+            await using var upload = folder.Documents.OpenRead(path);
+            last = upload is not null
+                ? await ImportRunner.RunAsync(task with { Content = upload }, table, historyOptions, Follow, realTime, cancel.Token)
+                : last with { Failure = $"{folder.Documents.Describe(path)} is missing." };
             var isHistory = last.Failure is null && last.From is not null;
             if (isHistory)
             {
@@ -135,7 +136,7 @@ internal sealed partial class ImportQueue(
             await store.UpdateAsync(row.Id, ImportStore.Cancelled, last, CancellationToken.None);
         }
 #pragma warning disable CA1031 // Whatever is wrong with a log is its import's end: were it the queue's, the same log would come first again.
-        catch (Exception e) when (e is not Microsoft.EntityFrameworkCore.DbUpdateException && !stopping.IsCancellationRequested)
+        catch (Exception e) when (e is not (System.Data.Common.DbException or Microsoft.EntityFrameworkCore.DbUpdateException) && !stopping.IsCancellationRequested)
         {
             last = last with { Failure = $"{row.FileName} could not be imported: {e.Message}" };
             await store.UpdateAsync(row.Id, ImportStore.Failed, last, stopping);
@@ -150,7 +151,7 @@ internal sealed partial class ImportQueue(
             }
         }
 
-        File.Delete(path);
+        folder.Documents.Delete(path);
 
         void Follow(ImportProgress progress)
         {

@@ -35,6 +35,9 @@ internal sealed record ImportProgress(
 internal sealed record ImportTask(
     string Path, ImportSettings Settings, long Source, int Segments, double Factor, DateTimeOffset Now, (double Read, double Write, double Follow) Cost)
 {
+    /// <summary>The log, if it is not a file at <see cref="Path"/>.</summary>
+    public Stream? Content { get; init; }
+
     /// <summary>Mark of its frames.</summary>
     public long Frames => Settings.SourceOf(Source);
 
@@ -75,7 +78,7 @@ internal static class ImportRunner
         // What an earlier try of the same import may have left.
         await table.RemoveAsync(task.Frames, cancellation);
         var reading = task.Settings.Reading(task.IsCommandLine);
-        using var reader = new LogReader(new FileStream(task.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16), reading, cancellation);
+        using var reader = new LogReader(task.Content ?? new FileStream(task.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16), reading, cancellation);
         var counts = new ImportCounts(task.Segments, options);
         var reported = time.GetTimestamp();
         foreach (var request in reader.Read())

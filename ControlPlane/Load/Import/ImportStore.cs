@@ -17,6 +17,9 @@ internal sealed class ImportStore(IDbContextFactory<ControlPlaneDb> databases)
     public const string Cancelled = "cancelled";
     public const string TakenBack = "taken back";
 
+    /// <summary>The documents' folder of the uploads that have not been read yet.</summary>
+    public const string Uploads = "imports";
+
     /// <summary>The newest imports, the newest first.</summary>
     public List<ImportRow> List(int count)
     {

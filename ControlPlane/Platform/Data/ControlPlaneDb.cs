@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Platform.Data;
 /// Everything that the control plane keeps. Moments are kept as Unix milliseconds, so that every provider orders them alike.
 /// One context per unit of work, from the factory.
 /// </summary>
-internal sealed class ControlPlaneDb(DbContextOptions<ControlPlaneDb> options) : DbContext(options)
+internal class ControlPlaneDb(DbContextOptions options) : DbContext(options)
 {
     public DbSet<FrameRow> Frames => Set<FrameRow>();
 

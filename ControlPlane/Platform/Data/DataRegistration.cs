@@ -12,10 +12,11 @@ internal static class DataRegistration
     private const int BusySeconds = 15;
 
     /// <summary>Adds the data folder and the factory of its database.</summary>
-    public static IServiceCollection AddData(this IServiceCollection services, DataFolder folder) =>
-        services.AddSingleton(folder).AddDbContextFactory<ControlPlaneDb>(options => Configure(options, folder.DatabasePath));
+    public static IServiceCollection AddData(this IServiceCollection services, DataFolder folder) => folder.Postgres is { } postgres
+        ? services.AddSingleton(folder).AddSingleton<IDbContextFactory<ControlPlaneDb>>(postgres)
+        : services.AddSingleton(folder).AddDbContextFactory<ControlPlaneDb>(options => Configure(options, folder.DatabasePath));
 
-    /// <summary>Brings the database of a folder to this version's schema.</summary>
+    /// <summary>Brings the SQLite database of a folder to this version's schema.</summary>
     /// <exception cref="StartupException">A newer version has written it, or it is damaged.</exception>
     public static void Migrate(DataFolder folder)
     {

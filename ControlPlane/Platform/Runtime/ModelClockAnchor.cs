@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Runtime;
@@ -8,6 +9,8 @@ namespace ShardConsole.ControlPlane.Platform.Runtime;
 /// <param name="Factor">Model seconds per real second, at least 1.</param>
 internal sealed record ModelClockAnchor(int Format, DateTimeOffset Real, DateTimeOffset Model, double Factor)
 {
+    public const string Name = "model-clock.json";
+
     private const int CurrentFormat = 1;
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
@@ -27,34 +30,30 @@ internal sealed record ModelClockAnchor(int Format, DateTimeOffset Real, DateTim
     /// reports that nodes kept meanwhile carry real times, and those must map as they did before.
     /// </summary>
     /// <exception cref="StartupException">The file cannot be read.</exception>
-    public static ModelClockAnchor LoadOrCreate(string dataFolder, DateTimeOffset now, double factor)
+    public static ModelClockAnchor LoadOrCreate(IDocumentStore documents, DateTimeOffset now, double factor)
     {
-        var path = Path.Combine(dataFolder, "model-clock.json");
-        var anchor = File.Exists(path) ? Read(path).At(now, factor) : Fresh(now, factor);
-        anchor.Save(dataFolder);
+        var stored = Peek(documents);
+        var anchor = stored?.At(now, factor) ?? Fresh(now, factor);
+        if (anchor != stored)
+        {
+            anchor.Save(documents);
+        }
+
         return anchor;
     }
 
     /// <summary>Replaces the anchor of a data folder.</summary>
-    public void Save(string dataFolder)
-    {
-        var path = Path.Combine(dataFolder, "model-clock.json");
-        File.WriteAllText(path + ".new", JsonSerializer.Serialize(this, Json));
-        File.Move(path + ".new", path, overwrite: true);
-    }
+    public void Save(IDocumentStore documents) => documents.WriteText(Name, JsonSerializer.Serialize(this, Json));
 
     /// <summary>The anchor of a data folder, unchanged; null when it has none yet.</summary>
-    public static ModelClockAnchor? Peek(string dataFolder)
-    {
-        var path = Path.Combine(dataFolder, "model-clock.json");
-        return File.Exists(path) ? Read(path) : null;
-    }
+    public static ModelClockAnchor? Peek(IDocumentStore documents) =>
+        documents.ReadText(Name) is { } text ? Read(text, documents.Describe(Name)) : null;
 
-    private static ModelClockAnchor Read(string path)
+    private static ModelClockAnchor Read(string text, string path)
     {
         try
         {
-            var anchor = JsonSerializer.Deserialize<ModelClockAnchor>(File.ReadAllText(path), Json);
+            var anchor = JsonSerializer.Deserialize<ModelClockAnchor>(text, Json);
             return anchor is { Format: CurrentFormat, Factor: > 0 }
                 ? anchor
                 : throw new StartupException($"{path} has a format that this version does not read. Start the version that wrote it, or name another folder with --data.");

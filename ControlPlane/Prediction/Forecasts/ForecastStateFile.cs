@@ -12,19 +12,15 @@ namespace ShardConsole.ControlPlane.Prediction.Forecasts;
 /// </summary>
 internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<ForecastStateFile> log)
 {
-    private const int Buffer = 1 << 20;
-
     /// <summary>Persisted; "SCLS" and a format version. Before it a file began with the forecaster's own form, and told neither calendar nor model.</summary>
     private const long Magic = 0x0001_534C_4353;
 
     /// <summary>Writes it. The last 8 bytes are the XXH64 of what is before them.</summary>
     public void Save(LoadMetric metric, LearntState learnt)
     {
-        var path = PathOf(metric);
-        var fresh = path + ".new";
-        using (var file = new FileStream(fresh, FileMode.Create, FileAccess.Write, FileShare.None, Buffer))
+        using var draft = folder.Documents.Create(NameOf(metric));
+        using (var hashed = new HashingStream(draft.Content))
         {
-            using var hashed = new HashingStream(file);
             using var writer = new BinaryWriter(hashed);
             writer.Write(Magic);
             writer.Write(learnt.Model ?? -1);
@@ -32,25 +28,24 @@ internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<Forec
             learnt.Fleet.Write(writer);
             writer.Write(learnt.Sources);
             writer.Flush();
-            file.Write(BitConverter.GetBytes(hashed.Hash));
-            file.Flush(flushToDisk: true);
+            draft.Content.Write(BitConverter.GetBytes(hashed.Hash));
         }
 
-        File.Move(fresh, path, overwrite: true);
+        draft.Commit();
     }
 
     /// <summary>Reads it; null where there is none that can be used.</summary>
     public LearntState? Load(LoadMetric metric, StreamOptions options)
     {
-        var path = PathOf(metric);
-        if (!File.Exists(path))
-        {
-            return default;
-        }
-
+        var path = folder.Documents.Describe(NameOf(metric));
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, Buffer);
+            using var file = folder.Documents.OpenRead(NameOf(metric));
+            if (file is null)
+            {
+                return null;
+            }
+
             using var hashed = new HashingStream(file);
             using var reader = new BinaryReader(hashed);
             if (reader.ReadInt64() != Magic)
@@ -81,8 +76,8 @@ internal sealed partial class ForecastStateFile(DataFolder folder, ILogger<Forec
         return default;
     }
 
-    private string PathOf(LoadMetric metric) =>
-        Path.Combine(folder.Path, metric == LoadMetric.Cpu ? "forecast-state.bin" : $"forecast-state-{metric.ToString().ToLowerInvariant()}.bin");
+    private static string NameOf(LoadMetric metric) =>
+        metric == LoadMetric.Cpu ? "forecast-state.bin" : $"forecast-state-{metric.ToString().ToLowerInvariant()}.bin";
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Ignoring {File} ({Reason}); the models are retrained from the history")]
     private static partial void Unusable(ILogger logger, string file, string reason);

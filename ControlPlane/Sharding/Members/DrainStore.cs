@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Startup;
 
@@ -7,20 +8,20 @@ namespace ShardConsole.ControlPlane.Sharding.Members;
 /// <summary>Keeps the drains that are known: <c>drains.json</c> in the data folder. Persisted, append-only names. Safe for concurrent use.</summary>
 internal sealed class DrainStore
 {
+    public const string Name = "drains.json";
+
     private const int CurrentFormat = 1;
-    private const string Name = "drains.json";
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
 
     private readonly Lock gate = new();
-    private readonly string path;
+    private readonly IDocumentStore documents;
     private volatile IReadOnlyList<Drain> known;
 
-    /// <param name="folder">The data folder.</param>
     /// <exception cref="StartupException">The file is there and cannot be read.</exception>
-    public DrainStore(string folder)
+    public DrainStore(IDocumentStore documents)
     {
-        path = Path.Combine(folder, Name);
-        known = Read(path);
+        this.documents = documents;
+        known = Read(documents.ReadText(Name), documents.Describe(Name));
     }
 
     /// <summary>All drains that are known.</summary>
@@ -37,22 +38,21 @@ internal sealed class DrainStore
                 return;
             }
 
-            File.WriteAllText(path + ".new", JsonSerializer.Serialize(new Content(CurrentFormat, next), Json));
-            File.Move(path + ".new", path, overwrite: true);
+            documents.WriteText(Name, JsonSerializer.Serialize(new Content(CurrentFormat, next), Json));
             known = next;
         }
     }
 
-    private static IReadOnlyList<Drain> Read(string path)
+    private static IReadOnlyList<Drain> Read(string? text, string path)
     {
-        if (!File.Exists(path))
+        if (text is null)
         {
             return [];
         }
 
         try
         {
-            return JsonSerializer.Deserialize<Content>(File.ReadAllText(path), Json) is { Format: CurrentFormat, Drains: { } drains } ? drains
+            return JsonSerializer.Deserialize<Content>(text, Json) is { Format: CurrentFormat, Drains: { } drains } ? drains
                 : throw new StartupException($"{path} has an unsupported format. Delete it. Running drains continue, but nodes being decommissioned must then be removed manually.");
         }
         catch (JsonException e)

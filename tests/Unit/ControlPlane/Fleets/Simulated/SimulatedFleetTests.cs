@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -78,21 +79,21 @@ public sealed class SimulatedFleetTests : IDisposable
 
         await fleet.SetLimitsAsync(MigrationLimits.Default with { MaxConcurrentMoves = 7 }, default);
         await fleet.SetHaltAsync(new SetHalt(true, "ann", ""), default);
-        fleet.Keep().Save(folder);
+        fleet.Keep().Save(new FolderDocuments(folder));
         var again = new SimulatedFleet(fleet.Options, MigrationLimits.Default, TestClock.Real());
-        again.Begin(SimulatedState.Load(folder, 64));
+        again.Begin(SimulatedState.Load(new FolderDocuments(folder), 64));
 
         Assert.Equal((to, fleet.State.Map.Epoch, 7, true, "ann"), (again.State.Map.OwnerOf(segment), again.State.Map.Epoch, again.State.Limits.MaxConcurrentMoves, again.State.Halted, again.State.HaltedBy));
         await again.SetHaltAsync(new SetHalt(false, "ann", ""), default);
         var other = new SegmentId((ushort)again.State.Map.Owners.IndexOf(from));
         Assert.Equal(id + 1, (await again.StartMovesAsync([new StartMigration("q", 1, other, from, to, "ann", "")], default))[0].Id);
-        Assert.Throws<StartupException>(() => SimulatedState.Load(folder, 128));
+        Assert.Throws<StartupException>(() => SimulatedState.Load(new FolderDocuments(folder), 128));
     }
 
     [Fact]
     public async Task A_kill_forgets_no_migration_no_change_of_replicas_and_no_answer()
     {
-        fleet.Begin(null, state => state.Save(folder));
+        fleet.Begin(null, state => state.Save(new FolderDocuments(folder)));
         var map = fleet.State.Map;
         var (segment, from) = (new SegmentId(5), map.OwnerOf(new SegmentId(5)));
         var order = new StartMigration("p", 1, segment, from, map.Shards.First(s => s.Id != from).Id, "ann", "hot");
@@ -103,7 +104,7 @@ public sealed class SimulatedFleetTests : IDisposable
 
         // Nobody has told it to save: the file is as the last answer or phase has left it.
         var again = new SimulatedFleet(fleet.Options, MigrationLimits.Default, TestClock.Real());
-        again.Begin(SimulatedState.Load(folder, 64), state => state.Save(folder));
+        again.Begin(SimulatedState.Load(new FolderDocuments(folder), 64), state => state.Save(new FolderDocuments(folder)));
 
         Assert.Equal((MigrationPhase.Shadowing, 2), (again.State.Migrations.Single().Phase, again.State.Migrations.Single().Log.Length));
         Assert.Equal((move, replica), ((await again.StartMovesAsync([order], default))[0], await again.ReplaceReplicaAsync(GroupId.Of(shard.Id), change, default)));

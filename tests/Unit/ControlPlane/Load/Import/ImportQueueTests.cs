@@ -9,6 +9,7 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Unit.ControlPlane.Contracts.Fleet;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
@@ -30,8 +31,7 @@ public sealed class ImportQueueTests : IDisposable
         using var history = new HistoryStore(table, options, clock);
         await history.StartAsync(64, default);
         var intake = new LoadIntake(fleet, history, database, new IntakeOptions(), clock, time);
-        Directory.CreateDirectory(database.Folder.ImportsPath);
-        await File.WriteAllTextAsync(Path.Combine(database.Folder.ImportsPath, "1.log"), $"{TestClock.Start.AddHours(-1).ToUnixTimeSeconds()},k,GET\n", TestContext.Current.CancellationToken);
+        database.Folder.Documents.WriteText("imports/1.log", $"{TestClock.Start.AddHours(-1).ToUnixTimeSeconds()},k,GET\n");
         var row = await store.AddAsync("a.csv", ImportStore.Running, new ImportSettings(), 1, "ann", TestClock.Start, default);
         await store.StoredAsync(row.Id, "1.log", 1, default);
         await ExecuteAsync("CREATE TRIGGER full BEFORE UPDATE ON imports BEGIN SELECT RAISE(FAIL, 'database or disk is full'); END");

@@ -65,10 +65,10 @@ public sealed class ModelClockTests
     public void A_restart_continues_the_kept_time_line()
     {
         using var database = new TestDatabase();
-        var path = database.Folder.Path;
-        var first = ModelClockAnchor.LoadOrCreate(path, TestClock.Start, 144);
+        var documents = database.Folder.Documents;
+        var first = ModelClockAnchor.LoadOrCreate(documents, TestClock.Start, 144);
 
-        var second = ModelClockAnchor.LoadOrCreate(path, TestClock.Start.AddMinutes(5), 144);
+        var second = ModelClockAnchor.LoadOrCreate(documents, TestClock.Start.AddMinutes(5), 144);
 
         Assert.Equal(first, second);
         Assert.Equal(TestClock.Start.AddHours(12), second.ToModel(TestClock.Start.AddMinutes(5)));
@@ -81,7 +81,7 @@ public sealed class ModelClockTests
         var file = Path.Combine(database.Folder.Path, "model-clock.json");
         File.WriteAllText(file, "{");
 
-        var error = Assert.Throws<StartupException>(() => ModelClockAnchor.LoadOrCreate(database.Folder.Path, TestClock.Start, 1));
+        var error = Assert.Throws<StartupException>(() => ModelClockAnchor.LoadOrCreate(database.Folder.Documents, TestClock.Start, 1));
 
         Assert.Contains(file, error.Message, StringComparison.Ordinal);
     }

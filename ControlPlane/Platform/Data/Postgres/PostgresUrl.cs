@@ -1,0 +1,146 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Npgsql;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
+
+/// <summary>Reads libpq's connection URL, which Npgsql does not accept. No error repeats the URL, because it may hold a password.</summary>
+internal static partial class PostgresUrl
+{
+    private const string Parameters =
+        "sslmode, sslrootcert, sslcert, sslkey, channel_binding, connect_timeout, options, target_session_attrs, host, user and password";
+
+    /// <exception cref="StartupException">The URL is malformed, or the password file cannot be read.</exception>
+    public static NpgsqlConnectionStringBuilder Parse(DatabaseOptions options)
+    {
+        var url = Form().Match(options.Url.Trim());
+        if (!url.Success)
+        {
+            throw Malformed("is not a PostgreSQL URL");
+        }
+
+        string Part(string name) => Uri.UnescapeDataString(url.Groups[name].Value);
+        var settings = new NpgsqlConnectionStringBuilder
+        {
+            Host = Part("hosts"),
+            Database = Part("name"),
+            Username = Part("user") is { Length: > 0 } user ? user : null,
+            Password = Part("password") is { Length: > 0 } password ? password : null,
+            ApplicationName = "shardconsole",
+            Timeout = 5,
+            MaxPoolSize = 30,
+            TcpKeepAlive = true,
+
+            // Otherwise each start looks for Kerberos, and prints an error where it is not installed.
+            GssEncryptionMode = GssEncryptionMode.Disable,
+        };
+        foreach (var pair in url.Groups["query"].Value.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)))
+        {
+            Apply(settings, pair[0], Uri.UnescapeDataString(pair.ElementAtOrDefault(1) ?? ""));
+        }
+
+        SetHosts(settings);
+        settings.Password = PasswordOf(options) ?? settings.Password;
+        return string.IsNullOrEmpty(settings.Database) ? throw Malformed("names no database") : settings;
+    }
+
+    private static void SetHosts(NpgsqlConnectionStringBuilder settings)
+    {
+        if (settings.Host?.StartsWith('/') == true)
+        {
+            return;
+        }
+
+        var hosts = (settings.Host ?? "").Split(',').Select(host => Host().Match(host)).ToList();
+        if (hosts.Any(host => !host.Success || PortOf(host) is < 1 or > 65535))
+        {
+            throw Malformed("has no valid host, or a port outside 1..65535");
+        }
+
+        settings.Host = string.Join(',', hosts.Select(host => $"{host.Groups["host"].Value}:{PortOf(host)}"));
+        settings.TargetSessionAttributes = hosts.Count > 1 ? "read-write" : null;
+    }
+
+    private static int PortOf(Match host) =>
+        host.Groups["port"].Success ? int.Parse(host.Groups["port"].Value, CultureInfo.InvariantCulture) : NpgsqlConnection.DefaultPort;
+
+    private static void Apply(NpgsqlConnectionStringBuilder settings, string name, string value)
+    {
+        switch (name)
+        {
+            case "sslmode":
+                settings.SslMode = Choice<SslMode>(name, value, "disable, allow, prefer, require, verify-ca or verify-full");
+                break;
+            case "channel_binding":
+                settings.ChannelBinding = Choice<ChannelBinding>(name, value, "disable, prefer or require");
+                break;
+            case "sslrootcert":
+                settings.RootCertificate = value == "system" ? null : Existing(name, value);
+                break;
+            case "sslcert":
+                settings.SslCertificate = Existing(name, value);
+                break;
+            case "sslkey":
+                settings.SslKey = Existing(name, value);
+                break;
+            case "connect_timeout":
+                settings.Timeout = int.TryParse(value, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
+                    ? seconds : throw new StartupException("--database: connect_timeout must be 1..600 seconds.");
+                break;
+            case "target_session_attrs" when value is "read-write" or "primary":
+                break;
+            case "target_session_attrs":
+                throw new StartupException("--database: target_session_attrs must be read-write or primary.");
+            case "options" or "host" or "password":
+                settings[name] = value;
+                break;
+            case "user":
+                settings.Username = value;
+                break;
+            default:
+                // After an unescaped "?" or "&" in a password, the name would be a piece of that password.
+                var shown = ParameterName().IsMatch(name) ? $"the parameter {name}" : "one of the parameters";
+                throw new StartupException($"--database: {shown} is not supported. The URL takes {Parameters}.");
+        }
+    }
+
+    private static T Choice<T>(string name, string value, string choices)
+        where T : struct, Enum =>
+        value.All(c => char.IsAsciiLetter(c) || c == '-') && Enum.TryParse<T>(value.Replace("-", ""), ignoreCase: true, out var choice)
+            ? choice : throw new StartupException($"--database: {name} must be {choices}.");
+
+    private static string Existing(string name, string path) =>
+        File.Exists(path) ? path : throw new StartupException($"--database: the {name} file {path} does not exist.");
+
+    private static string? PasswordOf(DatabaseOptions options)
+    {
+        if (options.PasswordFile.Length == 0)
+        {
+            return options.Password.Length > 0 ? options.Password : null;
+        }
+
+        try
+        {
+            return File.ReadAllText(options.PasswordFile).TrimEnd('\r', '\n') is { Length: > 0 } password ? password
+                : throw new StartupException($"--database-password-file {options.PasswordFile} is empty. Write the password into it.");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartupException($"--database-password-file {options.PasswordFile} cannot be read: {e.Message}");
+        }
+    }
+
+    private static StartupException Malformed(string problem) => new(
+        $"--database {problem}. Write postgresql://USER@HOST:PORT/NAME, and percent-encode the characters / ? # @ % in a password.");
+
+    [GeneratedRegex(@"\Apostgres(?:ql)?://(?:(?<user>[^:@/?#]*)(?::(?<password>[^@/?#]*))?@)?(?<hosts>[^@/?#]*)"
+        + @"(?:/(?<name>[^@/?#]*))?(?:\?(?<query>[^@#]*))?\z")]
+    private static partial Regex Form();
+
+    [GeneratedRegex(@"\A(?<host>[\w.-]+|\[[0-9a-fA-F:.]+\])(?::(?<port>[0-9]{1,5}))?\z")]
+    private static partial Regex Host();
+
+    [GeneratedRegex(@"\A[a-z_]{1,40}\z")]
+    private static partial Regex ParameterName();
+}

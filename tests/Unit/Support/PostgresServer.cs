@@ -1,0 +1,137 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Npgsql;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
+
+namespace ShardConsole.Unit.Support;
+
+/// <summary>A PostgreSQL server on loopback. It ends with the test process, also when that is killed.</summary>
+internal sealed class PostgresServer : IDisposable
+{
+    public const string Password = "pass-for-tests";
+
+    private const string Superuser = "root";
+    private const string Owner = "console";
+
+    private static readonly string? Programs = FindPrograms();
+    private static readonly Lazy<PostgresServer> One = new(() => new PostgresServer());
+
+    private readonly string folder = Path.Combine(Path.GetTempPath(), $"shardconsole-postgres-{Path.GetRandomFileName()}");
+    private readonly Process guard;
+    private int databases;
+
+    private PostgresServer()
+    {
+        // Its standard input closes when this process ends.
+        var cleanUp = """trap '' HUP INT TERM; exec >/dev/null 2>&1; read _; "$0" stop -D "$1" -m immediate; rm -rf "$1" """;
+        guard = Process.Start(AsServerUser("/bin/sh", "-c", cleanUp, Path.Combine(Programs!, "pg_ctl"), folder))!;
+        Run("initdb", "-D", folder, "-U", Superuser, "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync");
+        File.WriteAllText(
+            Path.Combine(folder, "pg_hba.conf"), $"host all {Superuser} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
+        File.AppendAllLines(
+            Path.Combine(folder, "postgresql.conf"),
+            [
+                $"port = {Port}", "listen_addresses = '127.0.0.1'", "unix_socket_directories = ''", "max_connections = 300",
+                "fsync = off", "full_page_writes = off", "shared_buffers = 32MB", "jit = off",
+            ]);
+        Start();
+        Execute(SuperuserUrl("postgres"), $"CREATE ROLE {Owner} LOGIN PASSWORD '{Password}'");
+    }
+
+    /// <summary>The server of all tests that never stop it. Skips the test where PostgreSQL is not installed.</summary>
+    public static PostgresServer Shared => Require(() => One.Value);
+
+    public int Port { get; } = FreePort();
+
+    /// <summary>A server for one test. Skips the test where PostgreSQL is not installed.</summary>
+    public static PostgresServer Launch() => Require(() => new PostgresServer());
+
+    /// <summary>Returns the first value of the result, or null.</summary>
+    public static object? Execute(string url, string sql)
+    {
+        var settings = PostgresUrl.Parse(new DatabaseOptions { Url = url });
+        settings.Pooling = false;
+        using var connection = new NpgsqlConnection(settings.ConnectionString);
+        connection.Open();
+        using var command = new NpgsqlCommand(sql, connection);
+        return command.ExecuteScalar();
+    }
+
+    /// <summary>Creates a database that an ordinary user owns, and returns its URL with that user's password.</summary>
+    /// <param name="options">Of CREATE DATABASE.</param>
+    public string CreateDatabase(string options = "")
+    {
+        var name = $"test{Interlocked.Increment(ref databases)}";
+        Execute(SuperuserUrl("postgres"), $"CREATE DATABASE {name} OWNER {Owner} {options}");
+        return $"postgresql://{Owner}:{Password}@127.0.0.1:{Port}/{name}";
+    }
+
+    /// <param name="database">A name, or a URL.</param>
+    public string SuperuserUrl(string database) => $"postgresql://{Superuser}@127.0.0.1:{Port}/{database.Split('/')[^1]}";
+
+    /// <summary>Returns when the server accepts connections.</summary>
+    public void Start() => Run("pg_ctl", "start", "-D", folder, "-w", "-l", Path.Combine(folder, "server.log"));
+
+    /// <param name="crash">Stop without a checkpoint and without notice to the clients.</param>
+    public void Stop(bool crash = false) => Run("pg_ctl", "stop", "-D", folder, "-w", "-m", crash ? "immediate" : "fast");
+
+    public void Dispose()
+    {
+        guard.StandardInput.Close();
+        guard.WaitForExit();
+        guard.Dispose();
+    }
+
+    private static PostgresServer Require(Func<PostgresServer> server)
+    {
+        Assert.SkipWhen(Programs is null, "PostgreSQL is not installed: there is no initdb in /usr/lib/postgresql or on the PATH.");
+        return server();
+    }
+
+    private static string? FindPrograms()
+    {
+        const string Debian = "/usr/lib/postgresql";
+        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian).OrderDescending().Select(v => Path.Combine(v, "bin")) : [];
+        return versions.Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
+            .FirstOrDefault(programs => File.Exists(Path.Combine(programs, "initdb")));
+    }
+
+    // Below the ports that the system assigns and those of the nodes, so that it is still free at a restart.
+    private static int FreePort()
+    {
+        for (var attempt = 0; ; attempt++)
+        {
+            using var listener = new TcpListener(IPAddress.Loopback, RandomNumberGenerator.GetInt32(20_000, 24_000));
+            try
+            {
+                listener.Start();
+                return ((IPEndPoint)listener.LocalEndpoint).Port;
+            }
+            catch (SocketException) when (attempt < 100)
+            {
+                // The port is taken.
+            }
+        }
+    }
+
+    private static void Run(string program, params string[] arguments)
+    {
+        using var process = Process.Start(AsServerUser(Path.Combine(Programs!, program), arguments))!;
+        var output = process.StandardOutput.ReadToEnd() + process.StandardError.ReadToEnd();
+        process.WaitForExit();
+        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} failed:\n{output}");
+    }
+
+    // PostgreSQL refuses to run as root.
+    private static ProcessStartInfo AsServerUser(string program, params string[] arguments) => new(program, arguments)
+    {
+        UserName = Environment.IsPrivilegedProcess ? "nobody" : "",
+        WorkingDirectory = "/",
+        RedirectStandardInput = true,
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+    };
+}
