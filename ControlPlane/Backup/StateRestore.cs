@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Backup;
@@ -56,6 +57,25 @@ internal static class StateRestore
         }
     }
 
+    /// <summary>Restores into an empty PostgreSQL database, by way of a temporary folder.</summary>
+    public static async Task RunAsync(
+        BackupFile backup, PostgresDatabase database, Func<IDbContextFactory<ControlPlaneDb>, Task> endFleetWork, TimeProvider time,
+        CancellationToken cancellation)
+    {
+        var staging = Directory.CreateTempSubdirectory("shardconsole-restore-");
+        try
+        {
+            await ExtractAsync(backup, staging.FullName, cancellation);
+            await PrepareAsync(backup.Summary.Header, staging.FullName, endFleetWork, time, cancellation);
+            using var folder = DataFolder.Open(staging.FullName, exclusive: false);
+            StateCopy.ToPostgres(folder, database, cancellation);
+        }
+        finally
+        {
+            staging.Delete(recursive: true);
+        }
+    }
+
     private static async Task ExtractAsync(BackupFile backup, string staging, CancellationToken cancellation)
     {
         FileStream? file = null;
@@ -101,10 +121,6 @@ internal static class StateRestore
 
         // With our own nodes the folder stays unbound, so it adopts the cluster that it finds: the old one or a new one.
         _ = folder.Bind(header.HasKeys ? "" : header.ClusterId, header.SegmentCount);
-        using (var stamp = File.OpenWrite(Path.Combine(staging, "control-plane.json")))
-        {
-            PrivateFile.Sync(stamp);
-        }
 
         await using var services = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();

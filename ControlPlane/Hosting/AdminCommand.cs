@@ -3,15 +3,17 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
+using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
 
-/// <summary>"admin reset-password": needs no sign-in, only access to the data folder. The control plane may be running.</summary>
+/// <summary>"admin reset-password": needs no sign-in, only access to the data folder or database. The control plane may be running.</summary>
 internal static class AdminCommand
 {
     public static Command Create(TextWriter output, TextWriter error)
@@ -20,6 +22,7 @@ internal static class AdminCommand
         var data = new Option<string>("--data") { Description = "Data folder of the control plane. Default: data" };
         var url = new Option<string>("--url") { Description = "Address of the console, for the link (SHARDCONSOLE_URL)" };
         var reset = new Command("reset-password", "Prints a one-time link with which a user chooses a new password.") { name, data, url };
+        var flags = new DatabaseFlags(reset);
         reset.SetAction(async (parsed, cancellation) =>
         {
             using var configuration = HostSettings.Load(new Dictionary<string, string?>());
@@ -27,7 +30,8 @@ internal static class AdminCommand
             var security = HostSettings.Bind<SecurityOptions>(configuration, SecurityOptions.Section);
             var address = ConnectionOptions.ParseUrl(parsed.GetValue(url) ?? Environment.GetEnvironmentVariable("SHARDCONSOLE_URL")
                 ?? $"{(options.HasTls ? "https" : "http")}://127.0.0.1:{options.Port}{options.PathBase}");
-            var (user, code) = await ResetAsync(parsed.GetValue(data) ?? options.Data, parsed.GetValue(name), security, cancellation);
+            var (user, code) = await flags.RunAsync(
+                parsed, database => ResetAsync(parsed.GetValue(data) ?? options.Data, database, parsed.GetValue(name), security, cancellation));
             await error.WriteLineAsync(
                 $"Password reset for {TerminalText.Escape(user)} (works once, for {security.ResetLinkMinutes} min):");
             await output.WriteLineAsync($"{address}reset#code={code}");
@@ -37,17 +41,17 @@ internal static class AdminCommand
     }
 
     private static async Task<(string User, string Code)> ResetAsync(
-        string data, string? name, SecurityOptions security, CancellationToken cancellation)
+        string data, PostgresDatabase? database, string? name, SecurityOptions security, CancellationToken cancellation)
     {
         // Opening a mistyped folder would create it.
-        if (!File.Exists(Path.Combine(data, DataFolder.DatabaseName)))
+        if (database is null && !File.Exists(Path.Combine(data, DataFolder.DatabaseName)))
         {
             throw new StartupException(
                 $"There is no {DataFolder.DatabaseName} in {Path.GetFullPath(data)} that this user can read. "
                 + "Name the control plane's folder with --data, and run as its owner.");
         }
 
-        using var folder = DataFolder.Open(data, exclusive: false);
+        using var folder = DatabaseFlags.OpenExisting(data, database);
         await using var services = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
         var users = new UserStore(databases, security, TimeProvider.System);
@@ -59,7 +63,7 @@ internal static class AdminCommand
             var made = await users.MakeResetAsync(user.Id, cancellation) ?? throw new StartupException($"{user.Name} was just removed.");
             return (user.Name, made.Code);
         }
-        catch (Exception e) when (e is DbException or DbUpdateException)
+        catch (Exception e) when (database is null && e is DbException or DbUpdateException)
         {
             throw new StartupException($"{folder.DatabasePath} cannot be changed ({e.GetBaseException().Message}). Run as its owner.");
         }

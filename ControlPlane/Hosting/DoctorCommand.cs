@@ -1,9 +1,11 @@
 using System.CommandLine;
+using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
@@ -16,19 +18,27 @@ internal static class DoctorCommand
         var command = new Command(
             "doctor", "Checks a Valkey or Redis Cluster for watching and for moves. Exit code 0: ready; 1: something is missing.");
         var options = RunOptions.ForRedis(command);
-        command.SetAction((parsed, cancellation) => RunAsync(options.Given(parsed), Console.Out, cancellation));
+        var database = new DatabaseFlags(command, "Also check this PostgreSQL database: connection, rights and schema");
+        command.SetAction((parsed, cancellation) => RunAsync(options.Given(parsed), database.Find(parsed), Console.Out, cancellation));
         return command;
     }
 
-    private static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, TextWriter output, CancellationToken cancellation)
+    private static async Task<int> RunAsync(
+        IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, TextWriter output, CancellationToken cancellation)
     {
+        if (database is not null)
+        {
+            var schema = database.Check() ? "is current" : "will be created or migrated at the next start";
+            await output.WriteLineAsync($"The {database.Name} is ready. Its schema {schema}.");
+        }
+
         using var configuration = HostSettings.Load(flags);
         var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
         var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
         var access = new RedisAccess(options, timeout, TimeProvider.System);
         if (access.Seeds.Count == 0)
         {
-            throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.");
+            return database is not null ? 0 : throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.");
         }
 
         using var client = new ClusterClient(access, TimeProvider.System);

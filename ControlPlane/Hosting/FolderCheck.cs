@@ -26,9 +26,10 @@ internal static class FolderCheck
             return;
         }
 
+        var (kind, flag) = folder.Postgres is null ? ("folder", "--data") : ("database", "--database");
         throw new StartupException(
             simulated is null ? $"{folder.Name} holds a simulated cluster. Start it with --fleet simulated, or name {folder.Another}."
             : isGameDay ? $"{folder.Name} holds a simulated cluster of a different size ({folder.ClusterId}). Use the same --nodes and --segments, or name {folder.Another}."
-            : $"{folder.Name} holds the history of a real cluster ({folder.ClusterId}). For the simulation, name {folder.Another}.");
+            : $"{folder.Name} holds the history of a real cluster ({folder.ClusterId}). Name another {kind} for the simulation with {flag}.");
     }
 }

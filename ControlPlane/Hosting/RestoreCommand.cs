@@ -2,19 +2,21 @@ using System.CommandLine;
 using System.Net;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Backup;
+using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Cli.Backups;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.Shared.Startup;
 using StackExchange.Redis;
 using StackExchange.Redis.Configuration;
 
 namespace ShardConsole.ControlPlane.Hosting;
 
-/// <summary>"restore": verifies a backup, then writes its keys to a cluster, or its state to a new data folder, or both.</summary>
+/// <summary>"restore": verifies a backup, then writes its keys to a cluster, or its state to a new data folder or database, or both.</summary>
 internal static class RestoreCommand
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);
@@ -26,35 +28,48 @@ internal static class RestoreCommand
         var overwrite = new Option<bool>("--overwrite") { Description = "Write keys to a cluster that is not empty" };
         var check = new Option<bool>("--check") { Description = "Only verify the file" };
         var command = new Command(
-            "restore", "Restores a backup: its keys to --redis (ShardConsole nodes, Valkey or Redis), its state to --data.")
+            "restore", "Restores a backup: its keys to --redis (ShardConsole nodes, Valkey or Redis), its state to --data or --database.")
         {
             file, data, overwrite, check,
         };
+        var flags = new DatabaseFlags(command, "Restore the control plane's state into this empty PostgreSQL database");
         var redis = RunOptions.ForRedis(command);
         command.SetAction((parsed, cancellation) =>
         {
             var (folder, target) = (parsed.GetValue(data), TargetOf(redis.Given(parsed)));
-            if (parsed.GetValue(check) == (folder is not null || target is not null) || folder?.Length == 0)
+            var database = flags.IsGiven(parsed) ? flags.Find(parsed) : null;
+            if (parsed.GetValue(check) == (folder is not null || database is not null || target is not null) || folder?.Length == 0)
             {
                 throw new StartupException(
-                    "Choose what to restore: --redis HOST:PORT for the keys, --data FOLDER for the control plane's state, or both. "
-                    + "--check, given alone, verifies the file.");
+                    "Choose what to restore: --redis HOST:PORT for the keys, --data FOLDER or --database URL for the control plane's "
+                    + "state, or both. --check, given alone, verifies the file.");
+            }
+
+            if (folder is not null && database is not null)
+            {
+                throw new StartupException("The state is restored to one place. Leave out either --data or --database.");
             }
 
             var console = new BackupConsole(error) { OnFailure = parsed.GetValue(check) ? "" : "Nothing was restored." };
             return console.RunAsync(
-                () => RunAsync(parsed.GetValue(file)!, folder, target, parsed.GetValue(overwrite), console, cancellation), cancellation);
+                () => RunAsync(parsed.GetValue(file)!, folder, database, target, parsed.GetValue(overwrite), console, cancellation),
+                cancellation);
         });
         return command;
     }
 
     private static async Task RunAsync(
-        string path, string? folder, RedisAccess? target, bool overwrite, BackupConsole console, CancellationToken cancellation)
+        string path, string? folder, PostgresDatabase? database, RedisAccess? target, bool overwrite, BackupConsole console,
+        CancellationToken cancellation)
     {
         await using var file = BackupConsole.Open(path);
         if (folder is not null)
         {
             StateRestore.RequireEmpty(folder);
+        }
+        else if (database is not null)
+        {
+            StateCopy.RequireEmpty(database);
         }
 
         var backup = await console.VerifyAsync(file, cancellation);
@@ -68,17 +83,18 @@ internal static class RestoreCommand
             await keys.RequireEmptyAsync(cancellation);
         }
 
-        if (folder is not null)
+        if (folder is not null || database is not null)
         {
-            await StateRestore.RunAsync(backup, folder, AbortSlotMovesAsync, TimeProvider.System, cancellation);
-            console.Say($"Restored the control plane's state to {folder}."
+            await (database is null ? StateRestore.RunAsync(backup, folder!, AbortSlotMovesAsync, TimeProvider.System, cancellation)
+                : StateRestore.RunAsync(backup, database, AbortSlotMovesAsync, TimeProvider.System, cancellation));
+            console.Say($"Restored the control plane's state to {folder ?? $"the {database!.Name}"}."
                 + (header.HasKeys ? $" Its history fits a cluster of {header.SegmentCount} segments." : ""));
         }
 
         if (keys is not null)
         {
             console.OnFailure = "Some keys may have been restored. Fix the cause, then repeat with --overwrite"
-                + (folder is null ? "." : " and without --data.");
+                + (folder is not null ? " and without --data." : database is not null ? " and without --database." : ".");
             var (written, expired) = await console.WithProgressAsync("Restoring", report => keys.RunAsync(backup, report, cancellation));
             console.Say($"Restored {written} keys{(expired > 0 ? $", of which {expired} have expired since the backup" : "")}.");
         }

@@ -18,6 +18,9 @@ internal sealed class RedisJournal(IDbContextFactory<ControlPlaneDb> databases)
         Converters = { new JsonStringEnumConverter<MigrationDialect>() },
     };
 
+    // A connection can break after the server has committed. What is stored is then unknown, and the next save reads it first.
+    private bool isInDoubt;
+
     /// <summary>Null if no cluster was adopted yet.</summary>
     /// <exception cref="StartupException">A row is damaged.</exception>
     public async Task<Ledger?> LoadAsync(CancellationToken cancellation)
@@ -44,6 +47,7 @@ internal sealed class RedisJournal(IDbContextFactory<ControlPlaneDb> databases)
     /// <param name="before">What is stored; null if nothing is.</param>
     public async Task SaveAsync(Ledger? before, Ledger after)
     {
+        before = isInDoubt ? await LoadAsync(CancellationToken.None) : before;
         var stored = before?.Moves ?? ImmutableSortedDictionary<ulong, SlotMove>.Empty;
         var changed = after.Moves.Values.Where(m =>
             stored.GetValueOrDefault(m.Id) is not { } old || old with { Progress = m.Progress } != m).ToList();
@@ -69,7 +73,10 @@ internal sealed class RedisJournal(IDbContextFactory<ControlPlaneDb> databases)
         }
 
         db.RemoveRange(removed.Select(id => new SlotMoveRow { Id = (long)id }));
+        await db.Database.OpenConnectionAsync();
+        isInDoubt = true;
         await db.SaveChangesAsync();
+        isInDoubt = false;
     }
 
     private static T Read<T>(string json) => JsonSerializer.Deserialize<T>(json, Json) ?? throw new JsonException("A row is empty.");

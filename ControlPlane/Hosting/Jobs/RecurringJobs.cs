@@ -45,7 +45,7 @@ internal sealed partial class RecurringJobs(
             // The first forecast of this run waits for the cluster, not for its turn.
         }
 
-        recurring.Trigger(JobSchedule.ForecastId);
+        Trigger(JobSchedule.ForecastId);
     }
 
     private async Task RepeatAsync(string job, IntervalTimer timer, CancellationToken stopping)
@@ -53,9 +53,20 @@ internal sealed partial class RecurringJobs(
         while (true)
         {
             await timer.WaitAsync(stopping);
-            recurring.Trigger(job);
+            Trigger(job);
         }
     }
+
+    private void Trigger(string job)
+    {
+        if (JobSchedule.TryTrigger(recurring, job) is { } reason)
+        {
+            Skipped(log, job, reason);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This run of the {Job} job is skipped: {Reason}")]
+    private static partial void Skipped(ILogger logger, string job, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -13,6 +14,10 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
 {
     private readonly SemaphoreSlim writing = new(1);
     private readonly Lock gate = new();
+
+    // Per tier, the start of the newest frame that this run has held; an earlier run's are not after began. Guarded by writing.
+    private readonly Dictionary<HistoryTier, long> newestHeld = [];
+    private readonly long began = clock.GetUtcNow().ToUnixTimeSeconds();
     private OpenFrames? open;
     private long? oldest;
     private long notedVersion;
@@ -273,15 +278,23 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
         foreach (var (tier, start) in missing)
         {
             var kept = new Dictionary<LoadMetric, MetricFrame>();
-            foreach (var metric in Enum.GetValues<LoadMetric>())
+            try
             {
-                var rows = await table.ReadAsync(tier, metric, start, start + 1, cancellation);
-                if (rows.Find(r => r.Source == 0) is { } row && MetricFrame.Decode(row.Data, SegmentCount) is { } frame)
+                foreach (var metric in Enum.GetValues<LoadMetric>())
                 {
-                    kept[metric] = frame;
+                    var rows = await table.ReadAsync(tier, metric, start, start + 1, cancellation);
+                    if (rows.Find(r => r.Source == 0) is { } row && MetricFrame.Decode(row.Data, SegmentCount) is { } frame)
+                    {
+                        kept[metric] = frame;
+                    }
                 }
             }
+            catch (DbException) when (start > newestHeld.GetValueOrDefault(tier, began))
+            {
+                // Nothing of a new frame is stored yet, and polled load cannot be fetched again. The next flush reports the outage.
+            }
 
+            newestHeld[tier] = Math.Max(start, newestHeld.GetValueOrDefault(tier, began));
             lock (gate)
             {
                 open.Hold(tier, start, kept);

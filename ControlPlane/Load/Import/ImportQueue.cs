@@ -64,7 +64,7 @@ internal sealed partial class ImportQueue(
 
         await history.RemoveSourceAsync((JsonSerializer.Deserialize<ImportSettings>(row.Settings) ?? new ImportSettings()).SourceOf(id), cancellation);
         await store.SetStateAsync(id, ImportStore.TakenBack, cancellation);
-        jobs.Trigger(JobSchedule.ForecastId);
+        Forecast();
         return true;
     }
 
@@ -128,7 +128,7 @@ internal sealed partial class ImportQueue(
             Ended(log, row.FileName, last.Rows, last.Rejected, last.Failure ?? "imported");
             if (isHistory)
             {
-                jobs.Trigger(JobSchedule.ForecastId);
+                Forecast();
             }
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
@@ -162,6 +162,17 @@ internal sealed partial class ImportQueue(
             }
         }
     }
+
+    private void Forecast()
+    {
+        if (JobSchedule.TryTrigger(jobs, JobSchedule.ForecastId) is { } reason)
+        {
+            ForecastDeferred(log, reason);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The forecast after the import waits for its regular run: {Reason}")]
+    private static partial void ForecastDeferred(ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Import of {File}: {Rows} rows, {Rejected} rejected: {Outcome}")]
     private static partial void Ended(ILogger logger, string file, long rows, long rejected, string outcome);

@@ -14,19 +14,23 @@ internal static class DataRegistration
     /// <summary>Adds the data folder and the factory of its database.</summary>
     public static IServiceCollection AddData(this IServiceCollection services, DataFolder folder) => folder.Postgres is { } postgres
         ? services.AddSingleton(folder).AddSingleton<IDbContextFactory<ControlPlaneDb>>(postgres)
+            .AddSingleton(p => new DatabaseWatch(postgres.ProbeAsync, TimeProvider.System, p.GetRequiredService<ILoggerFactory>().CreateLogger<DatabaseWatch>()))
+            .AddHostedService(p => p.GetRequiredService<DatabaseWatch>()).AddSingleton(typeof(ILogger<>), typeof(OutageLogger<>))
         : services.AddSingleton(folder).AddDbContextFactory<ControlPlaneDb>(options => Configure(options, folder.DatabasePath));
 
     /// <summary>Brings the SQLite database of a folder to this version's schema.</summary>
+    /// <param name="copy">A file to migrate in its place.</param>
     /// <exception cref="StartupException">A newer version has written it, or it is damaged.</exception>
-    public static void Migrate(DataFolder folder)
+    public static void Migrate(DataFolder folder, string? copy = null)
     {
         var options = new DbContextOptionsBuilder<ControlPlaneDb>();
-        Configure(options, folder.DatabasePath);
+        var path = copy ?? folder.DatabasePath;
+        Configure(options, path);
         using var db = new ControlPlaneDb(options.Options);
         try
         {
             var known = db.Database.GetMigrations().ToHashSet(StringComparer.Ordinal);
-            var strange = File.Exists(folder.DatabasePath) ? db.Database.GetAppliedMigrations().FirstOrDefault(m => !known.Contains(m)) : null;
+            var strange = File.Exists(path) ? db.Database.GetAppliedMigrations().FirstOrDefault(m => !known.Contains(m)) : null;
             if (strange is not null)
             {
                 throw new StartupException($"{folder.DatabasePath} was written by a newer version (schema {strange}). Start that version, or name another folder with --data.");

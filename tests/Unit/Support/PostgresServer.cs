@@ -21,10 +21,18 @@ internal sealed class PostgresServer : IDisposable
 
     private readonly string folder = Path.Combine(Path.GetTempPath(), $"shardconsole-postgres-{Path.GetRandomFileName()}");
     private readonly Process guard;
+    private readonly Lazy<string> template;
     private int databases;
 
     private PostgresServer()
     {
+        template = new(() =>
+        {
+            var url = CreateDatabase();
+            Open(url).Migrate();
+            return url.Split('/')[^1];
+        });
+
         // Its standard input closes when this process ends.
         var cleanUp = """trap '' HUP INT TERM; exec >/dev/null 2>&1; read _; "$0" stop -D "$1" -m immediate; rm -rf "$1" """;
         guard = Process.Start(AsServerUser("/bin/sh", "-c", cleanUp, Path.Combine(Programs!, "pg_ctl"), folder))!;
@@ -49,6 +57,8 @@ internal sealed class PostgresServer : IDisposable
     /// <summary>A server for one test. Skips the test where PostgreSQL is not installed.</summary>
     public static PostgresServer Launch() => Require(() => new PostgresServer());
 
+    public static PostgresDatabase Open(string url) => PostgresDatabase.From(new DatabaseOptions { Url = url })!;
+
     /// <summary>Returns the first value of the result, or null.</summary>
     public static object? Execute(string url, string sql)
     {
@@ -68,6 +78,9 @@ internal sealed class PostgresServer : IDisposable
         Execute(SuperuserUrl("postgres"), $"CREATE DATABASE {name} OWNER {Owner} {options}");
         return $"postgresql://{Owner}:{Password}@127.0.0.1:{Port}/{name}";
     }
+
+    /// <summary>The same with this version's schema, which is copied from a template.</summary>
+    public string CreateMigrated() => CreateDatabase($"TEMPLATE {template.Value}");
 
     /// <param name="database">A name, or a URL.</param>
     public string SuperuserUrl(string database) => $"postgresql://{Superuser}@127.0.0.1:{Port}/{database.Split('/')[^1]}";
@@ -94,8 +107,9 @@ internal sealed class PostgresServer : IDisposable
     private static string? FindPrograms()
     {
         const string Debian = "/usr/lib/postgresql";
-        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian).OrderDescending().Select(v => Path.Combine(v, "bin")) : [];
-        return versions.Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
+        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian) : [];
+        return versions.OrderDescending().Select(version => Path.Combine(version, "bin"))
+            .Concat((Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator))
             .FirstOrDefault(programs => File.Exists(Path.Combine(programs, "initdb")));
     }
 

@@ -12,6 +12,8 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 /// <summary>The database that --database names. It holds no resource: Npgsql pools connections by their connection string.</summary>
 internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
 {
+    private const int ProbeSeconds = 3;
+
     private readonly DbContextOptions<PostgresDb> options;
 
     private PostgresDatabase(NpgsqlConnectionStringBuilder settings)
@@ -41,6 +43,8 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
 
     public ControlPlaneDb CreateDbContext() => Open();
 
+    public PostgresDb Open() => new(options);
+
     /// <summary>The connection is not open yet.</summary>
     public DbConnection CreateConnection() => new NpgsqlConnection(ConnectionString);
 
@@ -57,6 +61,23 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
     /// <summary>Runs <see cref="Check"/>, and brings the schema to this version.</summary>
     /// <exception cref="StartupException">That is not possible.</exception>
     public void Migrate() => Prepare(db => PostgresSchema.Migrate(db, Name));
+
+    /// <summary>Why the database cannot take a write right now; null if it can.</summary>
+    public async Task<string?> ProbeAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await using var connection = CreateConnection();
+            await connection.OpenAsync(cancellation);
+            await using var command = connection.CreateCommand();
+            (command.CommandText, command.CommandTimeout) = ("SHOW transaction_read_only", ProbeSeconds);
+            return await command.ExecuteScalarAsync(cancellation) is "off" ? null : "the server is read-only";
+        }
+        catch (Exception e) when (IsFailure(e))
+        {
+            return ReasonOf(e);
+        }
+    }
 
     /// <summary>A failure of the database as one line with a remedy.</summary>
     public StartupException Refusal(Exception failure)
@@ -75,13 +96,17 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
                 "Give it with --database-password-file or SHARDCONSOLE_Database__Password.",
             _ => "Check --database, and that the server is running.",
         };
-        var reason = (cause is PostgresException server ? server.MessageText : cause.Message).ReplaceLineEndings(" ").TrimEnd('.', ' ');
-        return new StartupException($"The {Name} cannot be used: {reason}. {remedy}");
+        return new StartupException($"The {Name} cannot be used: {ReasonOf(cause)}. {remedy}");
     }
 
-    private static PostgresDatabase Parse(DatabaseOptions options) => new(PostgresUrl.Parse(options));
+    private static bool IsFailure(Exception e) => e is DbException or SocketException or AuthenticationException or CryptographicException
+        or IOException or TimeoutException or UnauthorizedAccessException;
 
-    private PostgresDb Open() => new(options);
+    private static string ReasonOf(Exception failure) =>
+        (failure.GetBaseException() is PostgresException server ? server.MessageText : failure.GetBaseException().Message)
+        .ReplaceLineEndings(" ").TrimEnd('.', ' ');
+
+    private static PostgresDatabase Parse(DatabaseOptions options) => new(PostgresUrl.Parse(options));
 
     private PostgresDatabase With(Action<NpgsqlConnectionStringBuilder> change)
     {
@@ -98,8 +123,7 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
             using var db = With(settings => settings.Pooling = false).Open();
             step(db);
         }
-        catch (Exception e) when (e is DbException or SocketException or AuthenticationException or CryptographicException or IOException
-            or TimeoutException or UnauthorizedAccessException)
+        catch (Exception e) when (IsFailure(e))
         {
             throw Refusal(e);
         }

@@ -15,6 +15,17 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
     /// <summary>Persisted.</summary>
     public const int PartBytes = 4 << 20;
 
+    /// <summary>Adds a new document within the caller's transaction.</summary>
+    public static void Insert(PostgresDb db, string name, Stream content, CancellationToken cancellation)
+    {
+        var (part, version) = (new byte[Math.Min(PartBytes, content.Length)], NewVersion());
+        for (var number = 0; number == 0 || content.Position < content.Length; number++)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            InsertPart(db, name, number, version, part[..content.ReadAtLeast(part, part.Length, throwOnEndOfStream: false)]);
+        }
+    }
+
     public string Describe(string name) => $"{name} in {databaseName}";
 
     public Stream? OpenRead(string name)
@@ -40,6 +51,11 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
         var names = db.Documents.Where(p => p.Number == 0 && !p.Name.EndsWith(DocumentText.DraftSuffix)).Select(p => p.Name).ToList();
         return [.. names.Where(name => name[..Math.Max(0, name.LastIndexOf('/'))] == folder).Order(StringComparer.Ordinal)];
     }
+
+    private static long NewVersion() => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+
+    private static void InsertPart(PostgresDb db, string name, int number, long version, byte[] data) => db.Database.ExecuteSql(
+        $"""INSERT INTO documents ("Name", "Number", "Version", "Data") VALUES ({name}, {number}, {version}, {data})""");
 
     private DocumentPartRow ReadPart(string name, long version, int number)
     {
@@ -91,7 +107,7 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
 
     private sealed class PartWriter(Func<PostgresDb> open, string name) : Stream, IDocumentDraft
     {
-        private readonly long version = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        private readonly long version = NewVersion();
         private readonly string draft = name + DocumentText.DraftSuffix;
         private readonly MemoryStream pending = new();
         private int stored;
@@ -123,7 +139,7 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
                     db.Documents.Where(p => p.Name == draft).ExecuteDelete();
                 }
 
-                Insert(db, draft);
+                InsertPart(db, draft, stored, version, pending.ToArray());
                 stored++;
                 pending.SetLength(0);
             }
@@ -142,7 +158,7 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
                 throw new IOException($"{name} was not stored, because another writer replaced its draft.");
             }
 
-            Insert(db, name);
+            InsertPart(db, name, stored, version, pending.ToArray());
             transaction.Commit();
             stored = 0;
         }
@@ -166,13 +182,10 @@ internal sealed class PostgresDocuments(Func<PostgresDb> open, string databaseNa
             }
             catch (DbException)
             {
-                // The write has already failed for this reason. The next write or delete of the name removes the draft.
+                // The write has already failed for this reason. The next start removes the draft.
             }
 
             base.Dispose(disposing);
         }
-
-        private void Insert(PostgresDb db, string under) => db.Database.ExecuteSql(
-            $"""INSERT INTO documents ("Name", "Number", "Version", "Data") VALUES ({under}, {stored}, {version}, {pending.ToArray()})""");
     }
 }

@@ -1,6 +1,7 @@
 using Hangfire.PostgreSql;
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
@@ -32,7 +33,8 @@ internal static class PostgresSchema
         var user = Value(db, $"SELECT quote_ident(current_user)");
         if (TableWithoutRights(db) is { } table)
         {
-            throw new StartupException($"User {user} cannot read and write {table} in the {name}. Connect as its owner, or GRANT ALL on it.");
+            throw new StartupException(
+                $"User {user} cannot read and write {table} in the {name}. Connect as its owner, or GRANT ALL on it.");
         }
 
         var (known, applied) = (db.Database.GetMigrations().ToList(), db.Database.GetAppliedMigrations().ToList());
@@ -61,6 +63,9 @@ internal static class PostgresSchema
         }
 
         PostgreSqlObjectsInstaller.Install((NpgsqlConnection)db.Database.GetDbConnection(), Jobs);
+
+        // A crash during an upload can leave gigabytes that nothing else would remove.
+        db.Documents.Where(part => part.Name.EndsWith(DocumentText.DraftSuffix)).ExecuteDelete();
     }
 
     // The audit needs no UPDATE or DELETE, and an administrator may well revoke them.
@@ -70,7 +75,8 @@ internal static class PostgresSchema
         return Value(db, $"""
             SELECT format('%I.%I', nspname, relname) FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
             WHERE relkind = 'r' AND (nspname = {Jobs} OR (nspname = current_schema() AND relname::text = ANY({tables})))
-              AND NOT (has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT')
+              AND NOT (has_schema_privilege(n.oid, 'USAGE')
+                AND has_table_privilege(c.oid, 'SELECT') AND has_table_privilege(c.oid, 'INSERT')
                 AND (relname = 'audit' OR (has_table_privilege(c.oid, 'UPDATE') AND has_table_privilege(c.oid, 'DELETE'))))
             ORDER BY nspname = {Jobs}, relname LIMIT 1
             """);

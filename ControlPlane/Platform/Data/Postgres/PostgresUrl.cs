@@ -8,8 +8,8 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 /// <summary>Reads libpq's connection URL, which Npgsql does not accept. No error repeats the URL, because it may hold a password.</summary>
 internal static partial class PostgresUrl
 {
-    private const string Parameters =
-        "sslmode, sslrootcert, sslcert, sslkey, channel_binding, connect_timeout, options, target_session_attrs, host, user and password";
+    private const string Parameters = "sslmode, sslrootcert, sslcert, sslkey, channel_binding, connect_timeout, options, "
+        + "target_session_attrs, host, port, user and password";
 
     /// <exception cref="StartupException">The URL is malformed, or the password file cannot be read.</exception>
     public static NpgsqlConnectionStringBuilder Parse(DatabaseOptions options)
@@ -53,17 +53,17 @@ internal static partial class PostgresUrl
         }
 
         var hosts = (settings.Host ?? "").Split(',').Select(host => Host().Match(host)).ToList();
-        if (hosts.Any(host => !host.Success || PortOf(host) is < 1 or > 65535))
+        if (hosts.Any(host => !host.Success || PortOf(host, settings.Port) is < 1 or > 65535))
         {
             throw Malformed("has no valid host, or a port outside 1..65535");
         }
 
-        settings.Host = string.Join(',', hosts.Select(host => $"{host.Groups["host"].Value}:{PortOf(host)}"));
+        settings.Host = string.Join(',', hosts.Select(host => $"{host.Groups["host"].Value}:{PortOf(host, settings.Port)}"));
         settings.TargetSessionAttributes = hosts.Count > 1 ? "read-write" : null;
     }
 
-    private static int PortOf(Match host) =>
-        host.Groups["port"].Success ? int.Parse(host.Groups["port"].Value, CultureInfo.InvariantCulture) : NpgsqlConnection.DefaultPort;
+    private static int PortOf(Match host, int otherwise) =>
+        host.Groups["port"].Success ? int.Parse(host.Groups["port"].Value, CultureInfo.InvariantCulture) : otherwise;
 
     private static void Apply(NpgsqlConnectionStringBuilder settings, string name, string value)
     {
@@ -94,6 +94,10 @@ internal static partial class PostgresUrl
                 throw new StartupException("--database: target_session_attrs must be read-write or primary.");
             case "options" or "host" or "password":
                 settings[name] = value;
+                break;
+            case "port":
+                settings.Port = ushort.TryParse(value, CultureInfo.InvariantCulture, out var port) && port > 0
+                    ? port : throw Malformed("has a port outside 1..65535");
                 break;
             case "user":
                 settings.Username = value;

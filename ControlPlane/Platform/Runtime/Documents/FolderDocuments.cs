@@ -38,7 +38,8 @@ internal sealed class FolderDocuments(string path) : IDocumentStore
 
     private sealed class Draft(string path) : IDocumentDraft
     {
-        private readonly FileStream file = new(path + DocumentText.DraftSuffix, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
+        private readonly FileStream file =
+            new(path + DocumentText.DraftSuffix, FileMode.Create, FileAccess.Write, FileShare.None, BufferBytes);
 
         public Stream Content => file;
 
