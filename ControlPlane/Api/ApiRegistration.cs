@@ -63,6 +63,7 @@ internal static class ApiRegistration
             return next(context);
         });
         ErrorAnswers.Use(app);
+        OutageAnswers.Use(app);
         BodyLimit.Use(app, app.Services.GetRequiredService<ApiOptions>());
     }
 

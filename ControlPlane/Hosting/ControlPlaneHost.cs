@@ -21,6 +21,7 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Backtesting;
 using ShardConsole.ControlPlane.Prediction.Calendar;
@@ -55,14 +56,14 @@ internal static class ControlPlaneHost
         var tls = settings.ControlPlane.HasTls ? certificates.LoadServer(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey) : null;
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
-        using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
-        FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null, settings.Fleet.IsRedis);
-        DataRegistration.Migrate(folder);
+        var database = PostgresDatabase.From(settings.Database);
+        database?.Migrate();
+        using var folder = StateOpening.Open(settings, database);
         await using var valkey = settings is { Fleet.IsRedis: true, ControlPlane.Demo: true }
             ? await DemoCluster.StartAsync(folder.Path, TimeProvider.System, cancellation) : null;
         settings.Redis.Seeds = valkey?.Seeds ?? settings.Redis.Seeds;
         var clock = new ModelClock(
-            TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
+            TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
 
         builder.WebHost.UseUrls(settings.ControlPlane.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
         builder.WebHost.UseStaticWebAssets();
@@ -115,7 +116,7 @@ internal static class ControlPlaneHost
         }
 
         services.AddHistory(settings.History);
-        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path), settings.Redis);
+        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder), settings.Redis);
         if (settings is { HasAgents: true, ControlPlane.Demo: false })
         {
             // The demo sets its own rollback window.
@@ -124,7 +125,7 @@ internal static class ControlPlaneHost
 
         services.AddPatterns(settings.Patterns);
         services.AddCalendar();
-        services.AddJobs(settings.Jobs);
+        services.AddJobs(settings.Jobs, folder.Postgres);
         services.AddImport(settings.Import);
         services.AddDemo(settings.ControlPlane, settings.Demo);
         services.AddSecurity(settings.Security, folder);

@@ -44,7 +44,7 @@ internal sealed partial class RolloutDriver(
             {
                 await TurnAsync(stopping);
             }
-            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException)
+            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException)
             {
                 Failed(log, e);
             }
@@ -59,6 +59,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        await settings.ResolveDoubtAsync(cancellation);
         await advice.TurnAsync(fleet.State, clock.GetUtcNow(), cancellation);
         await rollbacks.PollAsync(fleet.State.Migrations, clock.GetUtcNow(), cancellation);
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))

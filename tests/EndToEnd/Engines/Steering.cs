@@ -62,7 +62,7 @@ internal sealed class Steering : IAsyncDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>()
             .AddModelClock(
-            new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), 1)))
+            new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
             .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>()).AddRedisFleet(Options, new FleetOptions());
         host = builder.Build();
