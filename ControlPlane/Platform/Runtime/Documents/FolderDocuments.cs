@@ -49,6 +49,7 @@ internal sealed class FolderDocuments(string path) : IDocumentStore
             PrivateFile.Sync(file);
             file.Dispose();
             File.Move(file.Name, path, overwrite: true);
+            PrivateFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
 
         public void Dispose()
