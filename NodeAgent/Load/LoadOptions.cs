@@ -29,6 +29,9 @@ internal sealed record LoadOptions
     /// <summary>Reports kept while the control plane is away, 1..100000; beyond it the oldest is dropped, which is a gap there.</summary>
     public int BufferedReports { get; init; } = 600;
 
+    /// <summary>Delivered reports that are sent again after a failure, because the control plane may not have stored them yet.</summary>
+    public int RepeatedReports { get; init; } = 10;
+
     /// <summary>First pause after a failed post, milliseconds; doubles up to <see cref="RetryMaxMs"/>.</summary>
     public int RetryMs { get; init; } = 500;
 

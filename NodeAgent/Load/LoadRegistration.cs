@@ -39,6 +39,7 @@ internal static class LoadRegistration
                 provider.GetRequiredService<ReportBuffer>(),
                 provider.GetRequiredService<ExpectedLoad>(),
                 Client(node, provider.GetRequiredService<ClusterKey>(), provider.GetRequiredService<TlsCertificates>()),
+                [.. node.ControlPlaneUrls().Select(url => new Uri(url.TrimEnd('/') + "/"))],
                 provider.GetRequiredService<TimeProvider>(),
                 provider.GetRequiredService<ILogger<ReportClient>>()))
             .AddSingleton<IMetricsSource>(provider => provider.GetRequiredService<ReportClient>())
@@ -57,10 +58,7 @@ internal static class LoadRegistration
                 ? true : throw new AuthenticationException($"its certificate is not trusted by --control-plane-certificate {path}: {errors}");
         }
 
-        var http = new HttpClient(handler)
-        {
-            BaseAddress = new Uri(node.ControlPlane.TrimEnd('/') + "/"),
-        };
+        var http = new HttpClient(handler);
         http.DefaultRequestHeaders.Add(AdminRoutes.KeyHeader, key.Text);
         return http;
     }

@@ -20,16 +20,24 @@ internal enum PostOutcome
     Away,
 }
 
-/// <summary>Posts the buffered reports to the control plane, one after the other, and tries again with growing pauses while it is away.</summary>
+/// <summary>
+/// Posts the buffered reports to the control plane in order. After a failure it tries the next address, and pauses once all have failed.
+/// </summary>
 internal sealed partial class ReportClient(
-    LoadOptions options, ReportBuffer buffer, ExpectedLoad expected, HttpClient http, TimeProvider time, ILogger<ReportClient> log) : BackgroundService, IMetricsSource
+    LoadOptions options, ReportBuffer buffer, ExpectedLoad expected, HttpClient http, IReadOnlyList<Uri> addresses, TimeProvider time,
+    ILogger<ReportClient> log) : BackgroundService, IMetricsSource
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
+    private readonly Queue<LoadReport> recent = new();
+    private Queue<LoadReport> repeats = new();
+    private int current;
     private long delivered;
     private long refused;
     private long failed;
     private string told = "";
+
+    private Uri Address => addresses[current];
 
     /// <summary>What a status says; null: no answer.</summary>
     internal static PostOutcome Judge(HttpStatusCode? status) => status switch
@@ -78,7 +86,7 @@ internal sealed partial class ReportClient(
         {
             while (true)
             {
-                if (!buffer.TryPeek(out var report))
+                if (!repeats.TryPeek(out var report) && !buffer.TryPeek(out report))
                 {
                     await buffer.WaitAsync(stoppingToken);
                     continue;
@@ -89,20 +97,36 @@ internal sealed partial class ReportClient(
                 if (outcome == PostOutcome.Away)
                 {
                     Interlocked.Increment(ref failed);
-                    if (++failures == 1 || (reason.Length > 0 && reason != loggedReason))
+                    if (++failures <= addresses.Count || (reason.Length > 0 && reason != loggedReason))
                     {
                         loggedReason = reason;
                         var answer = status?.ToString() ?? (reason.Length > 0 ? reason : "no answer");
-                        Away(log, http.BaseAddress, answer, options.BufferedReports);
+                        Away(log, Address, answer, options.BufferedReports);
                     }
 
-                    await Task.Delay(Pause(options, failures), time, stoppingToken);
+                    // The control plane ignores a report that it already has.
+                    (repeats, current) = (new Queue<LoadReport>(recent), (current + 1) % addresses.Count);
+                    if (failures % addresses.Count == 0)
+                    {
+                        await Task.Delay(Pause(options, failures / addresses.Count), time, stoppingToken);
+                    }
+
+                    continue;
+                }
+
+                if (repeats.TryDequeue(out _))
+                {
                     continue;
                 }
 
                 Note(outcome, reason, failures);
                 failures = 0;
                 buffer.Remove(report);
+                recent.Enqueue(report);
+                if (recent.Count > options.RepeatedReports)
+                {
+                    recent.Dequeue();
+                }
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
@@ -118,7 +142,7 @@ internal sealed partial class ReportClient(
             Interlocked.Increment(ref delivered);
             if (failures > 0)
             {
-                Back(log, http.BaseAddress, buffer.Count);
+                Back(log, Address, buffer.Count);
             }
         }
         else
@@ -128,7 +152,7 @@ internal sealed partial class ReportClient(
             {
                 // Once a second it would be the same.
                 told = reason;
-                Refused(log, http.BaseAddress, reason);
+                Refused(log, Address, reason);
             }
         }
     }
@@ -142,7 +166,7 @@ internal sealed partial class ReportClient(
         content.Headers.ContentEncoding.Add("gzip");
         try
         {
-            using var answer = await http.PostAsync(AdminRoutes.LoadIntake.TrimStart('/'), content, limit.Token);
+            using var answer = await http.PostAsync(new Uri(Address, AdminRoutes.LoadIntake.TrimStart('/')), content, limit.Token);
             if (answer.StatusCode == HttpStatusCode.OK && JsonSerializer.Deserialize<LoadOutlook>(await answer.Content.ReadAsByteArrayAsync(limit.Token), Json) is { } outlook)
             {
                 expected.Note(outlook);

@@ -88,9 +88,12 @@ internal sealed partial class NodeOptions
             yield return $"--seed {seed} is not host:port with a port from 1 to 65535.";
         }
 
-        if (ControlPlane.Length > 0 && !(Uri.TryCreate(ControlPlane, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
+        foreach (var url in ControlPlane.Length > 0 ? ControlPlaneUrls().DefaultIfEmpty(ControlPlane) : [])
         {
-            yield return $"--control-plane {ControlPlane} is not an address like http://127.0.0.1:5080.";
+            if (!(Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https"))
+            {
+                yield return $"--control-plane {url} is not an address like http://127.0.0.1:5080.";
+            }
         }
     }
 

@@ -99,8 +99,11 @@ internal sealed partial class NodeOptions
     /// <summary>Replicas of each shard; null for 3, or the number of nodes where there are fewer. Only read when a cluster is founded.</summary>
     public int? ReplicationFactor { get; set; }
 
-    /// <summary>Base address of the control plane that gets the load reports, "http://host:port"; empty for none.</summary>
+    /// <summary>Comma-separated URLs of the control plane's instances, which get the load reports; empty for none.</summary>
     public string ControlPlane { get; set; } = "";
+
+    /// <summary>The URLs of <see cref="ControlPlane"/>.</summary>
+    public string[] ControlPlaneUrls() => ControlPlane.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <summary>PEM file with a certificate that the control plane is trusted by, or that signed it; empty: those that the machine trusts.</summary>
     public string ControlPlaneCertificate { get; set; } = "";

@@ -1,0 +1,68 @@
+using System.IO.Compression;
+using System.Net;
+using System.Text.Json;
+using System.Threading.Channels;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using ShardConsole.NodeAgent.Hosting.Node;
+using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.Unit.NodeAgent.Load;
+
+public sealed class ReportClientTests
+{
+    private static readonly NodeStatus Status = new(1, 2, new NodeUse(0, 0, 0, 0), 0, default, false, [], []);
+
+    [Fact]
+    public async Task After_a_failure_the_next_instance_gets_the_latest_reports_again_without_a_pause()
+    {
+        var (options, time, buffer) = (new LoadOptions { RepeatedReports = 2 }, new FakeTimeProvider(), new ReportBuffer(10));
+        var instances = new Instances { Fails = "a 4" };
+        using var http = new HttpClient(instances);
+        using var client = new ReportClient(
+            options, buffer, new ExpectedLoad(options, time), http, [new Uri("http://a/"), new Uri("http://b/")], time,
+            NullLogger<ReportClient>.Instance);
+        for (var sequence = 1; sequence <= 5; sequence++)
+        {
+            buffer.Add(new LoadReport("cluster", new(1), 1, sequence, 0, 1000, [], [], Status));
+        }
+
+        await client.StartAsync(default);
+        var posts = await instances.Posts.Reader.ReadAllAsync().Take(8).ToListAsync();
+        await client.StopAsync(default);
+
+        Assert.Equal(["a 1", "a 2", "a 3", "a 4", "b 2", "b 3", "b 4", "b 5"], posts);
+    }
+
+    [Fact]
+    public void Addresses_may_be_repeated_or_separated_by_commas_and_each_is_checked()
+    {
+        var (options, flag) = (new NodeOptions(), NodeFlag.All.Single(flag => flag is { Flag: "--control-plane", Many: true }));
+
+        flag.TrySet(options, "http://a:5080, https://b/console");
+        flag.TrySet(options, "c:5080");
+
+        Assert.Equal(["http://a:5080", "https://b/console", "c:5080"], options.ControlPlaneUrls());
+        Assert.StartsWith(
+            "--control-plane c:5080 is not an address",
+            Assert.Single(options.Problems(), problem => problem.StartsWith("--control-plane", StringComparison.Ordinal)),
+            StringComparison.Ordinal);
+    }
+
+    private sealed class Instances : HttpMessageHandler
+    {
+        public Channel<string> Posts { get; } = Channel.CreateUnbounded<string>();
+
+        public required string Fails { get; init; }
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await using var body = new GZipStream(await request.Content!.ReadAsStreamAsync(cancellationToken), CompressionMode.Decompress);
+            var post = $"{request.RequestUri!.Host} {JsonSerializer.Deserialize<JsonElement>(body).GetProperty("sequence")}";
+            Posts.Writer.TryWrite(post);
+            return new HttpResponseMessage(post == Fails ? HttpStatusCode.ServiceUnavailable : HttpStatusCode.NoContent);
+        }
+    }
+}
