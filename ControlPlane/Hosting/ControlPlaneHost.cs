@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using System.Net.Security;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -16,11 +16,13 @@ using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Hosting.Jobs;
+using ShardConsole.ControlPlane.Hosting.Standby;
 using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Backtesting;
 using ShardConsole.ControlPlane.Prediction.Calendar;
@@ -40,32 +42,55 @@ internal static class ControlPlaneHost
     public static async Task<int> RunAsync(IReadOnlyDictionary<string, string?> flags, CancellationToken cancellation)
     {
         var warnings = UnknownSettings.Warnings(SettingsFile.Check(AppContext.BaseDirectory), Environment.GetEnvironmentVariables());
-        var builder = WebApplication.CreateBuilder(
-            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, WebRootPath = "wwwroot", Args = SettingsFile.NoWatcher });
-        HostSettings.AddConfiguration(builder.Configuration, flags);
+        var builder = CreateBuilder(flags);
         var settings = HostSettings.Read(builder.Configuration);
         if (RunOptions.Idle(flags, settings.Fleet.IsSimulated) is { } idle)
         {
             throw new StartupException(idle);
         }
 
-        AddLogging(builder.Logging.UseConsoleLog(settings.ControlPlane.LogFormat, builder.Configuration));
-        var certificates = new TlsCertificates(TimeProvider.System);
-        builder.Services.AddSingleton(certificates);
-        var tls = settings.ControlPlane.HasTls ? certificates.LoadServer(settings.ControlPlane.TlsCertificate, settings.ControlPlane.TlsKey) : null;
+        var tls = AddWebServer(builder, settings.ControlPlane);
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
-        using var folder = DataFolder.Open(settings.ControlPlane.Data, exclusive: true);
-        FolderCheck.Check(folder, settings.Fleet.IsSimulated ? settings.Simulated : null, settings.Fleet.IsRedis);
-        DataRegistration.Migrate(folder);
-        await using var valkey = settings is { Fleet.IsRedis: true, ControlPlane.Demo: true }
-            ? await DemoCluster.StartAsync(folder.Path, TimeProvider.System, cancellation) : null;
-        settings.Redis.Seeds = valkey?.Seeds ?? settings.Redis.Seeds;
-        var clock = new ModelClock(
-            TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
+        if (PostgresDatabase.From(settings.Database) is { } database)
+        {
+            await InstanceHost.RunAsync(builder, settings, database, tls, warnings, CreateApplicationBuilder, cancellation);
+        }
+        else if (settings.ControlPlane.Announce.Length > 0)
+        {
+            throw new StartupException("--announce needs --database: with SQLite there is no other instance.");
+        }
+        else
+        {
+            await RunApplicationAsync(builder, settings, null, warnings, cancellation);
+        }
 
-        builder.WebHost.UseUrls(settings.ControlPlane.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
-        builder.WebHost.UseStaticWebAssets();
+        return Environment.ExitCode;
+
+        WebApplicationBuilder CreateApplicationBuilder()
+        {
+            var application = CreateBuilder(flags);
+            AddWebServer(application, settings.ControlPlane);
+            return application;
+        }
+    }
+
+    private static WebApplicationBuilder CreateBuilder(IReadOnlyDictionary<string, string?> flags)
+    {
+        var builder = WebApplication.CreateBuilder(
+            new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, WebRootPath = "wwwroot", Args = SettingsFile.NoWatcher });
+        HostSettings.AddConfiguration(builder.Configuration, flags);
+        return builder;
+    }
+
+    /// <summary>Configures the log, the addresses and TLS. Returns the current certificate; null without TLS.</summary>
+    private static Func<SslStreamCertificateContext>? AddWebServer(WebApplicationBuilder builder, ControlPlaneOptions options)
+    {
+        AddLogging(builder.Logging.UseConsoleLog(options.LogFormat, builder.Configuration));
+        var certificates = new TlsCertificates(TimeProvider.System);
+        builder.Services.AddSingleton(certificates);
+        var tls = options.HasTls ? certificates.LoadServer(options.TlsCertificate, options.TlsKey) : null;
+        builder.WebHost.UseUrls(options.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -78,6 +103,22 @@ internal static class ControlPlaneHost
                 });
             }
         });
+        return tls;
+    }
+
+    /// <summary>Builds the application, and runs it until it is cancelled or stops itself.</summary>
+    internal static async Task RunApplicationAsync(
+        WebApplicationBuilder builder, HostSettings settings, PostgresDatabase? database, IReadOnlyList<string> warnings,
+        CancellationToken cancellation)
+    {
+        using var folder = StateOpening.Open(settings, database);
+        await using var valkey = settings is { Fleet.IsRedis: true, ControlPlane.Demo: true }
+            ? await DemoCluster.StartAsync(folder.Path, TimeProvider.System, cancellation) : null;
+        settings.Redis.Seeds = valkey?.Seeds ?? settings.Redis.Seeds;
+        var clock = new ModelClock(
+            TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
+
+        builder.WebHost.UseStaticWebAssets();
         AddAll(builder.Services, settings, folder, clock);
 
         await using var app = builder.Build();
@@ -89,7 +130,7 @@ internal static class ControlPlaneHost
             app,
             async () =>
             {
-                await StartAsync(app, settings.ControlPlane, cancellation);
+                await HostStart.ListenAsync(app, settings.ControlPlane, cancellation);
                 await SayWhereAsync(app, settings.ControlPlane, settings.Security, cancellation);
             },
             cancellation);
@@ -97,8 +138,6 @@ internal static class ControlPlaneHost
         {
             await Console.Error.WriteLineAsync("Shutdown timed out. The next start will recover as after a crash.");
         }
-
-        return Environment.ExitCode;
     }
 
     /// <summary>All that the control plane is made of.</summary>
@@ -115,7 +154,7 @@ internal static class ControlPlaneHost
         }
 
         services.AddHistory(settings.History);
-        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder.Path), settings.Redis);
+        services.AddFleet(settings.Fleet, settings.Intake, settings.Simulated, HostSettings.ReadKey(settings, folder), settings.Redis);
         if (settings is { HasAgents: true, ControlPlane.Demo: false })
         {
             // The demo sets its own rollback window.
@@ -124,7 +163,7 @@ internal static class ControlPlaneHost
 
         services.AddPatterns(settings.Patterns);
         services.AddCalendar();
-        services.AddJobs(settings.Jobs);
+        services.AddJobs(settings.Jobs, folder.Postgres);
         services.AddImport(settings.Import);
         services.AddDemo(settings.ControlPlane, settings.Demo);
         services.AddSecurity(settings.Security, folder);
@@ -217,18 +256,6 @@ internal static class ControlPlaneHost
         if (await SecurityRegistration.SetupLinkAsync(app.Services, addresses.FirstOrDefault() ?? "", cancellation) is { } link)
         {
             output.WriteLine($"First sign-in (works once, for {security.SetupLinkMinutes} min): {link}");
-        }
-    }
-
-    private static async Task StartAsync(WebApplication app, ControlPlaneOptions options, CancellationToken cancellation)
-    {
-        try
-        {
-            await app.StartAsync(cancellation);
-        }
-        catch (Exception e) when (e is IOException or SocketException)
-        {
-            throw new StartupException($"Cannot listen on {options.ListenUrls}: {e.Message} Stop the process that uses the address, or change --port or --bind.");
         }
     }
 }

@@ -1,3 +1,7 @@
+using System.Net.Sockets;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Startup;
+
 namespace ShardConsole.ControlPlane.Hosting;
 
 /// <summary>Starts a host that may be told to stop before all of it stands, by a person or by a part of it that cannot go on.</summary>
@@ -22,6 +26,19 @@ internal static class HostStart
             // What stood already would go on while all that it uses is disposed of, and complain at length before the line that says what is wrong.
             await host.StopAsync(CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
+        }
+    }
+
+    /// <exception cref="StartupException">An address is taken.</exception>
+    public static async Task ListenAsync(WebApplication app, ControlPlaneOptions options, CancellationToken cancellation)
+    {
+        try
+        {
+            await app.StartAsync(cancellation);
+        }
+        catch (Exception e) when (e is IOException or SocketException)
+        {
+            throw new StartupException($"Cannot listen on {options.ListenUrls}: {e.Message} Stop the process that uses the address, or change --port or --bind.");
         }
     }
 }

@@ -12,7 +12,8 @@ namespace ShardConsole.ControlPlane.Api.Monitoring;
 /// <summary>Renders /metrics. Each scrape fills a new registry, so a shard or a node that is gone leaves no stale series.</summary>
 internal sealed partial class MetricsExporter(
     IClusterQueries queries, IForecastReader forecasts, IForecastTrigger schedule, IDbContextFactory<ControlPlaneDb> databases,
-    JobMetrics jobs, Readiness readiness, TlsCertificates certificates, TimeProvider time, ILogger<MetricsExporter> log)
+    JobMetrics jobs, Readiness readiness, TlsCertificates certificates, IInstanceQueries instances, TimeProvider time,
+    ILogger<MetricsExporter> log)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -33,6 +34,7 @@ internal sealed partial class MetricsExporter(
         cluster.AddPlans(await CountPlansAsync());
         cluster.AddMigrations(queries.Migrations());
         gauges.Add("shardconsole_control_plane_healthy", "1 while /health returns 200.", readiness.NotServing is null);
+        AddInstances(gauges, instances.Current());
         gauges.Add("shardconsole_control_plane_memory_bytes", "Resident memory of the control plane.", Environment.WorkingSet);
         factory.CreateCounter("shardconsole_control_plane_cpu_seconds_total", "CPU time of the control plane.")
             .IncTo(Environment.CpuUsage.TotalTime.TotalSeconds);
@@ -44,6 +46,14 @@ internal sealed partial class MetricsExporter(
         await registry.CollectAndExportAsTextAsync(text);
         await jobs.Registry.CollectAndExportAsTextAsync(text);
         return text.ToArray();
+    }
+
+    private static void AddInstances(Gauges gauges, InstanceList list)
+    {
+        gauges.Add(
+            "shardconsole_control_plane_instances", "Instances of the control plane.", "role",
+            Enum.GetValues<InstanceRole>().Select(role => (Show.Word(role), (double)list.Instances.Count(i => i.Role == role))));
+        gauges.Add("shardconsole_control_plane_term", "Elections of an active instance so far.", list.Term);
     }
 
     /// <summary>Null if the database cannot be read: the other metrics matter most then.</summary>

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health;
 
@@ -11,7 +12,8 @@ namespace ShardConsole.ControlPlane.Api.Webhooks;
 
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
-    WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log) : BackgroundService
+    WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log,
+    LeaseTerm? term = null) : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
 
@@ -83,6 +85,11 @@ internal sealed partial class WebhookDriver(
     // Answers whether it was taken.
     private async Task<bool> SendAsync(WebhookRow webhook, WebhookDeliveryRow delivery, CancellationToken cancellation)
     {
+        if (term is { IsHeld: false })
+        {
+            return false;
+        }
+
         var attempt = await sender.SendAsync(webhook, delivery, cancellation);
         delivery.Attempts++;
         (delivery.Status, delivery.Error, delivery.TriedAt) = (attempt.Status, attempt.Error, time.GetUtcNow());

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -18,7 +19,8 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 /// however often it is asked; it also holds the limits and the halt, so here nothing is counted twice.
 /// </summary>
 internal sealed partial class RolloutDriver(
-    PlanStore plans, PlanCheck check, IFleet fleet, SettingsStore settings, Func<double> clientP99Ms, RolloutOptions options, ModelClock clock, TimeProvider realTime, ILogger<RolloutDriver> log) : BackgroundService
+    PlanStore plans, PlanCheck check, IFleet fleet, SettingsStore settings, Func<double> clientP99Ms, RolloutOptions options, ModelClock clock, TimeProvider realTime, ILogger<RolloutDriver> log,
+    LeaseTerm? term = null) : BackgroundService
 {
     /// <summary>Name under which the rollout acts.</summary>
     public const string By = "rollout";
@@ -44,7 +46,7 @@ internal sealed partial class RolloutDriver(
             {
                 await TurnAsync(stopping);
             }
-            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException)
+            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException)
             {
                 Failed(log, e);
             }
@@ -54,7 +56,7 @@ internal sealed partial class RolloutDriver(
     /// <summary>Begins what is due, starts what may start, notes what has ended. Does nothing before the cluster was heard: what is not known yet is no reason to end anything.</summary>
     public async Task TurnAsync(CancellationToken cancellation)
     {
-        if (fleet.State is not { AnsweredAt: not null, Map.SegmentCount: > 0 })
+        if (fleet.State is not { AnsweredAt: not null, Map.SegmentCount: > 0 } || term is { IsHeld: false })
         {
             return;
         }
@@ -194,6 +196,13 @@ internal sealed partial class RolloutDriver(
     /// <summary>Notes the phase; true while the move is under way.</summary>
     private async Task<bool> FollowAsync(StoredPlan plan, PlanMoveRow row, MigrationStatus migration, CancellationToken cancellation)
     {
+        if (row.MigrationId == 0)
+        {
+            // The cluster accepted the start, but its response was lost or the control plane ended before storing it.
+            row.StartedAt ??= clock.GetUtcNow();
+            await RecordStartAsync(plan, row, migration.Id, cancellation);
+        }
+
         // From its commit on the move is done; what follows keeps or drops the former owner's copy, and an undoing is a migration of its own.
         // Without a retained copy, Cleaning is the confirmation that has to come before "done".
         if (migration.Phase.TakesPlace() || (migration.Phase == MigrationPhase.Cleaning && !fleet.Capabilities.RetainsCopies))
@@ -270,10 +279,8 @@ internal sealed partial class RolloutDriver(
         if (answer.Accepted)
         {
             tries.Remove(id);
-            row.MigrationId = (long)answer.Id;
             started.Add((plan.Id, move));
-            var entry = new AuditEntry(By, "move-started", $"move {move.Number}", $"segment {move.Segment} from {move.From} to {move.To}, migration {row.MigrationId}: {move.Reason}", plan.Id);
-            await plans.SaveMoveAsync(row, entry, cancellation);
+            await RecordStartAsync(plan, row, answer.Id, cancellation);
             return;
         }
 
@@ -283,6 +290,16 @@ internal sealed partial class RolloutDriver(
             tries.Remove(id);
             await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
+    }
+
+    private async Task RecordStartAsync(StoredPlan plan, PlanMoveRow row, ulong migration, CancellationToken cancellation)
+    {
+        row.MigrationId = (long)migration;
+
+        // A damaged plan has no moves to describe.
+        var detail = plan.Plan.Moves.ElementAtOrDefault(row.Number - 1) is { } move
+            ? $"segment {move.Segment} from {move.From} to {move.To}, migration {migration}: {move.Reason}" : $"migration {migration}";
+        await plans.SaveMoveAsync(row, new AuditEntry(By, "move-started", $"move {row.Number}", detail, plan.Id), cancellation);
     }
 
     private async Task EndAsync(StoredPlan plan, PlanMoveRow row, string outcome, CancellationToken cancellation)

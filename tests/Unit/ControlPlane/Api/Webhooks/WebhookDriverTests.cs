@@ -8,8 +8,11 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Election;
+using ShardConsole.ControlPlane.Platform.Election.Core;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.ControlPlane.Platform.Election;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.Support;
 
@@ -325,8 +328,29 @@ public sealed class WebhookDriverTests : IDisposable
             ok => Assert.Contains("\"subject\":\"ok\"", ok.Body, StringComparison.Ordinal));
     }
 
-    private WebhookDriver NewDriver() =>
-        new(store, sender, fleet, health, new ForecastStore(database, new HistoryOptions()), options, time, new Random(1), NullLogger<WebhookDriver>.Instance);
+    [Fact]
+    public async Task Nothing_is_sent_and_no_attempt_is_counted_while_the_lease_is_not_held()
+    {
+        var term = Terms.Held(time);
+        using var leased = NewDriver(term);
+        await AddAsync("ops");
+        await StepAsync();
+        await TellAsync("aaaa");
+        time.Advance(Lease.Validity);
+
+        await leased.TurnAsync(default);
+        await leased.IdleAsync();
+        Assert.Empty(receiver.Taken);
+
+        term.Renew(LeaseTerm.Moment.Now(time));
+        await leased.TurnAsync(default);
+        await leased.IdleAsync();
+        Assert.Single(receiver.Taken);
+        Assert.Equal(1, Assert.Single(await desk.ListAsync(default)).Last!.Attempts);
+    }
+
+    private WebhookDriver NewDriver(LeaseTerm? term = null) =>
+        new(store, sender, fleet, health, new ForecastStore(database, new HistoryOptions()), options, time, new Random(1), NullLogger<WebhookDriver>.Instance, term);
 
     private async Task<string> AddAsync(string name, string? only = null, string url = "https://hooks.example" + Path)
     {

@@ -65,6 +65,7 @@ public sealed class RolloutCrashTests
         var verdict = await world.Audit.VerifyAsync(default);
         Assert.True(verdict.Intact, verdict.Problem);
         var rows = await world.Audit.ListAsync(0, 100, default);
+        Assert.Equal((write, 3), (write, rows.Count(r => r.Action == "move-started")));
         Assert.Equal(3, rows.Count(r => r.Action == "move-ended"));
         Assert.Equal(3, rows.Count(r => r.Action == "copy-dropped"));
         Assert.Equal(1, rows.Count(r => r.Action == "plan-approved"));
