@@ -10,7 +10,6 @@ using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Election.Core;
 using ShardConsole.Shared.Startup;
-using Yarp.ReverseProxy.Forwarder;
 
 namespace ShardConsole.ControlPlane.Hosting.Standby;
 
