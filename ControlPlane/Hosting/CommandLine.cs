@@ -65,6 +65,7 @@ internal static class CommandLine
         root.Subcommands.Add(DoctorCommand.Create());
         root.Subcommands.Add(BackupCommand.Create(error));
         root.Subcommands.Add(RestoreCommand.Create(error));
+        root.Subcommands.Add(DatabaseCommand.Create(error));
         root.Subcommands.Add(ExportCommand.Create(error));
         root.Subcommands.Add(ReplayCommand.Create());
         root.Subcommands.Add(ImportCommand.Create());

@@ -61,6 +61,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        await settings.ResolveDoubtAsync(cancellation);
         await advice.TurnAsync(fleet.State, clock.GetUtcNow(), cancellation);
         await rollbacks.PollAsync(fleet.State.Migrations, clock.GetUtcNow(), cancellation);
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
