@@ -13,7 +13,7 @@ public sealed class InstancesTests : ConsoleContext
     [InlineData("Down", "cp-1 is active, and no standby can take over.")]
     public void The_page_names_the_active_instance_and_tells_whether_another_can_take_over(string other, string summary)
     {
-        Services.AddSingleton<IInstanceQueries>(new Pair(Enum.Parse<InstanceRole>(other)));
+        Provide(new Pair(Enum.Parse<InstanceRole>(other)));
 
         var page = RenderAs<InstancesPage>("viewer");
 
@@ -24,10 +24,13 @@ public sealed class InstancesTests : ConsoleContext
     [Fact]
     public void With_SQLite_the_page_tells_what_a_standby_needs()
     {
-        Services.AddSingleton<IInstanceQueries>(new SingleInstance(TimeProvider.System));
+        Provide(new SingleInstance(TimeProvider.System));
 
         Assert.Contains("A standby needs PostgreSQL", TextOf(RenderAs<InstancesPage>("viewer")), StringComparison.Ordinal);
     }
+
+    private void Provide(IInstanceQueries instances) =>
+        Services.AddFallbackServiceProvider(new ServiceCollection().AddSingleton(instances).BuildServiceProvider());
 
     private sealed class Pair(InstanceRole other) : IInstanceQueries
     {
