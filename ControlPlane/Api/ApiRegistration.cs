@@ -2,10 +2,12 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Http.Json;
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Endpoints;
 using ShardConsole.ControlPlane.Api.Live;
+using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
@@ -38,6 +40,7 @@ internal static class ApiRegistration
         services.AddSingleton<IDoctor, Doctor>().AddSingleton<BackupJob>();
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddSingleton<ClusterOperations>().AddSingleton<OperationDesk>().AddHostedService(p => p.GetRequiredService<OperationDesk>());
+        services.TryAddSingleton<IInstanceQueries, SingleInstance>();
         services.AddProblemDetails();
 
         // Of this hub alone: the console's circuits send more, and one that sends too much is closed.
@@ -63,6 +66,7 @@ internal static class ApiRegistration
             return next(context);
         });
         ErrorAnswers.Use(app);
+        OutageAnswers.Use(app);
         BodyLimit.Use(app, app.Services.GetRequiredService<ApiOptions>());
     }
 
@@ -75,6 +79,7 @@ internal static class ApiRegistration
             .AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilter<RouteGroupBuilder, BodyFilter>().AddEndpointFilterFactory(QueryFilter.Of)
             .AddEndpointFilter<RouteGroupBuilder, SupportFilter>().WithMetadata(new IdempotentAttribute());
         ClusterEndpoints.Map(api);
+        InstanceEndpoints.Map(api);
         LoadEndpoints.Map(api);
         PlanEndpoints.Map(api);
         MigrationEndpoints.Map(api);

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Backtesting;
 using ShardConsole.Shared.Startup;
@@ -28,12 +29,13 @@ internal static class BacktestCommand
         var metric = new Option<string>("--metric") { Description = $"Metric to forecast: {string.Join(", ", Metrics)}", DefaultValueFactory = _ => $"{LoadMetric.Cpu}" };
         var zone = new Option<string>("--zone") { Description = "IANA time zone of the daily and weekly patterns; use the control plane's --time-zone", DefaultValueFactory = _ => "UTC" };
         var command = new Command("backtest", "Measures forecast accuracy on the cluster's own history.") { data, days, every, metric, zone };
-        command.SetAction((parsed, cancellation) => RunAsync(
-            parsed.GetValue(data)!, parsed.GetValue(days), parsed.GetValue(every), parsed.GetValue(metric)!, parsed.GetValue(zone)!, cancellation));
+        var flags = new DatabaseFlags(command);
+        command.SetAction((parsed, cancellation) => flags.RunAsync(parsed, database => RunAsync(
+            parsed.GetValue(data)!, database, parsed.GetValue(days), parsed.GetValue(every), parsed.GetValue(metric)!, parsed.GetValue(zone)!, cancellation)));
         return command;
     }
 
-    private static async Task<int> RunAsync(string data, int days, int every, string metricName, string zone, CancellationToken cancellation)
+    private static async Task<int> RunAsync(string data, PostgresDatabase? database, int days, int every, string metricName, string zone, CancellationToken cancellation)
     {
         if (BacktestRunner.Problem(days, every) is { } problem)
         {
@@ -46,15 +48,14 @@ internal static class BacktestCommand
         }
 
         var known = FileFlags.Zone("--zone", zone);
-        if (!File.Exists(Path.Combine(data, "control-plane.db")))
+        if (database is null && !File.Exists(Path.Combine(data, "control-plane.db")))
         {
             throw new StartupException($"--data {data} is not a control plane's data folder: it has no control-plane.db.");
         }
 
-        using var folder = DataFolder.Open(data, exclusive: false);
-        DataRegistration.Migrate(folder);
+        using var folder = DatabaseFlags.OpenMigrated(data, database);
         var now = TimeProvider.System.GetUtcNow();
-        var clock = new ModelClock(TimeProvider.System, ModelClockAnchor.Peek(folder.Path) ?? ModelClockAnchor.Fresh(now, 1));
+        var clock = new ModelClock(TimeProvider.System, ModelClockAnchor.Peek(folder.Documents) ?? ModelClockAnchor.Fresh(now, 1));
         using var provider = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = provider.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
         using var history = new HistoryStore(new FrameTable(databases), new HistoryOptions(), clock);

@@ -8,6 +8,7 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
@@ -33,16 +34,17 @@ internal static class ImportCommand
         var clock = new Option<double?>("--clock") { Description = "Model seconds per real second that rates are imported at. Default: the data folder's" };
         var segments = new Option<int>("--segments") { Description = "The cluster's segment count, if the data folder does not know it yet", DefaultValueFactory = _ => DefaultSegments };
         var command = new Command("import", "Imports a historical query log, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments };
-        command.SetAction((parsed, cancellation) => RunAsync(
-            parsed.GetValue(file)!, parsed.GetValue(data)!, new ImportSettings(
+        var flags = new DatabaseFlags(command);
+        command.SetAction((parsed, cancellation) => flags.RunAsync(parsed, database => RunAsync(
+            parsed.GetValue(file)!, parsed.GetValue(data)!, database, new ImportSettings(
                 parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!,
                 parsed.GetValue(zone)!, parsed.GetValue(timeFormat)),
-            parsed.GetValue(clock), parsed.GetValue(segments), cancellation));
+            parsed.GetValue(clock), parsed.GetValue(segments), cancellation)));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        string file, string data, ImportSettings settings, double? factor, int segments, CancellationToken cancellation)
+        string file, string data, PostgresDatabase? database, ImportSettings settings, double? factor, int segments, CancellationToken cancellation)
     {
         if (settings.Problems().FirstOrDefault() is { } problem)
         {
@@ -61,10 +63,9 @@ internal static class ImportCommand
 
         // Held open, or the writer of a named pipe would see its reader leave.
         await using var opened = UserFile.Open(file);
-        using var folder = DataFolder.Open(data, exclusive: false);
-        DataRegistration.Migrate(folder);
+        using var folder = DatabaseFlags.OpenMigrated(data, database);
         var now = TimeProvider.System.GetUtcNow();
-        var anchor = ModelClockAnchor.Peek(folder.Path) ?? ModelClockAnchor.Fresh(now, factor ?? 1);
+        var anchor = ModelClockAnchor.Peek(folder.Documents) ?? ModelClockAnchor.Fresh(now, factor ?? 1);
         using var provider = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = provider.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
         var store = new ImportStore(databases);

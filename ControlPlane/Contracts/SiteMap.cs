@@ -35,6 +35,7 @@ internal static class SiteMap
         new("Verify", "Audit", Urls.Audit, Icons.Material.Outlined.Assignment, "a"),
         new("Manage", "Settings and policies", Urls.Settings, Icons.Material.Outlined.Tune, "s") { Aliases = ["webhooks"] },
         new("Manage", "Users and API keys", Urls.Access, Icons.Material.Outlined.VpnKey, "u", Roles.Administrator),
+        new("Manage", "Control plane", Urls.Instances, Icons.Material.Outlined.Hub, "n") { Aliases = ["instances", "standby"] },
         new("Manage", "API", Urls.Calls, Icons.Material.Outlined.Code, "c") { Aliases = ["REST", "Swagger UI"] },
     ];
 

@@ -18,6 +18,7 @@ internal static class Urls
     public const string Events = "events";
     public const string Integrity = "integrity";
     public const string Doctor = "doctor";
+    public const string Instances = "instances";
     public const string Audit = "audit";
     public const string Settings = "settings";
     public const string Constraints = "settings?tab=constraints";

@@ -6,6 +6,7 @@ using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Health;
@@ -78,7 +79,8 @@ internal static class FleetRegistration
             handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, chain, _) => trust.Require(certificate, chain);
         }
 
-        return new HttpClient(new NodeRefusalLog(handler, provider.GetRequiredService<ILogger<NodeRefusalLog>>())) { MaxResponseContentBufferSize = options.MaxAnswerBytes };
+        var leased = LeaseHandler.Around(handler, provider.GetService<LeaseTerm>());
+        return new HttpClient(new NodeRefusalLog(leased, provider.GetRequiredService<ILogger<NodeRefusalLog>>())) { MaxResponseContentBufferSize = options.MaxAnswerBytes };
     }
 
     private static List<string> Seeds(FleetOptions options, IServiceProvider provider)

@@ -16,6 +16,7 @@ internal sealed class RunOptions
         Add<int>(command, "--port", "ControlPlane:Port", "Port of the console; 0 picks a free one. Default: 5080");
         Add<string>(command, "--bind", "ControlPlane:Bind", "Address to listen on. Default: 127.0.0.1");
         Add<string>(command, "--urls", "ControlPlane:Urls", "URLs to listen on, instead of --bind and --port");
+        Add<string>(command, "--announce", "ControlPlane:Announce", "HOST or HOST:PORT at which other instances on the same --database reach this one. Default: the bound address, or the host name");
         Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate chain; turns on HTTPS");
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
         Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");

@@ -2,18 +2,19 @@ using Bunit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Dashboard.Layout;
+using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.Components;
 
-public sealed class DatabaseGateTests : ConsoleContext
+public sealed class DatabaseGateTests : BunitContext
 {
     [Fact]
     public async Task An_outage_is_announced_and_freezes_the_page_until_it_ends()
     {
         string? cause = null;
         using var watch = new DatabaseWatch(_ => Task.FromResult(cause), TimeProvider.System, NullLogger<DatabaseWatch>.Instance);
-        Services.AddSingleton(watch);
+        Services.AddSingleton(watch).AddScoped<DisplayZone>();
         var gate = Render<DatabaseGate>(parameters => parameters.AddChildContent("<button>Approve</button>"));
 
         cause = "Connection refused";

@@ -20,6 +20,7 @@ internal sealed class SettingsStore : IDisposable
     private volatile SettingsSnapshot now;
     private volatile SettingsRow? newest;
     private volatile DerivedThreshold? derived;
+    private volatile bool isInDoubt;
 
     /// <summary>Reads the newest version.</summary>
     public SettingsStore(IDbContextFactory<ControlPlaneDb> dbs, SettingsStart start, AuditTrail audit, TimeProvider time)
@@ -64,10 +65,34 @@ internal sealed class SettingsStore : IDisposable
         Changed?.Invoke();
     }
 
+    /// <summary>Puts in force a version that was committed although its save failed, as when the connection breaks at that moment.</summary>
+    public async Task ResolveDoubtAsync(CancellationToken cancellation)
+    {
+        if (!isInDoubt)
+        {
+            return;
+        }
+
+        await one.WaitAsync(cancellation);
+        try
+        {
+            await using var db = await dbs.CreateDbContextAsync(cancellation);
+            now = Snapshot(newest = await db.SettingsVersions.AsNoTracking().OrderByDescending(s => s.Version).FirstOrDefaultAsync(cancellation));
+            isInDoubt = false;
+        }
+        finally
+        {
+            one.Release();
+        }
+
+        Changed?.Invoke();
+    }
+
     /// <summary>Changes the settings: <paramref name="change"/> gets those in force and answers the new ones, or an outcome that refuses.</summary>
     public async Task<Outcome> ChangeAsync(
         Func<SettingsSnapshot, (SettingsValues? Values, Outcome? Refusal)> change, Actor by, string reason, long? undoes, CancellationToken cancellation)
     {
+        await ResolveDoubtAsync(cancellation);
         await one.WaitAsync(cancellation);
         try
         {
@@ -100,8 +125,9 @@ internal sealed class SettingsStore : IDisposable
             };
             db.SettingsVersions.Add(row);
             var detail = $"{(reason.Length > 0 ? reason + ": " : "")}{string.Join("; ", changes)}";
+            isInDoubt = true;
             await audit.SaveWithAsync(db, [new AuditEntry(by.Name, undoes is null ? "settings-changed" : "settings-undone", $"version {row.Version}", detail)], cancellation);
-            now = Snapshot(newest = row);
+            (now, isInDoubt) = (Snapshot(newest = row), false);
         }
         finally
         {

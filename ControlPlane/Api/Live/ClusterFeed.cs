@@ -86,7 +86,7 @@ internal sealed partial class ClusterFeed(
         {
             await PushAsync(stopping);
         }
-        catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException or InvalidOperationException)
+        catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException or InvalidOperationException)
         {
             // The next change brings the next push, which carries everything that this one would have.
             Failed(log, e);

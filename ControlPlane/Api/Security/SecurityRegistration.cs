@@ -16,7 +16,7 @@ internal static class SecurityRegistration
     /// <summary>Adds users, keys, audit, both ways to sign in and the policies "viewer", "operator", "administrator". Everything needs at least a viewer unless it says otherwise.</summary>
     public static IServiceCollection AddSecurity(this IServiceCollection services, SecurityOptions options, DataFolder folder)
     {
-        services.AddDataProtection().SetApplicationName("ShardConsole").PersistKeysToFileSystem(PrivateFolder(Path.Combine(folder.Path, "keys")));
+        services.AddDataProtection().SetApplicationName("ShardConsole").PersistKeysTo(folder);
         services.AddAntiforgery(o =>
         {
             o.Cookie.Name = "shardconsole-form";
@@ -61,18 +61,6 @@ internal static class SecurityRegistration
         await services.GetRequiredService<UserStore>().AnyAsync(cancellation)
             ? null
             : $"{address.TrimEnd('/')}/welcome#code={services.GetRequiredService<SetupCode>().Text}";
-
-    /// <summary>A folder that only this user may read: who reads the keys can make sessions.</summary>
-    private static DirectoryInfo PrivateFolder(string path)
-    {
-        var folder = Directory.CreateDirectory(path);
-        if (!OperatingSystem.IsWindows())
-        {
-            folder.UnixFileMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
-        }
-
-        return folder;
-    }
 
     private static void Configure(CookieAuthenticationOptions cookie, SecurityOptions options)
     {

@@ -39,7 +39,7 @@ internal sealed class DemoDirector(IPlanDesk plans, IFleet fleet, ModelClock clo
         var factor = DemoStory.Factor(progress.Stage, copying, clock.Factor);
         if (factor != clock.CurrentFactor)
         {
-            clock.SetFactor(factor).Save(folder.Path);
+            clock.SetFactor(factor).Save(folder.Documents);
         }
     }
 }

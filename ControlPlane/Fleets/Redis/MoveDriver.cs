@@ -2,12 +2,13 @@ using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
-internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadIntake intake, TimeProvider time)
+internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadIntake intake, TimeProvider time, LeaseTerm? term = null)
 {
     /// <summary>Keys of one slot that are weighed. The size of further ones is extrapolated, and doubled to be safe.</summary>
     private const int MostWeighedKeys = 20_000;
@@ -20,9 +21,18 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
 
     private Dictionary<ulong, MoveSize> sizes = [];
 
+    /// <summary>The servers know no fencing token, so this is checked immediately before each command that changes them.</summary>
+    private bool MayAct => term is not { IsHeld: false };
+
     /// <summary>Acts on one poll. True if sizes were measured: the checks are then repeated on a fresh poll, and the job starts.</summary>
     public async Task<bool> TurnAsync(ClusterView view, CancellationToken cancellation)
     {
+        if (!MayAct)
+        {
+            sizes = [];
+            return false;
+        }
+
         await FollowAsync(view);
         var measured = sizes;
         sizes = [];
@@ -73,6 +83,12 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
         var isExport = job.Dialect == MigrationDialect.Export;
         var server = view.Servers.First(s => s.Id == (isExport ? job.Source : job.Target));
         var ranges = job.Slots.Ranges.SelectMany(range => new object[] { range.First, range.Last });
+        if (!MayAct)
+        {
+            // The journal has the job. The lease holder finds it on no server, and queues its moves again.
+            return;
+        }
+
         try
         {
             await client.To(server).AskAsync(
@@ -94,12 +110,17 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
         try
         {
             var server = client.To(cancel.Server);
+            if (!MayAct)
+            {
+                return;
+            }
+
             if (cancel.Dialect == MigrationDialect.Import)
             {
                 await server.AskAsync("CLUSTER", "MIGRATION", "CANCEL", "ID", cancel.Job.Id);
             }
             else if ((await SetupProbe.JobsAsync(server, cancel.Dialect)).Jobs.Where(j => j is { IsLive: true, IsImport: false }).ToList()
-                is [var only] && only.Id == cancel.Job.Id)
+                is [var only] && only.Id == cancel.Job.Id && MayAct)
             {
                 // This cancels all jobs of the source, and another tool may have started one since the poll.
                 await server.AskAsync("CLUSTER", "CANCELSLOTMIGRATIONS");

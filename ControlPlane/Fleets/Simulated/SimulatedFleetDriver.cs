@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Demo;
@@ -20,6 +21,8 @@ internal sealed partial class SimulatedFleetDriver(
     private const string Label = "Generated history (simulated fleet)";
     private const int TicksPerSecond = 2;
 
+    private volatile bool isUnsaved;
+
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
@@ -34,7 +37,7 @@ internal sealed partial class SimulatedFleetDriver(
         }
 
         forecasts.AwaitsHistory = true;
-        fleet.Begin(SimulatedState.Load(folder.Path, fleet.Genesis.SegmentCount), state => state.Save(folder.Path));
+        fleet.Begin(SimulatedState.Load(folder.Documents, fleet.Genesis.SegmentCount), Store);
         intake.Taken += fleet.Reported;
         try
         {
@@ -42,17 +45,34 @@ internal sealed partial class SimulatedFleetDriver(
             var profile = Profile(clock.Start);
 
             // The fleet lives beside all that waits for the history: reports wait while it is written, and a fleet that is silent meanwhile would count as lost.
-            await SteadyWork.TogetherAsync(stopping, LiveAsync, stop => ReportAsync(profile, stop), async stop =>
-            {
-                await BackfillAsync(profile, stop);
-                forecasts.AwaitsHistory = false;
-                await forecasts.RunTurnAsync(stop);
-            });
+            await SteadyWork.TogetherAsync(stopping, LiveAsync, stop => ReportAsync(profile, stop), run => SteadyWork.KeepAsync(
+                async stop =>
+                {
+                    // Retried alone: an outage of the database must not interrupt the reports.
+                    await BackfillAsync(profile, stop);
+                    forecasts.AwaitsHistory = false;
+                    await forecasts.RunTurnAsync(stop);
+                },
+                log, realTime, run));
         }
         finally
         {
             intake.Taken -= fleet.Reported;
             fleet.Save();
+        }
+    }
+
+    // Like a real cluster, the simulation outlives an outage of the database. Each tick tries again.
+    private void Store(SimulatedState state)
+    {
+        try
+        {
+            state.Save(folder.Documents);
+            isUnsaved = false;
+        }
+        catch (DbException e) when (e.IsTransient)
+        {
+            isUnsaved = true;
         }
     }
 
@@ -73,6 +93,10 @@ internal sealed partial class SimulatedFleetDriver(
             var tick = realTime.GetTimestamp();
             fleet.Advance(realTime.GetElapsedTime(last, tick).TotalSeconds);
             last = tick;
+            if (isUnsaved)
+            {
+                fleet.Save();
+            }
         }
     }
 

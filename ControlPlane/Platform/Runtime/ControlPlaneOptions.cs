@@ -21,6 +21,9 @@ internal sealed class ControlPlaneOptions
     /// <summary>Semicolon-separated URLs to listen on, instead of <see cref="Bind"/> and <see cref="Port"/>.</summary>
     public string Urls { get; set; } = "";
 
+    /// <summary>HOST or HOST:PORT at which other instances reach this one. Empty: the bound address, or the host name.</summary>
+    public string Announce { get; set; } = "";
+
     /// <summary>Path under which a reverse proxy serves the console, such as "/console". Empty: the root.</summary>
     public string PathBase { get; set; } = "";
 

@@ -169,7 +169,7 @@ internal sealed partial class PlanJob(
         await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, $"policy {verdict.Policy}", verdict.Verdict, stopping);
     }
 
-    private static bool IsOfDatabase(Exception e) => e is Microsoft.EntityFrameworkCore.DbUpdateException or Microsoft.Data.Sqlite.SqliteException;
+    private static bool IsOfDatabase(Exception e) => e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException;
 
     private void OnForecast()
     {

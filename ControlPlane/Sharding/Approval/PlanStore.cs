@@ -96,7 +96,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         var at = TimeProvider.System.GetTimestamp();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
-            .OrderByDescending(p => p.MadeAt).Take(options.MaxListed).ToListAsync(cancellation);
+            .OrderByDescending(p => p.MadeAt).ThenBy(p => p.Hash).Take(options.MaxListed).ToListAsync(cancellation);
         var plans = rows.ConvertAll(PlanRecord.Read);
         listed = new Listed(plans, now, at);
         return plans;
@@ -129,6 +129,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
             return null;
         }
 
+        id = id.ToLowerInvariant();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var found = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
             .Where(p => p.Hash.StartsWith(id)).OrderBy(p => p.Hash).Take(2).ToListAsync(cancellation);

@@ -11,7 +11,7 @@ internal static class MemberRegistration
     /// <summary>Needs the fleet, its load, the audit trail and, where there is one, an <see cref="INodeStarter"/>.</summary>
     public static IServiceCollection AddMembers(this IServiceCollection services)
     {
-        services.AddSingleton(p => new DrainStore(p.GetRequiredService<DataFolder>().Path));
+        services.AddSingleton(p => new DrainStore(p.GetRequiredService<DataFolder>().Documents));
         services.AddSingleton(p => new MemberQueries(
             p.GetRequiredService<IFleet>(), p.GetRequiredService<DrainStore>(),
             () => p.GetRequiredService<IClusterQueries>().Shards().ToDictionary(s => s.Id, s => s.DataBytes), p.GetService<INodeStarter>() is not null, p.GetRequiredService<IJoinDesk>()));

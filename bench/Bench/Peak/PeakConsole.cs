@@ -1,6 +1,7 @@
 using System.Text.Json;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Platform.Runtime.Documents;
 
 namespace ShardConsole.Bench;
 
@@ -19,7 +20,7 @@ internal sealed class PeakConsole(ConsoleClient client)
     public int ProcessId => client.ProcessId;
 
     /// <summary>The mapping from real time to the control plane's model time.</summary>
-    public ModelClockAnchor Clock { get; } = ModelClockAnchor.Peek(client.Folder)!;
+    public ModelClockAnchor Clock { get; } = ModelClockAnchor.Peek(new FolderDocuments(client.Folder))!;
 
     /// <summary>Starts a control plane with default options, which only watches.</summary>
     public static Task<PeakConsole> WatchAsync(PeakCluster cluster, Cleanup cleanup) => StartAsync(cluster, [], [], cleanup);

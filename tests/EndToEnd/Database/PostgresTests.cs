@@ -7,7 +7,7 @@ namespace ShardConsole.EndToEnd.Database;
 [Trait("Tier", "Slow")]
 public sealed class PostgresTests
 {
-    private const string Forecasts = "SELECT count(*) FROM hangfire.job WHERE statename = 'Succeeded'";
+    private const string Jobs = "SELECT count(*) FROM hangfire.job WHERE statename = 'Succeeded'";
     private const string Measured = """FROM frames WHERE "Source" = 0 AND "Tier" = (SELECT min("Tier") FROM frames WHERE "Source" = 0)""";
 
     [Fact]
@@ -15,8 +15,11 @@ public sealed class PostgresTests
     {
         using var server = PostgresServer.Launch();
         var url = server.CreateDatabase();
-        var environment = ConsoleProcess.ShortHistory;
-        environment["SHARDCONSOLE_Database__Password"] = PostgresServer.Password;
+        var environment = new Dictionary<string, string>
+        {
+            ["SHARDCONSOLE_Database__Password"] = PostgresServer.Password,
+            ["SHARDCONSOLE_Simulated__Days"] = "1",
+        };
         await using var console = await ConsoleProcess.StartAsync(
             environment, "--database", url.Replace($":{PostgresServer.Password}", ""),
             "--fleet", "simulated", "--nodes", "3", "--segments", "64");
@@ -24,7 +27,7 @@ public sealed class PostgresTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(console.SetupLink) };
         long Number(string query) => PostgresServer.Execute(url, query) as long? ?? 0;
         Task UntilAsync(string what, Func<bool> holds) => Eventually.TrueAsync(what, () => Task.FromResult(holds()), () => console.Output);
-        await UntilAsync("a job has run, and load is stored", () => Number(Forecasts) > 0 && Number($"SELECT count(*) {Measured}") > 0);
+        await UntilAsync("a job has run, and load is stored", () => Number(Jobs) > 0 && Number($"SELECT count(*) {Measured}") > 0);
 
         server.Stop();
         await UntilAsync("the outage is logged", () => console.Output.Contains("The database is unavailable", StringComparison.Ordinal));
@@ -38,7 +41,8 @@ public sealed class PostgresTests
         server.Start();
         await UntilAsync("load is stored again", () => Number($"""SELECT max("Start") {Measured}""") >= end);
 
-        Assert.Equal(0, Number($"""SELECT (max("Start") - min("Start")) / 10 + 1 - count(DISTINCT "Start") {Measured}"""));
+        var missing = Number($"""SELECT (max("Start") - min("Start")) / 10 + 1 - count(DISTINCT "Start") {Measured}""");
+        Assert.True(missing == 0, $"{missing} frames are missing.\n{console.Output}");
         Assert.True((await rest.GetAsync("/api/v1/audit/verify")).GetProperty("intact").GetBoolean());
         Assert.Empty(Directory.GetFileSystemEntries(console.Folder));
         Assert.DoesNotContain(PostgresServer.Password, console.Output, StringComparison.Ordinal);

@@ -38,6 +38,8 @@ internal sealed class Steering : IAsyncDisposable
 
     public RedisOptions Options { get; }
 
+    public ControlPlane.Platform.Election.LeaseTerm? Term { get; init; }
+
     public ConcurrentQueue<LoadReport> Reports { get; } = new();
 
     public RedisFleet Fleet => Get<RedisFleet>();
@@ -62,9 +64,10 @@ internal sealed class Steering : IAsyncDisposable
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton<IHostLifetime, NoSignals>()
             .AddModelClock(
-            new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), 1)))
+            new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
             .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>()).AddRedisFleet(Options, new FleetOptions());
+        _ = Term is null ? null : builder.Services.AddSingleton(Term);
         host = builder.Build();
         Get<ILoadSink>().Taken += Reports.Enqueue;
         await host.StartAsync();

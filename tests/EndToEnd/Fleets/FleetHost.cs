@@ -47,7 +47,7 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
         builder.WebHost.UseUrls(options.ControlPlane.ListenUrls);
         folder = DataFolder.Open(directory.FullName, exclusive: true);
         DataRegistration.Migrate(folder);
-        var anchor = ModelClockAnchor.LoadOrCreate(folder.Path, TimeProvider.System.GetUtcNow(), 1);
+        var anchor = ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1);
         ControlPlaneHost.AddAll(builder.Services, options, folder, new ModelClock(TimeProvider.System, anchor));
         app = builder.Build();
         ControlPlaneHost.UseAll(app, options.Intake, options.Security);

@@ -34,6 +34,7 @@ internal sealed class CrashingSaves : SaveChangesInterceptor
     {
         if (after && Hit())
         {
+            eventData.Context!.Database.CurrentTransaction?.Commit();
             throw new CrashException();
         }
 

@@ -8,7 +8,7 @@ public sealed class LayerTests
     {
         ["ControlPlane"] =
         [
-            "Platform.Runtime", "Platform.Data", "Platform.Tables", "Platform.QueryLogs",
+            "Platform.Runtime", "Platform.Data", "Platform.Election", "Platform.Tables", "Platform.QueryLogs",
             "Core.Forecasting", "Core.Scoring", "Core.Planning", "Core.Patterns",
             "Contracts", "Contracts.Fleet",
             "Administration.Audit", "Administration.Identity", "Administration.Settings",

@@ -41,6 +41,10 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
     /// <summary>The same database through pools of its own, whose sessions have this application_name.</summary>
     public PostgresDatabase WithApplicationName(string name) => With(settings => settings.ApplicationName = name);
 
+    /// <summary>The same database through unpooled sessions that cannot write.</summary>
+    public PostgresDatabase ReadOnly() =>
+        With(settings => (settings.Pooling, settings.Options) = (false, $"{settings.Options} -c default_transaction_read_only=on"));
+
     public ControlPlaneDb CreateDbContext() => Open();
 
     public PostgresDb Open() => new(options);

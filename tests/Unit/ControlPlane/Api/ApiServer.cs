@@ -74,7 +74,7 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<ICourseDesk>(new CourseDesk(World.Maker, World.Settings, World.Real, Microsoft.Extensions.Logging.Abstractions.NullLogger<CourseDesk>.Instance));
         builder.Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster)
             .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons());
-        var drains = new DrainStore(World.Database.Folder.Path);
+        var drains = new DrainStore(World.Database.Folder.Documents);
         var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
         var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);
         var desk = new MemberDesk(World.Fleet, drains, members, Starter, World.Audit, TimeProvider.System);

@@ -29,8 +29,9 @@ internal sealed class PlanWorld : IDisposable
 
     /// <param name="other">The fleet instead of <see cref="Fleet"/>.</param>
     /// <param name="stored">Settings that another host has stored, and that this one has not validated.</param>
-    public PlanWorld(IFleet? other = null, Func<SettingsValues, SettingsValues>? stored = null)
+    public PlanWorld(IFleet? other = null, Func<SettingsValues, SettingsValues>? stored = null, TestDatabase? database = null)
     {
+        Database = database ?? new();
         var fleet = other ?? Fleet;
         Clock = TestClock.Model(Real);
         Audit = new AuditTrail(Database, Real);
@@ -58,7 +59,7 @@ internal sealed class PlanWorld : IDisposable
         driven = fleet;
     }
 
-    public TestDatabase Database { get; } = new();
+    public TestDatabase Database { get; }
 
     public FakeTimeProvider Real { get; } = TestClock.Real();
 
