@@ -83,7 +83,10 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         // On the real clock a look that found nothing would cost a test a minute.
         var variables = new Dictionary<string, string>(environment);
         variables.TryAdd("SHARDCONSOLE_Planning__LookSeconds", "2");
-        return ReusableProcess.Start(Program, arguments, variables, output.Enqueue);
+
+        // Hangfire keeps its logger factory in a static field, and its PostgreSQL storage would meet a disposed one.
+        var pool = arguments.Contains("--database") ? Folder : "control plane";
+        return ReusableProcess.Start(Program, arguments, variables, output.Enqueue, pool);
     }
 
     private static string? Link(string line)

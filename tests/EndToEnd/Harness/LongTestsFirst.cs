@@ -11,7 +11,7 @@ public sealed class LongTestsFirst : ITestCollectionOrderer
 {
     private static readonly string[] First =
     [
-        nameof(ConsoleTests), nameof(MemberTests), "MoveFaultTests", nameof(GameDayTests), "MoveGuardTests", nameof(MigrationTests),
+        nameof(ConsoleTests), "StandbyTests", nameof(MemberTests), "MoveFaultTests", nameof(GameDayTests), "MoveGuardTests", nameof(MigrationTests),
         "MoveControlTests", nameof(TransferPlanTests), "WatchTests", nameof(KilledControlPlaneTests), nameof(ScheduleAndTablesTests),
         "AccessTests", nameof(MemberPagesTests),
     ];

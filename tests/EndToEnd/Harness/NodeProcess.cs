@@ -88,7 +88,7 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
         isReusable = failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
         if (isReusable)
         {
-            process = ReusableProcess.Start(Program, arguments, variables, Keep);
+            process = ReusableProcess.Start(Program, arguments, variables, Keep, pool: "node");
             return;
         }
 

@@ -20,13 +20,13 @@ internal sealed class ReusableProcess : IDisposable
     private static readonly ConcurrentDictionary<string, ConcurrentStack<ReusableProcess>> Idle = [];
 
     private readonly Process process;
-    private readonly string? program;
+    private readonly string? pool;
     private volatile Action<string> log;
     private volatile TaskCompletionSource<bool>? release;
 
-    private ReusableProcess(ProcessStartInfo start, string? program, Action<string> log)
+    private ReusableProcess(ProcessStartInfo start, string? pool, Action<string> log)
     {
-        (this.program, this.log) = (program, log);
+        (this.pool, this.log) = (pool, log);
         (start.RedirectStandardInput, start.RedirectStandardOutput, start.RedirectStandardError) = (true, true, true);
         process = Process.Start(start)!;
         process.OutputDataReceived += (_, e) => OnOutput(e.Data);
@@ -44,14 +44,15 @@ internal sealed class ReusableProcess : IDisposable
     /// <summary>Starts a process that is never reused, for settings that outlive a run of the program.</summary>
     public static ReusableProcess StartFresh(ProcessStartInfo start, Action<string> log) => new(start, null, log);
 
+    /// <param name="pool">Only runs with the same name share a process.</param>
     public static ReusableProcess Start(
-        string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, Action<string> log)
+        string program, IEnumerable<string> arguments, IReadOnlyDictionary<string, string> variables, Action<string> log, string pool)
     {
-        if (!IdleOf(program).TryPop(out var taken) || taken.HasExited)
+        if (!IdleOf(pool).TryPop(out var taken) || taken.HasExited)
         {
             var start = new ProcessStartInfo(Install.Checkout.Dotnet, [program]);
             start.Environment[HookVariable] = typeof(StartupHook).Assembly.Location;
-            taken = new ReusableProcess(start, program, log);
+            taken = new ReusableProcess(start, pool, log);
         }
 
         (taken.log, taken.release) = (log, null);
@@ -72,7 +73,7 @@ internal sealed class ReusableProcess : IDisposable
         if (!process.HasExited && kill(process.Id, SigTerm) == 0
             && await Task.WhenAny(stopped.Task, process.WaitForExitAsync(), Task.Delay(patience)) == stopped.Task && await stopped.Task)
         {
-            IdleOf(program!).Push(this);
+            IdleOf(pool!).Push(this);
             return;
         }
 
@@ -90,7 +91,7 @@ internal sealed class ReusableProcess : IDisposable
         process.Dispose();
     }
 
-    private static ConcurrentStack<ReusableProcess> IdleOf(string program) => Idle.GetOrAdd(program, _ => []);
+    private static ConcurrentStack<ReusableProcess> IdleOf(string pool) => Idle.GetOrAdd(pool, _ => []);
 
     private void OnOutput(string? line)
     {
