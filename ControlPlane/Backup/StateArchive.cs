@@ -71,12 +71,14 @@ internal static class StateArchive
         Execute(database, "VACUUM INTO $copy", new SqliteParameter("$copy", copy));
     }
 
-    private static bool IsKey(string name) => FileSystemName.MatchesSimpleExpression("key-*.xml", Path.GetFileName(name), ignoreCase: false);
+    private static bool IsKey(string name) =>
+        FileSystemName.MatchesSimpleExpression("key-*.xml", Path.GetFileName(name), ignoreCase: false);
 
     private static void CopyDatabase(string database, string copy)
     {
         Snapshot(database, copy);
-        Execute(copy, "PRAGMA journal_mode=OFF; PRAGMA secure_delete=ON; " + string.Join("; ", OmittedTables.Select(t => $"DELETE FROM {t}")));
+        Execute(
+            copy, "PRAGMA journal_mode=OFF; PRAGMA secure_delete=ON; " + string.Join("; ", OmittedTables.Select(t => $"DELETE FROM {t}")));
     }
 
     private static void Execute(string database, string sql, params SqliteParameter[] parameters)

@@ -13,7 +13,7 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
 
-/// <summary>"admin reset-password": needs no sign-in, only access to the data folder or database. The control plane may be running.</summary>
+/// <summary>"admin reset-password": needs no sign-in, only the data folder or database. The control plane may be running.</summary>
 internal static class AdminCommand
 {
     public static Command Create(TextWriter output, TextWriter error)
@@ -31,7 +31,8 @@ internal static class AdminCommand
             var address = ConnectionOptions.ParseUrl(parsed.GetValue(url) ?? Environment.GetEnvironmentVariable("SHARDCONSOLE_URL")
                 ?? $"{(options.HasTls ? "https" : "http")}://127.0.0.1:{options.Port}{options.PathBase}");
             var (user, code) = await flags.RunAsync(
-                parsed, database => ResetAsync(parsed.GetValue(data) ?? options.Data, database, parsed.GetValue(name), security, cancellation));
+                parsed,
+                database => ResetAsync(parsed.GetValue(data) ?? options.Data, database, parsed.GetValue(name), security, cancellation));
             await error.WriteLineAsync(
                 $"Password reset for {TerminalText.Escape(user)} (works once, for {security.ResetLinkMinutes} min):");
             await output.WriteLineAsync($"{address}reset#code={code}");
@@ -60,7 +61,8 @@ internal static class AdminCommand
         {
             var user = Choose(await EmergencyAccess.CandidatesAsync(users, audit, name, security, cancellation), name);
             await audit.AddAsync("system", "password-reset-made", user.Name, $"command line, as {Environment.UserName}", cancellation);
-            var made = await users.MakeResetAsync(user.Id, cancellation, fromCommand: true) ?? throw new StartupException($"{user.Name} was just removed.");
+            var made = await users.MakeResetAsync(user.Id, cancellation, fromCommand: true)
+                ?? throw new StartupException($"{user.Name} was just removed.");
             return (user.Name, made.Code);
         }
         catch (Exception e) when (database is null && e is DbException or DbUpdateException)

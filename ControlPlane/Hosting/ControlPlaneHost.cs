@@ -245,6 +245,9 @@ internal static class ControlPlaneHost
 
         // A browser that still has the cookie of a former data folder is answered with a new one; nothing failed.
         logging.AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.None);
+
+        // SignInFlow logs each failed single sign-on in one line. The handler would add the same with a stack trace.
+        logging.AddFilter("Microsoft.AspNetCore.Authentication.OpenIdConnect.OpenIdConnectHandler", LogLevel.None);
     }
 
     /// <summary>Prints the console's address, and while there is no administrator the link that creates one.</summary>

@@ -112,7 +112,8 @@ internal sealed record HostSettings(
     /// <summary>The cluster key: the local cluster's, or that of the file that is named. Other fleets have none, so that nobody can report for it.</summary>
     public static ClusterKey ReadKey(HostSettings settings, DataFolder folder) =>
         !settings.HasAgents ? new ClusterKey(Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)))
-        : settings.Fleet.ClusterKeyFile.Length > 0 ? ClusterKey.Read(settings.Fleet.ClusterKeyFile) : ClusterKey.Read(folder);
+        : settings.Fleet.ClusterKeyFile.Length > 0 ? ClusterKey.Read(settings.Fleet.ClusterKeyFile)
+        : ClusterKey.Read(folder, hasLocalNodes: settings.LocalCluster.Nodes > 0);
 
     /// <summary>Defaults that follow from other options: they give way to everything that was said. Demo and game day have folders of their own, so that neither meets the other's history, nor one's own data.</summary>
     private static Dictionary<string, string?> Derived(ControlPlaneOptions control, JobsOptions jobs, FleetOptions fleet)

@@ -16,7 +16,7 @@ using StackExchange.Redis.Configuration;
 
 namespace ShardConsole.ControlPlane.Hosting;
 
-/// <summary>"restore": verifies a backup, then writes its keys to a cluster, or its state to a new data folder or database, or both.</summary>
+/// <summary>"restore": verifies a backup, then writes its keys to a cluster, or its state to a new folder or database, or both.</summary>
 internal static class RestoreCommand
 {
     private static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(30);

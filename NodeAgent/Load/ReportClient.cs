@@ -29,7 +29,7 @@ internal sealed partial class ReportClient(
 {
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
-    private readonly Queue<LoadReport> recent = new();
+    private readonly RecentReports recent = new(options);
     private Queue<LoadReport> repeats = new();
     private int current;
     private long delivered;
@@ -105,7 +105,7 @@ internal sealed partial class ReportClient(
                     }
 
                     // The control plane ignores a report that it already has.
-                    (repeats, current) = (new Queue<LoadReport>(recent), (current + 1) % addresses.Count);
+                    (repeats, current) = (new Queue<LoadReport>(recent.All), (current + 1) % addresses.Count);
                     if (failures % addresses.Count == 0)
                     {
                         await Task.Delay(Pause(options, failures / addresses.Count), time, stoppingToken);
@@ -122,11 +122,7 @@ internal sealed partial class ReportClient(
                 Note(outcome, reason, failures);
                 failures = 0;
                 buffer.Remove(report);
-                recent.Enqueue(report);
-                if (recent.Count > options.RepeatedReports)
-                {
-                    recent.Dequeue();
-                }
+                recent.Add(report, hasBacklog: buffer.Count > 0);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

@@ -1,7 +1,7 @@
 namespace ShardConsole.Shared.Startup;
 
 /// <summary>Why the program cannot start, in one line that names the value, the limit and what to do. The program ends with exit code 2.</summary>
-public sealed class StartupException(string message) : Exception(message)
+public sealed class StartupException(string message, Exception? inner = null) : Exception(message, inner)
 {
     /// <summary>Exit code of a program that was started wrongly.</summary>
     public const int ExitCode = 2;

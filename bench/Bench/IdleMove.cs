@@ -47,7 +47,8 @@ internal static class IdleMove
         Fill(cluster.Ports[0], slot => slot < EngineCluster.MovedSlots);
 
         // A running fork would delay the migration's own.
-        RedisClient.WaitFor(cluster.Ports[0], "INFO persistence", "aof_rewrite_in_progress:0", TimeProvider.System, TimeSpan.FromMinutes(1));
+        RedisClient.WaitFor(
+            cluster.Ports[0], "INFO persistence", "aof_rewrite_in_progress:0", TimeProvider.System, TimeSpan.FromMinutes(1));
         var began = TimeProvider.System.GetTimestamp();
         cluster.Migrate();
         return TimeProvider.System.GetElapsedTime(began).TotalSeconds;

@@ -23,8 +23,8 @@ internal sealed class ClusterKey(string value)
     /// Reads the key file of the data folder, or else the key in PostgreSQL. The first key is stored there for other instances. A later
     /// one never replaces it, because it may be that of local nodes which were started by mistake.
     /// </summary>
-    /// <exception cref="StartupException">Neither has a key.</exception>
-    public static ClusterKey Read(DataFolder folder)
+    /// <exception cref="StartupException">Neither has a key, or a leftover file contradicts the stored one.</exception>
+    public static ClusterKey Read(DataFolder folder, bool hasLocalNodes)
     {
         var path = Path.Combine(folder.Path, DocumentName);
         if (folder.Postgres is null)
@@ -34,7 +34,9 @@ internal sealed class ClusterKey(string value)
 
         if (folder.Documents.ReadText(DocumentName)?.Trim() is { Length: > 0 } stored)
         {
-            return File.Exists(path) ? Read(path) : new ClusterKey(stored);
+            var own = File.Exists(path) ? Read(path) : new ClusterKey(stored);
+            return hasLocalNodes || own.Matches(stored) ? own : throw new StartupException(
+                $"{path} differs from the cluster key in the database. Delete the file, or name it with --cluster-key-file.");
         }
 
         var key = Read(path);

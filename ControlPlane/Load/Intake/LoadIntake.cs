@@ -92,7 +92,26 @@ internal sealed class LoadIntake(
     }
 
     /// <summary>Writes what has come since the last call.</summary>
-    public Task FlushAsync(CancellationToken cancellation) => history.FlushAsync(TakeChanged, cancellation);
+    public async Task FlushAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await history.FlushAsync(TakeChanged, cancellation);
+        }
+        catch
+        {
+            // Frames that are stored without their sequence windows would count repeated reports twice after a restart.
+            lock (gate)
+            {
+                foreach (var boot in boots.Values)
+                {
+                    boot.Changed = true;
+                }
+            }
+
+            throw;
+        }
+    }
 
     /// <summary>A quiet segment's level is not reported again: it is what it was when the program was stopped.</summary>
     private async Task RestoreLevelsAsync(SegmentLevels levels, CancellationToken cancellation)

@@ -88,6 +88,7 @@ internal sealed class InstancePair(ITestOutputHelper output) : IAsyncDisposable
     /// <summary>Sends KILL or STOP to the active instance, and waits until the other serves. The two then swap names.</summary>
     public async Task TakeOverAsync(string signal)
     {
+        await FindActiveAsync();
         await Active.SignalAsync(signal);
         var (began, moves) = (TimeProvider.System.GetTimestamp(), await Cluster.MovesAsync());
         (Active, Standby) = (Standby, Active);
@@ -96,6 +97,15 @@ internal sealed class InstancePair(ITestOutputHelper output) : IAsyncDisposable
             $"SIG{signal} with {moves.Count} moves begun and {moves.Count(move => move.IsDone)} done: "
             + $"the other instance served after {TimeProvider.System.GetElapsedTime(began).TotalSeconds:0.0} s.");
     }
+
+    /// <summary>On a busy machine the standby may rightly win an expired lease. The two then swap names.</summary>
+    public Task FindActiveAsync() => UntilAsync("an instance is active", async () =>
+    {
+        var rows = (await Active.GetAsync("cluster/instances")).GetProperty("instances").Items();
+        var address = rows.Where(row => row.Text("role") == "Active").Select(row => row.Text("address")).SingleOrDefault();
+        (Active, Standby) = address == Standby.Address ? (Standby, Active) : (Active, Standby);
+        return address == Active.Address;
+    });
 
     public Task StartStandbyAsync()
     {

@@ -36,7 +36,7 @@ public sealed class StandbyTests(ITestOutputHelper output)
         Assert.Equal("ok", await pair.Standby.Http.GetStringAsync("/live"));
         pair.Postgres.Start();
         await pair.UntilAsync("both are ready", async () => (await pair.Standby.Http.GetAsync("/health")).IsSuccessStatusCode);
-        await pair.UntilRoleAsync(pair.Active, "Active");
+        await pair.FindActiveAsync();
         Assert.Equal(begun, (await pair.Cluster.MovesAsync()).Count);
 
         // The instance that was paused runs the application for a second time.

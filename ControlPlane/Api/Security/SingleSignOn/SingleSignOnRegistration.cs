@@ -54,9 +54,6 @@ internal static class SingleSignOnRegistration
             p.GetRequiredService<AuditTrail>(),
             TimeProvider.System));
         services.AddAuthentication().AddOpenIdConnect(Scheme, handler => Configure(handler, options, secret, trust));
-
-        // SignInFlow logs each failure in one line. The handler would add the same with a stack trace.
-        services.AddLogging(logging => logging.AddFilter(typeof(OpenIdConnectHandler).FullName, LogLevel.None));
     }
 
     private static void Configure(OpenIdConnectOptions handler, OidcOptions options, string secret, TlsTrust? trust)

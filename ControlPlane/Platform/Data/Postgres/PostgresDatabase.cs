@@ -100,7 +100,10 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
                 "Give it with --database-password-file or SHARDCONSOLE_Database__Password.",
             _ => "Check --database, and that the server is running.",
         };
-        return new StartupException($"The {Name} cannot be used: {ReasonOf(cause)}. {remedy}");
+
+        // By its cause, an instance that is taking over tells an outage from a wrong set-up.
+        var outage = failure is DbException { IsTransient: true } ? failure : null;
+        return new StartupException($"The {Name} cannot be used: {ReasonOf(cause)}. {remedy}", outage);
     }
 
     private static bool IsFailure(Exception e) => e is DbException or SocketException or AuthenticationException or CryptographicException

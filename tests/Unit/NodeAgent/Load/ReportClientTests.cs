@@ -30,10 +30,24 @@ public sealed class ReportClientTests
         }
 
         await client.StartAsync(default);
-        var posts = await instances.Posts.Reader.ReadAllAsync().Take(8).ToListAsync();
+        var posts = await instances.Posts.Reader.ReadAllAsync().Take(9).ToListAsync();
         await client.StopAsync(default);
 
-        Assert.Equal(["a 1", "a 2", "a 3", "a 4", "b 2", "b 3", "b 4", "b 5"], posts);
+        Assert.Equal(["a 1", "a 2", "a 3", "a 4", "b 1", "b 2", "b 3", "b 4", "b 5"], posts);
+    }
+
+    [Fact]
+    public void A_backlog_is_kept_until_enough_reports_have_followed_at_the_usual_pace()
+    {
+        var recent = new RecentReports(new LoadOptions { RepeatedReports = 2, BufferedReports = 4 });
+        var kept = new List<string>();
+        for (var sequence = 1; sequence <= 7; sequence++)
+        {
+            recent.Add(new LoadReport("cluster", new(1), 1, sequence, 0, 1000, [], [], Status), hasBacklog: sequence <= 4);
+            kept.Add(string.Concat(recent.All.Select(report => report.Sequence)));
+        }
+
+        Assert.Equal(["1", "12", "123", "1234", "2345", "56", "67"], kept);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
@@ -127,6 +128,23 @@ public sealed class LoadIntakeTests : IDisposable
         }
 
         Assert.Equal((60, 0), (Math.Round(intake.Live!.BaseOf(Reports.N1), 9), intake.Live.BaseOf(Reports.N2)));
+    }
+
+    [Fact]
+    public async Task A_report_is_known_after_a_restart_although_its_first_flush_failed()
+    {
+        var report = Reports.Report(Reports.N1, 1, Start, Reports.Load(4, 30));
+        var (first, _) = await StartAsync();
+        await first.AcceptAsync(report, default);
+        await using var db = database.CreateDbContext();
+        await db.Database.ExecuteSqlRawAsync("ALTER TABLE frames RENAME TO away");
+        await Assert.ThrowsAnyAsync<System.Data.Common.DbException>(() => first.FlushAsync(default));
+        await db.Database.ExecuteSqlRawAsync("ALTER TABLE away RENAME TO frames");
+        await first.FlushAsync(default);
+
+        var (second, _) = await StartAsync();
+
+        Assert.True((await second.AcceptAsync(report, default)).Repeated);
     }
 
     [Fact]

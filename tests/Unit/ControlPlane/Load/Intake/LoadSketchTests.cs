@@ -75,7 +75,7 @@ public sealed class LoadSketchTests
     [InlineData("n02", "node:Node n2", "key:Key n02")]
     [InlineData("7", "segment:Segment 7", "slot:Slot 7", "key:Key 7")]
     [InlineData("slot:7", "slot:Slot 7", "key:Key slot:7")]
-    [InlineData("plan", "page:Plans", "key:Key plan")]
+    [InlineData("plan", "page:Plans", "page:Control plane", "key:Key plan")]
     [InlineData("")]
     public void A_text_is_found_as_all_that_it_may_mean(string text, params string[] expected)
     {

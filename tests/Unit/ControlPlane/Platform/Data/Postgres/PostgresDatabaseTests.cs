@@ -65,10 +65,11 @@ public sealed class PostgresDatabaseTests
         foreach (var key in new[] { "first", "of local nodes that were started by mistake" })
         {
             File.WriteAllText(Path.Combine(first.Folder.Path, ClusterKey.DocumentName), key);
-            Assert.Equal(key, ClusterKey.Read(first.Folder).Value);
+            Assert.Equal(key, ClusterKey.Read(first.Folder, hasLocalNodes: true).Value);
         }
 
-        Assert.Equal("first", ClusterKey.Read(second).Value);
+        Assert.Equal("first", ClusterKey.Read(second, hasLocalNodes: false).Value);
+        Assert.Contains("differs", Assert.Throws<StartupException>(() => ClusterKey.Read(first.Folder, hasLocalNodes: false)).Message);
         Assert.False(Directory.Exists(second.Path));
     }
 
