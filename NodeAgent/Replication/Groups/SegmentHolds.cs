@@ -44,8 +44,9 @@ internal sealed class SegmentHolds(ShardMachine machine, int maxQueued)
             Array.Fill(lastProposed, index);
             holds.ForEach(static hold => hold.IsValid = false);
         }
-        else if (kind != ShardEntryKind.Check)
+        else if (kind is not (ShardEntryKind.Check or ShardEntryKind.End))
         {
+            // Those two change no data and no owner. A job that they refused could be overtaken by the next one of its pipeline.
             lastProposed[segment.Value] = index;
             if (holds.Count > 0 && First(segment) is { } hold)
             {

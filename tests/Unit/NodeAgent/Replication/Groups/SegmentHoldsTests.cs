@@ -68,11 +68,22 @@ public sealed class SegmentHoldsTests : IDisposable
         var hold = Hold();
         Write("k=queued");
 
-        replica.TryProposeControl(isFlush ? ShardEntryCodec.Flush([MachineScript.Segment]) : ShardEntryCodec.End(MachineScript.Segment, 9));
+        replica.TryProposeControl(isFlush ? ShardEntryCodec.Flush([MachineScript.Segment]) : ShardEntryCodec.Unfreeze(MachineScript.Segment, 9));
         Commit(hold, "k=job");
         Acknowledge();
 
         Assert.Equal(["granted", "k=job NotLeader", "k=queued Applied"], events);
+    }
+
+    [Fact]
+    public void The_end_of_a_migration_does_not_interrupt_a_job()
+    {
+        var hold = Hold();
+        replica.TryProposeControl(ShardEntryCodec.End(MachineScript.Segment, 9));
+        Commit(hold, "k=job");
+        Acknowledge();
+
+        Assert.Equal(["granted", "k=job Applied"], events);
     }
 
     [Fact]
