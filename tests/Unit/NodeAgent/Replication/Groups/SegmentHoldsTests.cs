@@ -68,7 +68,8 @@ public sealed class SegmentHoldsTests : IDisposable
         var hold = Hold();
         Write("k=queued");
 
-        replica.TryProposeControl(isFlush ? ShardEntryCodec.Flush([MachineScript.Segment]) : ShardEntryCodec.Unfreeze(MachineScript.Segment, 9));
+        replica.TryProposeControl(
+            isFlush ? ShardEntryCodec.Flush([MachineScript.Segment]) : ShardEntryCodec.Unfreeze(MachineScript.Segment, 9));
         Commit(hold, "k=job");
         Acknowledge();
 
