@@ -76,6 +76,7 @@ try
     builder.Services.AddMigration(options);
     builder.Services.AddAntiEntropy(options);
     builder.Services.AddHealth(certificates);
+    builder.Services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolver = AdminBodies.Default);
 
     // Waiting for data before a buffer is taken costs a call into the kernel for each batch, a tenth of a pipelined GET; a quiet connection holds a block instead.
     builder.Services.Configure<SocketTransportOptions>(sockets =>

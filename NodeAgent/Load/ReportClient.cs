@@ -27,8 +27,6 @@ internal sealed partial class ReportClient(
     LoadOptions options, ReportBuffer buffer, ExpectedLoad expected, HttpClient http, IReadOnlyList<Uri> addresses, TimeProvider time,
     ILogger<ReportClient> log) : BackgroundService, IMetricsSource
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     private readonly RecentReports recent = new(options);
     private Queue<LoadReport> repeats = new();
     private int current;
@@ -56,7 +54,7 @@ internal sealed partial class ReportClient(
     {
         try
         {
-            return JsonSerializer.Deserialize<Problem>(answer, Json)?.Detail is { Length: > 0 } detail ? detail : $"HTTP {(int)status}";
+            return JsonSerializer.Deserialize(answer, ReportJson.Default.Problem)?.Detail is { Length: > 0 } detail ? detail : $"HTTP {(int)status}";
         }
         catch (JsonException)
         {
@@ -163,7 +161,7 @@ internal sealed partial class ReportClient(
         try
         {
             using var answer = await http.PostAsync(new Uri(Address, AdminRoutes.LoadIntake.TrimStart('/')), content, limit.Token);
-            if (answer.StatusCode == HttpStatusCode.OK && JsonSerializer.Deserialize<LoadOutlook>(await answer.Content.ReadAsByteArrayAsync(limit.Token), Json) is { } outlook)
+            if (answer.StatusCode == HttpStatusCode.OK && JsonSerializer.Deserialize(await answer.Content.ReadAsByteArrayAsync(limit.Token), ReportJson.Default.LoadOutlook) is { } outlook)
             {
                 expected.Note(outlook);
             }
@@ -186,7 +184,7 @@ internal sealed partial class ReportClient(
         using var bytes = new MemoryStream();
         using (var gzip = new GZipStream(bytes, CompressionLevel.Fastest))
         {
-            JsonSerializer.Serialize(gzip, report, Json);
+            JsonSerializer.Serialize(gzip, report, ReportJson.Default.LoadReport);
         }
 
         return bytes.ToArray();
@@ -201,5 +199,5 @@ internal sealed partial class ReportClient(
     [LoggerMessage(Level = LogLevel.Error, Message = "The control plane at {Address} rejects this node's load reports: {Reason}")]
     private static partial void Refused(ILogger logger, Uri? address, string reason);
 
-    private sealed record Problem(string? Detail);
+    internal sealed record Problem(string? Detail);
 }

@@ -55,6 +55,11 @@ internal sealed partial class RaftCore
     }
 
     /// <summary>
+    /// Campaigns at the next tick at which no promise forbids it, and retries soon. For a group that is known to have no leader.
+    /// </summary>
+    public void CampaignSoon() => (campaignsSoon, electionTimeoutTicks) = (MaxCampaignsSoon, 0);
+
+    /// <summary>
     /// The leader's process seems to be gone, for example because the connection from it has ended. This shortens no promise: the replica campaigns, with a pre-vote, as soon as its own
     /// promise has run out, instead of up to one election timeout later. If that fails, it soon tries again. Ignored if it does not follow <paramref name="leader"/>; ends when it hears from a leader.
     /// </summary>

@@ -11,7 +11,7 @@ internal static class GenesisStore
     public static readonly GroupId Place = new(ushort.MaxValue);
 
     /// <summary>Encodes a genesis for the store and for the wire.</summary>
-    public static byte[] Encode(Genesis genesis) => JsonSerializer.SerializeToUtf8Bytes(genesis, JsonSerializerOptions.Web);
+    public static byte[] Encode(Genesis genesis) => JsonSerializer.SerializeToUtf8Bytes(genesis, StoreJson.Default.Genesis);
 
     /// <summary>Reads a genesis; null for anything that is none, or that another version wrote.</summary>
     public static Genesis? Decode(ReadOnlySpan<byte> bytes)
@@ -23,7 +23,7 @@ internal static class GenesisStore
 
         try
         {
-            var genesis = JsonSerializer.Deserialize<Genesis>(bytes, JsonSerializerOptions.Web);
+            var genesis = JsonSerializer.Deserialize(bytes, StoreJson.Default.Genesis);
             return genesis is { FormatVersion: Founding.FormatVersion, Members.IsDefault: false, MetaVoters.IsDefault: false }
                 && Slot.IsSegmentCount(genesis.SegmentCount) && genesis.Map.Owners.Length == genesis.SegmentCount ? genesis : null;
         }

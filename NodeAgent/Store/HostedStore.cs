@@ -21,7 +21,7 @@ internal static class HostedStore
             Version,
             [.. groups.Held.Select(g => new Row(g.Key, g.Value.OpenedBy, g.Value.VotesFrom))],
             [.. groups.Deleted.Select(g => new DeletedRow(g.Key, g.Value.OpenedBy, g.Value.Term, g.Value.Vote))]),
-        JsonSerializerOptions.Web);
+        StoreJson.Default.Kept);
 
     /// <summary>The groups of an opened store; null where they are those of the genesis.</summary>
     /// <exception cref="StartupException">It is damaged, or another version wrote it.</exception>
@@ -31,7 +31,7 @@ internal static class HostedStore
     /// <exception cref="StartupException">Another version wrote it.</exception>
     public static HostedGroups Decode(ReadOnlySpan<byte> record)
     {
-        if (JsonSerializer.Deserialize<Kept>(record, JsonSerializerOptions.Web) is not { Version: Version } kept)
+        if (JsonSerializer.Deserialize(record, StoreJson.Default.Kept) is not { Version: Version } kept)
         {
             throw GenesisStore.OtherVersion("groups");
         }
@@ -43,9 +43,9 @@ internal static class HostedStore
     }
 
     // Fields are only added: one that is missing is 0, a list that is missing is empty.
-    private sealed record Kept(int Version, ImmutableArray<Row> Groups, ImmutableArray<DeletedRow> Deleted);
+    internal sealed record Kept(int Version, ImmutableArray<Row> Groups, ImmutableArray<DeletedRow> Deleted);
 
-    private sealed record Row(GroupId Group, ulong OpenedBy, ulong VotesFrom);
+    internal sealed record Row(GroupId Group, ulong OpenedBy, ulong VotesFrom);
 
-    private sealed record DeletedRow(GroupId Group, ulong OpenedBy, ulong Term, ulong Vote);
+    internal sealed record DeletedRow(GroupId Group, ulong OpenedBy, ulong Term, ulong Vote);
 }

@@ -45,12 +45,6 @@ public static class BackupFormat
     internal const int FrameHeaderBytes = 9;
     internal const int ChecksumBytes = SHA256.HashSizeInBytes;
 
-    internal static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
-    {
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-    };
-
     /// <summary>The first bytes of every backup.</summary>
     public static ReadOnlySpan<byte> Magic => "SCBACKUP"u8;
 
@@ -73,7 +67,7 @@ public readonly record struct Frame(FrameKind Kind, ReadOnlyMemory<byte> Payload
     {
         try
         {
-            return JsonSerializer.Deserialize<T>(Payload.Span, BackupFormat.Json) ?? throw new JsonException();
+            return (T?)JsonSerializer.Deserialize(Payload.Span, typeof(T), BackupJson.Default) ?? throw new JsonException();
         }
         catch (JsonException)
         {

@@ -13,7 +13,7 @@ public sealed class FrameWriter(Stream output)
     private bool started;
 
     public Task WriteJsonAsync<T>(FrameKind kind, T value, CancellationToken cancellation) =>
-        WriteAsync(kind, JsonSerializer.SerializeToUtf8Bytes(value, BackupFormat.Json), cancellation);
+        WriteAsync(kind, JsonSerializer.SerializeToUtf8Bytes(value, typeof(T), BackupJson.Default), cancellation);
 
     public Task WriteFailureAsync(string reason, CancellationToken cancellation) =>
         WriteAsync(FrameKind.Failure, Encoding.UTF8.GetBytes(reason), cancellation);

@@ -24,13 +24,13 @@ public sealed record ShardMap
     public ulong Epoch { get; init; }
 
     /// <summary>Owner of each segment; its length is the cluster's segment count.</summary>
-    public ImmutableArray<ShardId> Owners { get; init; } = [];
+    public ImmutableArray<ShardId> Owners { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>All shards, ascending by id.</summary>
-    public ImmutableArray<ShardInfo> Shards { get; init; } = [];
+    public ImmutableArray<ShardInfo> Shards { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Segments that a plan moved for load, ascending by segment.</summary>
-    public ImmutableArray<PlacementException> Exceptions { get; init; } = [];
+    public ImmutableArray<PlacementException> Exceptions { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Number of segments; 0 before bootstrap.</summary>
     public int SegmentCount => Owners.Length;

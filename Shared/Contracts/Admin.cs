@@ -35,7 +35,7 @@ public sealed record MigrationStatus(
     public ulong RolledBackBy { get; init; }
 
     /// <summary>The attempt number, from 1.</summary>
-    public int Attempt { get; init; } = 1;
+    public int Attempt { get; init => field = Math.Max(1, value); } = 1;
 
     /// <summary>The migration that retries this one after its cut-over timed out; otherwise 0.</summary>
     public ulong RetriedBy { get; init; }
@@ -97,7 +97,7 @@ public sealed record StartedMigrations(ImmutableArray<MetaAnswer> Answers);
 public sealed record ChangeMigration(string By, string Reason)
 {
     /// <summary>Names the request, so that it may be repeated where its answer was lost: it is carried out once, and answered as the first time. Empty: each is a request of its own.</summary>
-    public string RequestId { get; init; } = "";
+    public string RequestId { get; init => field = value ?? ""; } = "";
 }
 
 /// <summary>The answer to a request that changes the meta group.</summary>
@@ -123,16 +123,16 @@ public sealed record ClusterState(
     public long HaltedAtMs { get; init; }
 
     /// <summary>Nodes that hold a replica of the meta group, ascending; empty while unknown.</summary>
-    public ImmutableArray<NodeId> MetaReplicas { get; init; } = [];
+    public ImmutableArray<NodeId> MetaReplicas { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Members that are being emptied, ascending.</summary>
-    public ImmutableArray<NodeId> Draining { get; init; } = [];
+    public ImmutableArray<NodeId> Draining { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Shards that go with the node that leads them as soon as they own nothing, ascending.</summary>
-    public ImmutableArray<ShardId> Retiring { get; init; } = [];
+    public ImmutableArray<ShardId> Retiring { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Level of the commands that the meta group may write: what every member reads. 1 where the node does not say it.</summary>
-    public int CommandLevel { get; init; } = 1;
+    public int CommandLevel { get; init => field = Math.Max(1, value); } = 1;
 }
 
 /// <summary>One member as a node's gossip sees it.</summary>

@@ -83,10 +83,10 @@ internal static class FailoverBench
 
         return (gaps, lost);
 
-        Peer Start(int i) => Peer.Start("dotnet", Peer.Product("NodeAgent", [
+        Peer Start(int i) => Peer.StartNode([
             "--name", $"n{i + 1}", "--data", Path.Combine(Peer.Folder, $"failover-{i + 1}"), "--client-port", $"{ports[i][0]}", "--peer-port", $"{ports[i][1]}",
             "--gossip-port", $"{ports[i][2]}", "--admin-port", $"{ports[i][3]}", "--cluster-key-file", key,
-            .. i == 0 ? new[] { "--found", "3" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]));
+            .. i == 0 ? new[] { "--found", "3" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]);
     }
 
     private static async Task<List<double>> EtcdAsync(int kills, TimeProvider time)

@@ -22,10 +22,10 @@ internal static class IdleBench
         var ports = Enumerable.Range(0, 3).Select(_ => Peer.FreePorts(4)).ToList();
         var key = Path.Combine(Peer.Folder, "idle.key");
         await File.WriteAllTextAsync(key, Convert.ToHexStringLower(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)));
-        var nodes = Enumerable.Range(0, 3).Select(i => Peer.Start("dotnet", Peer.Product("NodeAgent", [
+        var nodes = Enumerable.Range(0, 3).Select(i => Peer.StartNode([
             "--name", $"n{i + 1}", "--data", Path.Combine(Peer.Folder, $"idle-{i + 1}"), "--client-port", $"{ports[i][0]}", "--peer-port", $"{ports[i][1]}",
             "--gossip-port", $"{ports[i][2]}", "--admin-port", $"{ports[i][3]}", "--cluster-key-file", key, "--shards-per-node", $"{shards}",
-            .. i == 0 ? new[] { "--found", "3" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]))).ToArray();
+            .. i == 0 ? new[] { "--found", "3" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"])).ToArray();
         try
         {
             using var http = new HttpClient();

@@ -79,8 +79,8 @@ internal static class MemoryBench
         var ports = Peer.FreePorts(4);
         return () =>
         {
-            var process = Peer.Start("dotnet", Peer.Product("NodeAgent", [
-                "--name", name, "--data", Path.Combine(Peer.Folder, name), "--client-port", $"{ports[0]}", "--peer-port", $"{ports[1]}", "--gossip-port", $"{ports[2]}", "--admin-port", $"{ports[3]}"]));
+            var process = Peer.StartNode([
+                "--name", name, "--data", Path.Combine(Peer.Folder, name), "--client-port", $"{ports[0]}", "--peer-port", $"{ports[1]}", "--gossip-port", $"{ports[2]}", "--admin-port", $"{ports[3]}"]);
             RedisClient.WaitFor(ports[0], "CLUSTER INFO", "cluster_state:ok", TimeProvider.System, Limit);
             return (process, ports[0]);
         };

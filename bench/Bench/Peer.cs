@@ -72,7 +72,14 @@ internal sealed class Peer : IDisposable
         return peer;
     }
 
-    /// <summary>The node program that was built beside the benchmarks.</summary>
+    /// <summary>The native node that bench/run has built; null if the portable one is measured.</summary>
+    public static string? NativeNode => Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_NODE") is { Length: > 0 } path ? path : null;
+
+    /// <summary>Starts one of our nodes.</summary>
+    public static Peer StartNode(string[] arguments, int? core = null) =>
+        NativeNode is { } native ? Start(native, arguments, core) : Start("dotnet", Product("NodeAgent", arguments), core);
+
+    /// <summary>The portable program that was built beside the benchmarks.</summary>
     public static IEnumerable<string> Product(string project, params string[] arguments)
     {
         var here = new DirectoryInfo(AppContext.BaseDirectory);

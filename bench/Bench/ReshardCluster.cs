@@ -27,10 +27,10 @@ internal sealed class ReshardCluster : IDisposable
         var secret = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
         var key = Path.Combine(Peer.Folder, name + ".key");
         File.WriteAllText(key, secret);
-        nodes = [.. Enumerable.Range(0, 3).Select(i => Peer.Start("dotnet", Peer.Product("NodeAgent", [
+        nodes = [.. Enumerable.Range(0, 3).Select(i => Peer.StartNode([
             "--name", $"n{i + 1}", "--data", Path.Combine(Peer.Folder, $"{name}-{i + 1}"), "--client-port", $"{ports[i][0]}", "--peer-port", $"{ports[i][1]}",
             "--gossip-port", $"{ports[i][2]}", "--admin-port", $"{ports[i][3]}", "--cluster-key-file", key, "--shards-per-node", "1",
-            .. i == 0 ? new[] { "--found", "3", "--replication-factor", $"{factor}" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]), core: 0))];
+            .. i == 0 ? new[] { "--found", "3", "--replication-factor", $"{factor}" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"], core: 0))];
         http.DefaultRequestHeaders.Add(AdminRoutes.KeyHeader, secret);
     }
 

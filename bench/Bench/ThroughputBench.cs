@@ -96,7 +96,7 @@ internal static class ThroughputBench
             }
 
             var ports = Peer.FreePorts(4);
-            var node = Peer.Start("dotnet", Peer.Product("NodeAgent", NodeArguments($"one-{ports[0]}", ports, [])), core);
+            var node = Peer.StartNode(NodeArguments($"one-{ports[0]}", ports, []), core);
             servers.Add(new("node", ports[0], node, clientCore));
             RedisClient.WaitFor(ports[0], "CLUSTER INFO", "$", time, TimeSpan.FromSeconds(30));
             WaitForCluster(ports[0], cluster: false, time);
@@ -137,9 +137,9 @@ internal static class ThroughputBench
         var ports = Enumerable.Range(0, 3).Select(_ => Peer.FreePorts(4)).ToList();
         var key = Path.Combine(Peer.Folder, "three.key");
         File.WriteAllText(key, Convert.ToHexStringLower(System.Security.Cryptography.RandomNumberGenerator.GetBytes(32)));
-        var nodes = Enumerable.Range(0, 3).Select(i => Peer.Start("dotnet", Peer.Product("NodeAgent", NodeArguments(
+        var nodes = Enumerable.Range(0, 3).Select(i => Peer.StartNode(NodeArguments(
             $"three-{i + 1}", ports[i],
-            ["--cluster-key-file", key, .. i == 0 ? new[] { "--found", "3" } : ["--seed", $"127.0.0.1:{ports[0][2]}"]])))).ToList();
+            ["--cluster-key-file", key, .. i == 0 ? new[] { "--found", "3" } : ["--seed", $"127.0.0.1:{ports[0][2]}"]]))).ToList();
         try
         {
             // Before that, redis-benchmark sleeps for a second at each refusal.

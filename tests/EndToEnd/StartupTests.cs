@@ -115,12 +115,12 @@ public sealed partial class StartupTests : IDisposable
 
     private static async Task<string> FailAsync(IEnumerable<string> arguments, string? program = null)
     {
-        var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet")
+        var command = program is null ? NodeProcess.Command : [Install.Checkout.Dotnet, program];
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,
         };
-        start.ArgumentList.Add(program ?? NodeProcess.Program);
         foreach (var argument in arguments)
         {
             start.ArgumentList.Add(argument);

@@ -8,13 +8,19 @@ namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 internal static class AgentProgram
 {
     private const string Name = "ShardConsole.NodeAgent";
+    private const string NativeName = "shardconsole-node";
 
-    /// <summary>Its path: an executable in a self-contained installation, otherwise a .dll. The file may be missing.</summary>
+    /// <summary>Its path: the native build if installed, else the self-contained executable or a .dll. The file may be missing.</summary>
     public static string Path
     {
         get
         {
             var here = TrimEndingDirectorySeparator(AppContext.BaseDirectory);
+            if (File.Exists(Combine(here, NativeName)))
+            {
+                return Combine(here, NativeName);
+            }
+
             if (here == TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory()))
             {
                 return Combine(here, Name);

@@ -26,8 +26,6 @@ namespace ShardConsole.NodeAgent.Coordination.AntiEntropy;
 [JsonDerivedType(typeof(OwnersAnswer), "owners")]
 internal abstract record AntiEntropyMessage(GroupId Group)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     /// <summary>Writes and reads the messages that healthy nodes exchange: the first of a kind takes tens of milliseconds, which clients would wait for where the raft loop writes it.</summary>
     public static void Prepare()
     {
@@ -40,14 +38,14 @@ internal abstract record AntiEntropyMessage(GroupId Group)
         }
     }
 
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, AntiEntropyJson.Default.AntiEntropyMessage);
 
     /// <summary>Null where the bytes are no message of this version.</summary>
     public static AntiEntropyMessage? Decode(ReadOnlySpan<byte> data)
     {
         try
         {
-            return JsonSerializer.Deserialize<AntiEntropyMessage>(data, Json);
+            return JsonSerializer.Deserialize(data, AntiEntropyJson.Default.AntiEntropyMessage);
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {

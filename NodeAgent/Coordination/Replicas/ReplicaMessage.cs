@@ -27,16 +27,14 @@ namespace ShardConsole.NodeAgent.Coordination.Replicas;
 [JsonDerivedType(typeof(ShardGone), "gone")]
 internal abstract record ReplicaMessage(GroupId Group)
 {
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, ReplicaJson.Default.ReplicaMessage);
 
     /// <summary>Null where the bytes are no message of this version.</summary>
     public static ReplicaMessage? Decode(ReadOnlySpan<byte> data)
     {
         try
         {
-            return JsonSerializer.Deserialize<ReplicaMessage>(data, Json);
+            return JsonSerializer.Deserialize(data, ReplicaJson.Default.ReplicaMessage);
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
@@ -87,7 +85,7 @@ internal sealed record ReplicaDamaged(GroupId Group, ulong OpenedBy, string Deta
 internal sealed record JoinRequest(Member Member, int FormatVersion) : ReplicaMessage(GroupId.Meta)
 {
     /// <summary>Highest <see cref="MetaCommand.Level"/> that the node reads; a version that does not say it reads 1.</summary>
-    public int Level { get; init; } = 1;
+    public int Level { get; init => field = Math.Max(1, value); } = 1;
 
     /// <summary>The node may replace a dead member of its name. False once it has run beside that member for long: it is then a second node with that name.</summary>
     public bool MayReplace { get; init; }

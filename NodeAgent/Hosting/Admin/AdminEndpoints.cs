@@ -4,6 +4,7 @@ using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
+using static ShardConsole.NodeAgent.Hosting.Admin.AdminJson;
 
 namespace ShardConsole.NodeAgent.Hosting.Admin;
 
@@ -193,6 +194,4 @@ internal static class AdminEndpoints
         var answer = await change(request, context.RequestAborted);
         return Json(answer, answer.Accepted ? accepted : StatusCodes.Status409Conflict);
     }
-
-    private static IResult Json<T>(T value, int status = StatusCodes.Status200OK) => Results.Json(value, AdminJson.Options, statusCode: status);
 }

@@ -18,7 +18,7 @@ internal static class AdminJson
     {
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+        TypeInfoResolver = AdminBodies.Default,
         MaxDepth = 16,
     };
 
@@ -44,6 +44,9 @@ internal static class AdminJson
         }
     }
 
+    /// <summary>A response whose body is one of <see cref="AdminBodies"/>.</summary>
+    public static IResult Json<T>(T value, int status = StatusCodes.Status200OK) => Results.Json(value, TypeInfo<T>(), statusCode: status);
+
     /// <summary>400 that names one field.</summary>
     public static IResult Invalid(string field, string problem) =>
         Results.ValidationProblem(new Dictionary<string, string[]> { [field] = [problem] }, $"{field}: {problem}");
@@ -63,14 +66,14 @@ internal static class AdminJson
                 return false;
             }
 
-            if (Options.GetTypeInfo(typeof(T)).Properties.FirstOrDefault(p => p.IsRequired && !Has(document.RootElement, p.Name)) is { } missing)
+            if (TypeInfo<T>().Properties.FirstOrDefault(p => p.IsRequired && !Has(document.RootElement, p.Name)) is { } missing)
             {
                 field = missing.Name;
                 problem = "The field is missing.";
                 return false;
             }
 
-            value = document.Deserialize<T>(Options);
+            value = document.Deserialize(TypeInfo<T>());
             return value is not null;
         }
         catch (Exception e) when (e is JsonException or FormatException or InvalidOperationException)
@@ -83,6 +86,8 @@ internal static class AdminJson
             return false;
         }
     }
+
+    private static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
 
     private static bool Has(JsonElement element, string name) =>
         element.EnumerateObject().Any(p => string.Equals(p.Name, name, StringComparison.OrdinalIgnoreCase));

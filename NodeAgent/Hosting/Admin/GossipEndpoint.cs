@@ -10,7 +10,7 @@ internal static class GossipEndpoint
     public static IResult Migrations(IAdminBackend backend, [FromServices] IMembership membership, [FromServices] PayloadAges ages) =>
         backend.Cluster().MetaReplicas is { IsDefault: false } replicas
         && MigrationHearsay.Merge(membership.View, replicas, ages.AgeMs) is { } status
-            ? Results.Json(status, AdminJson.Options)
+            ? AdminJson.Json(status)
             : Results.Problem(
                 "This node has received no gossip from a replica of the meta group yet. Try again, or ask another node.",
                 statusCode: StatusCodes.Status503ServiceUnavailable);

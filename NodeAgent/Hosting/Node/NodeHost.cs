@@ -210,6 +210,8 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         Migrations?.Attach();
         Replicas?.Attach();
         opened.ForEach(Loop.Add);
+        opened.FindAll(replica => FirstCampaign.IsOwn(known, replica.Id, replica.Core.Configuration, knowledge.Self, fresh))
+            .ForEach(replica => replica.Core.CampaignSoon());
         knowledge.Host(meta, shards);
         knowledge.SignalChange();
         Started(log, known.ClusterId, shards.Count, fresh ? "new" : "recovered", store.Identity.Boot);

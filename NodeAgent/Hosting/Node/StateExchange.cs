@@ -1,4 +1,5 @@
 using System.Text.Json;
+using ShardConsole.NodeAgent.Hosting.Admin;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.NodeAgent.Platform.Peers;
@@ -82,7 +83,7 @@ internal sealed class StateExchange(NodeHost host, ClusterKnowledge knowledge, I
     {
         if (knowledge.State is { } state)
         {
-            hub.Send(from, PeerLane.Data, PeerFrameKind.State, JsonSerializer.SerializeToUtf8Bytes(state, JsonSerializerOptions.Web));
+            hub.Send(from, PeerLane.Data, PeerFrameKind.State, JsonSerializer.SerializeToUtf8Bytes(state, AdminBodies.Default.ClusterState));
         }
     }
 
@@ -90,7 +91,7 @@ internal sealed class StateExchange(NodeHost host, ClusterKnowledge knowledge, I
     {
         try
         {
-            var state = JsonSerializer.Deserialize<ClusterState>(body, JsonSerializerOptions.Web);
+            var state = JsonSerializer.Deserialize(body, AdminBodies.Default.ClusterState);
             if (state is null || state.Map.Digest() != state.MapDigest || !knowledge.Learn(state))
             {
                 Refused++;

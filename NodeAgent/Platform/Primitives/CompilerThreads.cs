@@ -1,9 +1,11 @@
+using System.Runtime.CompilerServices;
+
 namespace ShardConsole.NodeAgent.Platform.Primitives;
 
 /// <summary>
 /// Puts the runtime's compiler behind the threads that serve. It compiles anew, in the background, what has turned out to be called often: where something begins that the node has not
 /// done for long, as a first migration, that is seconds of work in a row, and on a single core clients would wait for all of it. The runtime starts and ends that thread as it needs it,
-/// so it is looked for. Does nothing where the system is not Linux.
+/// so it is looked for. Does nothing in the native build, or where the system is not Linux.
 /// </summary>
 internal sealed class CompilerThreads(TimeProvider time) : BackgroundService
 {
@@ -19,7 +21,7 @@ internal sealed class CompilerThreads(TimeProvider time) : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!Directory.Exists(Threads))
+        if (!RuntimeFeature.IsDynamicCodeCompiled || !Directory.Exists(Threads))
         {
             return;
         }

@@ -28,9 +28,7 @@ internal sealed class CommandTable
     }
 
     /// <summary>The table of every family in this assembly.</summary>
-    public static CommandTable Default { get; } = new(typeof(CommandTable).Assembly.GetTypes()
-        .Where(t => t is { IsClass: true, IsAbstract: false } && t.IsAssignableTo(typeof(ICommandFamily)))
-        .Select(t => (ICommandFamily)Activator.CreateInstance(t)!));
+    public static CommandTable Default { get; } = new(CommandFamilies.Create());
 
     /// <summary>All commands, by name.</summary>
     public IReadOnlyList<CommandSpec> All { get; }

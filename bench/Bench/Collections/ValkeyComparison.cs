@@ -26,9 +26,9 @@ internal static class ValkeyComparison
     {
         var ports = Peer.FreePorts(5);
         using var valkey = Valkey.Start(ports[4], ["--appendonly", "yes", "--appendfsync", "always"]);
-        using var node = Peer.Start("dotnet", Peer.Product("NodeAgent", [
+        using var node = Peer.StartNode([
             "--name", "one", "--data", Path.Combine(Peer.Folder, "collections"), "--client-port", $"{ports[0]}",
-            "--peer-port", $"{ports[1]}", "--gossip-port", $"{ports[2]}", "--admin-port", $"{ports[3]}"]), core: 0);
+            "--peer-port", $"{ports[1]}", "--gossip-port", $"{ports[2]}", "--admin-port", $"{ports[3]}"], core: 0);
         RedisClient.WaitFor(ports[4], "PING", "+PONG", TimeProvider.System, Limit);
         RedisClient.WaitFor(ports[0], "CLUSTER INFO", "cluster_state:ok", TimeProvider.System, Limit);
         Server[] servers = [new(ports[4], valkey), new(ports[0], node)];

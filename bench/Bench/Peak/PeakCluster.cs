@@ -74,7 +74,7 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
             .. watched ? new[] { "--control-plane", $"http://{Address(console)}" } : [],
         ];
         var servers = Enumerable.Range(0, count)
-            .Select(i => cleanup.Add(Peer.Start("dotnet", Peer.Product("NodeAgent", Arguments(i)), PeakSettings.ServerCore))).ToList();
+            .Select(i => cleanup.Add(Peer.StartNode(Arguments(i), PeakSettings.ServerCore))).ToList();
         WaitFor(ports, "CLUSTER INFO", "cluster_state:ok");
         var seeds = string.Join(',', admin.Select(Address));
         return new PeakCluster(

@@ -7,8 +7,8 @@ internal static class Inspection
 {
     public static async Task<(int ExitCode, string Output)> RunAsync(string verb, string folder, params string[] options)
     {
-        var start = new ProcessStartInfo(Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        foreach (var argument in new[] { NodeProcess.Program, verb, folder }.Concat(options))
+        var start = new ProcessStartInfo(NodeProcess.Command[0]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        foreach (var argument in (string[])[.. NodeProcess.Command[1..], verb, folder, .. options])
         {
             start.ArgumentList.Add(argument);
         }

@@ -48,7 +48,13 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     /// <summary>The last lines that the node wrote.</summary>
     public string Output => string.Join('\n', output.Select(line => $"[{name}] {line}"));
 
-    /// <summary>The program that is tested: the one of the same configuration as this assembly.</summary>
+    /// <summary>The native build that is tested instead of <see cref="Program"/>, if a variable names one.</summary>
+    public static string? Native => Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_NODE") is { Length: > 0 } path ? path : null;
+
+    /// <summary>The executable and the leading arguments that start a node.</summary>
+    public static string[] Command => Native is { } native ? [native] : [Install.Checkout.Dotnet, Program];
+
+    /// <summary>The portable build of the same configuration as this assembly.</summary>
     public static string Program
     {
         get
@@ -85,7 +91,7 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
             ["SHARDCONSOLE_JOIN_TOKEN"] = JoinToken,
         };
 
-        isReusable = failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
+        isReusable = Native is null && failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
         if (isReusable)
         {
             process = ReusableProcess.Start(Program, arguments, variables, Keep, pool: "node");
@@ -94,7 +100,7 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
 
         // setpriv becomes the node: the process id stays.
         string[] prefix = SystemGroup is { } group ? ["setpriv", "--regid", $"{group}", "--clear-groups"] : [];
-        string[] command = [.. prefix, Install.Checkout.Dotnet, Program, .. arguments];
+        string[] command = [.. prefix, .. Command, .. arguments];
         var start = new ProcessStartInfo(command[0], command[1..]);
         foreach (var (variable, value) in variables)
         {

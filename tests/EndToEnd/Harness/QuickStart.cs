@@ -8,9 +8,13 @@ namespace ShardConsole.EndToEnd.Harness;
 /// </summary>
 internal static class QuickStart
 {
+    /// <summary>Names the program of a control plane's local nodes.</summary>
+    public const string LocalNodeVariable = "SHARDCONSOLE_LocalCluster__AgentPath";
+
     [ModuleInitializer]
     internal static void Apply()
     {
+        Environment.SetEnvironmentVariable(LocalNodeVariable, NodeProcess.Native);
         Environment.SetEnvironmentVariable("DOTNET_TC_QuickJit", "1");
 
         // Count calls from the start. By default nothing is optimized while new methods are still being compiled.

@@ -9,7 +9,7 @@ public sealed class DeployTests(Installation installation)
 {
     private readonly string folder = installation.NewFolder();
 
-    private string Command => installation.Command(InstallKind.Published);
+    private string Command => installation.Command(InstallKind.Archive);
 
     [Fact]
     public Task The_compose_file_starts_a_cluster() => RunClusterAsync(DeployFiles.Compose());

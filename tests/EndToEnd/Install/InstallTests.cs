@@ -81,6 +81,7 @@ public sealed partial class InstallTests(Installation installation)
 
     [Theory]
     [MemberData(nameof(Kinds))]
+    [InlineData(InstallKind.Archive)]
     public async Task The_node_command_becomes_the_node_and_stops_cleanly_on_SIGTERM(InstallKind kind)
     {
         var ports = FreePorts.Take(4);
@@ -92,8 +93,16 @@ public sealed partial class InstallTests(Installation installation)
         Assert.Equal("1", (await client.RepeatAsync("GET", "a")).Text);
         Assert.Equal("1", (await client.RepeatAsync("EVAL", "return redis.call('GET', KEYS[1])", "1", "a")).Text);
         Assert.Equal($"{node.Id}", File.ReadLines(Path.Combine(folder, "a földer.pid")).First());
-        var assembly = File.ReadAllText($"/proc/{node.Id}/cmdline").Split('\0')[1];
-        Assert.Contains("TieredCompilation.QuickJit\": false", File.ReadAllText(Path.ChangeExtension(assembly, ".runtimeconfig.json")));
+        var command = File.ReadAllText($"/proc/{node.Id}/cmdline").Split('\0');
+        if (kind == InstallKind.Archive && NodeProcess.Native is not null)
+        {
+            Assert.Equal($"{installation.Command(kind)}-node", command[0]);
+        }
+        else
+        {
+            Assert.Contains("QuickJit\": false", File.ReadAllText(Path.ChangeExtension(command[1], ".runtimeconfig.json")));
+        }
+
         Assert.Equal(0, await node.StopAsync());
     }
 

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace ShardConsole.EndToEnd.Install;
 
-/// <summary>The two ways to install from source.</summary>
+/// <summary>The ways to install from source.</summary>
 public enum InstallKind
 {
     /// <summary>dotnet pack, then dotnet tool install.</summary>
@@ -10,10 +10,13 @@ public enum InstallKind
 
     /// <summary>dotnet publish.</summary>
     Published,
+
+    /// <summary>The published folder plus the native node, as in a release archive. Without a native build, only the former.</summary>
+    Archive,
 }
 
 /// <summary>
-/// ShardConsole installed in both ways from one Release build of a clone of HEAD. The clone is deleted before any test runs.
+/// ShardConsole installed in each way from one Release build of a clone of HEAD. The clone is deleted before any test runs.
 /// Uncommitted changes are not part of it.
 /// </summary>
 public sealed class Installation : IAsyncLifetime
@@ -27,6 +30,8 @@ public sealed class Installation : IAsyncLifetime
     public string Published => Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_PUBLISH_TO") ?? Path.Combine(root, "published");
 
     private string Tool => Path.Combine(root, "tool");
+
+    private string Archive => Path.Combine(root, "archive");
 
     public async ValueTask InitializeAsync()
     {
@@ -43,6 +48,8 @@ public sealed class Installation : IAsyncLifetime
         await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "publish", .. release, "--no-build", "-o", Published]);
         Directory.Delete(clone, recursive: true);
         await RunningProgram.RunAsync(root, Checkout.Dotnet, "tool", "install", "ShardConsole", "--tool-path", Tool, "--source", packages);
+        string[] native = Harness.NodeProcess.Native is { } node ? [$"{Path.GetDirectoryName(node)}/."] : [];
+        await RunningProgram.RunAsync(root, ["cp", "-r", $"{Published}/.", .. native, Directory.CreateDirectory(Archive).FullName]);
     }
 
     public ValueTask DisposeAsync()
@@ -58,7 +65,7 @@ public sealed class Installation : IAsyncLifetime
     internal string Command(InstallKind kind)
     {
         Assert.SkipUnless(Checkout.HasGit, "This test builds a clone, so it needs git and a git checkout.");
-        return Path.Combine(kind == InstallKind.Tool ? Tool : Published, "shardconsole");
+        return Path.Combine(kind switch { InstallKind.Tool => Tool, InstallKind.Archive => Archive, _ => Published }, "shardconsole");
     }
 
     internal RunningProgram Start(InstallKind kind, string folder, params string[] arguments) =>
@@ -69,6 +76,7 @@ public sealed class Installation : IAsyncLifetime
         new(folder, command, new Dictionary<string, string>(environment)
         {
             ["PATH"] = folder,
+            [Harness.QuickStart.LocalNodeVariable] = "",
             ["DOTNET_HOST_PATH"] = "",
             ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
         });

@@ -35,7 +35,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         // Only the addresses of these objects are used: they cannot start another build's program.
         var nodes = FreePorts.Take(12).Chunk(4).Select((ports, i) => new NodeProcess($"n{i + 1}", ports, $"n{i + 1}", [])).ToList();
         using var admin = new AdminClient(key, () => nodes);
-        nodes.ForEach(node => Start(released, node, nodes));
+        nodes.ForEach(node => Start([Checkout.Dotnet, released], node, nodes));
         await WaitUntilSettledAsync(admin);
         await admin.LimitAsync(TestCluster.Patient with { RetainSeconds = 1 });
         var map = (await admin.ClusterAsync(nodes[0])).Map;
@@ -57,7 +57,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         {
             Assert.Equal(0, await programs[node].StopAsync());
             await writer.WaitForMoreAsync(WritesPerStep);
-            Start(NodeProcess.Program, node, nodes);
+            Start(NodeProcess.Command, node, nodes);
             await WaitUntilSettledAsync(admin);
 
             // To a shard with another leader, so that migration traffic crosses versions too.
@@ -90,13 +90,13 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         return Path.Combine(source, "artifacts", "bin", "NodeAgent", "release", "ShardConsole.NodeAgent.dll");
     }
 
-    private void Start(string program, NodeProcess node, List<NodeProcess> all)
+    private void Start(string[] command, NodeProcess node, List<NodeProcess> all)
     {
         var flags = NodeProcess.Flags(node.Name, [node.ClientPort, node.PeerPort, node.GossipPort, node.AdminPort], node.Folder);
         flags.AddRange(["--cluster-key-file", "cluster.key", "--found", $"{all.Count}"]);
         flags.AddRange(all.Select(seed => $"--seed=127.0.0.1:{seed.GossipPort}"));
         programs.GetValueOrDefault(node)?.Dispose();
-        programs[node] = new RunningProgram(folder, [Checkout.Dotnet, program, .. flags]);
+        programs[node] = new RunningProgram(folder, [.. command, .. flags]);
     }
 
     /// <summary>Waits until each node leads its preferred shards, which it can only do once it has caught up.</summary>

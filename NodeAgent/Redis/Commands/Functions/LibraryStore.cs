@@ -111,8 +111,9 @@ internal sealed class LibraryStore(string folder)
     {
         try
         {
-            var options = new JsonSerializerOptions { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
-            var libraries = File.Exists(FilePath) ? JsonSerializer.Deserialize<List<Library?>>(File.ReadAllText(FilePath), options) : [];
+            var libraries = File.Exists(FilePath)
+                ? JsonSerializer.Deserialize(File.ReadAllText(FilePath), LibraryJson.Default.ListLibrary)
+                : [];
             var invalid = libraries?.FindIndex(library => !IsValid(library)) ?? throw new JsonException("It holds no list.");
             return invalid < 0
                 ? [.. libraries.OfType<Library>()]
@@ -130,7 +131,7 @@ internal sealed class LibraryStore(string folder)
         File.Delete(temporary);
         using (var file = PrivateFile.Create(temporary))
         {
-            JsonSerializer.Serialize(file, libraries);
+            JsonSerializer.Serialize(file, libraries, LibraryJson.Default.ListLibrary);
             PrivateFile.Sync(file);
         }
 

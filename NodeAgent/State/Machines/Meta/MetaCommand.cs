@@ -46,23 +46,21 @@ internal abstract record MetaCommand(long UnixMs)
     /// <summary>Highest level that this version reads. Raised by one with each release that adds a kind, or a write command of clients (<see cref="CommandSpec.Level"/>).</summary>
     public const int NewestLevel = 7;
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
-
     /// <summary>Level that every member must read before this may be written; 1 is what all versions read.</summary>
     [JsonIgnore]
     public virtual int Level => 1;
 
     /// <summary>Names the request: a second entry with the same id changes nothing and is answered as the first. Empty: the gates alone decide.</summary>
-    public string RequestId { get; init; } = "";
+    public string RequestId { get; init => field = value ?? ""; } = "";
 
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, Json);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(this, MetaJson.Default.MetaCommand);
 
     /// <summary>Null where the bytes are no command of this version.</summary>
     public static MetaCommand? Decode(ReadOnlySpan<byte> data)
     {
         try
         {
-            return JsonSerializer.Deserialize<MetaCommand>(data, Json);
+            return JsonSerializer.Deserialize(data, MetaJson.Default.MetaCommand);
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
@@ -113,10 +111,10 @@ internal sealed record NoteActivated(long UnixMs, ulong Migration) : MetaCommand
 internal sealed record FinishMigration(long UnixMs, ulong Migration) : MetaCommand(UnixMs)
 {
     /// <summary>Who ended retention.</summary>
-    public string By { get; init; } = "cluster";
+    public string By { get; init => field = value ?? "cluster"; } = "cluster";
 
     /// <summary>Why.</summary>
-    public string Reason { get; init; } = "The rollback window has ended";
+    public string Reason { get; init => field = value ?? "The rollback window has ended"; } = "The rollback window has ended";
 }
 
 /// <summary>Ends Retaining(m) and begins its rollback, a migration of its own whose id is this entry's index, from T back to S. Only in Retaining.</summary>

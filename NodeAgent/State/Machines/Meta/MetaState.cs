@@ -20,58 +20,66 @@ internal sealed record MetaState
     /// <summary>Null before genesis.</summary>
     public Genesis? Genesis { get; init; }
 
-    public ShardMap Map { get; init; } = ShardMap.Empty;
+    public ShardMap Map { get; init => field = value ?? ShardMap.Empty; } = ShardMap.Empty;
 
-    public ImmutableArray<Member> Members { get; init; } = [];
+    public ImmutableArray<Member> Members { get; init => field = value.IsDefault ? [] : value; } = [];
 
-    public MigrationLimits Limits { get; init; } = MigrationLimits.Default;
+    public MigrationLimits Limits { get; init => field = value ?? MigrationLimits.Default; } = MigrationLimits.Default;
 
     public bool Halted { get; init; }
 
     /// <summary>Who halted; empty while not halted.</summary>
-    public string HaltedBy { get; init; } = "";
+    public string HaltedBy { get; init => field = value ?? ""; } = "";
 
     /// <summary>When it was halted, Unix milliseconds of the leader that took the order; 0 while not halted.</summary>
     public long HaltedAtMs { get; init; }
 
     /// <summary>Migrations whose end is not acknowledged by both groups, by id.</summary>
-    public ImmutableSortedDictionary<ulong, MigrationRecord> Migrations { get; init; } = ImmutableSortedDictionary<ulong, MigrationRecord>.Empty;
+    public ImmutableSortedDictionary<ulong, MigrationRecord> Migrations
+    {
+        get;
+        init => field = value ?? ImmutableSortedDictionary<ulong, MigrationRecord>.Empty;
+    } = ImmutableSortedDictionary<ulong, MigrationRecord>.Empty;
 
     /// <summary>Migrations that have ended and of which the protocol knows nothing any more, oldest first: for the operator, and so that no move runs twice.</summary>
-    public ImmutableArray<MigrationRecord> Ended { get; init; } = [];
+    public ImmutableArray<MigrationRecord> Ended { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Answers of entries that named a request, oldest first.</summary>
-    public ImmutableArray<AnsweredRequest> Answered { get; init; } = [];
+    public ImmutableArray<AnsweredRequest> Answered { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Nodes that hold a replica of the meta group, ascending. Empty in a state of version 1: then those of the genesis, see <see cref="ReplicasOf"/>.</summary>
-    public ImmutableArray<NodeId> MetaReplicas { get; init; } = [];
+    public ImmutableArray<NodeId> MetaReplicas { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>After a recovery, the number of replicas to which the meta group grows back as nodes join; 0 once it has.</summary>
     public int PendingMetaReplicas { get; init; }
 
     /// <summary>Changes of replicas that are under way, by id; one per group at most.</summary>
-    public ImmutableSortedDictionary<ulong, ReplicaChange> ReplicaChanges { get; init; } = ImmutableSortedDictionary<ulong, ReplicaChange>.Empty;
+    public ImmutableSortedDictionary<ulong, ReplicaChange> ReplicaChanges
+    {
+        get;
+        init => field = value ?? ImmutableSortedDictionary<ulong, ReplicaChange>.Empty;
+    } = ImmutableSortedDictionary<ulong, ReplicaChange>.Empty;
 
     /// <summary>Changes of replicas that have ended, oldest first: for the operator.</summary>
-    public ImmutableArray<ReplicaChange> EndedReplicaChanges { get; init; } = [];
+    public ImmutableArray<ReplicaChange> EndedReplicaChanges { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Members that are being emptied and get no new replicas, ascending.</summary>
-    public ImmutableArray<NodeId> Draining { get; init; } = [];
+    public ImmutableArray<NodeId> Draining { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Members that were replaced by a node of the same name and have not left yet.</summary>
-    public ImmutableArray<Replacement> Replacements { get; init; } = [];
+    public ImmutableArray<Replacement> Replacements { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Shards that came with a joining node and have not all their replicas yet, ascending. Nothing moves to them.</summary>
-    public ImmutableArray<ShardBirth> Births { get; init; } = [];
+    public ImmutableArray<ShardBirth> Births { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Shards that are to be emptied and removed, ascending. Nothing moves to them.</summary>
-    public ImmutableArray<ShardId> Retiring { get; init; } = [];
+    public ImmutableArray<ShardId> Retiring { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The highest number that a removed shard had; 0: none was removed. Numbers are never given again.</summary>
     public ushort LastRemoved { get; init; }
 
     /// <summary>Commands up to this <see cref="MetaCommand.Level"/> may be written: every member reads them. Never falls.</summary>
-    public int Level { get; init; } = 1;
+    public int Level { get; init => field = Math.Max(1, value); } = 1;
 
     /// <summary>Index of the last applied entry.</summary>
     public ulong AppliedIndex { get; init; }
@@ -161,14 +169,14 @@ internal sealed record MetaState
     public NodeId LeaderOf(ShardId shard) => Map.Find(shard)?.PreferredLeader ?? default;
 
     /// <summary>As a snapshot: JSON.</summary>
-    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(new Snapshot(Version, this), JsonSerializerOptions.Web);
+    public byte[] Encode() => JsonSerializer.SerializeToUtf8Bytes(new Snapshot(Version, this), MetaJson.Default.Snapshot);
 
     /// <summary>Null where the bytes are no snapshot of a version that is read.</summary>
     public static MetaState? Decode(ReadOnlySpan<byte> data)
     {
         try
         {
-            return JsonSerializer.Deserialize<Snapshot>(data, JsonSerializerOptions.Web) is { Version: Version or Version - 1, State: { } state } ? state : null;
+            return JsonSerializer.Deserialize(data, MetaJson.Default.Snapshot) is { Version: Version or Version - 1, State: { } state } ? state : null;
         }
         catch (JsonException)
         {
@@ -176,7 +184,7 @@ internal sealed record MetaState
         }
     }
 
-    private sealed record Snapshot(int Version, MetaState State);
+    internal sealed record Snapshot(int Version, MetaState State);
 }
 
 /// <summary>The answer that a request got.</summary>

@@ -16,7 +16,7 @@ internal sealed record MigrationRecord(ulong Id, string PlanHash, int MoveNumber
     public ulong RolledBackBy { get; init; }
 
     /// <summary>Which attempt at its move it is, from 1.</summary>
-    public int Attempt { get; init; } = 1;
+    public int Attempt { get; init => field = Math.Max(1, value); } = 1;
 
     /// <summary>The next attempt at the same move; 0: none.</summary>
     public ulong RetriedBy { get; init; }
@@ -27,7 +27,7 @@ internal sealed record MigrationRecord(ulong Id, string PlanHash, int MoveNumber
     /// <summary>What was copied until both sides were equal; null before.</summary>
     public CopySummary? Copied { get; init; }
 
-    public MigrationPhase Phase { get; init; } = MigrationPhase.Preparing;
+    public MigrationPhase Phase { get; init => field = value == 0 ? MigrationPhase.Preparing : value; } = MigrationPhase.Preparing;
 
     public bool Paused { get; init; }
 
@@ -53,7 +53,7 @@ internal sealed record MigrationRecord(ulong Id, string PlanHash, int MoveNumber
     public long ClosedMicros { get; init; }
 
     /// <summary>Its phases, oldest first; at least the first.</summary>
-    public ImmutableArray<PhaseEntry> Log { get; init; } = [];
+    public ImmutableArray<PhaseEntry> Log { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Before Commit and not aborted.</summary>
     public bool IsOpen => Phase.CanCancel();

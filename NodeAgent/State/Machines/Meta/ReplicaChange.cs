@@ -13,7 +13,7 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 internal sealed record ReplicaChange(
     ulong Id, GroupId Group, ImmutableArray<NodeId> Before, ImmutableArray<NodeId> Wanted, NodeId PreferredBefore, NodeId PreferredLeader)
 {
-    public ReplicaPhase Phase { get; init; } = ReplicaPhase.Requested;
+    public ReplicaPhase Phase { get; init => field = value == 0 ? ReplicaPhase.Requested : value; } = ReplicaPhase.Requested;
 
     /// <summary>It goes back to <see cref="Before"/>.</summary>
     public bool IsCancelled { get; init; }
@@ -25,16 +25,16 @@ internal sealed record ReplicaChange(
     public NodeId Repairs { get; init; }
 
     /// <summary>Voters that the group last reported, ascending; empty before.</summary>
-    public ImmutableArray<NodeId> Voters { get; init; } = [];
+    public ImmutableArray<NodeId> Voters { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Learners that the group last reported, ascending.</summary>
-    public ImmutableArray<NodeId> Learners { get; init; } = [];
+    public ImmutableArray<NodeId> Learners { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>Index of the group's log as of which they are; 0 before the first report.</summary>
     public ulong NotedIndex { get; init; }
 
     /// <summary>Its phases, oldest first; at least the first.</summary>
-    public ImmutableArray<ReplicaEntry> Log { get; init; } = [];
+    public ImmutableArray<ReplicaEntry> Log { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <summary>The replicas to which the group has to come.</summary>
     public ImmutableArray<NodeId> Target => IsCancelled ? Before : Wanted;

@@ -41,7 +41,7 @@ internal sealed record MemberLeft(long UnixMs, NodeId Node, string By, string Re
 internal sealed record DrainMember(long UnixMs, NodeId Node, bool Drains, string By, string Reason) : MetaCommand(UnixMs)
 {
     /// <summary>Shards that go with it: a plan empties them, then M removes them, and until then the node keeps its replicas of them. Those that it leads alone count.</summary>
-    public ImmutableArray<ShardId> Retires { get; init; } = [];
+    public ImmutableArray<ShardId> Retires { get; init => field = value.IsDefault ? [] : value; } = [];
 
     /// <inheritdoc/>
     public override int Level => Retires.IsDefaultOrEmpty ? 1 : 3;
