@@ -21,7 +21,8 @@ internal sealed partial class DrainDriver(IFleet fleet, DrainStore drains, IMemb
         });
         foreach (var drain in leaving)
         {
-            if (await desk.LeaveAsync(drain.Node, drain.By, $"Drain complete: {drain.Reason}", cancellation) is { Done: false } refused)
+            // Release 0.1.0 could store a decommission without its requester, and nodes refuse an anonymous request.
+            if (await desk.LeaveAsync(drain.Node, drain.By.Length > 0 ? drain.By : "rollout", $"Drain complete: {drain.Reason}", cancellation) is { Done: false } refused)
             {
                 // The snapshot was ahead of the meta group, or behind it: the next look asks again.
                 NotYet(log, refused.Id ?? "", refused.Detail);

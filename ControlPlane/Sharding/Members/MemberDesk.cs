@@ -149,9 +149,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         if (answer.Accepted)
         {
             var asked = new Drain(node, by, reason, realTime.GetUtcNow().ToUnixTimeMilliseconds(), DrainBook.Held(state, node).Count, thenLeave);
-
-            // Asked again it goes on from where it began; whether the member leaves then is what was asked last.
-            drains.Change(known => [.. known.Where(d => d.Node != node), known.FirstOrDefault(d => d.Node == node) is { } old ? old with { ThenLeave = thenLeave } : asked]);
+            drains.Change(known => DrainBook.Request(known, asked));
         }
 
         var name = MemberRows.Name(state, node);

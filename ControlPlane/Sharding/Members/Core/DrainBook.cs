@@ -38,6 +38,18 @@ internal static class DrainBook
         return new DrainWork(book, [.. book.Where(d => d.ThenLeave && draining.Contains(d.Node) && IsEmpty(state, d.Node))]);
     }
 
+    /// <summary>
+    /// Records a request. A drain that is already known keeps its start and its size. It may be known without a requester, if a snapshot
+    /// showed it before the cluster's reply arrived.
+    /// </summary>
+    public static IReadOnlyList<Drain> Request(IReadOnlyList<Drain> known, Drain asked) =>
+    [
+        .. known.Where(d => d.Node != asked.Node),
+        known.FirstOrDefault(d => d.Node == asked.Node) is not { } old ? asked
+            : old.By.Length == 0 ? asked with { BeganUnixMs = old.BeganUnixMs, Groups = Math.Max(old.Groups, asked.Groups) }
+            : old with { ThenLeave = asked.ThenLeave },
+    ];
+
     /// <summary>Groups of which a node has a replica, or is to get one: what keeps it from leaving.</summary>
     public static IReadOnlyList<GroupId> Held(FleetState state, NodeId node) =>
     [

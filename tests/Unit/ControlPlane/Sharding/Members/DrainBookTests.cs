@@ -22,6 +22,17 @@ public sealed class DrainBookTests
     }
 
     [Fact]
+    public void A_drain_that_was_seen_before_its_request_was_recorded_gets_its_requester()
+    {
+        var seen = DrainBook.Look([], Cluster with { Draining = [N(4)] }, 900).Book;
+
+        var book = DrainBook.Request(seen, Leaving);
+
+        Assert.Equal([Leaving with { BeganUnixMs = 900 }], book);
+        Assert.Equal([book[0] with { ThenLeave = false }], DrainBook.Request(book, new Drain(N(4), "bob", "wait", 2000, 1, false)));
+    }
+
+    [Fact]
     public void Who_is_to_leave_leaves_when_it_is_empty_and_not_before()
     {
         Assert.Equal([Leaving], DrainBook.Look([Leaving], Cluster with { Draining = [N(4)] }, 5000).Leaving);
