@@ -12,6 +12,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     ReshardBench.Create(),
     FailoverBench.Create(),
     SoakBench.Create(),
+    StartBench.Create(),
     IdleBench.Create(),
     MemoryBench.Create(),
     GossipBench.Create(),

@@ -23,9 +23,10 @@ internal sealed partial record Engine(string Product, Version Version, string Pr
 
     public bool MigratesAtomically => Version >= (IsValkey ? new Version(9, 0) : new Version(8, 4));
 
-    /// <summary>Says which peers run, and how to get the missing ones.</summary>
+    /// <summary>Says which node and peers run, and how to get the missing ones.</summary>
     public static void Announce() => Console.WriteLine(
-        $"peers: {string.Join(", ", Installed.Select(engine => engine.Name))}"
+        $"node: {(Peer.NativeNode is null ? "portable" : "native")} build; peers: "
+        + string.Join(", ", Installed.Select(engine => engine.Name))
         + (Installed.Where(engine => engine.MigratesAtomically).DistinctBy(engine => engine.Product).Count() < 2 ? $"; {Install}" : ""));
 
     /// <summary>Starts a server in a folder that belongs to its port, so that a second start is a restart.</summary>
