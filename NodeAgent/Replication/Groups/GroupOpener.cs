@@ -143,7 +143,7 @@ internal sealed class GroupOpener(NodeStore store, RaftLoop loop, ShardServices 
         }
 
         using var reader = store.ReadCheckpoint(header.Group, header.Segment);
-        var decoder = new TableChunkDecoder();
+        var decoder = new TableChunkDecoder(header.ChunkCount);
         for (var i = 0; i < header.ChunkCount; i++)
         {
             if (reader is null || reader.ReadNext(out var chunk) != ChunkReadStatus.Chunk || decoder.Feed(chunk.Span, table) == ChunkOutcome.Damaged)

@@ -185,7 +185,7 @@ internal sealed partial class ShardReplica
 
     private static bool TryFill(SegmentTable table, IReadOnlyList<ReadOnlyMemory<byte>> chunks)
     {
-        var decoder = new TableChunkDecoder();
+        var decoder = new TableChunkDecoder(chunks.Count);
         for (var i = 0; i < chunks.Count; i++)
         {
             if (decoder.Feed(chunks[i].Span, table) != (i == chunks.Count - 1 ? ChunkOutcome.Complete : ChunkOutcome.Taken))

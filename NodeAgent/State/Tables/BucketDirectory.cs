@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 
@@ -48,6 +49,21 @@ internal unsafe struct BucketDirectory(NativeArena arena, int splitBytes)
         {
             current = NewBuckets(1, out currentCapacity);
         }
+    }
+
+    /// <summary>Begins with so many buckets, as if the first one had been split. Does nothing if there are buckets already.</summary>
+    public void Allocate(long count)
+    {
+        if (current is not null)
+        {
+            return;
+        }
+
+        count = Math.Clamp(count, 1, 1 << MaxLevel);
+        level = BitOperations.Log2((ulong)count);
+        split = (int)count - (1 << level);
+        current = NewBuckets(1 << level, out currentCapacity);
+        next = split == 0 ? null : NewBuckets(2 << level, out nextCapacity);
     }
 
     /// <summary>The bucket of a hash, and how many high bits of the hash select it. Needs <see cref="IsAllocated"/>.</summary>

@@ -130,28 +130,35 @@ internal sealed unsafe partial class SegmentTable
     }
 
     /// <summary>
-    /// Makes room at once for keys that are about to be set in an empty bucket under a bucket count: growing piece by piece would copy each of them several times. Changes nothing
-    /// where the table already keeps the bucket in parts, or together with keys of others.
+    /// Makes room for the rows that are about to fill one bucket under a bucket count. A table without buckets also gets as many as it
+    /// needs if all are like this one. Copies arrive in hash order: growing row by row would move each several times, and crowd them at
+    /// one end of an index. Physical buckets that are in use stay as they are.
     /// </summary>
-    /// <param name="keys">Number of keys.</param>
-    /// <param name="bytes">Bytes of keys and values, about, without those over <see cref="LargeValueBytes"/>.</param>
-    public void Expect(int bucket, int bucketCount, int keys, long bytes)
+    /// <param name="bytes">Bytes of the rows, about, without values over <see cref="LargeValueBytes"/>.</param>
+    public void Expect(int bucket, int bucketCount, long rows, long bytes)
     {
         BeginChange();
-        if (keys <= 0 || bytes > buckets.SplitBytes)
+        if (rows <= 0)
         {
             return;
         }
 
-        buckets.Allocate();
-        var (first, last) = HashRange.Of(bucket, bucketCount);
-        ref var physical = ref buckets.Of(first, out var bucketLevel);
-        if (HashRange.EndOf(first, bucketLevel) >= last && physical.IsUnused)
+        buckets.Allocate(Math.Max(bucketCount, ((bytes * bucketCount) + buckets.SplitBytes - 1) / buckets.SplitBytes));
+        var (hash, last) = HashRange.Of(bucket, bucketCount);
+        do
         {
-            var before = BucketSums.Of(physical);
-            physical.Prepare(buckets.Arena, (int)Math.Min(keys, bytes), (int)bytes);
-            buckets.Settle(before, physical);
+            ref var physical = ref buckets.Of(hash, out var bucketLevel);
+            var finer = Math.Max(0, bucketLevel - HashRange.BitsOf(bucketCount));
+            if (physical.IsUnused && bytes >> finer <= 2L * buckets.SplitBytes)
+            {
+                var (before, share) = (BucketSums.Of(physical), bytes >> finer);
+                physical.Prepare(buckets.Arena, (int)Math.Min(rows >> finer, share), share + (share / 32));
+                buckets.Settle(before, physical);
+            }
+
+            hash = HashRange.EndOf(hash, bucketLevel) + 1;
         }
+        while (hash != 0 && hash <= last);
     }
 
     /// <summary>
@@ -179,7 +186,7 @@ internal sealed unsafe partial class SegmentTable
 
             ref var bucket = ref buckets.Of(hash, out var bucketLevel);
             var before = BucketSums.Of(bucket);
-            budgetBytes -= bucket.Compact(buckets.Arena);
+            budgetBytes -= bucket.Compact(buckets.Arena, bucketLevel);
             buckets.Settle(before, bucket);
             hash = HashRange.EndOf(hash, bucketLevel) + 1;
             if (hash == 0)

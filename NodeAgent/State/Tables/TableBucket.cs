@@ -144,9 +144,20 @@ internal unsafe partial struct TableBucket
         ShrinkHeap(arena);
     }
 
-    /// <summary>Moves the items into a smaller block if they fit. Returns the bytes that it copied.</summary>
-    public int Compact(NativeArena arena)
+    /// <summary>Moves the items and their index into smaller blocks if they fit. Returns the bytes that it copied.</summary>
+    public int Compact(NativeArena arena, int level)
     {
+        if (Count == 0)
+        {
+            Free(arena);
+            return 0;
+        }
+
+        if (IndexBitsFor(Count) is var bits && bits < indexBits - 1)
+        {
+            ResizeIndex(arena, bits, MinSpill + (4 * bits), level);
+        }
+
         var wanted = DataRoom(LiveBytes);
         var needed = wanted > NativeArena.MaxSlabBlockBytes ? wanted + (wanted / 8) : NativeArena.SizeOf(NativeArena.ClassOf(wanted));
         if (needed >= dataCapacity)
@@ -183,8 +194,8 @@ internal unsafe partial struct TableBucket
         if (Count > 0)
         {
             Measure(level, out var lowerCount, out var lowerBytes);
-            lower.Prepare(arena, lowerCount, lowerBytes);
-            upper.Prepare(arena, Count - lowerCount, LiveBytes - lowerBytes);
+            lower.Prepare(arena, lowerCount, DataRoom(lowerBytes));
+            upper.Prepare(arena, Count - lowerCount, DataRoom(LiveBytes - lowerBytes));
             var digestLower = lowerCount <= Count / 2;
             var moved = UInt128.Zero;
             for (var place = 0; place < Places; place++)
@@ -232,22 +243,28 @@ internal unsafe partial struct TableBucket
     public readonly bool IsUnused => data is null && index is null;
 
     /// <summary>Makes room for so many items at once, in a bucket that is unused.</summary>
-    public void Prepare(NativeArena arena, int count, int bytes)
+    public void Prepare(NativeArena arena, int count, long roomBytes)
     {
         if (count == 0)
         {
             return;
         }
 
-        data = arena.Rent(DataRoom(bytes), out dataCapacity);
+        data = arena.Rent(Math.Max(roomBytes, 1 << UnitShift), out dataCapacity);
         dataUsed = 1 << UnitShift;
+        var bits = IndexBitsFor(count);
+        ResizeIndex(arena, bits, MinSpill + (4 * bits), 0);
+    }
+
+    private static int IndexBitsFor(int count)
+    {
         var bits = MinIndexBits;
         while (count * 4 > (3 << bits))
         {
             bits++;
         }
 
-        ResizeIndex(arena, bits, MinSpill + (4 * bits), 0);
+        return bits;
     }
 
     /// <summary>Copies an item of another bucket, its large value's reference included.</summary>

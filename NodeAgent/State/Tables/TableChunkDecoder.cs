@@ -16,7 +16,8 @@ internal enum ChunkOutcome
 }
 
 /// <summary>Puts the chunks of one sequence of <see cref="TableChunkCodec"/> back into a table, in order. Not thread-safe.</summary>
-internal sealed class TableChunkDecoder
+/// <param name="chunkCount">The length of a sequence that holds a whole table, which then gets its room at once; otherwise 0.</param>
+internal sealed class TableChunkDecoder(int chunkCount = 0)
 {
     // An item whose end comes with a later chunk; never longer than one item may be.
     private byte[] begun = [];
@@ -27,7 +28,13 @@ internal sealed class TableChunkDecoder
     /// <summary>Sets the keys of the next chunk in a table (keys that are there are overwritten, others stay).</summary>
     public ChunkOutcome Feed(ReadOnlySpan<byte> chunk, SegmentTable table)
     {
-        if (ended || !IsNext(chunk) || !TakeItems(chunk[TableChunkCodec.HeaderBytes..], table))
+        var isNext = !ended && IsNext(chunk);
+        if (isNext && next == 0 && chunkCount > 0)
+        {
+            MakeRoom(chunk[TableChunkCodec.HeaderBytes..], table);
+        }
+
+        if (!isNext || !TakeItems(chunk[TableChunkCodec.HeaderBytes..], table))
         {
             ended = true;
             return ChunkOutcome.Damaged;
@@ -40,7 +47,29 @@ internal sealed class TableChunkDecoder
         }
 
         ended = true;
+        if (chunkCount > 1)
+        {
+            // Gives back what the estimate took too much.
+            var unlimited = long.MaxValue;
+            table.Compact(ref unlimited);
+        }
+
         return begunLength == 0 ? ChunkOutcome.Complete : ChunkOutcome.Damaged;
+    }
+
+    /// <summary>Rows are in hash order, so the first chunk is a random sample. All chunks but the last are as long as it.</summary>
+    private void MakeRoom(ReadOnlySpan<byte> first, SegmentTable table)
+    {
+        var (rows, bytes, times) = (0L, 0L, Math.Max(1, chunkCount - 1));
+        for (var rest = first; ItemSize(rest) is > 0 and var size && size <= rest.Length; rest = rest[size..])
+        {
+            var (keyLength, expires) = (BinaryPrimitives.ReadInt32LittleEndian(rest[1..]), BitConverter.ToInt64(rest[9..]) != 0);
+            var valueLength = size - TableChunkCodec.ItemHeaderBytes - keyLength;
+            bytes += TableItem.Size(keyLength, valueLength, expires, large: valueLength > SegmentTable.LargeValueBytes);
+            rows++;
+        }
+
+        table.Expect(0, 1, rows * times, bytes * times);
     }
 
     private bool IsNext(ReadOnlySpan<byte> chunk) =>

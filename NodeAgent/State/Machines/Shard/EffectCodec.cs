@@ -109,7 +109,7 @@ internal static class EffectCodec
         return !reader.Failed;
     }
 
-    /// <summary>What well-formed sets take in a table's buckets, about: large values have blocks of their own.</summary>
+    /// <summary>What well-formed sets take in a table's buckets: large values have blocks of their own.</summary>
     public static long BucketBytes(ReadOnlySpan<byte> sets)
     {
         var reader = new WireReader(sets);
@@ -117,10 +117,10 @@ internal static class EffectCodec
         while (!reader.AtEnd && !reader.Failed)
         {
             reader.U8();
-            bytes += SetBytes + reader.Bytes(SizeLimit).Length;
+            var keyLength = reader.Bytes(SizeLimit).Length;
             reader.U8();
-            reader.I64();
-            bytes += reader.Bytes(SizeLimit).Length is var length && length > SegmentTable.LargeValueBytes ? 0 : length;
+            var (expires, valueLength) = (reader.I64() != 0, reader.Bytes(SizeLimit).Length);
+            bytes += TableItem.Size(keyLength, valueLength, expires, large: valueLength > SegmentTable.LargeValueBytes);
         }
 
         return bytes;

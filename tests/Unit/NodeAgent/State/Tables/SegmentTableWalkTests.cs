@@ -150,7 +150,7 @@ public sealed class SegmentTableWalkTests : IDisposable
         var all = Enumerable.Range(0, 1000).Select(i => TableModel.Bytes($"k{i}")).Where(k => SegmentTable.BucketOf(k, count) == 0).Take(keys).ToList();
         split.Set("other"u8, ValueKind.String, default, 0);
         split.Clear();
-        split.Expect(0, count, keys, keys * 40);
+        split.Expect(0, count, keys, keys * 48);
         var taken = split.NativeBytes;
         Assert.InRange(taken, keys * 40, keys * 100);
 
@@ -160,9 +160,8 @@ public sealed class SegmentTableWalkTests : IDisposable
     }
 
     [Fact]
-    public void Where_there_are_keys_already_or_more_than_a_bucket_holds_nothing_is_made_ready()
+    public void Where_there_are_keys_already_or_none_are_expected_nothing_is_made_ready()
     {
-        table.Expect(0, 1, 1000, 4096);
         table.Expect(0, 1, 0, 0);
         var empty = table.NativeBytes;
         Fill("k", 1000);
