@@ -10,16 +10,25 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// </summary>
 internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, ShardServices services)
 {
+    /// <summary>Copied buckets postpone a round only while the log is smaller than this, because a restart reads the whole log.</summary>
+    public const long MaxCopyLogBytes = 256 << 20;
+
+    private const int CopyLogFactor = 4;
+
     private readonly Queue<SegmentReplica> todo = new();
     private SnapshotMark? mark;
     private byte[] record = [];
     private int pending;
     private long ahead;
+    private long copiedBefore;
     private int generation;
     private int replaced;
 
     /// <summary>Checkpoints written so far.</summary>
     public long Written { get; private set; }
+
+    /// <summary>Segments that the running round has yet to write. From any thread, and then approximate.</summary>
+    public int Pending => todo.Count + pending;
 
     /// <summary>Begins a round where one is due; goes on with the one under way.</summary>
     public void Tick()
@@ -28,6 +37,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
         {
             mark = new SnapshotMark(replica.Applied, replica.Log.TermOf(replica.Applied) ?? 0, replica.Core.Configuration);
             record = replica.RecordNow();
+            copiedBefore = replica.Machine.CopiedBytes;
             foreach (var segment in replica.Machine.Segments.Where(s => s.DirtySince != 0 && s.DirtySince <= replica.Applied).OrderBy(s => s.DirtySince))
             {
                 todo.Enqueue(segment);
@@ -37,12 +47,19 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
         Pump();
     }
 
+    /// <summary>
+    /// Whether a log has outgrown the segments that it changed. A log that is mostly a migration's buckets is as compact, and as fast to
+    /// replay, as their checkpoints would be. It is rewritten only once most of it is obsolete.
+    /// </summary>
+    public static bool Outgrows(long logBytes, long copiedBytes, long dirtyBytes) =>
+        logBytes >= dirtyBytes * (2 * copiedBytes > logBytes && logBytes < MaxCopyLogBytes ? CopyLogFactor : 1);
+
     /// <summary>Gives the round up: a snapshot has replaced what it was about.</summary>
     public void Abandon()
     {
         todo.Clear();
         mark = null;
-        (pending, ahead) = (0, 0);
+        (pending, ahead, copiedBefore) = (0, 0, replica.Machine.CopiedBytes);
         generation++;
     }
 
@@ -61,7 +78,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
         }
 
         var kept = replica.Machine.Segments.Where(s => s.DirtySince != 0).Sum(s => s.Table?.DataBytes ?? 0);
-        return held >= kept;
+        return Outgrows(held, replica.Machine.CopiedBytes - copiedBefore, kept);
     }
 
     private void Pump()

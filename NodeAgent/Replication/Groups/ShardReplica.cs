@@ -91,6 +91,9 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     /// <inheritdoc/>
     public bool IsOutOfMemory => services.Memory.Estimate(0, 0) > 0 && services.Memory.IsExceeded;
 
+    /// <summary>Segments that the running checkpoint round has yet to write. From any thread.</summary>
+    public int PendingCheckpoints => checkpoints.Pending;
+
     /// <summary>Does what a leader owes to migrations; null on replicas of a node without them.</summary>
     public IShardLeading? Leading { get; set; }
 

@@ -183,6 +183,7 @@ internal sealed partial class ShardMachine
                 break;
 
             case StreamChunk chunk:
+                CopiedBytes += chunk.Content.Length;
                 table.ClearBucket(chunk.Bucket, cursor.BucketCount);
                 table.Expect(chunk.Bucket, cursor.BucketCount, chunk.Keys, EffectCodec.BucketBytes(chunk.Content.Span));
                 EffectCodec.Apply(chunk.Content.Span, table, cursor);

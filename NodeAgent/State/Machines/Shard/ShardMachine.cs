@@ -63,6 +63,9 @@ internal sealed partial class ShardMachine
     /// <summary>Time of the last applied entry, Unix milliseconds. It goes back only when a leader corrects a time that ran ahead.</summary>
     public long GroupTimeMs { get; private set; }
 
+    /// <summary>Bytes of the buckets that migrations have brought through the log since this replica was opened.</summary>
+    public long CopiedBytes { get; private set; }
+
     public SegmentReplica Segment(SegmentId id) => segments[id.Value];
 
     /// <summary>
