@@ -20,11 +20,14 @@ internal sealed class CopyBudget(long bytesPerSecond, long nowMicros, long windo
     /// <summary>Bytes of buckets on their way and not confirmed.</summary>
     public long UnderWay { get; private set; }
 
+    /// <summary>The limit of <see cref="UnderWay"/>; see <see cref="CopyWindow"/>.</summary>
+    public long WindowBytes { get; set; } = windowBytes;
+
     /// <summary>No bucket goes out: a segment is closed, and what its clients wait for must not stand behind a bucket in the target's next commit.</summary>
     public bool IsHeld { get; set; }
 
     /// <summary>There is room for one more bucket.</summary>
-    public bool HasRoom => !IsHeld && UnderWay < windowBytes;
+    public bool HasRoom => !IsHeld && UnderWay < WindowBytes;
 
     /// <summary>A bucket was sent.</summary>
     public void Send(long bytes) => UnderWay += bytes;

@@ -8,14 +8,15 @@ namespace ShardConsole.NodeAgent.Coordination.Migration;
 /// </summary>
 /// <param name="most">Most at once.</param>
 /// <param name="aimMicros">A wave up to this long, from its permission until the last is committed, is never too long.</param>
-internal sealed class CutOverPace(int most, long aimMicros)
+/// <param name="first">The size of the first wave.</param>
+internal sealed class CutOverPace(int most, long aimMicros, int first = 1)
 {
     private const int TimesShortest = 2;
 
     // The shortest is forgotten by this part a wave: it doubles in about a dozen.
     private const int ForgottenPart = 16;
 
-    private double window = 1;
+    private double window = Math.Max(1, first);
     private long shortestMicros = long.MaxValue;
 
     /// <summary>Segments that may be closed at once, 1 or more.</summary>

@@ -14,6 +14,7 @@ internal sealed class CutOverPlaces(MigrationOptions options)
     private const long LookMicros = 1_000_000;
 
     private readonly CutOverPace pace = new(options.MaxCutOvers, options.CutOverAimMs * 1000L);
+    private readonly CutOverPace idlePace = new(options.MaxCutOvers, options.IdleCutOverAimMs * 1000L, first: options.MaxCutOvers);
     private readonly Dictionary<ulong, long> taken = [];
     private bool clientsWait;
     private long lookedAt;
@@ -27,6 +28,11 @@ internal sealed class CutOverPlaces(MigrationOptions options)
     /// <summary>Other segments are still being copied. Set before <see cref="MayClose"/> is asked.</summary>
     public bool IsCopying { get; set; }
 
+    /// <summary>No client waits for a cut-over. Such waves have a pace of their own, so that returning clients meet small ones.</summary>
+    public bool IsIdle { get; set; }
+
+    private CutOverPace Pace => IsIdle ? idlePace : pace;
+
     /// <summary>True where this segment has a place, or gets one now. Asked in the order of the ids, in one look at one time: who waits longest is first.</summary>
     public bool MayClose(ulong migration, long nowMicros)
     {
@@ -36,7 +42,7 @@ internal sealed class CutOverPlaces(MigrationOptions options)
         }
 
         var joins = nowMicros == waveBegan;
-        if (taken.Count >= pace.AtOnce || (!joins && IsCopying && nowMicros < restsUntil) || (!joins && taken.Count > 0 && nowMicros - waveBegan < options.RepeatMs * 1000L))
+        if (taken.Count >= Pace.AtOnce || (!joins && IsCopying && nowMicros < restsUntil) || (!joins && taken.Count > 0 && nowMicros - waveBegan < options.RepeatMs * 1000L))
         {
             return false;
         }
@@ -66,7 +72,7 @@ internal sealed class CutOverPlaces(MigrationOptions options)
             taken.Remove(migration);
             if (since == waveBegan && !taken.ContainsValue(waveBegan))
             {
-                pace.OnServed(waveSize, nowMicros - waveBegan);
+                Pace.OnServed(waveSize, nowMicros - waveBegan);
                 restsUntil = nowMicros + (options.CutOverRest * (nowMicros - waveBegan));
             }
         }

@@ -60,6 +60,13 @@ internal sealed class MetaLeaderCore
     /// <summary>True while a segment is closed, or about to be.</summary>
     public bool IsClosing => closing.Taken > 0;
 
+    /// <summary>No node serves clients, so more segments are copied and cut over at once. A hint: no safety depends on it.</summary>
+    public bool IsIdle
+    {
+        get => closing.IsIdle;
+        set => closing.IsIdle = value;
+    }
+
     /// <summary>Figures that sources reported to this leader, by migration.</summary>
     public IReadOnlyDictionary<ulong, StreamProgress> Progress => progress;
 
@@ -239,7 +246,7 @@ internal sealed class MetaLeaderCore
             }
 
             var under = copying.GetValueOrDefault((record.From, record.To));
-            if (under >= options.CopyingSegments || state.WhyNoPlace(record) is not null)
+            if (under >= (IsIdle ? options.IdleCopyingSegments : options.CopyingSegments) || state.WhyNoPlace(record) is not null)
             {
                 full.Add((record.From, record.To));
                 continue;

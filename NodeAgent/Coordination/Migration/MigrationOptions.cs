@@ -54,11 +54,17 @@ internal sealed record MigrationOptions
     /// <summary>Segments between the same two shards that are copied at once; those that are complete and wait for their cut-over are none of them.</summary>
     public int CopyingSegments { get; init; } = 8;
 
+    /// <summary>The same while the cluster has no clients, whose writes would go to both shards.</summary>
+    public int IdleCopyingSegments { get; init; } = 32;
+
     /// <summary>Segments that are closed at once at most, in the whole cluster; how many of them is decided by how long they take together (<see cref="CutOverPace"/>).</summary>
     public int MaxCutOvers { get; init; } = 16;
 
     /// <summary>Cut-overs that take longer, from M's permission until M has committed the last, and twice as long as the shortest did, make their number fall. Milliseconds.</summary>
     public int CutOverAimMs { get; init; } = 10;
+
+    /// <summary>The same while the cluster has no clients: a wave must only stay well within the cut-over's time limit.</summary>
+    public int IdleCutOverAimMs { get; init; } = 200;
 
     /// <summary>After a wave of cut-overs no other begins for so many times as long as it took, while there is something to copy: that rests while a segment is closed, and the next wave gathers.</summary>
     public int CutOverRest { get; init; } = 1;

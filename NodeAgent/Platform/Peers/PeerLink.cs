@@ -24,6 +24,11 @@ internal sealed class PeerLink : IDisposable
     // What a copy sends at once has to fit, as it would else be gathered in ever larger buffers, and all of them thrown away, each time.
     private const int MaxKeptBytes = 4 << 20;
 
+    // The widest copy window needs more, which is kept only while sends of at least BulkBytes follow each other.
+    private const int MaxBulkKeptBytes = 20 << 20;
+    private const int BulkBytes = 1 << 20;
+    private static readonly TimeSpan BulkGap = TimeSpan.FromSeconds(1);
+
     private readonly NodeId self;
     private readonly NodeId peer;
     private readonly PeerLane lane;
@@ -40,6 +45,7 @@ internal sealed class PeerLink : IDisposable
     private Stream? stream;
     private bool busy;
     private int pendingFrames;
+    private long bulkSentAt;
 
     // Set while publishers wait for the pending frames to be taken.
     private (TaskCompletionSource Taken, Task Limited)? room;
@@ -214,10 +220,11 @@ internal sealed class PeerLink : IDisposable
         complain?.Invoke($"Dropped {what} for node {peer}: it is unreachable.");
     }
 
-    private static void Reuse(ref ArrayBufferWriter<byte> buffer)
+    private void Reuse(ref ArrayBufferWriter<byte> buffer)
     {
         // A buffer that one large frame has blown up is not kept for ever.
-        if (buffer.Capacity > MaxKeptBytes)
+        bulkSentAt = buffer.WrittenCount >= BulkBytes ? time.GetTimestamp() : bulkSentAt;
+        if (buffer.Capacity > MaxBulkKeptBytes || (buffer.Capacity > MaxKeptBytes && time.GetElapsedTime(bulkSentAt) > BulkGap))
         {
             buffer = new ArrayBufferWriter<byte>(4096);
         }

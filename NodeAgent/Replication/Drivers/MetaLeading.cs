@@ -113,6 +113,7 @@ internal sealed class MetaLeading(MigrationDriver driver, MetaReplica replica) :
         if (now - tickedAt >= TickMs)
         {
             tickedAt = now;
+            core.IsIdle = driver.IsIdle;
             core.Tick(driver.NowMicros, driver.UnixMs);
         }
 

@@ -23,8 +23,12 @@ internal sealed partial class MigrationDriver(
     // Longer than a wave of cut-overs takes: a segment that stays closed because its target is away must not hold all others.
     private const int HoldCopyMs = 50;
 
+    // Older nodes leave lightly loaded segments out of their gossip, and would seem idle.
+    private const int IdleGossipLevel = 7;
+
     private readonly Dictionary<GroupId, ShardLeading> shards = [];
     private readonly CopyPace pace = new();
+    private readonly CopyWindow window = new(options.NodeWindowBytes);
     private readonly SourceProgress copied = new();
     private readonly UrgentThreads threads = new();
     private readonly List<(NodeId Peer, PeerLane Lane)> unsent = [];
@@ -40,6 +44,9 @@ internal sealed partial class MigrationDriver(
 
     /// <summary>The copy limit that all streams of the node share.</summary>
     public CopyBudget Budget { get; } = new(MigrationLimits.Default.NodeBytesPerSecond, 0, options.NodeWindowBytes);
+
+    /// <summary>Whether no node has served a command in its last second, by gossip. Kept up to date only during migrations.</summary>
+    public bool IsIdle { get; private set; }
 
     /// <summary>Microseconds on the loop's clock.</summary>
     public long NowMicros => host.Loop.NowMicros;
@@ -81,6 +88,7 @@ internal sealed partial class MigrationDriver(
         {
             KeepQuiet();
             KeepPace(now);
+            SizeWindow(now);
         };
     }
 
@@ -139,6 +147,15 @@ internal sealed partial class MigrationDriver(
         }
 
         (pacedAt, takenBefore, receivedBytes, targetsP99Micros) = (now, Budget.Taken, 0, 0);
+    }
+
+    private void SizeWindow(long now)
+    {
+        var migrates = host.Meta is { Machine.State.Migrations.IsEmpty: false } || shards.Values.Any(s => s.Streams);
+        IsIdle = migrates && knowledge.CommandLevel >= IdleGossipLevel && load().Last.CommandsPerSecond == 0
+            && membership.View.Members.Values.All(m => !m.IsReachable || m.Gossip.Hottest.IsEmpty);
+        window.Update(now, Budget.Taken - Budget.UnderWay, IsIdle);
+        Budget.WindowBytes = window.Bytes;
     }
 
     /// <summary>The leader of a group was told something, or its group has applied what others wait for: it acts before the group's next commit begins.</summary>

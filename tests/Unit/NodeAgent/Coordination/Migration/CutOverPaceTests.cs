@@ -64,6 +64,29 @@ public sealed class CutOverPaceTests
     }
 
     [Fact]
+    public void Waves_are_full_without_clients_and_begin_with_one_segment_when_clients_return()
+    {
+        leader.IsIdle = true;
+        Assert.Equal(ids[..4], Allowed(0));
+        ids[..4].ForEach(id => Serve(id, 50_000));
+        Assert.Equal(ids[4..8], Allowed(50_000));
+        ids[4..8].ForEach(id => Serve(id, 100_000));
+
+        leader.IsIdle = false;
+        Assert.Equal([ids[8]], Allowed(100_000));
+    }
+
+    [Fact]
+    public void Waves_without_clients_shrink_when_they_come_near_the_time_limit()
+    {
+        leader.IsIdle = true;
+        Allowed(0).ForEach(id => Serve(id, 50_000));
+        Allowed(50_000).ForEach(id => Serve(id, 300_000));
+
+        Assert.Equal(ids[8..10], Allowed(300_000));
+    }
+
+    [Fact]
     public void M_s_leader_says_that_a_segment_is_closed_from_its_permission_until_it_is_committed()
     {
         Assert.False(leader.IsClosing);
