@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Bench;
 
@@ -32,12 +31,28 @@ internal static class IdleMove
         await cluster.LimitAsync(segments.Count);
 
         // There and back first, so that the nodes have compiled their code as the engines have.
-        await cluster.MoveAsync("idle-there", segments, 0, 1);
-        await cluster.MoveAsync("idle-back", segments, 1, 0);
-        await cluster.MoveAsync("idle", segments, 0, 1);
-        return cluster.Moved.FirstOrDefault(move => move.Phase != MigrationPhase.Done) is { } failed
-            ? throw new InvalidOperationException($"A move ended as {failed.Phase}: {failed.Log[^1].Reason}")
-            : (cluster.Moved.Max(move => move.Log[^1].UnixMs) - cluster.Moved.Min(move => move.Log[0].UnixMs)) / 1000.0;
+        await MoveAsync(cluster, "first", segments, 0, 1);
+        await MoveAsync(cluster, "back", segments, 1, 0);
+        return await MoveAsync(cluster, "again", segments, 0, 1);
+    }
+
+    /// <summary>Prints what one move costs the three nodes, and returns its seconds.</summary>
+    private static async Task<double> MoveAsync(ReshardCluster cluster, string name, IReadOnlyList<SegmentId> segments, int from, int to)
+    {
+        async Task<double[]> CountAsync() =>
+        [
+            cluster.CpuSeconds,
+            (await cluster.CounterAsync("shardconsole_store_commits_total"))[""],
+            (await cluster.CounterAsync("shardconsole_store_bytes_total"))[""] / 1e6,
+        ];
+
+        var before = await CountAsync();
+        await cluster.MoveAsync($"idle-{name}", segments, from, to);
+        var cost = (await CountAsync()).Zip(before, (now, then) => now - then).ToList();
+        Console.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"  nodes, {name}: {cluster.MovedSeconds():0.00} s, {cost[0]:0.00} s of CPU, {cost[1]:0} commits, {cost[2]:0} MB stored"));
+        return cluster.MovedSeconds();
     }
 
     private static double SecondsOf(Engine engine)
@@ -65,7 +80,7 @@ internal static class IdleMove
     private static double Row(string name, double seconds)
     {
         Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{$"{name}, no clients",-24}{Megabytes,8:0.0}{seconds,9:0.0}{Megabytes / seconds,8:0.0}"));
+            CultureInfo.InvariantCulture, $"{$"{name}, no clients",-24}{Megabytes,8:0.0}{seconds,9:0.00}{Megabytes / seconds,8:0.0}"));
         return Megabytes / seconds;
     }
 }

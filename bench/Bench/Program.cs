@@ -10,6 +10,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     CollectionsBench.Create(),
     AppsBench.Create(),
     ReshardBench.Create(),
+    KeysBench.Create(),
     FailoverBench.Create(),
     SoakBench.Create(),
     IdleBench.Create(),

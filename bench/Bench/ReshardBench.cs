@@ -18,6 +18,7 @@ internal static class ReshardBench
     private const int WarmSegments = 128;
     private const int CostSegments = 100;
     private const int WarmSeconds = 15;
+    private const int WarmPerSecond = 200;
     private const string Commits = "shardconsole_store_commits_total";
     private const string CommitClasses = "shardconsole_store_commits_by_duration_total";
     private const string SentBytes = "shardconsole_peer_sent_bytes_total";
@@ -91,7 +92,7 @@ internal static class ReshardBench
         var idle = only is null or "idle" ? await IdleAsync() : "";
         if (rf1 is null)
         {
-            Console.WriteLine(idle);
+            Console.WriteLine(idle.Length == 0 ? "" : $"RESULT reshard {idle}");
             return 0;
         }
 
@@ -219,7 +220,12 @@ internal static class ReshardBench
     {
         var bytes = await FillAsync(load, ports, isMoved);
         using var clients = new OpenLoad(ports, load.Keys);
-        await warm();
+        if (warm() is { IsCompletedSuccessfully: false } warming)
+        {
+            // With a few clients: moves in an idle cluster do not train the pace of cut-overs that applies under load.
+            await Task.WhenAll(warming, clients.RunAsync(WarmPerSecond, _ => !warming.IsCompleted));
+        }
+
         var rate = load.PerSecond > 0 ? load.PerSecond : 0.3 * await SaturationAsync(ports, load.Keys);
         if (load.PerSecond > 0)
         {
@@ -299,7 +305,8 @@ internal static class ReshardBench
         return moved;
     }
 
-    private static async Task WaitForClusterAsync(int[] ports)
+    /// <summary>Waits until every slot is served.</summary>
+    public static async Task WaitForClusterAsync(int[] ports)
     {
         var time = TimeProvider.System;
         for (var began = time.GetTimestamp(); time.GetElapsedTime(began) < Limit; await Task.Delay(200))

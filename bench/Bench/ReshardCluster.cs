@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Http.Json;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -15,6 +16,7 @@ internal sealed class ReshardCluster : IDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
     private readonly List<IReadOnlyList<int>> ports;
+    private readonly Func<int, Peer> start;
     private readonly List<Peer> nodes;
     private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
     private string admin = "";
@@ -27,15 +29,19 @@ internal sealed class ReshardCluster : IDisposable
         var secret = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(32));
         var key = Path.Combine(Peer.Folder, name + ".key");
         File.WriteAllText(key, secret);
-        nodes = [.. Enumerable.Range(0, 3).Select(i => Peer.Start("dotnet", Peer.Product("NodeAgent", [
+        start = i => Peer.Start("dotnet", Peer.Product("NodeAgent", [
             "--name", $"n{i + 1}", "--data", Path.Combine(Peer.Folder, $"{name}-{i + 1}"), "--client-port", $"{ports[i][0]}", "--peer-port", $"{ports[i][1]}",
             "--gossip-port", $"{ports[i][2]}", "--admin-port", $"{ports[i][3]}", "--cluster-key-file", key, "--shards-per-node", "1",
-            .. i == 0 ? new[] { "--found", "3", "--replication-factor", $"{factor}" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]), core: 0))];
+            .. i == 0 ? new[] { "--found", "3", "--replication-factor", $"{factor}" } : [], "--seed", $"127.0.0.1:{ports[(i + 1) % 3][2]}"]), core: 0);
+        nodes = [.. Enumerable.Range(0, 3).Select(start)];
         http.DefaultRequestHeaders.Add(AdminRoutes.KeyHeader, secret);
     }
 
     /// <summary>Client ports.</summary>
     public int[] Clients => [.. ports.Select(p => p[0])];
+
+    /// <summary>The processes, in the order of <see cref="Clients"/>.</summary>
+    public IReadOnlyList<Peer> Nodes => nodes;
 
     /// <summary>CPU time of the nodes so far, seconds.</summary>
     public double CpuSeconds => nodes.Sum(n => n.CpuSeconds());
@@ -53,12 +59,19 @@ internal sealed class ReshardCluster : IDisposable
         Map = (await http.GetFromJsonAsync<ClusterState>($"{admin}{AdminRoutes.Cluster}", JsonSerializerOptions.Web))!.Map;
     }
 
+    /// <summary>Kills a node, and starts it again on its folder.</summary>
+    public void Restart(int node)
+    {
+        nodes[node].Dispose();
+        nodes[node] = start(node);
+    }
+
     /// <summary>So many bytes a second (0: no limit), no retention by default, and so many segments of a pair under way at once.</summary>
     public Task LimitAsync(int batch, long bytesPerSecond = 0, int guardMs = 0, int retainSeconds = 0)
     {
         var rate = bytesPerSecond == 0 ? 1_000_000_000 : bytesPerSecond;
         return SendAsync(
-            HttpMethod.Put, $"{admin}{AdminRoutes.Limits}", MigrationLimits.Default with { NodeBytesPerSecond = rate, ClusterBytesPerSecond = rate, RetainSeconds = retainSeconds, BatchSegments = batch, ClientP99GuardMicros = 1000 * guardMs });
+            HttpMethod.Put, AdminRoutes.Limits, MigrationLimits.Default with { NodeBytesPerSecond = rate, ClusterBytesPerSecond = rate, RetainSeconds = retainSeconds, BatchSegments = batch, ClientP99GuardMicros = 1000 * guardMs });
     }
 
     /// <summary>The first segments of a shard by genesis' map.</summary>
@@ -80,11 +93,7 @@ internal sealed class ReshardCluster : IDisposable
         var began = time.GetTimestamp();
         foreach (var batch in segments.Select((s, i) => new StartMigration(plan, i + 1, s, source, target, "bench", "reshard")).Chunk(StartMigrations.Most))
         {
-            var text = await SendAsync(HttpMethod.Post, $"{admin}{AdminRoutes.StartMigrations}", new StartMigrations([.. batch]));
-            if (JsonSerializer.Deserialize<StartedMigrations>(text, JsonSerializerOptions.Web)!.Answers.FirstOrDefault(a => !a.Accepted) is { } refused)
-            {
-                throw new InvalidOperationException($"A move was refused: {refused.Detail}");
-            }
+            await SendAsync(HttpMethod.Post, AdminRoutes.StartMigrations, new StartMigrations([.. batch]));
         }
 
         var asking = time.GetElapsedTime(began);
@@ -103,15 +112,25 @@ internal sealed class ReshardCluster : IDisposable
     }
 
     /// <summary>The plan's migration if it is in its rollback window; otherwise null.</summary>
-    public async Task<MigrationStatus?> RetainingAsync(string plan) =>
-        (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}", JsonSerializerOptions.Web))!
-        .FirstOrDefault(m => m.PlanHash == plan && m.Phase == MigrationPhase.Retaining);
+    public async Task<MigrationStatus?> RetainingAsync(string plan)
+    {
+        // Only the leader knows a migration's progress.
+        admin = await MetaLeaderAsync();
+        return (await http.GetFromJsonAsync<MigrationStatus[]>($"{admin}{AdminRoutes.Migrations}", JsonSerializerOptions.Web))!
+            .FirstOrDefault(m => m.PlanHash == plan && m.Phase == MigrationPhase.Retaining);
+    }
+
+    /// <summary>Seconds from the first to the last entry of the last <see cref="MoveAsync"/>. Throws if a move did not succeed.</summary>
+    public double MovedSeconds() => Moved.FirstOrDefault(move => move.Phase != MigrationPhase.Done && move.RetriedBy == 0) is { } failed
+        ? throw new InvalidOperationException($"A move ended as {failed.Phase}: {string.Join("; ", failed.Log.Select(e => e.Reason))}")
+        : (Moved.Max(move => move.Log[^1].UnixMs) - Moved.Min(move => move.Log[0].UnixMs)) / 1000.0;
 
     /// <summary>A counter of the nodes' metrics, summed over the nodes, by its first label's value (empty where it has none).</summary>
-    public async Task<Dictionary<string, double>> CounterAsync(string name)
+    /// <param name="node">Null: all nodes.</param>
+    public async Task<Dictionary<string, double>> CounterAsync(string name, int? node = null)
     {
         var sums = new Dictionary<string, double>();
-        foreach (var port in ports)
+        foreach (var port in node is { } one ? [ports[one]] : ports)
         {
             var text = await http.GetStringAsync($"http://127.0.0.1:{port[3]}{AdminRoutes.Metrics}");
             foreach (var line in text.Split('\n').Where(l => l.StartsWith(name + "{", StringComparison.Ordinal) || l.StartsWith(name + " ", StringComparison.Ordinal)))
@@ -149,11 +168,31 @@ internal sealed class ReshardCluster : IDisposable
         throw new InvalidOperationException("Nobody leads the meta group.");
     }
 
-    private async Task<string> SendAsync<T>(HttpMethod method, string at, T body)
+    /// <summary>Sends a change to the meta group's leader, and again whenever the leader has changed. The changes are idempotent.</summary>
+    private async Task SendAsync<T>(HttpMethod method, string route, T body)
     {
-        using var request = new HttpRequestMessage(method, at) { Content = JsonContent.Create(body) };
-        using var answer = await http.SendAsync(request);
-        var text = await answer.Content.ReadAsStringAsync();
-        return answer.IsSuccessStatusCode ? text : throw new InvalidOperationException($"{at} answered {(int)answer.StatusCode}: {text}");
+        var time = TimeProvider.System;
+        for (var began = time.GetTimestamp(); ; await Task.Delay(PollMs), admin = await MetaLeaderAsync())
+        {
+            using var request = new HttpRequestMessage(method, admin + route) { Content = JsonContent.Create(body) };
+            using var response = await http.SendAsync(request);
+            var text = await response.Content.ReadAsStringAsync();
+            IEnumerable<MetaAnswer> answers = response.StatusCode switch
+            {
+                HttpStatusCode.OK or HttpStatusCode.Conflict => [JsonSerializer.Deserialize<MetaAnswer>(text, JsonSerializerOptions.Web)!],
+                HttpStatusCode.Accepted => JsonSerializer.Deserialize<StartedMigrations>(text, JsonSerializerOptions.Web)!.Answers,
+                HttpStatusCode.MisdirectedRequest => [new MetaAnswer(false, 0, "unavailable", text)],
+                _ => throw new InvalidOperationException($"{admin}{route} answered {(int)response.StatusCode}: {text}"),
+            };
+            if (answers.FirstOrDefault(answer => !answer.Accepted) is not { } refused)
+            {
+                return;
+            }
+
+            if (refused.Error is not ("unavailable" or "unknown") || time.GetElapsedTime(began) > Limit)
+            {
+                throw new InvalidOperationException($"{admin}{route} was refused: {refused.Detail}");
+            }
+        }
     }
 }

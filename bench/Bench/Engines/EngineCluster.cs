@@ -11,17 +11,20 @@ internal sealed class EngineCluster : IDisposable
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
 
     private readonly Engine engine;
+    private readonly IReadOnlyList<int> busPorts = Peer.FreePorts(3);
     private readonly List<Peer> servers;
     private string[] ids = [];
 
     public EngineCluster(Engine engine)
     {
         this.engine = engine;
-        servers = [.. Ports.Select(port => engine.Start(port, [
-            "--cluster-enabled", "yes", "--cluster-port", $"{Peer.FreePorts(1)[0]}", "--appendonly", "yes", "--appendfsync", "everysec"]))];
+        servers = [.. Enumerable.Range(0, Ports.Length).Select(Start)];
     }
 
     public int[] Ports { get; } = [.. Peer.FreePorts(3)];
+
+    /// <summary>The processes, in the order of <see cref="Ports"/>.</summary>
+    public IReadOnlyList<Peer> Servers => servers;
 
     /// <summary>Assigns the slots, and waits until the cluster serves.</summary>
     public void Create()
@@ -47,5 +50,15 @@ internal sealed class EngineCluster : IDisposable
         RedisClient.WaitFor(Ports[0], "CLUSTER NODES", $"connected {MovedSlots}-", TimeProvider.System, Limit);
     }
 
+    /// <summary>Kills a server, and starts it again on its folder.</summary>
+    public void Restart(int server)
+    {
+        servers[server].Dispose();
+        servers[server] = Start(server);
+    }
+
     public void Dispose() => servers.ForEach(server => server.Dispose());
+
+    private Peer Start(int server) => engine.Start(Ports[server], [
+        "--cluster-enabled", "yes", "--cluster-port", $"{busPorts[server]}", "--appendonly", "yes", "--appendfsync", "everysec"]);
 }
