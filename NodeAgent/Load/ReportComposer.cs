@@ -80,9 +80,11 @@ internal sealed class ReportComposer(LoadOptions options, ulong boot)
         return [.. rows.Values];
     }
 
+    /// <summary>Empty only if no command was served: that is how migrations recognise an idle cluster.</summary>
     private static SegmentHeat[] Hottest(IReadOnlyList<SegmentTally> segments, SegmentCpu[] cpu, double seconds) =>
     [
         .. segments.Select((s, i) => new SegmentHeat(s.Segment, (int)(cpu[i].LeaderMicros / 1000.0 / seconds)))
-            .Where(h => h.Millicores > 0).OrderByDescending(h => h.Millicores).ThenBy(h => h.Segment).Take(NodeGossip.MaxHottest),
+            .Where((h, i) => h.Millicores > 0 || segments[i].Commands > 0)
+            .OrderByDescending(h => h.Millicores).ThenBy(h => h.Segment).Take(NodeGossip.MaxHottest),
     ];
 }

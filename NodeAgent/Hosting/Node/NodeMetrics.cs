@@ -24,6 +24,9 @@ internal sealed class NodeMetrics(NodeHost host, ClusterKnowledge knowledge, Nod
         yield return new Metric(
             "shardconsole_store_commits_by_duration_total", "Store transactions by duration bucket in milliseconds, not cumulative.", MetricKind.Counter, CommitsByDuration());
         yield return Metric.Counter("shardconsole_store_bytes_total", "Bytes written to the store.", host.Writer.Bytes);
+        yield return Metric.Gauge(
+            "shardconsole_checkpoint_pending_segments", "Segments that running checkpoint rounds have yet to write.",
+            host.Shards.Sum(s => s.PendingCheckpoints));
         yield return Metric.Gauge("shardconsole_store_wal_bytes", "Size of the store's write-ahead log.", store.WalBytes);
         yield return Metric.Gauge("shardconsole_store_disk_full", "1 while the disk is full and writes are refused.", host.Writer.IsDiskFull ? 1 : 0);
         yield return Metric.Counter("shardconsole_store_disk_filled_total", "Times that the disk became full, including between scrapes.", host.Writer.DiskFilled);

@@ -10,6 +10,16 @@ public sealed class ReportComposerTests
 {
     private static readonly NodeStatus Status = new(1, 2, new NodeUse(0, 0, 0, 0), 0, default, false, [], []);
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void A_single_cheap_command_is_enough_to_name_a_hottest_segment(int reads)
+    {
+        var input = Input([new SegmentTally(new SegmentId(4), reads, 0, 0, 0, reads, 0, 0, 0, 0)], []);
+
+        Assert.Equal(reads, new ReportComposer(new LoadOptions(), boot: 1).Close(input).View.Hottest.Count);
+    }
+
     [Fact]
     public void A_bucket_becomes_a_view_and_a_report()
     {
