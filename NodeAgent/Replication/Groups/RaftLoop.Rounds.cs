@@ -203,9 +203,11 @@ internal sealed partial class RaftLoop
         persisting.AddRange(toPersist);
         toPersist.Clear();
         writing.Clear();
+        appendedAt = persisting.Count > 0 ? Now : appendedAt;
         if (steps.Count > 0)
         {
-            var room = Math.Max(options.StepBytesPerBatch, persisting.Sum(g => g.Outstanding!.Entries.InPlace().DataBytes()));
+            var least = Now - appendedAt >= options.QuietAfterMs ? options.CheckpointBytesAhead : options.StepBytesPerBatch;
+            var room = Math.Max(least, persisting.Sum(g => g.Outstanding!.Entries.InPlace().DataBytes()));
             for (var bytes = 0L; steps.TryPeek(out var step) && (writing.Count == 0 || bytes + step.Bytes <= room); bytes += step.Bytes)
             {
                 writing.Add(steps.Dequeue());

@@ -25,6 +25,7 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
     private readonly long start = time.GetTimestamp();
     private Thread? thread;
     private long nextTick;
+    private long appendedAt;
     private int waitingMessages;
     private bool allTouched;
     private bool sleeping;

@@ -33,6 +33,9 @@ internal sealed class RaftLoopOptions
     /// <summary>Bytes of checkpoints that go into one transaction beside the logs, as clients and cut-overs wait for that commit; as much as the logs themselves where these are more, so that no log outgrows its checkpoints.</summary>
     public long StepBytesPerBatch { get; set; } = 64 << 10;
 
+    /// <summary>After this many milliseconds without a log entry, a transaction takes up to <see cref="CheckpointBytesAhead"/>.</summary>
+    public int QuietAfterMs { get; set; } = 1000;
+
     /// <summary>A checkpoint is written in pieces of this size.</summary>
     public int CheckpointPieceBytes { get; set; } = 64 << 10;
 

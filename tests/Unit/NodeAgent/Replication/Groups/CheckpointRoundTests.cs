@@ -19,7 +19,7 @@ public sealed class CheckpointRoundTests : IDisposable
 {
     private const int Bytes = 300_000;
     private static readonly ConfigurationState Voters = ConfigurationState.OfVoters([1, 2, 3]);
-    private readonly RaftLoopOptions options = new() { TickMs = 60_000, MinLogBytes = 0 };
+    private readonly RaftLoopOptions options = new() { TickMs = 60_000, MinLogBytes = 0, QuietAfterMs = int.MaxValue };
     private readonly StoreFolder folder = new();
     private readonly Batches batches = new();
     private readonly ShardMachine machine = MachineScript.NewMachine(owned: true);
@@ -68,6 +68,18 @@ public sealed class CheckpointRoundTests : IDisposable
 
         Assert.True(sizes.Count > Bytes / options.StepBytesPerBatch, string.Join(' ', sizes));
         Assert.True(sizes.Max() <= options.StepBytesPerBatch, string.Join(' ', sizes));
+        Assert.Equal(Bytes, Stored()!.Length);
+    }
+
+    [Fact]
+    public async Task Without_writes_the_rest_of_a_segment_takes_one_commit()
+    {
+        var first = await batches.NextAsync(Guard);
+        options.QuietAfterMs = 0;
+        await CommitAsync(first, _ => { });
+
+        await CommitAsync(await batches.NextAsync(Guard), _ => { });
+
         Assert.Equal(Bytes, Stored()!.Length);
     }
 
