@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
 /// <summary>How often bands caught what came: the band of the older half of the errors at a horizon is asked about the newer half, which it has not seen.</summary>
-internal static class BandCoverage
+internal sealed class BandCoverage(int g)
 {
     /// <summary>Fewest errors from which a segment is asked.</summary>
     private const int FewErrors = 48;
@@ -11,48 +11,53 @@ internal static class BandCoverage
     /// <summary>Segments asked at most, evenly spread: sorting the errors of all would take longer than a forecast.</summary>
     private const int MostSegments = 128;
 
+    private readonly long[] caught = new long[Promised.Count];
+    private long asked;
+
     /// <summary>Shares that the bands promise.</summary>
     public static IReadOnlyList<double> Promised { get; } = [0.5, 0.8, 0.9];
 
     /// <summary>Per promised share: what was caught; NaN where no segment has enough errors.</summary>
-    public static IReadOnlyList<double> Of(int g, IReadOnlyList<SeriesState> states)
-    {
-        var caught = new long[Promised.Count];
-        long asked = 0;
-        var every = Math.Max(1, (states.Count + MostSegments - 1) / MostSegments);
-        for (var s = 0; s < states.Count; s += every)
-        {
-            var errors = NewestFirst(states[s], g);
-            if (errors.Length < FewErrors)
-            {
-                continue;
-            }
+    public IReadOnlyList<double> Shares => [.. caught.Select(c => asked > 0 ? (double)c / asked : double.NaN)];
 
-            var half = errors.Length / 2;
-            var older = errors[half..];
-            Array.Sort(older);
-            asked += half;
-            for (var b = 0; b < caught.Length; b++)
-            {
-                var cut = (int)(older.Length * (1 - Promised[b]) / 2);
-                var (low, high) = (older[cut], older[^(cut + 1)]);
-                caught[b] += errors.AsSpan(0, half).ToArray().Count(r => r >= low && r <= high);
-            }
+    /// <summary>The stride at which so many segments are sampled.</summary>
+    public static int Every(int segments) => Math.Max(1, (segments + MostSegments - 1) / MostSegments);
+
+    /// <summary>Adds a segment.</summary>
+    public void Add(SeriesState state)
+    {
+        var errors = NewestFirst(state, g);
+        if (errors.Length < FewErrors)
+        {
+            return;
         }
 
-        return [.. caught.Select(c => asked > 0 ? (double)c / asked : double.NaN)];
+        var half = errors.Length / 2;
+        var older = errors[half..];
+        older.Sort();
+        asked += half;
+        for (var b = 0; b < caught.Length; b++)
+        {
+            var cut = (int)(older.Length * (1 - Promised[b]) / 2);
+            var (low, high) = (older[cut], older[^(cut + 1)]);
+            foreach (var error in errors[..half])
+            {
+                caught[b] += error >= low && error <= high ? 1 : 0;
+            }
+        }
     }
 
-    private static float[] NewestFirst(SeriesState state, int g)
+    private static Span<float> NewestFirst(SeriesState state, int g)
     {
         var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
         var ring = state.Residuals.AsSpan(state.Cadence.ResidualAt[g], kept);
-        var errors = new List<float>(kept);
-        for (var slot = (state.First + state.Length - 1) / every; slot >= 0 && errors.Count < kept; slot--)
+        var (errors, count, newest) = (new float[kept], 0, (state.First + state.Length - 1) / every);
+        for (var slot = newest; slot >= 0 && slot > newest - kept; slot--)
         {
-            errors.Add((float)ring[(int)(slot % kept)]);
+            errors[count] = (float)ring[(int)(slot % kept)];
+            count += float.IsNaN(errors[count]) ? 0 : 1;
         }
 
-        return [.. errors.Where(e => !float.IsNaN(e))];
+        return errors.AsSpan(0, count);
     }
 }

@@ -25,10 +25,10 @@ public sealed record DetectedCycle(double PeriodMinutes, double Strength, int Se
     }
 
     /// <summary>The cycles of some series, with equal periods merged. The most widespread comes first, then the strongest.</summary>
-    internal static IReadOnlyList<DetectedCycle> Of(IEnumerable<SeriesState> states)
+    internal static IReadOnlyList<DetectedCycle> Of(IEnumerable<Cycle> cycles, Cadence cadence)
     {
         var groups = new List<List<DetectedCycle>>();
-        var all = states.SelectMany(s => s.Cycles.Select(c => new DetectedCycle(c.Period * s.Cadence.StepSeconds / 60, c.Strength, 1)));
+        var all = cycles.Select(c => new DetectedCycle(c.Period * cadence.StepSeconds / 60, c.Strength, 1));
         foreach (var cycle in all.OrderBy(c => c.PeriodMinutes))
         {
             if (groups.Count == 0 || !Cycle.IsSame(groups[^1][0].PeriodMinutes, cycle.PeriodMinutes))

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Packing;
 using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.Shared.Cluster;
@@ -7,12 +8,15 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 /// <summary>
 /// What is learnt of all segments of one metric. New buckets are appended; nothing is fitted anew that need not be. A segment's forecast depends on its own values,
 /// and on the <see cref="FleetShape"/> while it is younger than a day; the number of threads changes nothing. Days and weeks are those of the zone of the options: the states hold buckets by
-/// the numbers of <see cref="LocalBuckets"/>. Not safe for concurrent use.
+/// the numbers of <see cref="LocalBuckets"/>. Only the states that are being worked on are unpacked. Not safe for concurrent use.
 /// </summary>
 internal sealed class FleetForecaster
 {
     /// <summary>Persisted; "SCFS" and a format version.</summary>
-    private const long Magic = 0x0004_5346_4353;
+    private const long Magic = 0x0005_5346_4353;
+
+    /// <summary>Persisted; the format without packing, which is still read.</summary>
+    private const long MagicUnpacked = 0x0004_5346_4353;
 
     /// <summary>Persisted; the format without cycles, which is still read.</summary>
     private const long MagicWithoutCycles = 0x0003_5346_4353;
@@ -22,11 +26,12 @@ internal sealed class FleetForecaster
     /// <summary>Days that a forecast may look back.</summary>
     private const int KeptDays = 28;
 
-    private readonly SeriesState[] states;
+    private readonly PackedSeries[] states;
     private readonly StreamOptions options;
     private readonly LocalBuckets buckets;
+    private SeriesPacker? packer;
 
-    private FleetForecaster(SeriesState[] states, DateTimeOffset from, DateTimeOffset end, StreamOptions options) =>
+    private FleetForecaster(PackedSeries[] states, DateTimeOffset from, DateTimeOffset end, StreamOptions options) =>
         (this.states, From, End, this.options, buckets) = (states, from, end, options, new LocalBuckets(options.Zone));
 
     /// <summary>Beginning of the history that was learnt from when it was last fitted as a whole.</summary>
@@ -50,6 +55,8 @@ internal sealed class FleetForecaster
     /// <summary>Segments whose history was taken in and is not learnt yet: the profile of their last days speaks for them until <see cref="Learn"/> comes to them.</summary>
     public int Waiting => states.Count(s => s.Waits);
 
+    private SeriesPacker Packer => packer ??= new SeriesPacker(FiveMinutes);
+
     /// <summary>Learns from a whole history.</summary>
     /// <param name="progress">Called with the number of segments done, from any thread; null: nobody asks.</param>
     public static FleetForecaster Fit(ForecastInput input, StreamOptions options, CancellationToken cancellation, Action<int>? progress = null)
@@ -60,31 +67,15 @@ internal sealed class FleetForecaster
     }
 
     /// <summary>Takes a whole history in. Learning from it takes far longer, see <see cref="Waiting"/>.</summary>
-    public static FleetForecaster Take(ForecastInput input, StreamOptions options, CancellationToken cancellation)
-    {
-        var states = new SeriesState[input.History.Length];
-        var buckets = new LocalBuckets(options.Zone);
-        var starts = input.History.Select(h => h.Length).Distinct().ToDictionary(length => length, length => input.Now - (ForecastInput.Bucket * length));
-        var orders = starts.ToDictionary(s => s.Key, s => buckets.Order(s.Value, s.Key));
-        Each(states.Length, options, cancellation, (s, core) =>
-        {
-            var history = input.History[s];
-            var order = orders[history.Length];
-            var leading = Array.FindIndex(order, k => k != LocalBuckets.Skipped && float.IsFinite(history[k]) && history[k] >= 0);
-            var state = states[s] = new SeriesState(FiveMinutes) { First = buckets.NextAt(starts[history.Length]) + Math.Max(0, leading) };
-            foreach (var k in order)
-            {
-                SeriesIntake.Push(state, k == LocalBuckets.Skipped ? float.NaN : history[k]);
-            }
+    public static FleetForecaster Take(ForecastInput input, StreamOptions options, CancellationToken cancellation) =>
+        Take([.. input.History.Select(h => h.Length)], s => input.History[s], input.Now, options, cancellation);
 
-            if (state.Largest > 0)
-            {
-                core.Prepare(state);
-            }
-        });
-        var longest = input.History.Length == 0 ? 0 : input.History.Max(h => h.Length);
-        return new FleetForecaster(states, input.Now - (ForecastInput.Bucket * longest), input.Now, options);
-    }
+    /// <summary>The same from columns, without a second copy of the history.</summary>
+    /// <param name="columns">[time][segment], 5 minutes each; the last one ends at <paramref name="now"/>.</param>
+    public static FleetForecaster Take(float[][] columns, DateTimeOffset now, StreamOptions options, CancellationToken cancellation) =>
+        Take(
+            [.. Enumerable.Repeat(columns.Length, columns.Length == 0 ? 0 : columns[0].Length)],
+            s => Array.ConvertAll(columns, column => column[s]), now, options, cancellation);
 
     /// <summary>Learns segments that wait for it, until that is enough.</summary>
     /// <param name="isEnough">Asked before each segment, from any thread.</param>
@@ -93,11 +84,11 @@ internal sealed class FleetForecaster
     {
         int[] waiting = [.. Enumerable.Range(0, states.Length).Where(s => states[s].Waits)];
         var done = states.Length - waiting.Length;
-        Each(waiting.Length, options, cancellation, (k, core) =>
+        Each(waiting.Length, options, cancellation, (k, worker) =>
         {
             if (!isEnough())
             {
-                core.Fit(states[waiting[k]]);
+                worker.Fit(states[waiting[k]]);
                 progress(Interlocked.Increment(ref done));
             }
         });
@@ -109,26 +100,7 @@ internal sealed class FleetForecaster
     {
         var next = buckets.NextAt(End);
         var laid = buckets.Lay(columns, End);
-        Each(states.Length, options, cancellation, (s, core) =>
-        {
-            for (var k = 0; k < laid.Count; k++)
-            {
-                var state = states[s];
-                if (state.Length == 0)
-                {
-                    state.First = next + k;
-                }
-
-                if (state.Waits)
-                {
-                    SeriesIntake.Push(state, laid[k][s]);
-                }
-                else
-                {
-                    core.Append(state, laid[k][s]);
-                }
-            }
-        });
+        Each(states.Length, options, cancellation, (s, worker) => worker.Advance(states[s], laid, s, next));
         End += ForecastInput.Bucket * columns.Count;
     }
 
@@ -137,11 +109,11 @@ internal sealed class FleetForecaster
     public void Refit(CancellationToken cancellation, Action<int> progress)
     {
         var done = 0;
-        Each(states.Length, options, cancellation, (s, core) =>
+        Each(states.Length, options, cancellation, (s, worker) =>
         {
-            if (states[s].Largest > 0 && !states[s].Waits)
+            if (states[s].HasLoad && !states[s].Waits)
             {
-                core.Fit(states[s]);
+                worker.Fit(states[s]);
             }
 
             progress(Interlocked.Increment(ref done));
@@ -167,10 +139,11 @@ internal sealed class FleetForecaster
     public SegmentForecast[] Forecast(CancellationToken cancellation)
     {
         var forecasts = new SegmentForecast[states.Length];
-        var shape = FleetShape.Of(states, new StreamCore(options));
+        var hasYoung = states.Any(s => s.HasLoad && s.Length < FiveMinutes.Day);
+        var shape = hasYoung ? FleetShape.Of(Unpacked(states.Where(s => s.HasLoad)), new StreamCore(options)) : null;
         var ahead = buckets.Ahead(End, ForecastSteps.BucketsPerDay);
         var horizon = Math.Max(ForecastSteps.BucketsPerDay, ahead.Max());
-        Each(states.Length, options, cancellation, (s, core) => forecasts[s] = SegmentForecast.Of(states[s], core, core.PathOf(horizon), ahead, shape));
+        Each(states.Length, options, cancellation, (s, worker) => forecasts[s] = worker.Forecast(states[s], horizon, ahead, shape));
         return forecasts;
     }
 
@@ -184,16 +157,24 @@ internal sealed class FleetForecaster
 
         var asked = segments is null ? states : [.. segments.Select(s => states[s])];
         var longest = asked.Length == 0 ? 0 : asked.Max(a => a.Length);
+        HorizonTally[] tallies = [.. FiveMinutes.Grid.Select((_, g) => new HorizonTally(g, options))];
+        var trained = Array.FindAll(asked, a => a.HasLoad && !a.Waits);
+        foreach (var (i, state) in Unpacked(trained).Index())
+        {
+            Array.ForEach(tallies, tally => tally.Add(state, isSampled: i % BandCoverage.Every(trained.Length) == 0));
+        }
+
         return new HorizonReport(
             asked.Length, (double)Math.Min(KeptDays * ForecastSteps.BucketsPerDay, longest) / ForecastSteps.BucketsPerDay, KeptDays, asked.Sum(a => a.Refused), asked.Sum(a => a.Gaps),
-            [.. FiveMinutes.Grid.Select((h, g) => HorizonQuality.Of((int)(h * ForecastInput.Bucket.TotalMinutes), g, asked, options))])
+            [.. FiveMinutes.Grid.Select((h, g) => tallies[g].Result((int)(h * ForecastInput.Bucket.TotalMinutes)))])
         {
-            Cycles = DetectedCycle.Of(asked),
+            Cycles = DetectedCycle.Of(asked.SelectMany(a => a.Cycles), FiveMinutes),
         };
     }
 
     /// <summary>What makes a segment hard to forecast, in words; empty: nothing that can be told. Null for a segment that there is not.</summary>
-    public string? HabitOf(int segment) => segment >= 0 && segment < states.Length ? Habit.Of(states[segment]) : null;
+    public string? HabitOf(int segment) =>
+        segment >= 0 && segment < states.Length ? Habit.Of(Packer.Unpack(states[segment])) : null;
 
     /// <summary>Writes everything, so that <see cref="Read"/> goes on bit for bit.</summary>
     public void Write(BinaryWriter writer)
@@ -215,7 +196,7 @@ internal sealed class FleetForecaster
     public static FleetForecaster? Read(BinaryReader reader, StreamOptions options)
     {
         var magic = reader.ReadInt64();
-        if (magic is not (Magic or MagicWithoutCycles))
+        if (magic is not (Magic or MagicUnpacked or MagicWithoutCycles))
         {
             return null;
         }
@@ -240,23 +221,46 @@ internal sealed class FleetForecaster
             throw new InvalidDataException($"The rules of time zone {zone} have changed since the models were trained.");
         }
 
-        var states = new SeriesState[count];
+        var (states, worker) = (new PackedSeries[count], new SegmentWorker(FiveMinutes, options));
         for (var s = 0; s < count; s++)
         {
-            states[s] = SeriesState.Read(reader, FiveMinutes, hasCycles: magic == Magic);
+            states[s] = magic == Magic
+                ? PackedSeries.Read(reader, FiveMinutes)
+                : worker.Upgrade(SeriesState.Read(reader, FiveMinutes, hasCycles: magic == MagicUnpacked));
         }
 
         return new FleetForecaster(states, from, end, options);
     }
 
-    private static void Each(int count, StreamOptions options, CancellationToken cancellation, Action<int, StreamCore> work)
+    private static FleetForecaster Take(
+        int[] lengths, Func<int, float[]> historyOf, DateTimeOffset now, StreamOptions options, CancellationToken cancellation)
+    {
+        var states = new PackedSeries[lengths.Length];
+        var buckets = new LocalBuckets(options.Zone);
+        var layouts = lengths.Distinct().ToDictionary(length => length, length =>
+        {
+            var start = now - (ForecastInput.Bucket * length);
+            return (First: buckets.NextAt(start), Order: buckets.Order(start, length));
+        });
+        Each(states.Length, options, cancellation, (s, worker) =>
+        {
+            var (first, order) = layouts[lengths[s]];
+            states[s] = worker.Take(historyOf(s), order, first);
+        });
+        return new FleetForecaster(states, now - (ForecastInput.Bucket * lengths.DefaultIfEmpty().Max()), now, options);
+    }
+
+    // Each state is valid until the next one.
+    private IEnumerable<SeriesState> Unpacked(IEnumerable<PackedSeries> series) => series.Select(s => Packer.Unpack(s));
+
+    private static void Each(int count, StreamOptions options, CancellationToken cancellation, Action<int, SegmentWorker> work)
     {
         // No scheduler: that of the caller, who knows which threads may compute.
         var parallel = new ParallelOptions { CancellationToken = cancellation, MaxDegreeOfParallelism = Environment.ProcessorCount, TaskScheduler = null };
-        Parallel.For(0, count, parallel, () => new StreamCore(options), (s, _, core) =>
+        Parallel.For(0, count, parallel, () => new SegmentWorker(FiveMinutes, options), (s, _, worker) =>
         {
-            work(s, core);
-            return core;
+            work(s, worker);
+            return worker;
         }, _ => { });
     }
 }

@@ -28,16 +28,21 @@ internal sealed class FleetShape
 
     /// <summary>What a fleet has to lend; null where no segment is in need of it.</summary>
     /// <param name="core">Tells the errors of a state.</param>
-    public static FleetShape? Of(SeriesState[] states, StreamCore core)
+    /// <param name="states">Enumerated twice; a state need only be valid until the next one.</param>
+    public static FleetShape? Of(IEnumerable<SeriesState> states, StreamCore core)
     {
-        if (!states.Any(IsYoung))
+        double[]? sums = null;
+        var (hasYoung, trained) = (false, 0);
+        foreach (var state in states.Where(s => s.Largest > 0))
         {
-            return null;
+            hasYoung |= IsYoung(state);
+            trained += state.Waits ? 0 : 1;
+            AddDays(state, sums ??= new double[state.Cadence.Day]);
         }
 
-        var loaded = states.Where(s => s.Largest > 0 && !s.Waits).ToList();
-        var every = Math.Max(1, loaded.Count / Sample);
-        return new FleetShape(ProfileOf(states), ErrorGrowth.Of(loaded.Where((_, i) => i % every == 0), core));
+        var every = Math.Max(1, trained / Sample);
+        var sample = states.Where(s => s.Largest > 0 && !s.Waits).Where((_, i) => i % every == 0);
+        return hasYoung ? new FleetShape(ProfileOf(sums!), ErrorGrowth.Of(sample, core)) : null;
     }
 
     /// <summary>Whether a segment has load and less than a day of it.</summary>
@@ -84,20 +89,20 @@ internal sealed class FleetShape
 
     private static int Slot(long number, int day) => (int)(((number % day) + day) % day);
 
-    // Sum of all segments that have a day, by the time of day; null where there is none.
-    private static double[]? ProfileOf(SeriesState[] states)
+    // Adds a segment's whole days, by the time of day.
+    private static void AddDays(SeriesState state, double[] sums)
     {
-        var day = states[0].Cadence.Day;
-        var sums = new double[day];
-        foreach (var state in states.Where(s => s.Largest > 0 && s.Length >= day))
+        var days = Math.Min(ProfileDays, state.Length / sums.Length);
+        for (var i = state.Length - (days * sums.Length); i < state.Length; i++)
         {
-            var days = Math.Min(ProfileDays, state.Length / day);
-            for (var i = state.Length - (days * day); i < state.Length; i++)
-            {
-                sums[Slot(state.First + i, day)] += Math.Abs(state.Values[i]) / days;
-            }
+            sums[Slot(state.First + i, sums.Length)] += Math.Abs(state.Values[i]) / days;
         }
+    }
 
+    // Null where no segment has a day.
+    private static double[]? ProfileOf(double[] sums)
+    {
+        var day = sums.Length;
         var mean = sums.Average();
         return mean <= 0 ? null : [.. Enumerable.Range(0, day).Select(s => Enumerable.Range(s - Smoothing, (2 * Smoothing) + 1).Average(k => sums[Slot(k, day)]) / mean)];
     }

@@ -49,9 +49,13 @@ internal static class ForecastEngine
     public static ForecastResult Derive(ForecastResult driver, float[][] driverHistory, LoadMetric metric, float[][] history)
     {
         var ratios = Ratios(driverHistory, history);
-        float[] Scale(float[] column) => [.. column.Select((value, s) => (float)(value * ratios[s]))];
-        IReadOnlyList<IReadOnlyList<float[]>> loadings = [.. driver.Risk.Loadings.Select(factor => (IReadOnlyList<float[]>)[.. factor.Select(Scale)])];
-        return driver with { Frame = driver.Frame.With(Scale) with { Metric = metric }, Risk = new ForecastRisk([.. driver.Risk.Sd.Select(Scale)], loadings) { Upper = driver.Risk.Upper } };
+        IReadOnlyList<float[]> Scale(IReadOnlyList<float[]> columns) => new ScaledColumns(columns, ratios);
+        return driver with
+        {
+            Frame = driver.Frame.WithAll(Scale) with { Metric = metric },
+            Risk = driver.Risk with { Sd = Scale(driver.Risk.Sd), Loadings = [.. driver.Risk.Loadings.Select(Scale)] },
+            IsDerived = true,
+        };
     }
 
     private static void Announce(IReadOnlyList<AnnouncedEvent> events, SegmentForecast[] segments, DateTimeOffset[] starts, TimeSpan[] spans)

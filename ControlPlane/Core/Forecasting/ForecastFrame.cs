@@ -21,12 +21,15 @@ internal sealed record ForecastFrame(
     public IReadOnlyList<float[]> Q95 { get; init; } = [];
 
     /// <summary>Everything that is in the metric's unit (mean and quantiles), each step changed by <paramref name="change"/>.</summary>
-    public ForecastFrame With(Func<float[], float[]> change)
+    public ForecastFrame With(Func<float[], float[]> change) => WithAll(columns => [.. columns.Select(change)]);
+
+    /// <summary>The same, with all steps changed at once.</summary>
+    public ForecastFrame WithAll(Func<IReadOnlyList<float[]>, IReadOnlyList<float[]>> change)
     {
-        IReadOnlyList<float[]> All(IReadOnlyList<float[]> columns) => [.. columns.Select(change)];
         return this with
         {
-            Mean = All(Mean), Q05 = All(Q05), Q10 = All(Q10), Q25 = All(Q25), Q50 = All(Q50), Q75 = All(Q75), Q90 = All(Q90), Q95 = All(Q95),
+            Mean = change(Mean), Q05 = change(Q05), Q10 = change(Q10), Q25 = change(Q25),
+            Q50 = change(Q50), Q75 = change(Q75), Q90 = change(Q90), Q95 = change(Q95),
         };
     }
 }

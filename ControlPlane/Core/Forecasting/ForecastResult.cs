@@ -6,7 +6,11 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 /// <param name="Skill">How much better than repeating yesterday.</param>
 /// <param name="Coverage">Per segment: share of recent actual values that fell between q10 and q90 as they would have been issued (0.8 is promised); NaN unknown.</param>
 /// <param name="HistoryDays">Days of history seen.</param>
-internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, ForecastSkill Skill, float[] Coverage, double HistoryDays);
+internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, ForecastSkill Skill, float[] Coverage, double HistoryDays)
+{
+    /// <summary>Whether it is the forecast of CPU times a ratio per segment.</summary>
+    public bool IsDerived { get; init; }
+}
 
 /// <summary>
 /// The error of a forecast, so that sums of segments can be judged: error = Σ loading × factor + own part, the factors and own parts

@@ -19,6 +19,9 @@ internal sealed class SegmentForecast
     // Grid horizons (steps of 5 minutes) whose errors stand for the groups.
     private static readonly int[] GroupHorizons = [12, 48, 144, 270];
 
+    private static readonly SegmentForecast Zero = new() { Model = "zero" };
+    private static readonly SegmentForecast Unknown = CreateUnknown();
+
     private readonly HourBand[] hours = new HourBand[Groups];
 
     public double[] Mean { get; } = new double[ForecastSteps.Count];
@@ -47,29 +50,16 @@ internal sealed class SegmentForecast
     /// <summary>The group of a step.</summary>
     public static int GroupOf(int step) => step < ForecastSteps.Fine ? 0 : step < ForecastSteps.Fine + 3 ? 1 : step < ForecastSteps.Fine + 12 ? 2 : 3;
 
-    /// <summary>The forecast from what was learnt. Without a measured value everything is NaN.</summary>
+    /// <summary>The forecast that all segments without load share: zero, or NaN without a measured value.</summary>
+    public static SegmentForecast WithoutLoad(bool isMeasured) => isMeasured ? Zero : Unknown;
+
+    /// <summary>The forecast of a segment that has load.</summary>
     /// <param name="path">Of at least the farthest of <paramref name="ahead"/>.</param>
     /// <param name="ahead">The step of the path, from 1 on, that each of the next buckets is.</param>
     /// <param name="fleet">What a segment younger than a day borrows; null: nothing.</param>
     public static SegmentForecast Of(SeriesState state, StreamCore core, ForecastPath path, int[] ahead, FleetShape? fleet = null)
     {
         var forecast = new SegmentForecast();
-        if (state.Length == 0)
-        {
-            foreach (var values in forecast.Quantiles.Append(forecast.Mean).Append(forecast.Sd))
-            {
-                Array.Fill(values, double.NaN);
-            }
-
-            return forecast;
-        }
-
-        if (state.Largest <= 0)
-        {
-            forecast.Model = "zero";
-            return forecast;
-        }
-
         core.Forecast(state, path, fleet);
         forecast.Model = Experts.Names[path.Best[Array.IndexOf(state.Cadence.Grid, 12)]];
         if (!state.Waits)
@@ -93,10 +83,26 @@ internal sealed class SegmentForecast
     /// <summary>Multiplies a step, for an announced event.</summary>
     public void Multiply(int step, double factor)
     {
+        if (this == Zero || this == Unknown)
+        {
+            return;
+        }
+
         foreach (var values in Quantiles.Append(Mean).Append(Sd))
         {
             values[step] *= factor;
         }
+    }
+
+    private static SegmentForecast CreateUnknown()
+    {
+        var forecast = new SegmentForecast();
+        foreach (var values in forecast.Quantiles.Append(forecast.Mean).Append(forecast.Sd))
+        {
+            Array.Fill(values, double.NaN);
+        }
+
+        return forecast;
     }
 
     // The mean over a step's buckets, of the quantiles too, as if the errors within an hour were one.

@@ -29,6 +29,9 @@ internal sealed partial class ForecastJob(
     /// <summary>Quality reports that are kept, to answer questions while a forecast is being made.</summary>
     private const int MostTold = 256;
 
+    /// <summary>With this much history, derived metrics take their ratios from hourly frames: a twelfth of the reading.</summary>
+    private static readonly TimeSpan HourlyRatiosAfter = TimeSpan.FromHours(6);
+
     private static readonly LoadMetric[] Others =
         [LoadMetric.FollowerCpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
 
@@ -188,11 +191,12 @@ internal sealed partial class ForecastJob(
 
         var (fleet, result) = (learners[0].Learnt!.Fleet, results[0]);
         var dayAgo = now.AddDays(-1) > oldest ? now.AddDays(-1) : ForecastInput.Floor(oldest);
-        var lastDay = (await ReadAsync(LoadMetric.Cpu, dayAgo, now, cancellation)).History;
+        var step = now - dayAgo >= HourlyRatiosAfter ? TimeSpan.FromHours(1) : ForecastInput.Bucket;
+        var lastDay = await ReadAsync(LoadMetric.Cpu, dayAgo, now, step, cancellation);
         foreach (var metric in Others.Except(reports.Keys))
         {
-            var other = await ReadAsync(metric, dayAgo, now, cancellation);
-            results.Add(ForecastEngine.Derive(result, lastDay, metric, other.History));
+            var other = await ReadAsync(metric, dayAgo, now, step, cancellation);
+            results.Add(ForecastEngine.Derive(result, lastDay, metric, other));
         }
 
         // Set before the forecast is saved: whoever is told of the new forecast finds its skill.
@@ -209,11 +213,10 @@ internal sealed partial class ForecastJob(
         return [.. learnt.Select(m => new MetricLearner(m, history, options, streams, file, realTime, patience))];
     }
 
-    private async Task<ForecastInput> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellation)
-    {
-        var columns = await history.ReadAsync(metric, from, to, ForecastInput.Bucket, cancellation);
-        return ForecastInput.FromColumns(metric, to, columns.Values);
-    }
+    // [segment][step]
+    private async Task<float[][]> ReadAsync(
+        LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation) =>
+        ForecastInput.FromColumns(metric, to, (await history.ReadAsync(metric, from, to, step, cancellation)).Values).History;
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Forecast of {Now:u}: {Segments} segments, {Days:0.0} days of history, {Seconds:0.0} s, skill {Skill}")]
     private static partial void Made(ILogger logger, DateTimeOffset now, int segments, double days, double seconds, string skill);

@@ -63,8 +63,10 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
         if (known?.Fleet is not { } fleet || fleet.SegmentCount != history.SegmentCount || fleet.End > now || fleet.End < from || fleet.From > from || known.Sources != sources)
         {
             progress(0);
-            var columns = await QuietAsync(from, now, events, cancellation);
-            fleet = FleetForecaster.Take(ForecastInput.FromColumns(metric, now, columns), streams, cancellation);
+
+            // The old state must not stay in memory beside the history and the new one.
+            (known, fleet) = (null, null!);
+            fleet = FleetForecaster.Take([.. await QuietAsync(from, now, events, cancellation)], now, streams, cancellation);
             known = new LearntState(fleet, new LearntEvents(fleet.SegmentCount, events), streams.Forced, sources);
             unsaved = SaveEvery;
         }

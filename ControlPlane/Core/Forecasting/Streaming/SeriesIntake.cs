@@ -42,6 +42,11 @@ internal static class SeriesIntake
                 state.Values.AsSpan(d).CopyTo(state.Values);
                 state.Length -= d;
                 state.First += d;
+                if (state.Largest > 0 && value == 0 && !state.Values.AsSpan(0, state.Length).ContainsAnyExcept(0f))
+                {
+                    // Its last load has left the window.
+                    state.Forget();
+                }
             }
         }
 

@@ -48,7 +48,7 @@ internal sealed class SeriesState
     /// <summary>Values ever appended minus <see cref="Length"/>: the number of the oldest one kept.</summary>
     public long First { get; set; }
 
-    /// <summary>Largest value ever measured; 0: nothing is learnt, the forecast is 0.</summary>
+    /// <summary>Largest value since the series last had only zeros; 0: nothing is learnt, the forecast is 0.</summary>
     public float Largest { get; set; }
 
     /// <summary>Steps without a measured value.</summary>
@@ -130,37 +130,7 @@ internal sealed class SeriesState
         return Math.Max(0, transform == 0 ? Math.Exp(z) - Offset : z);
     }
 
-    /// <summary>Writes everything, so that <see cref="Read"/> gives back the same bits. The form is persisted.</summary>
-    public void Write(BinaryWriter writer)
-    {
-        foreach (var number in new[] { Length, First, Gaps, Refused, FittedAt, LearnFrom })
-        {
-            writer.Write(number);
-        }
-
-        writer.Write(Largest);
-        writer.Write(Offset);
-        writer.Write(MemoryMarshal.AsBytes(Values.AsSpan(0, Length)));
-        foreach (var values in new[] { Centre, Scale, Low, High, Beta, Huber, ErrorSum, ErrorCount })
-        {
-            writer.Write(MemoryMarshal.AsBytes(values.AsSpan()));
-        }
-
-        foreach (var values in new[] { Gram, Cross, Issued, Memory })
-        {
-            writer.Write(MemoryMarshal.AsBytes(values.AsSpan()));
-        }
-
-        writer.Write(MemoryMarshal.AsBytes(Residuals.AsSpan()));
-        writer.Write(NextCycleTrial);
-        writer.Write((byte)Cycles.Count);
-        foreach (var cycle in Cycles)
-        {
-            cycle.Write(writer);
-        }
-    }
-
-    /// <summary>Reads what <see cref="Write"/> wrote for the same cadence. Throws <see cref="EndOfStreamException"/> or <see cref="InvalidDataException"/> on anything else.</summary>
+    /// <summary>Reads a series of format 3 or 4, which held every array whole. Throws <see cref="EndOfStreamException"/> or <see cref="InvalidDataException"/> on anything else.</summary>
     /// <param name="hasCycles">False for format 3, which has neither cycles nor the errors of their expert.</param>
     public static SeriesState Read(BinaryReader reader, Cadence cadence, bool hasCycles = true)
     {
@@ -211,6 +181,15 @@ internal sealed class SeriesState
 
         state.Cycles = [.. Enumerable.Range(0, cycles).Select(_ => Cycle.Read(reader, cadence.Week))];
         return state;
+    }
+
+    /// <summary>Makes it a series that never had load; keeps the values.</summary>
+    public void Forget()
+    {
+        (Largest, FittedAt, LearnFrom, NextCycleTrial, Offset, Cycles) = (0, 0, 0, 0, 1, []);
+        Array.Clear(Centre);
+        Array.Fill(Scale, 1);
+        Reset();
     }
 
     /// <summary>Forgets what was learnt; keeps the values.</summary>

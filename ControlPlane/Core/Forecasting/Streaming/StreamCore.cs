@@ -170,7 +170,7 @@ internal sealed class StreamCore
         NewLevel.Of(work, state).Bend(work, state, path);
         fleet?.Bend(state, path);
         work.Cycles.Restore(state, path);
-        path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of([state]) : [];
+        path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of(state.Cycles, cadence) : [];
     }
 
     /// <summary>Quantiles ([grid][level]) and spread per horizon of the grid of what a fitted series' forecasts have erred by, in units of √(forecast + c).</summary>

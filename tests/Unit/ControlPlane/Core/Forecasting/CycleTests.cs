@@ -149,25 +149,6 @@ public sealed class CycleTests
         Assert.Equal(Bytes(fleet), Bytes(restored));
     }
 
-    [Fact]
-    public void A_state_of_format_3_loads_whole()
-    {
-        var load = Histories.Of(2 * Day, t => Histories.Daily(t), 0.2);
-        var current = Bytes(Fit(load));
-
-        // Format 3 lacks the last 9 bytes, and the 17th of 18 entries in each of the 2 × 12 rows of errors.
-        const int Header = 8 + 4 + 24 + 4, Counters = 48 + 4 + 8, Scales = 4 * 2 * 8, Regressions = 2 * 12 * (14 + 1) * 8;
-        var (old, errors) = (current[..^9].ToList(), Header + Counters + (4 * load.Length) + Scales + Regressions);
-        for (var row = 23; row >= 0; row--)
-        {
-            old.RemoveRange(errors + (8 * ((18 * row) + 16)), 8);
-        }
-
-        old[4] = 3;
-
-        Assert.Equal(current, Bytes(Read([.. old])));
-    }
-
     [Theory]
     [InlineData(15, "15 min")]
     [InlineData(37.5, "37 min 30 s")]
