@@ -65,5 +65,5 @@ internal static class DemoHistory
     }
 
     private static FrameRow Row(HistoryTier tier, LoadMetric metric, DateTimeOffset start, long source, MetricFrame frame) =>
-        new() { Tier = (byte)tier, Metric = (byte)metric, Start = start.ToUnixTimeSeconds(), Source = source, Data = frame.Encode() };
+        new() { Tier = (byte)tier, Metric = (byte)metric, Start = start.ToUnixTimeSeconds(), Source = source, Data = frame.Encode(metric) };
 }

@@ -97,7 +97,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
 
     /// <summary>Takes one request of a log.</summary>
     public static void Take(AccessSketch into, DateTimeOffset at, int segment, string key, string? client) => into.Add(
-        client is null ? 0 : XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(client)), at.ToUnixTimeMilliseconds(), segment, XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(key)), key);
+        client is null ? 0 : HashOf(client), at.ToUnixTimeMilliseconds(), segment, HashOf(key), key);
 
     /// <summary>Lets counts decay up to <paramref name="now"/> (model time), a bit at a time.</summary>
     public void DecayTo(DateTimeOffset now)
@@ -211,6 +211,13 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
 
     /// <inheritdoc/>
     public IReadOnlyList<IReadOnlyList<SegmentId>> ClumpsOfSegments() => [.. found.Clumps.Select(c => Ids(c.Segments))];
+
+    private static ulong HashOf(string text)
+    {
+        Span<byte> bytes = stackalloc byte[128];
+        var fits = Encoding.UTF8.TryGetBytes(text, bytes, out var length);
+        return XxHash64.HashToUInt64(fits ? bytes[..length] : Encoding.UTF8.GetBytes(text));
+    }
 
     // What one counted access stands for, a second: the samples are a part of what is served now.
     private double PerSecond()

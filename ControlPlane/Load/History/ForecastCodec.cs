@@ -35,10 +35,11 @@ internal static class ForecastCodec
         }
 
         Write(writer, PlaneCodec.Encode(frame.Errors));
+        IReadOnlyList<float[]>[] planes = [frame.Mean, frame.Q10, frame.Q50, frame.Q90];
+        planes = frame.Q05.Count == 0 ? planes : [.. planes, frame.Q05, frame.Q25, frame.Q75, frame.Q95];
         for (var step = 0; step < frame.Starts.Count; step++)
         {
-            float[][] planes = [frame.Mean[step], frame.Q10[step], frame.Q50[step], frame.Q90[step]];
-            Write(writer, PlaneCodec.Encode(frame.Q05.Count == 0 ? planes : [.. planes, frame.Q05[step], frame.Q25[step], frame.Q75[step], frame.Q95[step]]));
+            Write(writer, PlaneCodec.Encode(Array.ConvertAll(planes, columns => ScaledColumns.Peek(columns, step))));
         }
 
         writer.Flush();

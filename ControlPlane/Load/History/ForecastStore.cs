@@ -6,13 +6,11 @@ using ShardConsole.ControlPlane.Platform.Data;
 namespace ShardConsole.ControlPlane.Load.History;
 
 /// <summary>
-/// Kept forecasts: the newest whole, in memory and in the database; of older ones what was said 1 h and 24 h ahead (mean, q10, q50, q90).
+/// Kept forecasts: the newest whole, in memory and in the database; of older ones what was said 1 h and 24 h ahead (<see cref="KeptStep"/>).
 /// What is said of an hour a day ahead is kept once, not by each forecast anew. Safe for concurrent use; one writer.
 /// </summary>
 internal sealed class ForecastStore(IDbContextFactory<ControlPlaneDb> databases, HistoryOptions options) : IForecastReader
 {
-    private const int PlanesPerStep = 4;
-
     // Per metric: begin of the newest hour that is kept a day ahead.
     private readonly Dictionary<LoadMetric, DateTimeOffset> dayAhead = [];
     private volatile Snapshot newest = new([], []);
@@ -48,14 +46,15 @@ internal sealed class ForecastStore(IDbContextFactory<ControlPlaneDb> databases,
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellation);
-        foreach (var frame in results.Select(r => r.Frame))
+        foreach (var result in results)
         {
+            var frame = result.Frame;
             await UpsertAsync(db, 0, frame, 0, ForecastCodec.Encode(frame), cancellation);
             foreach (var lead in new[] { 1, 24 })
             {
                 if (StepBefore(frame, TimeSpan.FromHours(lead)) is { } step && (lead == 1 || IsDue(frame, step)))
                 {
-                    var data = PlaneCodec.Encode(frame.Mean[step], frame.Q10[step], frame.Q50[step], frame.Q90[step]);
+                    var data = KeptStep.Encode(result, step);
                     await UpsertAsync(db, (byte)lead, frame, frame.Starts[step].ToUnixTimeSeconds(), data, cancellation);
                 }
             }
@@ -76,27 +75,24 @@ internal sealed class ForecastStore(IDbContextFactory<ControlPlaneDb> databases,
             throw new ArgumentException($"Forecasts are kept 1 h and 24 h ahead, not {lead}.", nameof(lead));
         }
 
-        var kept = await KeptAsync(metric, hours, from, to, cancellation);
+        var kept = await ReadAsync(metric, hours, from, to, cancellation);
         var span = hours == 1 ? TimeSpan.FromMinutes(5) : TimeSpan.FromHours(1);
-        return new SegmentMatrix([.. kept.Select(r => r.At)], [.. kept.Select(_ => span)], [.. kept.Select(r => r.Planes[0])]);
+        return new SegmentMatrix([.. kept.Select(r => r.At)], [.. kept.Select(_ => span)], [.. kept.Select(r => r.Mean)]);
     }
 
-    /// <summary>What had been forecast for the steps that begin in [from, to), ascending: mean, q10, q50, q90, each by segment.</summary>
+    /// <summary>What had been forecast for the steps that begin in [from, to), ascending.</summary>
     /// <param name="leadHours">1 or 24.</param>
-    public async Task<IReadOnlyList<(DateTimeOffset At, float[][] Planes)>> KeptAsync(
+    public async Task<IReadOnlyList<KeptStep>> KeptAsync(
         LoadMetric metric, int leadHours, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellation)
     {
-        var (lead, number) = ((byte)leadHours, (byte)metric);
-        var (first, last) = (from.ToUnixTimeSeconds(), to.ToUnixTimeSeconds());
-        await using var db = await databases.CreateDbContextAsync(cancellation);
-        var rows = await db.Forecasts.AsNoTracking()
-            .Where(f => f.Lead == lead && f.Metric == number && f.Target >= first && f.Target < last)
-            .OrderBy(f => f.Target).Take(options.MaxColumns).ToListAsync(cancellation);
-        return
-        [
-            .. rows.Select(r => (At: DateTimeOffset.FromUnixTimeSeconds(r.Target), Planes: PlaneCodec.Decode(r.Data)))
-                .Where(r => r.Planes is { Length: PlanesPerStep }).Select(r => (r.At, r.Planes!)),
-        ];
+        var steps = await ReadAsync(metric, (byte)leadHours, from, to, cancellation);
+        if (!steps.Exists(s => s.LacksBand))
+        {
+            return steps;
+        }
+
+        var cpu = (await ReadAsync(LoadMetric.Cpu, (byte)leadHours, from, to, cancellation)).ToDictionary(s => s.At);
+        return [.. steps.Select(s => s.LacksBand ? s.WithBandOf(cpu.GetValueOrDefault(s.At)) : s).OfType<KeptStep>()];
     }
 
     /// <summary>Deletes what is older than it is kept.</summary>
@@ -105,6 +101,17 @@ internal sealed class ForecastStore(IDbContextFactory<ControlPlaneDb> databases,
         var before = modelNow.AddDays(-options.ForecastDays).ToUnixTimeSeconds();
         await using var db = await databases.CreateDbContextAsync(cancellation);
         return await db.Forecasts.Where(f => f.Lead != 0 && f.Target < before).ExecuteDeleteAsync(cancellation);
+    }
+
+    private async Task<List<KeptStep>> ReadAsync(
+        LoadMetric metric, byte lead, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellation)
+    {
+        var (number, first, last) = ((byte)metric, from.ToUnixTimeSeconds(), to.ToUnixTimeSeconds());
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        var rows = await db.Forecasts.AsNoTracking()
+            .Where(f => f.Lead == lead && f.Metric == number && f.Target >= first && f.Target < last)
+            .OrderBy(f => f.Target).Take(options.MaxColumns).ToListAsync(cancellation);
+        return [.. rows.Select(r => KeptStep.Decode(DateTimeOffset.FromUnixTimeSeconds(r.Target), r.Data)).OfType<KeptStep>()];
     }
 
     // Whether the next forecast would come too late for what follows on the hour that is kept: between two of them nothing is missing.

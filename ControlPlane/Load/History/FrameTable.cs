@@ -25,6 +25,15 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     /// <summary>Frames of a metric and tier that start in [from, to) (Unix seconds), of all sources, ascending by start.</summary>
     public async Task<List<FrameRow>> ReadAsync(HistoryTier tier, LoadMetric metric, long from, long to, CancellationToken cancellation)
     {
+        var rows = new List<FrameRow>();
+        await ScanAsync(tier, metric, from, to, rows.Add, cancellation);
+        return rows;
+    }
+
+    /// <summary>The same frames, one at a time.</summary>
+    public async Task ScanAsync(
+        HistoryTier tier, LoadMetric metric, long from, long to, Action<FrameRow> take, CancellationToken cancellation)
+    {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         await db.Database.OpenConnectionAsync(cancellation);
         await using var command = db.Database.GetDbConnection().CreateCommand();
@@ -34,11 +43,10 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
         Add(command, "@metric", (int)metric);
         Add(command, "@from", from);
         Add(command, "@to", to);
-        var rows = new List<FrameRow>();
         await using var reader = await command.ExecuteReaderAsync(cancellation);
         while (await reader.ReadAsync(cancellation))
         {
-            rows.Add(new FrameRow
+            take(new FrameRow
             {
                 Tier = (byte)tier,
                 Metric = (byte)metric,
@@ -47,8 +55,6 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
                 Data = reader.GetFieldValue<byte[]>(2),
             });
         }
-
-        return rows;
     }
 
     /// <summary>Start of the oldest frame, Unix seconds; null when there is none.</summary>

@@ -241,28 +241,29 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
         HistoryColumns columns, HistoryTier tier, LoadMetric metric, long first, long last, long measuredBefore, CancellationToken cancellation)
     {
         var start = tier.StartOf(first);
-        var rows = await table.ReadAsync(tier, metric, start, last, cancellation);
-        bool measured;
+        var live = new HashSet<long>();
         lock (gate)
         {
-            var live = (open?.Of(tier, metric, start, last) ?? []).ToDictionary(f => f.Start, f => f.Frame);
-            foreach (var (at, frame) in live)
+            foreach (var (at, frame) in open?.Of(tier, metric, start, last) ?? [])
             {
-                columns.Add(tier, at, 0, frame, measuredBefore);
+                live.Add(at);
+                columns.Add(tier, at, HistoryColumns.Measured, frame, measuredBefore);
             }
-
-            measured = live.Count > 0 || rows.Exists(r => r.Source == 0);
-            rows.RemoveAll(r => r.Source == 0 && live.ContainsKey(r.Start));
         }
 
-        foreach (var row in rows)
+        var measured = live.Count > 0;
+        MetricFrame? stored = null;
+        await table.ScanAsync(tier, metric, start, last, row =>
         {
-            if (MetricFrame.Decode(row.Data, SegmentCount) is { } frame)
+            measured |= row.Source == HistoryColumns.Measured;
+            columns.FinishUntil(row.Start);
+            if (!(row.Source == HistoryColumns.Measured && live.Contains(row.Start))
+                && columns.Wants(tier, row.Start, row.Source, measuredBefore)
+                && (stored ??= new MetricFrame(SegmentCount)).TryLoad(row.Data))
             {
-                columns.Add(tier, row.Start, row.Source, frame, measuredBefore);
+                columns.Add(tier, row.Start, row.Source, stored, measuredBefore);
             }
-        }
-
+        }, cancellation);
         columns.EndTier();
         return measured;
     }

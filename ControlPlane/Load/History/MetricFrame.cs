@@ -1,22 +1,22 @@
+using System.Runtime.CompilerServices;
 using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Load.History;
 
 /// <summary>
-/// One frame of one metric while it is added to: per segment the sum of rate × seconds, the largest rate of one report, and the seconds that
-/// reports covered. Sums, maxima and seconds of two frames add up, so a coarse frame is exactly its fine ones. Not safe for concurrent use.
+/// One frame of one metric while it is added to: per segment the sum of rate × seconds, and the seconds that
+/// reports covered. Sums and seconds of two frames add up, so a coarse frame is exactly its fine ones. Not safe for concurrent use.
 /// </summary>
 internal sealed class MetricFrame(int segments)
 {
     private readonly float[] sum = new float[segments];
-    private readonly float[] max = new float[segments];
     private readonly float[] seconds = new float[segments];
+    private float[][]? planes;
 
     /// <summary>Adds a rate that was felt for some seconds of a frame; they count as covered only where <paramref name="covers"/>.</summary>
     public void Add(int segment, double rate, double lasted, bool covers)
     {
         sum[segment] += (float)(rate * lasted);
-        max[segment] = Math.Max(max[segment], (float)rate);
         if (covers)
         {
             seconds[segment] += (float)lasted;
@@ -37,24 +37,29 @@ internal sealed class MetricFrame(int segments)
         for (var i = 0; i < sum.Length; i++)
         {
             sum[i] += other.sum[i];
-            max[i] = Math.Max(max[i], other.max[i]);
             seconds[i] += other.seconds[i];
         }
     }
 
     /// <summary>Adds this frame's rate × seconds and seconds to those of a column. Uncovered segments add nothing: a gap is no zero.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddTo(double[] rateSeconds, double[] covered, LoadMetric metric, double frameSeconds)
     {
-        for (var i = 0; i < sum.Length; i++)
+        var (sums, times, isReading) = (sum, seconds, IsReading(metric));
+        for (var i = 0; i < sums.Length; i++)
         {
-            var counted = Counted(i, metric, frameSeconds);
-            if (counted > 0)
+            double told = times[i];
+            if (told > frameSeconds)
             {
                 // What is counted is never more than the frame: during a change of leader two nodes report one segment,
                 // and their loads add up (a load), or are two readings of one thing (a level, the cost of *one* follower).
-                var lasted = Math.Min(counted, frameSeconds);
-                rateSeconds[i] += sum[i] / counted * lasted;
-                covered[i] += lasted;
+                rateSeconds[i] += isReading ? sums[i] / told * frameSeconds : sums[i];
+                covered[i] += frameSeconds;
+            }
+            else if (told > 0)
+            {
+                rateSeconds[i] += sums[i];
+                covered[i] += told;
             }
         }
     }
@@ -66,8 +71,8 @@ internal sealed class MetricFrame(int segments)
         return counted > 0 ? (float)(sum[segment] / counted) : float.NaN;
     }
 
-    /// <summary>The frame as it is kept: mean rate while covered, largest rate, seconds.</summary>
-    public byte[] Encode()
+    /// <summary>The frame as it is kept: mean rate while covered, and seconds. Levels keep all bits; they are restored from it.</summary>
+    public byte[] Encode(LoadMetric metric = LoadMetric.Cpu)
     {
         var mean = new float[sum.Length];
         for (var i = 0; i < mean.Length; i++)
@@ -75,26 +80,33 @@ internal sealed class MetricFrame(int segments)
             mean[i] = seconds[i] > 0 ? sum[i] / seconds[i] : sum[i];
         }
 
-        return PlaneCodec.Encode(mean, max, seconds);
+        var codes = metric is LoadMetric.Keys or LoadMetric.DataBytes ? Quantised.Encode(mean) : Quantised.EncodeRates(mean);
+        return PlaneCodec.Compress(codes, Quantised.Encode(seconds));
     }
 
     /// <summary>Reads a kept frame; null when it is damaged or has another number of segments.</summary>
-    public static MetricFrame? Decode(byte[] data, int segments)
+    public static MetricFrame? Decode(byte[] data, int segments) =>
+        new MetricFrame(segments) is var frame && frame.TryLoad(data) ? frame : null;
+
+    /// <summary>Replaces the content by a kept frame's. False when that is damaged or has another number of segments.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public bool TryLoad(byte[] data)
     {
-        if (PlaneCodec.Decode(data) is not { Length: 3 } planes || planes[0].Length != segments)
+        // Older frames have the largest rate between the two.
+        planes = PlaneCodec.Decode(data, planes);
+        if (planes is not [var mean, .., var covered] || mean.Length != sum.Length)
         {
-            return null;
+            return false;
         }
 
-        var frame = new MetricFrame(segments);
-        for (var i = 0; i < segments; i++)
+        covered.CopyTo(seconds, 0);
+        var sums = sum;
+        for (var i = 0; i < sums.Length; i++)
         {
-            frame.seconds[i] = planes[2][i];
-            frame.max[i] = planes[1][i];
-            frame.sum[i] = planes[2][i] > 0 ? planes[0][i] * planes[2][i] : planes[0][i];
+            sums[i] = covered[i] > 0 ? mean[i] * covered[i] : mean[i];
         }
 
-        return frame;
+        return true;
     }
 
     private double Counted(int segment, LoadMetric metric, double frameSeconds) =>

@@ -67,7 +67,7 @@ internal sealed class OpenFrames(int segments, HistoryTier finest)
             {
                 if (open.Metrics[metric] is { } frame)
                 {
-                    rows.Add(new FrameRow { Tier = (byte)key.Tier, Metric = (byte)metric, Start = key.Start, Data = frame.Encode() });
+                    rows.Add(new FrameRow { Tier = (byte)key.Tier, Metric = (byte)metric, Start = key.Start, Data = frame.Encode((LoadMetric)metric) });
                 }
             }
         }

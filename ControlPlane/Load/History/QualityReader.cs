@@ -41,9 +41,9 @@ internal sealed class QualityReader(ForecastStore forecasts, HistoryStore histor
         // Steps of a forecast begin where it was made, so an hour's actual is the mean over its own twelve buckets.
         var actual = await history.ReadAsync(metric, kept[0].At - Day, kept[^1].At + span, Fine, cancellation);
         var at = actual.Starts.Select((start, k) => (start, k)).ToDictionary(p => p.start, p => p.k);
-        foreach (var (moment, planes) in kept)
+        foreach (var (moment, mean, low, high) in kept)
         {
-            tally.Add(new ComparedColumn(planes[0], planes[1], planes[3], Mean(actual.Values, at, moment, span), Mean(actual.Values, at, moment - Day, span)));
+            tally.Add(new ComparedColumn(mean, low, high, Mean(actual.Values, at, moment, span), Mean(actual.Values, at, moment - Day, span)));
         }
     }
 

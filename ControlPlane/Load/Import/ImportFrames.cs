@@ -41,8 +41,12 @@ internal static class ImportFrames
         var open = new Dictionary<HistoryTier, OpenFrame>();
         var shiftSeconds = (long)shift.TotalSeconds;
         var last = log.Buckets.Keys.Last();
+        var (reads, writes) = (new long[segments], new long[segments]);
         for (var start = log.Buckets.Keys.First(); start <= last; start += step)
         {
+            Array.Clear(reads);
+            Array.Clear(writes);
+            log.Buckets.GetValueOrDefault(start)?.AddTo(reads, writes);
             var lasted = Lasted(log, start, step);
             foreach (var tier in tiers)
             {
@@ -54,7 +58,7 @@ internal static class ImportFrames
                 }
 
                 frame ??= open[tier] = new OpenFrame(frameStart, segments);
-                frame.Add(log.Buckets.GetValueOrDefault(start), lasted, factor, cost);
+                frame.Add(reads, writes, lasted, factor, cost);
             }
         }
 
@@ -97,20 +101,20 @@ internal static class ImportFrames
 
         public long Start { get; } = start;
 
-        public void Add(CountedBucket? counts, double lasted, double factor, (double Read, double Write, double Follow) cost)
+        public void Add(long[] read, long[] written, double lasted, double factor, (double Read, double Write, double Follow) cost)
         {
+            var (perRequest, frames) = (factor / lasted, metrics);
             for (var i = 0; i < segments; i++)
             {
-                var reads = (counts?.Reads[i] ?? 0) / lasted * factor;
-                var writes = (counts?.Writes[i] ?? 0) / lasted * factor;
-                metrics[0].Frame.Add(i, reads, lasted, covers: true);
-                metrics[1].Frame.Add(i, writes, lasted, covers: true);
-                metrics[2].Frame.Add(i, ((reads * cost.Read) + (writes * cost.Write)) / 1000, lasted, covers: true);
-                metrics[3].Frame.Add(i, writes * cost.Follow / 1000, lasted, covers: true);
+                var (reads, writes) = (read[i] * perRequest, written[i] * perRequest);
+                frames[0].Frame.Add(i, reads, lasted, covers: true);
+                frames[1].Frame.Add(i, writes, lasted, covers: true);
+                frames[2].Frame.Add(i, ((reads * cost.Read) + (writes * cost.Write)) / 1000, lasted, covers: true);
+                frames[3].Frame.Add(i, writes * cost.Follow / 1000, lasted, covers: true);
             }
         }
 
         public List<FrameRow> Rows(HistoryTier tier, long source) =>
-            [.. metrics.Select(m => new FrameRow { Tier = (byte)tier, Metric = (byte)m.Metric, Start = Start, Source = source, Data = m.Frame.Encode() })];
+            [.. metrics.Select(m => new FrameRow { Tier = (byte)tier, Metric = (byte)m.Metric, Start = Start, Source = source, Data = m.Frame.Encode(m.Metric) })];
     }
 }

@@ -43,8 +43,18 @@ internal static partial class TimeText
     public static bool IsClearlyTime(string text) =>
         TryNumber(text, out _) ? TryParse(text, TimeFormat.Auto, out var at) && at.Year > 1990 : IsTime(text);
 
-    public static bool TryNumber(string text, out double number) =>
-        double.TryParse(text.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out number) && double.IsFinite(number);
+    public static bool TryNumber(string text, out double number)
+    {
+        // Several times as fast, with the same result.
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var whole))
+        {
+            number = whole;
+            return true;
+        }
+
+        return double.TryParse(text.Replace(',', '.'), NumberStyles.Float, CultureInfo.InvariantCulture, out number)
+            && double.IsFinite(number);
+    }
 
     /// <summary>20260302, 202603020800 or 20260302080000.</summary>
     public static bool TryCompact(string text, out DateTime at)

@@ -39,21 +39,21 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
         }
 
         var begin = to - Measured > oldest ? to - Measured : oldest;
-        var columns = (await history.ReadAsync(LoadMetric.Cpu, begin, to, ForecastInput.Bucket, cancellation)).Values;
-        if (columns.Count == 0)
+        if (begin >= to || history.SegmentCount == 0)
         {
             return;
         }
 
-        begin = to - (ForecastInput.Bucket * columns.Count);
-        foreach (var known in added)
+        var totals = await new LoadScan(history, begin, to, [])
+            .TotalsAsync([.. added.Concat(ended).Select(e => e.Scope.Segments)], cancellation);
+        foreach (var (known, total) in added.Zip(totals))
         {
-            await PlaceAsync(known, columns, begin, to, cancellation);
+            await PlaceAsync(known, total, begin, to, cancellation);
         }
 
-        foreach (var known in ended)
+        foreach (var (known, total) in ended.Zip(totals.Skip(added.Count)))
         {
-            if (Measure(known, columns, begin) is var (factor, past))
+            if (Measure(known, total, begin) is var (factor, past))
             {
                 await desk.LearnAsync(known.Id, factor, past, cancellation);
             }
@@ -62,17 +62,17 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
         if (look)
         {
             lookedAt = to;
-            var busiest = await ProposeAsync(columns, begin, to, cancellation);
+            var busiest = await ProposeAsync(begin, to, cancellation);
             await ProposeMonthlyAsync(busiest, to, cancellation);
         }
     }
 
     // What is announced may be what has happened for long (its profile holds it then), or begin with the next occurrence.
-    private async Task PlaceAsync(ScopedEvent known, IReadOnlyList<float[]> columns, DateTimeOffset begin, DateTimeOffset now, CancellationToken cancellation)
+    private async Task PlaceAsync(ScopedEvent known, float[] total, DateTimeOffset begin, DateTimeOffset now, CancellationToken cancellation)
     {
-        var before = Measure(known with { Event = known.Event with { Factor = null } }, columns, begin);
+        var before = Measure(known with { Event = known.Event with { Factor = null } }, total, begin);
         var isHabit = before is { } told && FactorLearning.IsHabit(known.Event.Factor, told.Factor);
-        if (isHabit && Measure(known, columns, begin) is var (factor, past))
+        if (isHabit && Measure(known, total, begin) is var (factor, past))
         {
             await desk.LearnAsync(known.Id, factor, past, cancellation);
         }
@@ -82,13 +82,13 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
     }
 
     // Returns the segments that were looked at one by one.
-    private async Task<IReadOnlyList<SegmentId>> ProposeAsync(IReadOnlyList<float[]> columns, DateTimeOffset begin, DateTimeOffset now, CancellationToken cancellation)
+    private async Task<IReadOnlyList<SegmentId>> ProposeAsync(DateTimeOffset begin, DateTimeOffset now, CancellationToken cancellation)
     {
-        var quiet = EventColumns.Quiet(columns, begin, ForecastInput.Bucket, await EventsAsync(cancellation));
-        var (laid, clock) = (buckets.Lay(quiet, begin), buckets.ClockAt(begin));
-        var loads = Enumerable.Range(0, columns[^1].Length).Select(s => (Segment: s, Load: quiet.Sum(c => float.IsNaN(c[s]) ? 0 : c[s])));
-        List<SegmentId> busiest = [.. loads.Where(l => l.Load > 0).OrderByDescending(l => l.Load).ThenBy(l => l.Segment).Take(SingleSegments).Select(l => new SegmentId((ushort)l.Segment))];
-        await ProposeAsync(busiest, segments => Find(EventColumns.Total(laid, segments), clock), now, cancellation);
+        var scan = new LoadScan(history, begin, now, await EventsAsync(cancellation));
+        List<SegmentId> busiest = [.. await scan.BusiestAsync(SingleSegments, cancellation)];
+        var totals = await scan.TotalsAsync([null, .. busiest.Select(segment => new[] { segment })], cancellation);
+        float[] TotalOf(IReadOnlyList<SegmentId>? segments) => totals[segments is [var segment] ? 1 + busiest.IndexOf(segment) : 0];
+        await ProposeAsync(busiest, segments => Find(Lay(TotalOf(segments), begin), buckets.ClockAt(begin)), now, cancellation);
         return busiest;
     }
 
@@ -137,18 +137,21 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
         }
     }
 
+    private float[] Lay(float[] total, DateTimeOffset begin) =>
+        Array.ConvertAll(buckets.Order(begin, total.Length), k => k == LocalBuckets.Skipped ? float.NaN : total[k]);
+
     // The clock that the values are laid by is written as UTC: rules found in it are in the operator's time.
     private static List<EventProposal> Find(float[] laid, DateTimeOffset clock) =>
         ProposalFinder.Find(laid, ForecastSteps.BucketsPerDay, clock, ForecastInput.Bucket, TimeZoneInfo.Utc);
 
-    // What is expected of the next occurrence, and what those within the columns did. An event of another zone than the operator's falls on other times of his day after a change of clocks: it is measured in UTC.
-    private (double Factor, IReadOnlyList<(DateTimeOffset At, double Came)> Past)? Measure(ScopedEvent known, IReadOnlyList<float[]> columns, DateTimeOffset begin)
+    // What is expected of the next occurrence, and what those within the history did. An event of another zone than the operator's falls on other times of his day after a change of clocks: it is measured in UTC.
+    private (double Factor, IReadOnlyList<(DateTimeOffset At, double Came)> Past)? Measure(ScopedEvent known, float[] total, DateTimeOffset begin)
     {
         var local = known.Event.Zone.Id == options.Zone.Id;
-        var (values, first) = local ? (buckets.Lay(columns, begin), buckets.ClockAt(begin)) : (columns, begin);
+        var (values, first) = local ? (Lay(total, begin), buckets.ClockAt(begin)) : (total, begin);
         var measured = local ? known.Event with { Zone = TimeZoneInfo.Utc, Since = buckets.ClockAt(ForecastInput.Floor(known.Event.Since)) } : known.Event;
-        var adjustment = EventAdjustment.Of(EventColumns.Total(values, known.Scope.Segments), first, ForecastInput.Bucket, ForecastSteps.BucketsPerDay, [measured]);
-        var past = known.Event.Occurrences(begin, begin + (ForecastInput.Bucket * columns.Count)).Select(s => s.From).Zip(adjustment.Observed[0]).Where(o => o.Second > 0).ToList();
+        var adjustment = EventAdjustment.Of(values, first, ForecastInput.Bucket, ForecastSteps.BucketsPerDay, [measured]);
+        var past = known.Event.Occurrences(begin, begin + (ForecastInput.Bucket * total.Length)).Select(s => s.From).Zip(adjustment.Observed[0]).Where(o => o.Second > 0).ToList();
         return adjustment.Factors is [var (_, factor)] ? (factor, past) : null;
     }
 }

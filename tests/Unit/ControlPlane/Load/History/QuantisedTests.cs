@@ -39,7 +39,7 @@ public sealed class QuantisedTests
 
         Assert.Equal([[1, 2, float.NaN], [0, 4096, 0.5f]], PlaneCodec.Decode(blob));
         Assert.Null(PlaneCodec.Decode(blob[..^1]));
-        Assert.Null(PlaneCodec.Decode([2, .. blob[1..]]));
+        Assert.Null(PlaneCodec.Decode([9, .. blob[1..]]));
         Assert.Null(PlaneCodec.Decode([1]));
     }
 }

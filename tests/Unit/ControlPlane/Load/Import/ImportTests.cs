@@ -86,7 +86,9 @@ public sealed class ImportTests : IDisposable
 
         var log = counts.Close()!;
         Assert.Equal(HistoryTier.FiveMinutes, log.Tier);
-        Assert.Equal((240, 120), (log.Buckets.Values.Sum(b => b.Reads[1]), log.Buckets.Values.Sum(b => b.Writes[1])));
+        var (reads, writes) = (new long[Segments], new long[Segments]);
+        log.Buckets.Values.ToList().ForEach(bucket => bucket.AddTo(reads, writes));
+        Assert.Equal((240, 120), (reads[1], writes[1]));
         Assert.All(log.Buckets.Keys, start => Assert.Equal(0, start % 300));
     }
 
