@@ -48,20 +48,30 @@ internal readonly record struct FieldStep(DateTimeOffset Start, TimeSpan Span, i
         return steps;
     }
 
-    /// <summary>Mean of a segment over the steps that are read; NaN where one of them is unknown.</summary>
-    public double Mean(IReadOnlyList<float[]> values, int segment)
+    /// <summary>What a spread is multiplied by: a day further ahead it is that of two days' independent errors.</summary>
+    public double Widening => Repeated ? Math.Sqrt(2) : 1;
+
+    /// <summary>Each segment's mean over the steps that are read; NaN where one of them is unknown. Not to be changed.</summary>
+    public float[] Mean(IReadOnlyList<float[]> values)
     {
-        double sum = 0;
-        for (var k = First; k < First + Count; k++)
+        if (Count == 1)
         {
-            sum += values[k][segment];
+            return values[First];
         }
 
-        return sum / Count;
-    }
+        var sums = new double[values[First].Length];
+        for (var k = First; k < First + Count; k++)
+        {
+            var column = values[k];
+            for (var s = 0; s < sums.Length; s++)
+            {
+                sums[s] += column[s];
+            }
+        }
 
-    /// <summary>The same of a spread: a day further ahead it is that of two days' independent errors.</summary>
-    public float Spread(IReadOnlyList<float[]> values, int segment) => (float)(Mean(values, segment) * (Repeated ? Math.Sqrt(2) : 1));
+        var count = Count;
+        return Array.ConvertAll(sums, sum => (float)(sum / count));
+    }
 
     private static TimeSpan Within(DateTimeOffset start, TimeSpan span, DateTimeOffset end) => start + span <= end ? span : end - start;
 }

@@ -244,16 +244,22 @@ internal sealed class LoadField
 
     private void Fill(LoadRole role, ForecastResult forecast, IReadOnlyList<FieldStep> kept, MeasuredLoad measured, IReadOnlySet<int> weak, DateTimeOffset now, double peaks)
     {
-        var r = (int)role;
+        // This runs for every segment and step each time the scores are refreshed, so the columns are looked up once.
+        float[][] Columns(IReadOnlyList<float[]> values) => [.. kept.Select(step => step.Mean(values))];
+        var (r, risk) = ((int)role, forecast.Risk);
+        var (expected, spreads, factors) = (Columns(forecast.Frame.Mean), Columns(risk.Sd), risk.Loadings.Select(Columns).ToArray());
+        double[] widening = [.. kept.Select(step => step.Widening)];
+        float[] uppers = [.. kept.Select(step => risk.Upper.Count > 0 ? (float)(peaks + ((1 - peaks) * risk.Upper[step.First])) : 1)];
         for (var s = 0; s < SegmentCount; s++)
         {
             ReactiveEstimate? estimate = null;
-            for (var i = 0; i < kept.Count; i++)
+            var isWeak = weak.Contains(s);
+            for (var i = 0; i < expected.Length; i++)
             {
-                var at = (s * kept.Count) + i;
-                var mean = kept[i].Mean(forecast.Frame.Mean, s);
+                var at = (s * expected.Length) + i;
+                double mean = expected[i][s];
                 var isUnknown = double.IsNaN(mean);
-                if (isUnknown || weak.Contains(s))
+                if (isUnknown || isWeak)
                 {
                     estimate ??= measured.Estimate(role, s);
                     mean = estimate.Value.IsKnown || isUnknown ? estimate.Value.At(kept[i].Start + (kept[i].Span / 2) - now) : mean;
@@ -266,12 +272,11 @@ internal sealed class LoadField
                     continue;
                 }
 
-                var upper = forecast.Risk.Upper.Count > 0 ? (float)(peaks + ((1 - peaks) * forecast.Risk.Upper[kept[i].First])) : 1;
-                var sd = upper * kept[i].Spread(forecast.Risk.Sd, s);
+                var sd = uppers[i] * (float)(spreads[i][s] * widening[i]);
                 var own = sd * sd;
                 for (var f = 0; f < FactorCount; f++)
                 {
-                    var loading = upper * kept[i].Spread(forecast.Risk.Loadings[f], s);
+                    var loading = uppers[i] * (float)(factors[f][i][s] * widening[i]);
                     loadings[r][(at * FactorCount) + f] = loading;
                     own -= loading * loading;
                 }

@@ -20,7 +20,7 @@ internal static class HeatmapBuilder
         var shown = Shown(input, owners);
         rows = input.Fold ?? RowsOf(input, owners, shown);
         var values = RowValues(input, owners, rows);
-        var scale = input.Scale ?? HeatmapScale.For(values.SelectMany(v => v)).OrKeep(input.LastScale);
+        var scale = input.Scale ?? HeatmapScale.For(values).OrKeep(input.LastScale);
         var error = input.View.Mode == HeatmapMode.Error;
         var cells = Cells(values, rows.Count, error ? scale.ErrorCode : scale.Code);
         var (lowest, highest) = (Aggregate(input, owners, rows, input.Low, owners.AtForecast), Aggregate(input, owners, rows, input.High, owners.AtForecast));
@@ -34,7 +34,7 @@ internal static class HeatmapBuilder
         return new HeatmapFrame(
             input.View.Mode, input.View.Metric, input.Sequence, (uint)input.Map.Epoch, input.Now, input.ForecastMadeAt, scale, input.FirstForecastColumn,
             input.Columns, rowInfo, [.. rows.SelectMany(r => r).Select(s => (ushort)s)], cells, low, high,
-            ColumnSums(input, shown), RowSums(input, values, rows.Count), Marks(input, owners, rows)) { Peaks = PeaksOf(values, lowest, highest, scale.Top) };
+            ColumnSums(input, [.. shown]), RowSums(input, values, rows.Count), Marks(input, owners, rows)) { Peaks = PeaksOf(values, lowest, highest, scale.Top) };
     }
 
     // A forecast column is as far from the end of the values as of the quantiles.
@@ -99,19 +99,13 @@ internal static class HeatmapBuilder
 
     private static double[] Peaks(IEnumerable<float[]> columns, int segments)
     {
-        var peak = new double[segments];
+        var peak = new float[segments];
         foreach (var column in columns)
         {
-            for (var s = 0; s < segments; s++)
-            {
-                if (column[s] > peak[s])
-                {
-                    peak[s] = column[s];
-                }
-            }
+            HeatmapLoops.Raise(peak, column);
         }
 
-        return peak;
+        return Array.ConvertAll(peak, value => (double)value);
     }
 
     private static float[][] RowValues(HeatmapInput input, HeatmapOwners owners, IReadOnlyList<int[]> rows)
@@ -158,15 +152,9 @@ internal static class HeatmapBuilder
                 continue;
             }
 
-            for (var r = 0; r < rows.Count; r++)
+            for (var r = 0; r < target.Length; r++)
             {
-                foreach (var s in rows[r])
-                {
-                    if (!(column[s] <= target[r]) && !float.IsNaN(column[s]))
-                    {
-                        target[r] = column[s];
-                    }
-                }
+                target[r] = HeatmapLoops.Max(column, rows[r]);
             }
         }
 
@@ -187,24 +175,8 @@ internal static class HeatmapBuilder
         return cells;
     }
 
-    private static float[] ColumnSums(HeatmapInput input, List<int> shown)
-    {
-        var sums = new float[input.Columns.Count];
-        for (var c = 0; c < sums.Length; c++)
-        {
-            var (sum, any) = (0.0, false);
-            foreach (var s in shown)
-            {
-                var value = input.Values[c][s];
-                any |= !float.IsNaN(value);
-                sum += float.IsNaN(value) ? 0 : value;
-            }
-
-            sums[c] = any ? (float)sum : float.NaN;
-        }
-
-        return sums;
-    }
+    private static float[] ColumnSums(HeatmapInput input, int[] shown) =>
+        [.. input.Values.Select(column => HeatmapLoops.Sum(column, shown))];
 
     private static float[] RowSums(HeatmapInput input, float[][] values, int rows)
     {

@@ -16,20 +16,15 @@ internal readonly record struct HeatmapScale(double Top)
     /// <summary>The lowest top. Below it, the noise of an idle cluster would fill the whole colour ramp.</summary>
     public const double MinTop = 0.1;
 
+    private const double Knees = 4096;
+
     /// <summary>k0.</summary>
-    public double Knee => Top / 4096;
+    public double Knee => Top / Knees;
 
     /// <summary>The scale for these values; NaN is passed over. Never 0, so that a silent cluster divides by nothing.</summary>
-    public static HeatmapScale For(IEnumerable<float> values)
+    public static HeatmapScale For(params float[][] values)
     {
-        var sorted = values.Where(float.IsFinite).Select(Math.Abs).ToArray();
-        if (sorted.Length == 0)
-        {
-            return new HeatmapScale(1);
-        }
-
-        Array.Sort(sorted);
-        var top = sorted[(int)(0.999 * (sorted.Length - 1))];
+        var top = HeatmapLoops.Percentile(values, 0.999);
         return new HeatmapScale(top > 0 ? Math.Max(MinTop, top) : 1);
     }
 
@@ -46,5 +41,5 @@ internal readonly record struct HeatmapScale(double Top)
     /// <summary>The value in the middle of a byte's step.</summary>
     public double Value(byte code) => Knee * (Math.Exp(code / 254.0 * Math.Log(1 + (Top / Knee))) - 1);
 
-    private double Part(double value) => Math.Clamp(Math.Log(1 + (Math.Max(0, value) / Knee)) / Math.Log(1 + (Top / Knee)), 0, 1);
+    private double Part(double value) => Math.Clamp(Math.Log(1 + (Math.Max(0, value) / Knee)) / Math.Log(1 + Knees), 0, 1);
 }
