@@ -13,12 +13,12 @@ internal static class DatabaseSize
     {
         var options = new HistoryOptions();
         var year = TimeSpan.FromDays(365);
-        var metrics = Enum.GetValues<LoadMetric>().Length;
+        var metrics = Enum.GetValues<LoadMetric>();
         double frames = 0;
         foreach (var tier in Enum.GetValues<HistoryTier>())
         {
             var kept = options.Retention(tier) < year ? options.Retention(tier) : year;
-            frames += kept.TotalSeconds / tier.Seconds() * metrics * FrameBytes(history, tier.Seconds());
+            frames += kept.TotalSeconds / tier.Seconds() * metrics.Sum(metric => FrameBytes(history, tier.Seconds(), metric));
         }
 
         using var db = database.CreateDbContext();
@@ -28,8 +28,7 @@ internal static class DatabaseSize
         return (frames, forecasts, newest);
     }
 
-    // Mean, largest rate and seconds covered; the largest of ten seconds is above the mean of a longer frame.
-    private static double FrameBytes(float[][] history, int seconds)
+    private static double FrameBytes(float[][] history, int seconds, LoadMetric metric)
     {
         var frame = new MetricFrame(history.Length);
         for (var s = 0; s < history.Length; s++)
@@ -39,6 +38,6 @@ internal static class DatabaseSize
             frame.Add(s, after, seconds / 2.0, covers: true);
         }
 
-        return frame.Encode().Length;
+        return frame.Encode(metric).Length;
     }
 }

@@ -71,7 +71,7 @@ internal static class ForecastBench
         }
 
         var year = DatabaseSize.OfAYear(database, cpu);
-        Console.WriteLine(string.Create(c, $"database after a year of ticks: {year.Frames / 1e9:0.0} GB of measured load, {year.Forecasts / 1e9:0.0} GB of what had been forecast, {year.Newest / 1e6:0} MB of the newest forecast"));
+        Console.WriteLine(string.Create(c, $"database after a year of ticks: {year.Frames / 1e9:0.00} GB of measured load, {year.Forecasts / 1e9:0.00} GB of what had been forecast, {year.Newest / 1e6:0} MB of the newest forecast"));
         Console.WriteLine(string.Create(
             c, $"RESULT forecast segments={segments} tick_s={worst:0.00} fit_s={fit:0.00} bytes_per_series={fleet.SizeBytes / segments} skill_1h={skill:0.000} holt_winters_s={alone:0.00} database_year_gb={(year.Frames + year.Forecasts + year.Newest) / 1e9:0.0}"));
     }

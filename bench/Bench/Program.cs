@@ -15,6 +15,8 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     IdleBench.Create(),
     MemoryBench.Create(),
     GossipBench.Create(),
+    ShardConsole.Bench.Scale.ControlPlaneBench.Create(),
+    ShardConsole.Bench.Scale.ImportBench.Create(),
     ForecastBench.Create(),
     AccuracyBench.Create(),
     CycleBench.Create(),

@@ -1,0 +1,89 @@
+using System.Net;
+using System.Net.Http.Headers;
+using System.Net.Http.Json;
+using System.Security.Cryptography;
+using System.Text.Json;
+
+namespace ShardConsole.Bench.Scale;
+
+/// <summary>A control plane's process, and a client that asks as the console's pages do.</summary>
+internal sealed class MeasuredPlane : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    private readonly long started = TimeProvider.System.GetTimestamp();
+    private readonly HttpClient http;
+
+    /// <param name="program">The control plane's assembly.</param>
+    /// <param name="settings">Environment variables, as NAME=VALUE.</param>
+    public MeasuredPlane(string program, string folder, string[] arguments, params string[] settings)
+    {
+        var (port, keyFile) = (Peer.FreePorts(1)[0], $"{folder}.key");
+        var key = $"sck_{RandomNumberGenerator.GetHexString(64, lowercase: true)}";
+        File.WriteAllText(keyFile, key);
+        Process = Peer.Start(
+            "env", [.. settings, "dotnet", program, "--data", folder, "--port", $"{port}", "--admin-key-file", keyFile, .. arguments]);
+        http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AutomaticDecompression = DecompressionMethods.Brotli })
+        {
+            BaseAddress = new Uri($"http://127.0.0.1:{port}/api/v1/"),
+            DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", key) },
+        };
+    }
+
+    public Peer Process { get; }
+
+    /// <summary>Seconds since the process was started.</summary>
+    public double Age => TimeProvider.System.GetElapsedTime(started).TotalSeconds;
+
+    /// <summary>Waits for the first forecast.</summary>
+    public async Task ForecastAsync()
+    {
+        while (!await HasForecastAsync())
+        {
+            if (!Process.IsRunning || Age > Patience.TotalSeconds)
+            {
+                throw new InvalidOperationException($"The control plane has made no forecast after {Age:0} s.");
+            }
+
+            await Task.Delay(500);
+        }
+    }
+
+    /// <summary>Runs a forecast, and waits for it.</summary>
+    public async Task RunForecastAsync()
+    {
+        using var answer = await http.PostAsync("forecasts", null);
+        answer.EnsureSuccessStatusCode();
+    }
+
+    /// <summary>Seconds until the last byte of a whole heatmap, in the binary form.</summary>
+    public async Task<double> HeatmapAsync(string query)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"heatmap?{query}");
+        request.Headers.Accept.ParseAdd("application/vnd.shardconsole.heatmap");
+        var before = Age;
+        using var answer = await http.SendAsync(request);
+        answer.EnsureSuccessStatusCode();
+        return Age - before;
+    }
+
+    public void Dispose()
+    {
+        Process.Dispose();
+        http.Dispose();
+    }
+
+    private async Task<bool> HasForecastAsync()
+    {
+        try
+        {
+            var cluster = await http.GetFromJsonAsync<JsonElement>("cluster");
+            return cluster.TryGetProperty("forecastAt", out var at) && at.ValueKind == JsonValueKind.String;
+        }
+        catch (HttpRequestException)
+        {
+            // It is starting.
+            return false;
+        }
+    }
+}
