@@ -33,7 +33,11 @@ internal static class HeatmapLoops
         var most = float.NegativeInfinity;
         foreach (var s in segments)
         {
-            most = column[s] > most ? column[s] : most;
+            // Gaps are rare; a branch on the comparison would often be mispredicted.
+            if (!float.IsNaN(column[s]))
+            {
+                most = float.MaxNative(most, column[s]);
+            }
         }
 
         return float.IsNegativeInfinity(most) ? float.NaN : most;
