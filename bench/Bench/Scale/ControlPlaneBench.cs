@@ -20,8 +20,8 @@ internal static class ControlPlaneBench
         var only = Given.Only("One of the two clusters", "empty", "large");
         var segments = Given.Whole("--segments", 16384, "Segments of the large cluster", least: 64);
         var days = Given.Whole("--days", 2, "Days of history of the large cluster");
-        var clock = Given.Whole("--clock", 60, "Speed of its clock; at 60, one forecast follows the other");
-        var seconds = Given.Whole("--seconds", 60, "Seconds that it runs after its first forecast");
+        var clock = Given.Whole("--clock", 1, "Speed of its clock; at 60, one forecast follows the other");
+        var seconds = Given.Whole("--seconds", 20, "Seconds that it runs once all segments are trained");
         var program = ProgramOption();
         var command = new Command("control-plane", "Memory, CPU, heatmaps and forecast state of a control plane.")
         {
@@ -63,7 +63,7 @@ internal static class ControlPlaneBench
         }
 
         var cycle = (plane.Process.CpuSeconds() - before) / Cycles;
-        var (memory, state) = (plane.Process.Megabytes().Most, new FileInfo(Path.Combine(folder, "forecast-state.bin")).Length / 1e6);
+        var (memory, state) = (plane.Process.Megabytes().Most, plane.State.Length / 1e6);
         Console.WriteLine($"Three local nodes, 1024 segments, load on {LoadedKeys} keys");
         Row("CPU until the first forecast", startCpu, "s");
         Row($"CPU in the next {IdleSeconds} s", idle, "cores");
@@ -80,6 +80,8 @@ internal static class ControlPlaneBench
         using var plane = new MeasuredPlane(program, Path.Combine(Peer.Folder, "large"), arguments, $"SHARDCONSOLE_Simulated__Days={days}");
         await plane.ForecastAsync();
         var first = plane.Age;
+        await plane.TrainedAsync();
+        var trained = plane.Age;
         var cores = await CoresAsync(plane, () => Task.Delay(TimeSpan.FromSeconds(seconds)));
 
         // This one pays for compiling the code. The others are each the first request of their view, so nothing of them is cached.
@@ -94,15 +96,17 @@ internal static class ControlPlaneBench
         var (memory, peak) = plane.Process.Megabytes();
         Console.WriteLine($"100 simulated nodes, {segments} segments with load, {days} days of history, clock {clock}x");
         Row("first forecast after", first, "s");
+        Row("all segments trained after", trained, "s");
         Row($"CPU in the next {seconds} s", cores, "cores");
         Row("the process's first heatmap", compiling, "s");
         Row("heatmap of a new view, median", Median(cold), "s");
         Row("heatmap of a new view, slowest", cold.Max(), "s");
         Row("the same view again, median", Median(warm), "s");
+        Row("forecast state on disk", plane.State.Length / 1e6, "MB");
         Row("memory at the end", memory, "MB");
         Row("peak memory", peak, "MB");
-        return Invariant($" segments={segments} first_forecast_s={first:0} cores={cores:0.00} heatmap_s={Median(cold):0.00}")
-            + Invariant($" heatmap_again_s={Median(warm):0.00} memory_mb={memory:0} peak_mb={peak:0}");
+        return Invariant($" segments={segments} first_forecast_s={first:0} trained_s={trained:0} cores={cores:0.00}")
+            + Invariant($" heatmap_s={Median(cold):0.00} heatmap_again_s={Median(warm):0.00} memory_mb={memory:0} peak_mb={peak:0}");
     }
 
     private static async Task<double> CoresAsync(MeasuredPlane plane, Func<Task> during)

@@ -9,7 +9,7 @@ namespace ShardConsole.Bench.Scale;
 /// <summary>A control plane's process, and a client that asks as the console's pages do.</summary>
 internal sealed class MeasuredPlane : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
     private readonly long started = TimeProvider.System.GetTimestamp();
     private readonly HttpClient http;
@@ -21,6 +21,7 @@ internal sealed class MeasuredPlane : IDisposable
         var (port, keyFile) = (Peer.FreePorts(1)[0], $"{folder}.key");
         var key = $"sck_{RandomNumberGenerator.GetHexString(64, lowercase: true)}";
         File.WriteAllText(keyFile, key);
+        State = new FileInfo(Path.Combine(folder, "forecast-state.bin"));
         Process = Peer.Start(
             "env", [.. settings, "dotnet", program, "--data", folder, "--port", $"{port}", "--admin-key-file", keyFile, .. arguments]);
         http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AutomaticDecompression = DecompressionMethods.Brotli })
@@ -35,19 +36,14 @@ internal sealed class MeasuredPlane : IDisposable
     /// <summary>Seconds since the process was started.</summary>
     public double Age => TimeProvider.System.GetElapsedTime(started).TotalSeconds;
 
-    /// <summary>Waits for the first forecast.</summary>
-    public async Task ForecastAsync()
-    {
-        while (!await HasForecastAsync())
-        {
-            if (!Process.IsRunning || Age > Patience.TotalSeconds)
-            {
-                throw new InvalidOperationException($"The control plane has made no forecast after {Age:0} s.");
-            }
+    /// <summary>The file of the models, which is first written when all of them are trained.</summary>
+    public FileInfo State { get; }
 
-            await Task.Delay(500);
-        }
-    }
+    /// <summary>Waits for the first forecast.</summary>
+    public Task ForecastAsync() => WaitAsync("made no forecast", HasForecastAsync);
+
+    /// <summary>Waits until all segments are trained.</summary>
+    public Task TrainedAsync() => WaitAsync("not finished training", () => Task.FromResult(File.Exists(State.FullName)));
 
     /// <summary>Runs a forecast, and waits for it.</summary>
     public async Task RunForecastAsync()
@@ -71,6 +67,19 @@ internal sealed class MeasuredPlane : IDisposable
     {
         Process.Dispose();
         http.Dispose();
+    }
+
+    private async Task WaitAsync(string failure, Func<Task<bool>> isDone)
+    {
+        while (!await isDone())
+        {
+            if (!Process.IsRunning || Age > Patience.TotalSeconds)
+            {
+                throw new InvalidOperationException($"The control plane has {failure} after {Age:0} s.");
+            }
+
+            await Task.Delay(500);
+        }
     }
 
     private async Task<bool> HasForecastAsync()
