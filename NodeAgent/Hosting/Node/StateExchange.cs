@@ -5,7 +5,6 @@ using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
