@@ -4,15 +4,19 @@ using ShardConsole.EndToEnd.Engines;
 namespace ShardConsole.EndToEnd.Standby;
 
 /// <summary>One plan outlasts a paused instance, a restart of PostgreSQL and a killed instance.</summary>
-[Trait("Tier", "Slow")]
 public sealed class StandbyTests(ITestOutputHelper output)
 {
     private const int Moves = 4;
 
-    [Theory]
-    [InlineData(ClusterKind.Nodes)]
-    [InlineData(ClusterKind.Valkey)]
-    public async Task Every_move_begins_once_through_a_pause_a_database_restart_and_a_kill(ClusterKind kind)
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public Task On_Valkey_every_move_begins_once_through_a_pause_a_database_restart_and_a_kill() => RunAsync(ClusterKind.Valkey);
+
+    [Fact]
+    [Trait("Tier", "Soak")]
+    public Task On_our_nodes_every_move_begins_once_through_a_pause_a_database_restart_and_a_kill() => RunAsync(ClusterKind.Nodes);
+
+    private async Task RunAsync(ClusterKind kind)
     {
         await using var pair = new InstancePair(output);
         await pair.StartAsync(kind, nodes: 1, Moves);
