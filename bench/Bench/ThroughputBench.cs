@@ -222,8 +222,8 @@ internal static class ThroughputBench
         // The same keys in all servers, so that every GET finds its value; and what is measured is the code after it was optimised.
         _ = Benchmark(port, "set", 16, 1_000_000, cluster: false, core: 1);
         _ = Benchmark(port, "get", 16, 600_000, cluster: false, core: 1);
-        _ = Benchmark(port, "get", 1, 150_000, cluster: false, core: 1);
-        _ = Benchmark(port, "set", 1, 600_000, cluster: false, core: 1);
+        _ = Benchmark(port, "get", 1, Peer.NativeNode is null ? 150_000 : 50_000, cluster: false, core: 1);
+        _ = Benchmark(port, "set", 1, Peer.NativeNode is null ? 600_000 : 50_000, cluster: false, core: 1);
     }
 
     private static Figure Row(string name, List<Figure> rounds)
