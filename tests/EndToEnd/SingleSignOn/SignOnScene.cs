@@ -118,7 +118,8 @@ internal sealed class SignOnScene : IAsyncDisposable
     /// <summary>Runs axe. With SHARDCONSOLE_TEST_SCREENSHOTS=1, also keeps a picture in artifacts/screenshots.</summary>
     public static async Task AssertAccessibleAsync(IPage page, string name)
     {
-        await page.WaitForLoadStateAsync();
+        // Polled, because Playwright's WaitForLoadStateAsync can miss the event.
+        await Eventually.TrueAsync("the page has loaded", () => page.EvaluateAsync<bool>("() => document.readyState === 'complete'"));
         if (Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_SCREENSHOTS") == "1")
         {
             await page.ScreenshotAsync(new() { Path = Path.Combine(AppContext.BaseDirectory, $"../../../screenshots/sso-{name}.png") });
