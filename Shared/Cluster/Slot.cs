@@ -32,10 +32,17 @@ public static class Slot
     /// <summary>CRC16/XMODEM: polynomial 0x1021, initial value 0, not reflected.</summary>
     public static ushort Crc16(ReadOnlySpan<byte> data)
     {
-        var crc = 0;
+        var (crc, table) = (0, Table);
+
+        // Slicing-by-4: the four lookups do not wait for each other.
+        for (; data.Length >= 4; data = data[4..])
+        {
+            crc = table[768 + ((crc >> 8) ^ data[0])] ^ table[512 + ((crc & 0xFF) ^ data[1])] ^ table[256 + data[2]] ^ table[data[3]];
+        }
+
         foreach (var b in data)
         {
-            crc = ((crc << 8) & 0xFFFF) ^ Table[((crc >> 8) ^ b) & 0xFF];
+            crc = ((crc << 8) & 0xFFFF) ^ table[((crc >> 8) ^ b) & 0xFF];
         }
 
         return (ushort)crc;
@@ -46,7 +53,7 @@ public static class Slot
 
     private static ushort[] BuildTable()
     {
-        var table = new ushort[256];
+        var table = new ushort[4 * 256];
         for (var i = 0; i < 256; i++)
         {
             var crc = i << 8;
@@ -56,6 +63,12 @@ public static class Slot
             }
 
             table[i] = (ushort)crc;
+        }
+
+        // Each further row is the one before it followed by a zero byte.
+        for (var i = 256; i < table.Length; i++)
+        {
+            table[i] = (ushort)((table[i - 256] << 8) ^ table[table[i - 256] >> 8]);
         }
 
         return table;

@@ -11,6 +11,10 @@ internal sealed class CommandLoop(
 {
     private readonly RespParser parser = new(services.Options.Limits) { Authenticated = session.Authenticated };
     private readonly RespInput input = new();
+    private ReadPrefetcher? prefetcher;
+
+    // The commands ahead whose keys have been prefetched.
+    private int prefetched;
     private bool hasCommand;
     private bool isBroken;
     private volatile bool isStopped;
@@ -147,7 +151,17 @@ internal sealed class CommandLoop(
             session.Replies = ReplyMode.Skipping;
         }
 
-        return pending.Begin(args);
+        var step = pending.Begin(args);
+        if (prefetched > 0)
+        {
+            prefetched--;
+        }
+        else if (BytesBehind > 0 && pending is { Refusal: null, Spec.Read: not null })
+        {
+            prefetched = (prefetcher ??= new ReadPrefetcher(services)).Prefetch(input.Pending) - 1;
+        }
+
+        return step;
     }
 
     private void EndCommand()

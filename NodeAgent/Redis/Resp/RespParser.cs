@@ -73,7 +73,7 @@ internal sealed class RespParser(RespLimits limits)
     {
         if (complete)
         {
-            Begin();
+            Reset();
         }
 
         if (data.Length < Needed)
@@ -93,7 +93,8 @@ internal sealed class RespParser(RespLimits limits)
         return ReadArguments(data);
     }
 
-    private void Begin()
+    /// <summary>Drops the command in progress.</summary>
+    public void Reset()
     {
         complete = isInline = false;
         inlineBytes = [];

@@ -68,10 +68,14 @@ internal unsafe struct BucketDirectory(NativeArena arena, int splitBytes)
 
     /// <summary>The bucket of a hash, and how many high bits of the hash select it. Needs <see cref="IsAllocated"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly ref TableBucket Of(ulong hash, out int bucketLevel)
+    public readonly ref TableBucket Of(ulong hash, out int bucketLevel) => ref *AddressOf(hash, out bucketLevel);
+
+    /// <summary>As <see cref="Of"/>, without reading native memory. The address is invalid if the directory changes meanwhile.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public readonly TableBucket* AddressOf(ulong hash, out int bucketLevel)
     {
         bucketLevel = (int)HashRange.HighBits(hash, level) < split ? level + 1 : level;
-        return ref (bucketLevel > level ? next : current)[HashRange.HighBits(hash, bucketLevel)];
+        return (bucketLevel > level ? next : current) + HashRange.HighBits(hash, bucketLevel);
     }
 
     /// <summary>The item of a key or page, or null.</summary>

@@ -103,24 +103,27 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     }
 
     /// <summary>
-    /// A hint that a key will be looked for soon: fetches its place in the index, and answers the hash for <see cref="ExpectItem"/>. Several such hints in a row cost little more than
-    /// one, because the processor does not wait for one to begin the next (group prefetching: Chen, Ailamaki, Gibbons and Mowry, "Improving Hash Join Performance through
-    /// Prefetching", ICDE 2004, section 4).
+    /// The first of three prefetches for a key's lookup: its bucket. Needs no lock, because it only computes an address. Run each step for
+    /// several keys before the next (Chen, Ailamaki, Gibbons and Mowry, "Improving Hash Join Performance through Prefetching", 2004).
     /// </summary>
-    /// <returns>The key's hash; 0: nothing is to be fetched.</returns>
-    public ulong ExpectPlace(ReadOnlySpan<byte> key)
+    public void ExpectBucket(ulong hash)
     {
-        if (!Sse.IsSupported || !buckets.IsAllocated)
+        if (Sse.IsSupported)
         {
-            return 0;
+            Sse.Prefetch0(buckets.AddressOf(hash, out _));
         }
-
-        var hash = TableHash.OfKey(key);
-        buckets.Of(hash, out var bucketLevel).FetchPlace(hash, bucketLevel);
-        return hash;
     }
 
-    /// <summary>The second half of the hint, once the first one had time to take effect: fetches the item that may be the key's.</summary>
+    /// <summary>The second prefetch: the key's place in the bucket's index.</summary>
+    public void ExpectPlace(ulong hash)
+    {
+        if (Sse.IsSupported && buckets.IsAllocated)
+        {
+            buckets.Of(hash, out var bucketLevel).FetchPlace(hash, bucketLevel);
+        }
+    }
+
+    /// <summary>The third prefetch: the item that may be the key's.</summary>
     public void ExpectItem(ulong hash)
     {
         if (Sse.IsSupported && buckets.IsAllocated)

@@ -75,6 +75,7 @@ internal unsafe partial struct TableBucket
                 var item = At(place);
                 Sse.Prefetch0(item);
                 Sse.Prefetch0(item + CacheLineBytes);
+                Sse.Prefetch0(item + (2 * CacheLineBytes));
                 return;
             }
         }

@@ -143,33 +143,37 @@ internal sealed partial class ShardMachine
         }
     }
 
-    /// <summary>
-    /// A hint that these entries, a few, will be applied soon. Only on the thread that applies. What finding a key reads is fetched from memory in two steps, each for all of them:
-    /// the second needs what the first one brings, and the processor does not wait for one key's to begin the next (<see cref="SegmentTable.ExpectPlace"/>).
-    /// </summary>
+    /// <summary>Prefetches the keys of a few entries that will be applied next. Only on the thread that applies.</summary>
     public void Expect(ReadOnlySpan<Entry> entries)
     {
-        Span<ulong> hashes = stackalloc ulong[entries.Length];
-        for (var i = 0; i < entries.Length; i++)
+        // Separate short loops, so that the cache misses of each overlap.
+        Span<(ushort Segment, ulong Hash)> keys = stackalloc (ushort, ulong)[entries.Length];
+        var count = 0;
+        foreach (ref readonly var entry in entries)
         {
-            hashes[i] = TableOf(entries[i]) is { } table && executor.LikelyKey(ShardEntryCodec.Body(entries[i].Data.Span)) is { IsEmpty: false } key ? table.ExpectPlace(key) : 0;
-        }
-
-        for (var i = 0; i < entries.Length; i++)
-        {
-            if (hashes[i] != 0)
+            var data = entry.Data.Span;
+            if (entry.Kind == EntryKind.Normal && data.Length > ShardEntryCodec.HeadBytes
+                && ShardEntryCodec.Head(data) is { Kind: ShardEntryKind.Command } head && head.Segment.Value < segments.Length
+                && executor.LikelyKey(ShardEntryCodec.Body(data)) is { IsEmpty: false } key)
             {
-                TableOf(entries[i])?.ExpectItem(hashes[i]);
+                keys[count++] = (head.Segment.Value, TableHash.OfKey(key));
             }
         }
-    }
 
-    /// <summary>The table on which an entry's command will be executed; null where it is no command, or the segment is not here.</summary>
-    private SegmentTable? TableOf(in Entry entry)
-    {
-        var data = entry.Data.Span;
-        return entry.Kind == EntryKind.Normal && data.Length > ShardEntryCodec.HeadBytes && ShardEntryCodec.Head(data) is { Kind: ShardEntryKind.Command } head
-            && head.Segment.Value < segments.Length ? segments[head.Segment.Value].Table : null;
+        foreach (var (segment, hash) in keys[..count])
+        {
+            segments[segment].Table?.ExpectBucket(hash);
+        }
+
+        foreach (var (segment, hash) in keys[..count])
+        {
+            segments[segment].Table?.ExpectPlace(hash);
+        }
+
+        foreach (var (segment, hash) in keys[..count])
+        {
+            segments[segment].Table?.ExpectItem(hash);
+        }
     }
 
     /// <summary>Applies the next entry. A command's reply is written only where it is <see cref="ApplyOutcome.Applied"/>.</summary>

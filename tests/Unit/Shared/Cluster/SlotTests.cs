@@ -10,6 +10,24 @@ public sealed class SlotTests
     [InlineData("", 0)]
     public void Crc16_is_xmodem(string text, int expected) => Assert.Equal(expected, Slot.Crc16(Encoding.ASCII.GetBytes(text)));
 
+    [Fact]
+    public void Crc16_equals_the_bitwise_definition_at_every_length()
+    {
+        var data = new byte[300];
+        new Random(1).NextBytes(data);
+        var expected = 0;
+        for (var length = 1; length <= data.Length; length++)
+        {
+            expected ^= data[length - 1] << 8;
+            for (var bit = 0; bit < 8; bit++)
+            {
+                expected = ((expected << 1) ^ ((expected >> 15) * 0x1021)) & 0xFFFF;
+            }
+
+            Assert.Equal(expected, Slot.Crc16(data.AsSpan(0, length)));
+        }
+    }
+
     [Theory]
     [InlineData("foo", 12182)]
     [InlineData("bar", 5061)]

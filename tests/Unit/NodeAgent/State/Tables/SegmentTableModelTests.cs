@@ -44,7 +44,10 @@ public sealed class SegmentTableModelTests
         var expiry = random.Next(3) == 0 ? random.Next(1, 50) * 1000L : 0;
         if (step % 3 == 0)
         {
-            table.ExpectItem(table.ExpectPlace(TableModel.Bytes(key)));
+            var hash = TableHash.OfKey(TableModel.Bytes(key));
+            table.ExpectBucket(hash);
+            table.ExpectPlace(hash);
+            table.ExpectItem(hash);
         }
 
         switch (random.Next(20))
