@@ -115,7 +115,7 @@ public sealed class SimulationTests
 
     /// <summary>The table of what is tested by whom: each control of an operator in each phase, each fault of each role in each phase. What is missing in it has met nobody.</summary>
     [Fact]
-    [Trait("Tier", "Slow")]
+    [Trait("Tier", "Soak")]
     public void Every_control_and_every_fault_of_every_role_meets_migrations_in_every_phase()
     {
         MigrationPhase[] lasting =

@@ -18,7 +18,8 @@ public sealed partial class InstallTests(Installation installation)
     public static TheoryData<InstallKind> Kinds => [InstallKind.Tool, InstallKind.Published];
 
     [Theory]
-    [MemberData(nameof(Kinds))]
+    [InlineData(InstallKind.Tool)]
+    [InlineData(InstallKind.Archive)]
     public async Task An_imported_log_is_forecast_and_a_planned_move_loses_no_write(InstallKind kind)
     {
         // Only the sharding threshold causes a plan, and the forecast is used however much this machine's load adds to its error.

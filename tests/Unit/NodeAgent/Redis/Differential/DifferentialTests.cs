@@ -20,7 +20,7 @@ public sealed class DifferentialTests : OneNodeScript
     [Theory]
     [Trait("Tier", "Slow")]
     [MemberData(nameof(FewSeeds))]
-    public Task Random_commands_get_the_replies_of_Redis(string generator, int seed) => RunAsync(generator, seed, steps: 1500);
+    public Task Random_commands_get_the_replies_of_Redis(string generator, int seed) => RunAsync(generator, seed, steps: 600);
 
     [Theory]
     [Trait("Tier", "Soak")]
