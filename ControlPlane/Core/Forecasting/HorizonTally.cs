@@ -14,7 +14,7 @@ internal sealed class HorizonTally(int g, StreamOptions options)
     private readonly double[] weights = new double[Experts.Count];
     private readonly double[] sums = new double[Experts.Count];
     private readonly double[] errors = new double[Experts.Count];
-    private readonly double[] yardsticks = new double[Experts.Count];
+    private readonly double[] baselineErrors = new double[Experts.Count];
 
     /// <param name="isSampled">Whether the segment counts for the coverage, see <see cref="BandCoverage.Every"/>.</param>
     public void Add(SeriesState state, bool isSampled)
@@ -38,7 +38,7 @@ internal sealed class HorizonTally(int g, StreamOptions options)
             if (state.ErrorCount[at] >= 1)
             {
                 errors[e] += JudgedErrors.Mean(state, at);
-                yardsticks[e] += errorsOf.Yardstick;
+                baselineErrors[e] += errorsOf.Yardstick;
             }
         }
     }
@@ -50,7 +50,7 @@ internal sealed class HorizonTally(int g, StreamOptions options)
             leadMinutes, judged.Select(j => j.Own).DefaultIfEmpty().Average(), judged.Select(j => j.Yardstick).DefaultIfEmpty().Average(),
             JudgedErrors.Skill(judged),
             all.Where(e => sums[e] > 0).ToDictionary(e => Experts.Names[e], e => sums[e] / judged.Count),
-            all.Where(e => yardsticks[e] > 0).ToDictionary(e => Experts.Names[e], e => 1 - (errors[e] / yardsticks[e])),
+            all.Where(e => baselineErrors[e] > 0).ToDictionary(e => Experts.Names[e], e => 1 - (errors[e] / baselineErrors[e])),
             coverage.Shares);
     }
 }

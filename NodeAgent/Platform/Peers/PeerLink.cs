@@ -1,10 +1,8 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Security;
 
@@ -17,10 +15,6 @@ namespace ShardConsole.NodeAgent.Platform.Peers;
 /// </summary>
 internal sealed class PeerLink : IDisposable
 {
-    // TCP_USER_TIMEOUT of Linux (tcp(7)); .NET has no name for it.
-    private const int Tcp = 6;
-    private const int UserTimeout = 18;
-
     // What a copy sends at once has to fit, as it would else be gathered in ever larger buffers, and all of them thrown away, each time.
     private const int MaxKeptBytes = 4 << 20;
 
@@ -29,14 +23,12 @@ internal sealed class PeerLink : IDisposable
     private const int BulkBytes = 1 << 20;
     private static readonly TimeSpan BulkGap = TimeSpan.FromSeconds(1);
 
-    private readonly NodeId self;
+    private readonly PeerDialer dialer;
     private readonly NodeId peer;
     private readonly PeerLane lane;
-    private readonly byte[] key;
     private readonly PeerOptions options;
     private readonly Func<NodeId, DnsEndPoint?> resolve;
     private readonly TimeProvider time;
-    private readonly TlsTrust? trust;
     private readonly Action<string>? complain;
     private readonly CancellationTokenSource stop = new();
     private readonly Lock gate = new();
@@ -55,7 +47,8 @@ internal sealed class PeerLink : IDisposable
         NodeId self, NodeId peer, PeerLane lane, byte[] key, PeerOptions options, Func<NodeId, DnsEndPoint?> resolve, TimeProvider time, TlsTrust? trust = null,
         Action<string>? complain = null)
     {
-        (this.self, this.peer, this.lane, this.key, this.options, this.resolve, this.time, this.trust, this.complain) = (self, peer, lane, key, options, resolve, time, trust, complain);
+        (this.peer, this.lane, this.options, this.resolve, this.time, this.complain) = (peer, lane, options, resolve, time, complain);
+        dialer = new PeerDialer(self, peer, lane, key, options, trust, complain);
         Connecting = ConnectLoopAsync();
     }
 
@@ -281,101 +274,20 @@ internal sealed class PeerLink : IDisposable
             return null;
         }
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-        limit.CancelAfter(options.HandshakeMs);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        Stream? fresh = null;
-        try
+        var fresh = await dialer.DialAsync(address, stop.Token);
+        lock (gate)
         {
-            await socket.ConnectAsync(address, limit.Token);
-
-            // Not before: a socket with an option that .NET does not know connects to no name.
-            LimitSilence(socket);
-            fresh = await SecuredAsync(new NetworkStream(socket, ownsSocket: true), address, limit.Token);
-            var nonce = RandomNumberGenerator.GetBytes(PeerHandshake.NonceBytes);
-            var call = PeerHandshake.Call(self, lane, nonce);
-            await fresh.WriteAsync(call, limit.Token);
-            var answer = new byte[PeerHandshake.AnswerBytes];
-            await fresh.ReadExactlyAsync(answer, limit.Token);
-            if (WhyNot(call, answer) is { } refusal)
+            if (!ServesClients)
             {
-                complain?.Invoke($"The node at {address.Host}:{address.Port} {refusal}");
-                throw new IOException(refusal);
+                pending.ResetWrittenCount();
+                pendingFrames = 0;
             }
 
-            await fresh.WriteAsync(PeerHandshake.Proof(key, (byte)'C', call, answer), limit.Token);
-            lock (gate)
-            {
-                if (!ServesClients)
-                {
-                    pending.ResetWrittenCount();
-                    pendingFrames = 0;
-                }
-
-                stream = fresh;
-                ConnectedSinceMs = time.GetUtcNow().ToUnixTimeMilliseconds();
-            }
-
-            return fresh;
-        }
-        catch
-        {
-            if (fresh is not null)
-            {
-                await fresh.DisposeAsync();
-            }
-
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private void LimitSilence(Socket socket)
-    {
-        try
-        {
-            if (OperatingSystem.IsLinux())
-            {
-                socket.SetRawSocketOption(Tcp, UserTimeout, BitConverter.GetBytes(options.SilentMs));
-            }
-        }
-        catch (SocketException)
-        {
-            // The system has no such limit: its own holds.
-        }
-    }
-
-    private string? WhyNot(byte[] call, byte[] answer) =>
-        PeerHandshake.RefusedBy(answer) is not 0 and var version
-            ? $"refused this node: it uses peer protocol version {version}, and this node uses {PeerHandshake.Version}. Run the same or consecutive releases on both."
-        : !PeerHandshake.IsGenuineAnswer(key, call, answer, out var listener) ? "has another cluster key. Compare the key files."
-        : listener != peer ? $"is {listener}, not {peer}: another node has taken its address."
-        : null;
-
-    private async Task<Stream> SecuredAsync(Stream plain, DnsEndPoint address, CancellationToken cancellation)
-    {
-        if (trust is null)
-        {
-            return plain;
+            stream = fresh;
+            ConnectedSinceMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         }
 
-        var tls = new SslStream(plain, leaveInnerStreamOpen: false, (_, certificate, chain, _) => trust.Require(certificate, chain));
-        try
-        {
-            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions { TargetHost = address.Host }, cancellation);
-            return tls;
-        }
-        catch (Exception e)
-        {
-            if (e is AuthenticationException or IOException)
-            {
-                var remedy = e is IOException ? " Check that it runs with --tls-ca too." : "";
-                complain?.Invoke($"The TLS handshake with the node at {address.Host}:{address.Port} failed: {e.GetBaseException().Message}{remedy}");
-            }
-
-            await tls.DisposeAsync();
-            throw;
-        }
+        return fresh;
     }
 
     /// <summary>The listener never sends after its answer, so a read ends only when the connection does.</summary>
