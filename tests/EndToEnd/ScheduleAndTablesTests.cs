@@ -67,7 +67,17 @@ public sealed class ScheduleAndTablesTests
 
         // By the pointer: somewhere on the right half of the curve; then by two keys to the right.
         var box = (await slider.BoundingBoxAsync())!;
-        await slider.ClickAsync(new() { Position = new() { X = 0.7f * box.Width, Y = box.Height / 2 } });
+        await slider.HoverAsync(new() { Position = new() { X = 0.7f * box.Width, Y = box.Height / 2 } });
+        await page.Mouse.DownAsync();
+
+        // A live update can move the slider away under the pressed pointer.
+        await slider.EvaluateAsync("""
+            async (e) => {
+              e.closest("section").style.marginTop = "80px";
+              await new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)));
+            }
+            """);
+        await page.Mouse.UpAsync();
         var words = page.Locator(".start-at b");
         var dragged = long.Parse(await slider.InputValueAsync(), CultureInfo.InvariantCulture);
         var soonest = long.Parse((await slider.GetAttributeAsync("min"))!, CultureInfo.InvariantCulture);

@@ -11,9 +11,9 @@ public sealed class LongTestsFirst : ITestCollectionOrderer
 {
     private static readonly string[] First =
     [
-        "InstallationCollection", nameof(ConsoleTests), "StandbyTests", "MoveFaultTests", nameof(MemberTests), nameof(GameDayTests),
-        "MoveGuardTests", nameof(MigrationTests), "MoveControlTests", nameof(TransferPlanTests), "WatchTests",
-        nameof(KilledControlPlaneTests), nameof(ScheduleAndTablesTests), "AccessTests", nameof(MemberPagesTests),
+        nameof(ConsoleTests), "StandbyTests", "MoveFaultTests", nameof(MemberTests), nameof(GameDayTests), "MoveGuardTests",
+        nameof(MigrationTests), "MoveControlTests", nameof(TransferPlanTests), "WatchTests", nameof(KilledControlPlaneTests),
+        nameof(ScheduleAndTablesTests), "AccessTests", nameof(MemberPagesTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)
