@@ -19,7 +19,8 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
     public async ValueTask InitializeAsync()
     {
         Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
-        (console, page) = (shared.Process, await shared.NewPageAsync());
+        page = await shared.NewPageAsync();
+        console = shared.Process;
         page.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
         await line.AttachAsync(page);
