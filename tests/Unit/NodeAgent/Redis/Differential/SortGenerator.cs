@@ -14,6 +14,9 @@ internal sealed class SortGenerator : ICommandGenerator
             return;
         }
 
+        // Redis 7.0's SORT fails if an earlier command has left errno at ERANGE. Parsing a score clears it.
+        servers.Redis("ZADD", "absent", "XX", "1.5", "member");
+
         // Without sorting, a set's order is unspecified.
         var keepsOrder = draw.Chance(15) && servers.Redis("TYPE", key).Text != "set";
         await servers.SameAsync(
