@@ -8,6 +8,8 @@ internal static class MemoryBench
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
+    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(3);
+
     /// <summary>The command.</summary>
     public static Command Create()
     {
@@ -56,6 +58,8 @@ internal static class MemoryBench
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
         using (again)
         {
+            // Every server gets a moment to free what it needed for loading.
+            Task.Delay(Settle).Wait();
             Console.WriteLine(string.Create(
                 CultureInfo.InvariantCulture, $"{name,-28}{written,10:0}{most,10:0}{again.Megabytes().Now,12:0}{seconds,11:0.0}"));
         }

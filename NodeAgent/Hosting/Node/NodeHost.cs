@@ -119,7 +119,8 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     }
 
     /// <summary>
-    /// At the second tick all that is known to be committed has been applied. The logs that were read for that can be as large as the data, and an idle node would keep their memory for good.
+    /// Collects once, a tick after the last committed entry was applied. The logs that were read for that can be as large as the data,
+    /// and an idle node would keep their memory.
     /// </summary>
     private void FreeReplayedLogs(long now)
     {
@@ -129,7 +130,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
         }
 
-        replayed = true;
+        replayed = Loop.Groups.All(group => group.BacklogBytes == 0);
     }
 
     /// <summary>Takes over a genesis: persists it with the first state of all groups of this node, then starts them. Does nothing where there is one.</summary>
