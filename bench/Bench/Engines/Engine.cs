@@ -21,6 +21,11 @@ internal sealed partial record Engine(string Product, Version Version, string Pr
 
     public bool IsValkey => Product == "Valkey";
 
+    /// <summary>The server's own client, if it is installed beside it. Valkey's client cannot reshard a Redis 7 cluster.</summary>
+    public string Cli =>
+        Path.Combine(Path.GetDirectoryName(Program)!, IsValkey ? "valkey-cli" : "redis-cli") is var own && File.Exists(own)
+            ? own : "redis-cli";
+
     public bool MigratesAtomically => Version >= (IsValkey ? new Version(9, 0) : new Version(8, 4));
 
     /// <summary>Says which node and peers run, and how to get the missing ones.</summary>

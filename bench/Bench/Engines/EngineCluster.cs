@@ -30,13 +30,13 @@ internal sealed class EngineCluster : IDisposable
     public void Create()
     {
         Array.ForEach(Ports, port => RedisClient.WaitFor(port, "PING", "+PONG", TimeProvider.System, Limit));
-        _ = Peer.Run("redis-cli", ["--cluster", "create", .. Ports.Select(port => $"127.0.0.1:{port}"), "--cluster-yes"]);
+        _ = Peer.Run(engine.Cli, ["--cluster", "create", .. Ports.Select(port => $"127.0.0.1:{port}"), "--cluster-yes"]);
         Array.ForEach(Ports, port => RedisClient.WaitFor(port, "CLUSTER INFO", "cluster_state:ok", TimeProvider.System, Limit));
-        ids = [.. Ports.Select(port => Peer.Run("redis-cli", ["-p", $"{port}", "CLUSTER", "MYID"]).Trim())];
+        ids = [.. Ports.Select(port => Peer.Run(engine.Cli, ["-p", $"{port}", "CLUSTER", "MYID"]).Trim())];
     }
 
     /// <summary>Moves the slots key by key, so many keys at a time.</summary>
-    public void Reshard(int pipeline) => Peer.Run("redis-cli", [
+    public void Reshard(int pipeline) => Peer.Run(engine.Cli, [
         "--cluster", "reshard", $"127.0.0.1:{Ports[0]}", "--cluster-from", ids[0], "--cluster-to", ids[1],
         "--cluster-slots", $"{MovedSlots}", "--cluster-yes", "--cluster-pipeline", $"{pipeline}"]);
 
