@@ -11,14 +11,7 @@ namespace ShardConsole.EndToEnd;
 [Trait("Tier", "Slow")]
 public sealed class ConsoleTests
 {
-    internal const string Browser = "/usr/bin/chromium";
     private const float Guard = BrowserPatience.Milliseconds;
-
-    internal static readonly BrowserTypeLaunchOptions Launch = new()
-    {
-        ExecutablePath = Browser,
-        Args = ["--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
-    };
 
     /// <summary>True when some pixel right of the line "now" is drawn: the forecast's half of the map.</summary>
     private const string AheadIsDrawn = """
@@ -84,7 +77,7 @@ public sealed class ConsoleTests
     [Fact]
     public async Task A_newcomer_creates_the_administrator_sees_heat_approves_a_plan_and_watches_it_finish()
     {
-        Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
+        Chromium.SkipIfMissing();
 
         // Forecasts are most of the CPU time of a what-if replay.
         var small = new Dictionary<string, string>
@@ -94,7 +87,7 @@ public sealed class ConsoleTests
         };
         await using var console = await ConsoleProcess.StartAsync(small, "--demo", "--forecast-minutes", "72");
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(Launch);
+        await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
@@ -118,9 +111,9 @@ public sealed class ConsoleTests
     [Fact]
     public async Task A_page_with_faults_is_told_by_both_judges()
     {
-        Assert.SkipUnless(File.Exists(Browser), $"There is no browser at {Browser}; install chromium to run this test.");
+        Chromium.SkipIfMissing();
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(Launch);
+        await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await browser.NewPageAsync();
         await page.SetContentAsync("<main><h1 style='color: #999; background: #aaa'>Pale</h1><button></button></main>");
 
@@ -327,45 +320,50 @@ public sealed class ConsoleTests
         var faults = new List<string>();
         var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json")).JsonAsync())!.Value;
 
-        foreach (var (width, height, first, second) in new[] { (1280, 800, ColorScheme.Dark, ColorScheme.Light), (390, 844, ColorScheme.Light, ColorScheme.Dark) })
+        await page.AddInitScriptAsync(Axe);
+        foreach (var link in all)
         {
-            await page.SetViewportSizeAsync(width, height);
-            foreach (var link in all)
+            var path = link == plan ? "plan" : link == replay ? "what-if-replayed" : link.Trim('/').Length == 0 ? "overview" : link.Trim('/').Replace('?', '-').Replace('=', '-');
+            async Task<string> PictureAsync(string layout, string theme)
             {
-                var path = link == plan ? "plan" : link == replay ? "what-if-replayed" : link.Trim('/').Length == 0 ? "overview" : link.Trim('/').Replace('?', '-').Replace('=', '-');
-                async Task<string> PictureAsync(ColorScheme scheme)
+                var name = $"{path}-{layout}{theme}";
+                await Assertions.Expect(page.Locator("html")).ToHaveAttributeAsync("data-theme", theme);
+                await page.WaitForFunctionAsync(IsDrawn, null, new PageWaitForFunctionOptions { Timeout = Guard, PollingInterval = 250 });
+                if (Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_SCREENSHOTS") == "1")
                 {
-                    var theme = scheme == ColorScheme.Dark ? "dark" : "light";
-                    var name = $"{path}-{(width < 1000 ? "phone-" : "")}{theme}";
-                    await Assertions.Expect(page.Locator("html")).ToHaveAttributeAsync("data-theme", theme);
-                    await page.WaitForFunctionAsync(IsDrawn, null, new PageWaitForFunctionOptions { Timeout = Guard, PollingInterval = 250 });
-                    if (Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_SCREENSHOTS") == "1")
-                    {
-                        await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
-                    }
-
-                    return name;
+                    await page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(pictures.FullName, name + ".png") });
                 }
 
-                await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = first });
-                await page.GotoAsync(site + link);
-                await Assertions.Expect(page.Locator("h1")).ToHaveCountAsync(1);
-                await Assertions.Expect(page.Locator(".face-loading")).ToHaveCountAsync(0);
-                var shown = await PictureAsync(first);
-                faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{shown}: {f}"));
-                faults.AddRange(await AxeAsync(page, shown, width == 1280 ? null : LayoutRules));
-
-                if (width == 1280)
-                {
-                    // The other theme changes only colours, so the page is not loaded again and only the rules on colour run.
-                    await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = second });
-                    faults.AddRange(await AxeAsync(page, await PictureAsync(second), ["color-contrast", "link-in-text-block"]));
-                    faults.AddRange(await ShownCalls.FaultsAsync(page, site, description));
-                }
+                return name;
             }
+
+            async Task JudgeAsync(string shown, string[]? onlyRules)
+            {
+                faults.AddRange((await page.EvaluateAsync<string[]>(Faults)).Select(f => $"{shown}: {f}"));
+                faults.AddRange(await AxeAsync(page, shown, onlyRules));
+            }
+
+            await page.SetViewportSizeAsync(1280, 800);
+            await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = ColorScheme.Dark, ReducedMotion = ReducedMotion.Reduce });
+            await page.GotoAsync(site + link);
+            await Assertions.Expect(page.Locator("h1")).ToHaveCountAsync(1);
+            await Assertions.Expect(page.Locator(".face-loading")).ToHaveCountAsync(0);
+            await JudgeAsync(await PictureAsync("", "dark"), null);
+
+            // The other theme changes only colours and the phone only the layout, so each runs only the rules on those.
+            await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = ColorScheme.Light });
+            faults.AddRange(await AxeAsync(page, await PictureAsync("", "light"), ["color-contrast", "link-in-text-block"]));
+            faults.AddRange(await ShownCalls.FaultsAsync(page, site, description));
+            await page.SetViewportSizeAsync(390, 844);
+            await page.EvaluateAsync("() => new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+            await JudgeAsync(await PictureAsync("phone-", "light"), LayoutRules);
         }
 
         Assert.True(faults.Count == 0, string.Join(Environment.NewLine, faults));
+
+        // A page that is opened on a phone starts with the menu closed.
+        await page.GotoAsync(site);
+        await Assertions.Expect(page.Locator(".side")).ToHaveClassAsync(new Regex("mud-drawer--closed"));
         await page.SetViewportSizeAsync(1440, 900);
     }
 }

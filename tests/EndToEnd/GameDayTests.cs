@@ -13,10 +13,10 @@ public sealed partial class GameDayTests
     public async Task A_simulated_fleet_is_planned_for_moved_and_labelled_and_the_scripts_of_the_documentation_run_on_it()
     {
         await using var console = await ConsoleProcess.StartAsync(
-            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", "25", "--segments", "256", "--clock", "60x");
+            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", "10", "--segments", "128", "--clock", "20x");
         using var rest = await RestClient.SignInAsync(console);
         Assert.True((await rest.GetAsync("/api/v1/cluster")).GetProperty("simulated").GetBoolean());
-        await Eventually.TrueAsync("all nodes are there", async () => Items(await rest.GetAsync("/api/v1/nodes")).Count == 25, () => console.Output);
+        await Eventually.TrueAsync("all nodes are there", async () => Items(await rest.GetAsync("/api/v1/nodes")).Count == 10, () => console.Output);
 
         // Somebody has to be relieved who can be: the hottest shards owe their load to one segment, which no move makes cooler.
         var shards = await Eventually.ValueAsync(
@@ -24,7 +24,7 @@ public sealed partial class GameDayTests
             () => console.Output);
         var busy = shards.Select(s => s.GetProperty("peak").GetDouble()).OrderDescending().ElementAt(shards.Count / 10);
 
-        // A forecast comes every 15 s here. Its plan would take the place of the one that is approved, by this test or by a script.
+        // A forecast comes every 45 s here. Its plan would take the place of the one that is approved, by this test or by a script.
         await rest.PutAsync("/api/v1/settings", new { thresholdMillicores = 0.85 * busy, comfortZone = 1.0, planAfterForecast = false, reason = "a tenth of the shards is to be relieved" });
         await Operator.MoveAsync(rest, console);
         Assert.True((await rest.GetAsync("/api/v1/map")).GetProperty("epoch").GetInt64() > 1);

@@ -13,10 +13,10 @@ public sealed class MemberPagesTests
     [Fact]
     public async Task Replicas_are_compared_a_node_is_added_filled_drained_and_kept_from_the_console()
     {
-        Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
+        Chromium.SkipIfMissing();
         await using var console = await ConsoleProcess.StartAsync(new Dictionary<string, string> { [ConsoleProcess.Segments] = "128" });
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
+        await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout(Guard);
         var complaints = new ConcurrentQueue<string>();

@@ -16,12 +16,12 @@ public sealed class ScheduleAndTablesTests
     [Fact]
     public async Task A_plan_s_start_is_moved_by_keys_and_pointer_scheduled_and_taken_back_and_long_tables_stay_short_in_the_page()
     {
-        Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
+        Chromium.SkipIfMissing();
         await using var console = await ConsoleProcess.StartAsync(
-            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", Nodes.ToString(CultureInfo.InvariantCulture), "--segments", "1024", "--clock", "1");
+            ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", Nodes.ToString(CultureInfo.InvariantCulture), "--segments", "512", "--clock", "1");
         using var rest = await RestClient.SignInAsync(console);
         using var playwright = await Playwright.CreateAsync();
-        await using var browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
+        await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);

@@ -18,7 +18,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"There is no browser at {ConsoleTests.Browser}; install chromium to run this test.");
+        Chromium.SkipIfMissing();
         page = await shared.NewPageAsync();
         console = shared.Process;
         page.SetDefaultTimeout(Guard);

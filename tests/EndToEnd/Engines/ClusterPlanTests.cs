@@ -6,7 +6,6 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.EndToEnd.Engines;
 
 /// <summary>The real program beside real servers: from measured load to a plan that is carried out, by REST.</summary>
-[Trait("Tier", "Slow")]
 public sealed class ClusterPlanTests
 {
     private const string Password = "pw-of-the-cluster";
@@ -25,9 +24,10 @@ public sealed class ClusterPlanTests
         Enumerable.Range(0, 20).Select(i => 100 * i).Concat([6000, 6100, 12000, 12100]).ToDictionary(slot => slot, _ => 1);
 
     [Theory]
-    [InlineData(Engine.Valkey)]
-    [InlineData(Engine.Redis8)]
-    public async Task A_plan_evens_a_skewed_load_and_each_job_starts_once_although_the_control_plane_is_killed(Engine engine)
+    [InlineData(Engine.Valkey, false, Traits = ["Tier", "Slow"])]
+    [InlineData(Engine.Redis8, true, Traits = ["Tier", "Slow"])]
+    [InlineData(Engine.Valkey, true, Traits = ["Tier", "Soak"])]
+    public async Task A_plan_evens_a_skewed_load_and_each_job_starts_once_even_if_the_control_plane_is_killed(Engine engine, bool kill)
     {
         await using var cluster = await EngineCluster.StartAsync(engine, Secured);
         await using var console = await StartAsync(cluster, "--allow-moves");
@@ -36,7 +36,7 @@ public sealed class ClusterPlanTests
         await cluster.A.RunAsync("CONFIG SET rdb-key-save-delay 300000");
 
         await BalanceUntilAsync(rest, console, "a job was sent", async () => (await cluster.A.JobsAsync()).Count > 0);
-        await console.KillAndStartAsync();
+        await (kill ? console.KillAndStartAsync() : Task.CompletedTask);
         await BalanceUntilAsync(rest, console, "no primary has more than half of the busy slots", async () =>
         {
             var owners = (await rest.GetAsync("/api/v1/map")).GetProperty("owners");
@@ -56,6 +56,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_slot_that_is_hotter_than_a_primary_stays()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
@@ -75,6 +76,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_plan_for_Redis_7_is_advice_and_is_done_when_another_tool_has_moved_its_slots_key_by_key()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, Secured);
@@ -98,6 +100,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_new_primary_is_filled_and_an_old_one_emptied_by_load_and_a_revert_moves_slots_back()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
@@ -125,6 +128,7 @@ public sealed class ClusterPlanTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_doctor_prints_the_line_that_mends_a_node_and_exits_with_1()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis8);

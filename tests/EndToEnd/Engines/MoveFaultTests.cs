@@ -3,7 +3,6 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.EndToEnd.Engines;
 
 /// <summary>Servers are killed, restarted and failed over during a move. Afterwards every key is readable and has one owner.</summary>
-[Trait("Tier", "Slow")]
 public sealed class MoveFaultTests
 {
     public enum Fault
@@ -14,7 +13,14 @@ public sealed class MoveFaultTests
         FailOverTarget,
     }
 
-    public static MatrixTheoryData<Engine, Fault> Faults => new([Engine.Valkey, Engine.Redis8], Enum.GetValues<Fault>());
+    /// <summary>Each fault on each engine. In the slow tier's half, each engine still meets a kill and a failover, and both sides.</summary>
+    public static TheoryData<Engine, Fault> Faults =>
+    [
+        Row("Slow", Engine.Valkey, Fault.KillSource), Row("Soak", Engine.Redis8, Fault.KillSource),
+        Row("Soak", Engine.Valkey, Fault.KillTarget), Row("Slow", Engine.Redis8, Fault.KillTarget),
+        Row("Soak", Engine.Valkey, Fault.FailOverSource), Row("Slow", Engine.Redis8, Fault.FailOverSource),
+        Row("Slow", Engine.Valkey, Fault.FailOverTarget), Row("Soak", Engine.Redis8, Fault.FailOverTarget),
+    ];
 
     /// <summary>
     /// The faults strike one cluster one after the other: while a move copies, while one is queued, and after a handover.
@@ -63,6 +69,7 @@ public sealed class MoveFaultTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(Engine.Valkey, true)]
     [InlineData(Engine.Valkey, false)]
     [InlineData(Engine.Redis8, true)]
@@ -88,6 +95,7 @@ public sealed class MoveFaultTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(Engine.Valkey)]
     [InlineData(Engine.Redis8)]
     public async Task A_target_that_restarts_during_the_copy_gets_the_slots_by_a_new_job(Engine engine)
@@ -105,6 +113,7 @@ public sealed class MoveFaultTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Keys_that_the_target_loses_after_the_handover_are_reported()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: c => c.FillAsync([32], 100));
@@ -115,6 +124,9 @@ public sealed class MoveFaultTests
         Assert.Contains("has 0 keys in the slots; the source had 100", await scene.Steering.AbortedAsync(move), StringComparison.Ordinal);
         Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == "Slots 32-47 moved, but a check failed");
     }
+
+    private static TheoryDataRow<Engine, Fault> Row(string tier, Engine engine, Fault fault) =>
+        new(engine, fault) { Traits = { ["Tier"] = [tier] } };
 
     /// <summary>Moves slots 32-47 and leaves the move unconfirmed, with C stalled.</summary>
     private static async Task<ulong> HandOverAsync(Scene scene, Shared.Cluster.ShardId target)

@@ -4,16 +4,21 @@ using Xunit.v3;
 namespace ShardConsole.EndToEnd.Harness;
 
 /// <summary>
-/// Starts the longest tests first, so that none of them is still running alone at the end. The tests on Valkey and Redis mostly wait,
-/// so they run beside the browser test, which keeps both cores busy.
+/// Starts the longest tests first, and pairs those that need CPU with those that mostly wait. A starved test takes longer, and its
+/// processes forecast and generate load all the while.
 /// </summary>
 public sealed class LongTestsFirst : ITestCollectionOrderer
 {
     private static readonly string[] First =
     [
-        nameof(ConsoleTests), "StandbyTests", "MoveFaultTests", nameof(MemberTests), nameof(GameDayTests), "MoveGuardTests",
-        nameof(MigrationTests), "MoveControlTests", nameof(TransferPlanTests), "WatchTests", nameof(KilledControlPlaneTests),
-        nameof(ScheduleAndTablesTests), "AccessTests", nameof(MemberPagesTests),
+        nameof(ConsoleTests), "MoveFaultTests", "MoveGuardTests", "MoveControlTests", "WatchTests", "AccessTests",
+        "StandbyTests", nameof(MigrationTests), nameof(PartitionTests),
+        nameof(MemberTests), nameof(DamageTests), nameof(DiskFailureTests),
+        "ClusterPlanTests", nameof(HeldPhaseTests), nameof(KillSampleTests),
+        "SingleSignOnTests", nameof(MigrationControlTests), nameof(ReturningNodeTests),
+        nameof(GameDayTests), nameof(RetriedMoveTests), nameof(ThreeNodeTests),
+        nameof(ScheduleAndTablesTests), nameof(ReplicaTests), nameof(MonitoringTests),
+        nameof(MemberPagesTests), nameof(TransferPlanTests),
     ];
 
     public IReadOnlyCollection<T> OrderTestCollections<T>(IReadOnlyCollection<T> testCollections)

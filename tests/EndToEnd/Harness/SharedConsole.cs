@@ -44,7 +44,7 @@ public sealed class SharedConsole : IAsyncDisposable, ICollectionFixture<SharedC
         Process = await ConsoleProcess.StartAsync(
             ConsoleProcess.ShortHistory, "--fleet", "simulated", "--nodes", "9", "--segments", "64", "--clock", "60x");
         playwright = await Playwright.CreateAsync();
-        browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
+        browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await OpenAsync();
         await using var context = page.Context;
         page.SetDefaultTimeout(BrowserPatience.Milliseconds);

@@ -78,7 +78,7 @@ internal sealed class SignOnScene : IAsyncDisposable
     {
         await proxy.StartAsync();
         playwright = await Playwright.CreateAsync();
-        browser = await playwright.Chromium.LaunchAsync(ConsoleTests.Launch);
+        browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         await console.UntilAsync("it listens", () => Task.FromResult(Log.Contains("Console at", StringComparison.Ordinal)));
     }
 

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Playwright;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Hosting;
+using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Unit.Support;
 using static Microsoft.Playwright.Assertions;
 
@@ -19,7 +20,7 @@ public sealed class SingleSignOnTests
     [Fact]
     public async Task People_sign_in_through_a_real_provider_and_every_refusal_is_explained()
     {
-        Assert.SkipUnless(File.Exists(ConsoleTests.Browser), $"{ConsoleTests.Browser} is not installed.");
+        Chromium.SkipIfMissing();
         await using var scene = new SignOnScene();
         await scene.StartAsync();
         var page = await scene.NewPageAsync();
