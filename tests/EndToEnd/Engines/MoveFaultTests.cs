@@ -13,7 +13,7 @@ public sealed class MoveFaultTests
         FailOverTarget,
     }
 
-    /// <summary>Each fault on each engine. In the slow tier's half, each engine still meets a kill and a failover, and both sides.</summary>
+    /// <summary>Each fault on each engine. The slow tier's half gives each engine a kill and a failover, one on each side.</summary>
     public static TheoryData<Engine, Fault> Faults =>
     [
         Row("Slow", Engine.Valkey, Fault.KillSource), Row("Soak", Engine.Redis8, Fault.KillSource),
