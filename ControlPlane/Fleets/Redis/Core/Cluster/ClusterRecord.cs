@@ -35,7 +35,7 @@ internal sealed record ClusterRecord(string ClusterId)
     public Halt? Halt { get; init; }
 }
 
-/// <param name="Shard">0 for a node outside any shard.</param>
+/// <param name="Shard">The last shard that it was seen in; 0 if there is none.</param>
 /// <param name="Address">Where it was last reached; tried after a restart when the seeds are gone.</param>
 internal sealed record KnownNode(string Id, ShardId Shard, bool IsPrimary, string Address);
 

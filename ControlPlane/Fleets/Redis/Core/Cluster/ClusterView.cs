@@ -30,12 +30,12 @@ internal sealed record ClusterView(
             Owners = [.. owners],
             Shards = [.. shards.Select(s => new ShardInfo(s.Id, [.. s.Servers.Select(n => n.NodeId).Order()], s.Primary.NodeId))],
         };
-        var addresses = record.Nodes.ToDictionary(n => n.Id, n => n.Address);
+        var known = record.Nodes.ToDictionary(n => n.Id);
         ImmutableArray<KnownNode> nodes =
         [
             .. topology.Servers.OrderBy(s => s.Id, StringComparer.Ordinal).Select(s => new KnownNode(
-                s.Id, shardOf.GetValueOrDefault(s.Id), s.Line.IsPrimary, s.Now?.Address.ToString()
-                    ?? addresses.GetValueOrDefault(s.Id, ""))),
+                s.Id, shardOf.GetValueOrDefault(s.Id, known.GetValueOrDefault(s.Id)?.Shard ?? default), s.Line.IsPrimary,
+                s.Now?.Address.ToString() ?? known.GetValueOrDefault(s.Id)?.Address ?? "")),
         ];
         var (digest, isRegrouped) = (map.Digest(), !ReferenceEquals(regrouped, layout));
         if (digest != record.MapDigest || isRegrouped || !nodes.SequenceEqual(record.Nodes))

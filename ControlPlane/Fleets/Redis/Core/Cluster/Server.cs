@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 /// <summary>A member of the cluster.</summary>
-/// <param name="Line">Its own line if it answered; otherwise the newest that another member has.</param>
+/// <param name="Line">Its own line if it answered and was not promoted since; otherwise the newest that another member has.</param>
 /// <param name="Name">Its announced "host:port"; unique in the cluster.</param>
 /// <param name="Now">Null if it did not answer in this poll.</param>
 internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)

@@ -29,7 +29,7 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
         var servers = answered.Values.SelectMany(s => s.View).Where(line => !line.InHandshake).GroupBy(line => line.Id).Select(lines =>
         {
             var now = answered.GetValueOrDefault(lines.Key);
-            var line = now?.Self ?? lines.MaxBy(l => (l.ConfigEpoch, l.Addresses.Any()))!;
+            var line = now is null ? lines.MaxBy(l => (l.ConfigEpoch, l.Addresses.Any()))! : Promotion(now, answered) ?? now.Self;
             return new Server(line, NameOf(line, lines, now), now)
             {
                 Earlier = earlier.GetValueOrDefault(lines.Key),
@@ -41,6 +41,16 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
 
     /// <summary>The same cluster after a poll in which no server answered.</summary>
     public Topology Silent() => this with { Servers = [.. Servers.Select(s => s with { Now = null, Earlier = s.Latest })] };
+
+    /// <summary>
+    /// The line of a replica that was promoted after it answered, as its former primary lists it; otherwise null.
+    /// Without it, each of the two would be the other's replica, and their shard would vanish.
+    /// </summary>
+    private static NodeEntry? Promotion(NodeSnapshot replica, Dictionary<string, NodeSnapshot> answered) =>
+        replica.Self.PrimaryId is { } id && answered.GetValueOrDefault(id) is { } former && former.Self.PrimaryId == replica.Self.Id
+        && former.View.FirstOrDefault(line => line.Id == replica.Self.Id) is { IsPrimary: true } promoted
+        && promoted.ConfigEpoch > replica.View.FirstOrDefault(line => line.Id == id)?.ConfigEpoch
+            ? promoted : null;
 
     // A node does not always know its own IP address; the others do.
     private static string NameOf(NodeEntry line, IEnumerable<NodeEntry> others, NodeSnapshot? now) =>
