@@ -25,9 +25,6 @@ public abstract class FleetContract(FleetHost host)
         }
     }
 
-    /// <summary>The phase in which a successful move stays.</summary>
-    private MigrationPhase Moved => Fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : MigrationPhase.Done;
-
     [Fact]
     public void The_state_gives_every_segment_a_shard_whose_replicas_are_members()
     {
@@ -71,7 +68,7 @@ public abstract class FleetContract(FleetHost host)
         var (move, epoch) = (NewMove(), Fleet.State.Map.Epoch);
 
         var (first, second) = (await StartAsync(move), await StartAsync(move));
-        var state = await InPhaseAsync(first.Id, Moved);
+        var state = await MovedAsync(first.Id);
 
         Assert.Equal((true, first.Id), (second.Accepted, second.Id));
         Assert.Equal(first.Id, Assert.Single(state.Migrations, m => m.PlanHash == move.PlanHash).Id);
@@ -88,7 +85,7 @@ public abstract class FleetContract(FleetHost host)
     {
         var move = NewMove();
         var started = await StartAsync(move);
-        await InPhaseAsync(started.Id, Moved);
+        await MovedAsync(started.Id);
 
         var rollback = await ChangeAsync(started.Id, MoveChange.Rollback);
 
@@ -193,6 +190,12 @@ public abstract class FleetContract(FleetHost host)
 
     private Task<FleetAnswer> ChangeAsync(ulong migration, MoveChange change) =>
         Fleet.ChangeMoveAsync(migration, change, By, Reason, default);
+
+    /// <summary>Waits until a move can be rolled back. The window opens when the target serves, a moment after the commit.</summary>
+    private Task<FleetState> MovedAsync(ulong migration) => host.UntilAsync(
+        $"migration {migration} has moved its segment",
+        state => state.Migrations.Any(m =>
+            m.Id == migration && (Fleet.Capabilities.RetainsCopies ? m.RetainUntilUnixMs > 0 : m.Phase == MigrationPhase.Done)));
 
     private Task<FleetState> InPhaseAsync(ulong migration, MigrationPhase phase) =>
         host.UntilAsync($"migration {migration} is {phase}", state => state.Migrations.Any(m => m.Id == migration && m.Phase == phase));
