@@ -45,6 +45,9 @@ internal sealed class EngineServer : IAsyncDisposable
 
     public string Log => File.ReadAllText(Path.Combine(folder.FullName, "log"));
 
+    /// <summary>Sets the cluster state that the server starts with.</summary>
+    public void WriteNodesFile(params string[] lines) => File.WriteAllLines(Path.Combine(folder.FullName, "nodes.conf"), lines);
+
     public async Task StartAsync(bool onNewPort = false)
     {
         Port = onNewPort ? FreePorts.Take(1)[0] : Port;

@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Fleets.Redis;
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;
@@ -132,6 +134,24 @@ public sealed class WatchTests
         await cluster.B.StartAsync();
         var state = await steering.UntilAsync("a node is back", state => state.Nodes.Any(n => n.Health == NodeHealth.Alive));
         Assert.Equal(id, state.ClusterId);
+    }
+
+    [Fact]
+    public async Task A_server_whose_primaries_form_a_loop_gets_no_command_that_would_hang_it()
+    {
+        var (own, other) = (new string('a', 40), new string('b', 40));
+        await using var server = new EngineServer(Engine.Redis8);
+        server.WriteNodesFile(
+            $"{own} :0@0,,shard-id={own} myself,slave {other} 0 0 0 connected",
+            $"{other} :0@0,,shard-id={own} slave,noaddr {own} 0 0 0 disconnected");
+        await server.StartAsync();
+        var access = new RedisAccess(new RedisOptions { Seeds = server.Name }, TimeSpan.FromSeconds(30), TimeProvider.System);
+        using var reader = new NodeReader(new("127.0.0.1", server.Port), access, TimeProvider.System);
+
+        Assert.Null(await reader.PollAsync(PollDepth.Load | PollDepth.Jobs | PollDepth.Rights, default));
+
+        Assert.Contains("replicas of each other", reader.Error!.Message, StringComparison.Ordinal);
+        Assert.Equal("PONG", (await server.RunAsync("PING")).Text);
     }
 
     [Fact]

@@ -84,16 +84,30 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     {
         var clusterInfo = await ClusterInfoAsync(server);
         var (setup, jobs) = (last?.Setup ?? new NodeSetup(MigrationDialect.None, SlotStats.Unsupported), last?.Jobs ?? []);
-        if (last is null || depth.HasFlag(PollDepth.Jobs) || time.GetUtcNow() - setupAt > SetupKept || last.Info.HasMigrationFork
-            || jobs.Any(job => job.IsLive))
+        var isSetupDue = last is null || depth.HasFlag(PollDepth.Rights) || time.GetUtcNow() - setupAt > SetupKept;
+        if (isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || jobs.Any(job => job.IsLive))
         {
-            ((setup, jobs), setupAt) = (await SetupProbe.ReadAsync(server, access, last?.Setup.Dialect), time.GetUtcNow());
+            (setup, jobs) = await SetupProbe.ReadAsync(server, access, last?.Setup);
         }
 
-        setup = depth.HasFlag(PollDepth.Rights) ? await SetupProbe.WithRightsAsync(server, access, setup) : setup;
         var view = NodeEntry.ParseAll((await server.AskAsync("CLUSTER", "NODES")).ToString());
         var self = view.FirstOrDefault(line => line.IsSelf)
             ?? throw new FormatException("CLUSTER NODES has no line for the server itself.");
+        if (self.ReplicatesInALoop(view))
+        {
+            // In that state Redis 8.8 hangs for good on any command about a slot, so those all come after this check.
+            throw new ServerException(
+                ServerFault.Unreachable,
+                "The server lists nodes of its shard as replicas of each other. After a failover this passes within seconds; "
+                + "otherwise run CLUSTER REPLICATE on it with the id of the shard's primary.");
+        }
+
+        if (isSetupDue)
+        {
+            (setup, setupAt) = (setup with { Stats = await SetupProbe.StatsAsync(server) }, time.GetUtcNow());
+        }
+
+        setup = depth.HasFlag(PollDepth.Rights) ? await SetupProbe.WithRightsAsync(server, access, setup) : setup;
         var owned = view.FirstOrDefault(line => line.Id == (self.PrimaryId ?? self.Id))?.Slots ?? SlotSet.Empty;
 
         // INFO comes last, so that a reset of the counters while they are read shows in it.

@@ -9,23 +9,25 @@ internal static class SetupProbe
 {
     private const string CancelRight = "cluster|cancelslotmigrations";
 
-    /// <summary>The server's setup and its migrations.</summary>
-    /// <param name="dialect">What an earlier probe on this connection found; null before the first.</param>
-    public static async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs)> ReadAsync(
-        ServerConnection server, RedisAccess access, MigrationDialect? dialect)
-    {
-        var (found, jobs, deniedJobs) = await JobsAsync(server, dialect);
-        var (_, statsError) = await server.AskAsync("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 1).OrErrorAsync();
-        var (reply, configError) = await server.AskAsync("CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port")
-            .OrErrorAsync();
-        var config = reply?.Texts();
-        var setup = new NodeSetup(found, statsError?.Fault switch
+    public static async Task<SlotStats> StatsAsync(ServerConnection server) =>
+        (await server.AskAsync("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 1).OrErrorAsync()).Error?.Fault switch
         {
             null => SlotStats.Enabled,
             ServerFault.Denied => SlotStats.Denied,
             ServerFault.UnknownCommand => SlotStats.Unsupported,
             _ => SlotStats.Disabled,
-        })
+        };
+
+    /// <summary>The server's migrations and its setup, except for <see cref="StatsAsync"/>.</summary>
+    /// <param name="earlier">What an earlier probe on this connection found; null before the first.</param>
+    public static async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs)> ReadAsync(
+        ServerConnection server, RedisAccess access, NodeSetup? earlier)
+    {
+        var (found, jobs, deniedJobs) = await JobsAsync(server, earlier?.Dialect);
+        var (reply, configError) = await server.AskAsync("CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port")
+            .OrErrorAsync();
+        var config = reply?.Texts();
+        var setup = new NodeSetup(found, earlier?.Stats ?? SlotStats.Unsupported)
         {
             Denied = [.. new[] { deniedJobs, configError?.Right }.OfType<string>().Where(right => right.Length > 0)],
             RequiresAuth = server.RequiresAuth,

@@ -27,6 +27,18 @@ internal sealed record NodeEntry(
     public IEnumerable<ServerAddress> Addresses =>
         new[] { Ip, Hostname }.Where(host => host.Length > 0 && Port > 0).Select(host => new ServerAddress(host, Port));
 
+    /// <summary>Whether its chain of primaries in the view has no end. A late message after a failover can cause that.</summary>
+    public bool ReplicatesInALoop(IEnumerable<NodeEntry> view)
+    {
+        var (seen, id) = (new HashSet<string>(), PrimaryId);
+        while (id is not null && seen.Add(id))
+        {
+            id = view.FirstOrDefault(line => line.Id == id)?.PrimaryId;
+        }
+
+        return id is not null;
+    }
+
     /// <exception cref="FormatException">A line is malformed.</exception>
     public static ImmutableArray<NodeEntry> ParseAll(string reply) =>
         [.. reply.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(Parse)];
