@@ -34,7 +34,8 @@ internal static partial class SoakBench
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
             new("upgrade", 1, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
-            .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-trait", "Tier=Soak"], [])),
+            // Without enumeration the runner does not see the trait of a single row.
+            .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),
             new("seeds", seeds, "Simulation", ["-method", "*.Fresh_seeds_of_all_profiles_hold"], [("SIM_SEED", seed), ("SIM_COUNT", seeds)]),
             new("matrices", 1, "Unit", ["-trait", "Soak=Matrix"], [("SHARDCONSOLE_SOAK_FULL", 1)]),
