@@ -167,8 +167,9 @@ public sealed class ClusterPlanTests
     }
 
     /// <summary>Null if there is nothing to move, or if newer load has overtaken the plan.</summary>
+    /// <remarks>Every server has a fixed cost, so one with 13 of the 24 busy slots can have as little as 44 % of the load.</remarks>
     private static async Task<string?> TryApproveAsync(RestClient rest) =>
-        await MakePlanAsync(rest, thresholdRatio: 0.45) is { } plan && plan.GetProperty("moves").GetArrayLength() > 0
+        await MakePlanAsync(rest, thresholdRatio: 0.4) is { } plan && plan.GetProperty("moves").GetArrayLength() > 0
             && plan.GetProperty("summary").Text("id") is var id && await rest.ApproveAsync(id) ? id : null;
 
     private static async Task<bool> IsPlanGoingAsync(RestClient rest) =>
