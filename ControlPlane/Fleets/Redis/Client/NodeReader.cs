@@ -95,11 +95,11 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
             ?? throw new FormatException("CLUSTER NODES has no line for the server itself.");
         if (self.ReplicatesInALoop(view))
         {
-            // In that state Redis 8.8 hangs for good on any command about a slot, so those all come after this check.
+            // In that state Redis 8.8 hangs on SLOT-STATS, COUNTKEYSINSLOT and GETKEYSINSLOT, so those come after this check.
             throw new ServerException(
                 ServerFault.Unreachable,
-                "The server lists nodes of its shard as replicas of each other. After a failover this passes within seconds; "
-                + "otherwise run CLUSTER REPLICATE on it with the id of the shard's primary.");
+                "The server lists nodes of its shard as replicas of each other. After a failover this passes within seconds. "
+                + "If it lasts, compare CLUSTER NODES on the shard's servers and check the cluster bus between them.");
         }
 
         if (isSetupDue)
