@@ -94,7 +94,7 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
         isReusable = Native is null && failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
         if (isReusable)
         {
-            process = ReusableProcess.Start(Program, arguments, variables, Keep, pool: "node");
+            process = ReusableProcess.Start(Program, arguments, variables, Keep, ReusableProcess.NodePool);
             return;
         }
 

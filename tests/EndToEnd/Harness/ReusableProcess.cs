@@ -13,6 +13,7 @@ namespace ShardConsole.EndToEnd.Harness;
 internal sealed class ReusableProcess : IDisposable
 {
     public const string HookVariable = "DOTNET_STARTUP_HOOKS";
+    public const string NodePool = "node";
     public const string Returned = "The entry point returned ";
 
     private const int SigTerm = 15;
@@ -41,7 +42,7 @@ internal sealed class ReusableProcess : IDisposable
 
     public int ExitCode => process.ExitCode;
 
-    /// <summary>Starts a process that is never reused, for settings that outlive a run of the program.</summary>
+    /// <summary>Starts a node that is never reused, for settings that outlive a run of the program.</summary>
     public static ReusableProcess StartFresh(ProcessStartInfo start, Action<string> log) => new(start, null, log);
 
     /// <param name="pool">Only runs with the same name share a process.</param>
@@ -84,7 +85,8 @@ internal sealed class ReusableProcess : IDisposable
     {
         if (!process.HasExited)
         {
-            process.Kill(entireProcessTree: true);
+            // Finding the children reads all of /proc, and a node has none.
+            process.Kill(entireProcessTree: pool is not (null or NodePool));
             process.WaitForExit();
         }
 

@@ -1,8 +1,12 @@
+using System.Collections.Concurrent;
+
 namespace ShardConsole.Unit.Tidy;
 
 /// <summary>Enforces the layers of ARCHITECTURE.md on the compiled assemblies: a folder may use only the folders before it.</summary>
 public sealed class LayerTests
 {
+    private static readonly ConcurrentDictionary<(string Program, string Type), string?> LayersOfTypes = [];
+
     /// <summary>One row per top-level folder, lowest layer first. A subfolder belongs to the longest entry that contains it.</summary>
     private static readonly Dictionary<string, string[]> Layers = new()
     {
@@ -109,8 +113,8 @@ public sealed class LayerTests
 
     private static bool IsIn(string name, string folder) => name == folder || name.StartsWith(folder + ".", StringComparison.Ordinal);
 
-    private static string? LayerOf(string program, string type) =>
-        Layers[program].Where(layer => IsIn(type, $"ShardConsole.{program}.{layer}")).MaxBy(layer => layer.Length);
+    private static string? LayerOf(string program, string type) => LayersOfTypes.GetOrAdd(
+        (program, type), _ => Layers[program].Where(layer => IsIn(type, $"ShardConsole.{program}.{layer}")).MaxBy(layer => layer.Length));
 }
 
 internal static class Sample
