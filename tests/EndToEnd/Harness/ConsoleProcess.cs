@@ -15,10 +15,10 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     private readonly Dictionary<string, string> environment;
     private ReusableProcess process;
 
-    private ConsoleProcess(Dictionary<string, string> environment, IEnumerable<string> flags)
+    private ConsoleProcess(Dictionary<string, string> environment, Func<string, List<string>> argumentsIn)
     {
         this.environment = environment;
-        arguments = ["--data", folder.FullName, "--port", "0", "--base-port", "0", .. flags];
+        arguments = argumentsIn(folder.FullName);
         process = Launch();
     }
 
@@ -48,9 +48,13 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     public static Task<ConsoleProcess> StartAsync(params string[] flags) => StartAsync([], flags);
 
     /// <summary>The same, with environment variables for settings that have no flag. Local nodes inherit them.</summary>
-    public static async Task<ConsoleProcess> StartAsync(Dictionary<string, string> environment, params string[] flags)
+    public static Task<ConsoleProcess> StartAsync(Dictionary<string, string> environment, params string[] flags) =>
+        StartAsync(environment, folder => ["--data", folder, "--port", "0", "--base-port", "0", .. flags]);
+
+    /// <summary>The same, with a function that makes the whole command line from a temporary folder.</summary>
+    public static async Task<ConsoleProcess> StartAsync(Dictionary<string, string> environment, Func<string, List<string>> argumentsIn)
     {
-        var console = new ConsoleProcess(environment, flags);
+        var console = new ConsoleProcess(environment, argumentsIn);
         console.SetupLink = await Eventually.ValueAsync(
             "the link of the first sign-in", () => Task.FromResult(console.Lines().Select(Link).FirstOrDefault(l => l is not null)), () => console.Output);
         return console;

@@ -15,7 +15,11 @@ internal sealed class ConsoleSession(Uri address) : IDisposable
     {
         string? Line() => program.Lines.FirstOrDefault(line => line.Contains("/welcome#code=", StringComparison.Ordinal));
         await program.UntilAsync("the setup link", () => Task.FromResult(Line() is not null));
-        var link = new Uri(Line()!.Split(' ')[^1]);
+        return await OpenAsync(new Uri(Line()!.Split(' ')[^1]));
+    }
+
+    public static async Task<ConsoleSession> OpenAsync(Uri link)
+    {
         var session = new ConsoleSession(new Uri(link, "/"));
         var administrator = new { code = link.Fragment["#code=".Length..], name = "ops-1", password = "a long password 1" };
         await session.SendAsync(HttpMethod.Post, "setup", administrator);

@@ -79,17 +79,18 @@ public sealed class DeployTests(Installation installation)
         var probe = DeployFiles.One(Checkout.Read("deploy/kubernetes/nodes.yaml"), @"readinessProbe:\s+httpGet:\s+path: (.*)");
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         using var loopback = new LoopbackDeployment(deployment, folder);
-        var started = deployment.Services.Select(service => (Service: service, Program: loopback.Start(Command, service))).ToList();
-        var nodes = started.FindAll(process => process.Service.IsNode);
-        var controlPlane = Assert.Single(started, process => !process.Service.IsNode).Program;
+        var nodes = deployment.Services.Where(service => service.IsNode)
+            .Select(service => (Service: service, Program: loopback.Start(Command, service))).ToList();
+        await using var controlPlane = await loopback.StartControlPlaneAsync(Assert.Single(deployment.Services, each => !each.IsNode));
         foreach (var (service, program) in nodes)
         {
             var url = $"http://127.0.0.1:{loopback.Port(service, 7301)}{probe}";
             await program.UntilAsync("the readiness probe", async () => (await http.GetAsync(url)).IsSuccessStatusCode);
         }
 
-        using var console = await ConsoleSession.OpenAsync(controlPlane);
-        await controlPlane.UntilAsync("load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0);
+        using var console = await ConsoleSession.OpenAsync(new Uri(controlPlane.SetupLink));
+        await Eventually.TrueAsync(
+            "load reports", async () => (await console.OfAllShardsAsync("now")).Count > 0, () => controlPlane.Output);
         Assert.Equal(3, (await console.ListAsync("nodes")).Count);
         await Assert.AllAsync(deployment.Services, async service =>
         {

@@ -15,8 +15,6 @@ public sealed partial class InstallTests(Installation installation)
 
     private readonly string folder = installation.NewFolder();
 
-    public static TheoryData<InstallKind> Kinds => [InstallKind.Tool, InstallKind.Published];
-
     [Theory]
     [InlineData(InstallKind.Tool)]
     [InlineData(InstallKind.Archive)]
@@ -44,7 +42,8 @@ public sealed partial class InstallTests(Installation installation)
     }
 
     [Theory]
-    [MemberData(nameof(Kinds))]
+    [InlineData(InstallKind.Tool)]
+    [InlineData(InstallKind.Archive)]
     public async Task The_demo_generates_load_and_serves_the_console_with_its_assets(InstallKind kind)
     {
         using var program = installation.Start(kind, folder, ["--demo", .. AnyPorts]);
@@ -81,7 +80,8 @@ public sealed partial class InstallTests(Installation installation)
     }
 
     [Theory]
-    [MemberData(nameof(Kinds))]
+    [InlineData(InstallKind.Tool)]
+    [InlineData(InstallKind.Published)]
     [InlineData(InstallKind.Archive)]
     public async Task The_node_command_becomes_the_node_and_stops_cleanly_on_SIGTERM(InstallKind kind)
     {

@@ -38,18 +38,13 @@ internal sealed class LoopbackDeployment : IDisposable
 
     public RunningProgram Start(string command, Service service)
     {
-        var arguments = service.Arguments
-            .Select(argument => argument.Split('=', 2) is [var flag, var value] ? $"{flag}={Translate(service, flag, value)}" : argument);
-        var environment = service.Environment.ToDictionary(pair => pair.Key, pair => Translate(service, pair.Key, pair.Value));
-        foreach (var (port, variable) in PortsOf(service))
-        {
-            environment[variable] = $"{Port(service, port)}";
-        }
-
-        environment["SHARDCONSOLE_LocalCluster__BasePort"] = "0";
         running.GetValueOrDefault(service.Host)?.Dispose();
-        return running[service.Host] = Installation.Start(folder, [command, .. arguments], environment);
+        return running[service.Host] = Installation.Start(folder, [command, .. ArgumentsOf(service, folder)], EnvironmentOf(service));
     }
+
+    /// <summary>Runs the command line on the checkout's build, whose processes are reused. That saves most of a start's CPU time.</summary>
+    public Task<ConsoleProcess> StartControlPlaneAsync(Service service) =>
+        ConsoleProcess.StartAsync(EnvironmentOf(service), volumes => ArgumentsOf(service, volumes));
 
     public void Dispose()
     {
@@ -64,7 +59,25 @@ internal sealed class LoopbackDeployment : IDisposable
     // A name stays a name, so that it has to be resolved as in the real deployment.
     private static string Loopback(string host) => char.IsDigit(host[0]) ? "127.0.0.1" : "localhost";
 
-    private string Translate(Service service, string option, string value)
+    private List<string> ArgumentsOf(Service service, string volumes) =>
+    [
+        .. service.Arguments.Select(argument =>
+            argument.Split('=', 2) is [var flag, var value] ? $"{flag}={Translate(service, flag, value, volumes)}" : argument),
+    ];
+
+    private Dictionary<string, string> EnvironmentOf(Service service)
+    {
+        var environment = service.Environment.ToDictionary(pair => pair.Key, pair => Translate(service, pair.Key, pair.Value, folder));
+        foreach (var (port, variable) in PortsOf(service))
+        {
+            environment[variable] = $"{Port(service, port)}";
+        }
+
+        environment["SHARDCONSOLE_LocalCluster__BasePort"] = "0";
+        return environment;
+    }
+
+    private string Translate(Service service, string option, string value, string volumes)
     {
         if (Regex.IsMatch(option, "(bind|announce)$", RegexOptions.IgnoreCase))
         {
@@ -80,7 +93,7 @@ internal sealed class LoopbackDeployment : IDisposable
         if (value.StartsWith('/'))
         {
             Assert.StartsWith(deployment.Volume + "/", value + "/");
-            return Path.Combine(folder, service.Host) + value;
+            return Path.Combine(volumes, service.Host) + value;
         }
 
         return Regex.Replace(value, @"([\w.-]+):\d+", address => $"{Loopback(address.Value)}:{Assert.Contains(address.Value, ports)}");
