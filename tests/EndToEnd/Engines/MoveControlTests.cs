@@ -1,3 +1,4 @@
+using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
@@ -88,8 +89,10 @@ public sealed class MoveControlTests
     {
         await using var scene = await Scene.StartAsync(engine);
         var (steering, cluster) = (scene.Steering, scene.Cluster);
-        var (journal, ledger, now) =
-            (steering.Get<RedisJournal>(), steering.Fleet.Ledger!, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+        var (ledger, now) = (steering.Fleet.Ledger!, TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds());
+
+        // Not the running fleet's journal: a poll during this save would take it for a failed one of its own, and delete the move.
+        var journal = ActivatorUtilities.CreateInstance<RedisJournal>(steering.Get<IServiceProvider>());
         var job = new SlotJob(
             engine == Engine.Valkey
                 ? MigrationDialect.Export : MigrationDialect.Import, SlotSet.Parse("0-15"), cluster.A.Id, cluster.B.Id, [], now, 15, 0);
