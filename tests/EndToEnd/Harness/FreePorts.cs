@@ -23,7 +23,9 @@ internal static class FreePorts
         {
             var port = Interlocked.Increment(ref next);
             Assert.True(port < Last, $"There is no free port below {Last} any more.");
-            if (IsFree(new IPEndPoint(IPAddress.Loopback, port)))
+
+            // CI's compatibility checks run beside the last tests, on fixed ports in this block.
+            if (port is not (>= 27_600 and < 28_100) && IsFree(new IPEndPoint(IPAddress.Loopback, port)))
             {
                 ports.Add(port);
             }

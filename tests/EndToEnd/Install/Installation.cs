@@ -26,8 +26,8 @@ public sealed class Installation : IAsyncLifetime
     /// <summary>The commit that was built.</summary>
     public string Commit { get; private set; } = "";
 
-    /// <summary>Output of dotnet publish. CI sets the variable to keep this Release build for further checks.</summary>
-    public string Published => Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_PUBLISH_TO") ?? Path.Combine(root, "published");
+    /// <summary>Output of dotnet publish.</summary>
+    public string Published => Path.Combine(root, "published");
 
     private string Tool => Path.Combine(root, "tool");
 
@@ -52,10 +52,16 @@ public sealed class Installation : IAsyncLifetime
         await RunningProgram.RunAsync(root, ["cp", "-r", $"{Published}/.", .. native, Directory.CreateDirectory(Archive).FullName]);
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
+        // CI starts its compatibility checks on this build as soon as the folder exists, so it has to appear whole.
+        if (Environment.GetEnvironmentVariable("SHARDCONSOLE_TEST_PUBLISH_TO") is { } kept && Directory.Exists(Archive))
+        {
+            await RunningProgram.RunAsync(root, "mv", Archive, $"{kept}.part");
+            Directory.Move($"{kept}.part", kept);
+        }
+
         Directory.Delete(root, recursive: true);
-        return ValueTask.CompletedTask;
     }
 
     /// <summary>An empty folder that is removed with the installation.</summary>
