@@ -43,7 +43,7 @@ public sealed partial class InstallTests(Installation installation)
 
     [Theory]
     [InlineData(InstallKind.Tool)]
-    [InlineData(InstallKind.Archive)]
+    [InlineData(InstallKind.Published)]
     public async Task The_demo_generates_load_and_serves_the_console_with_its_assets(InstallKind kind)
     {
         using var program = installation.Start(kind, folder, ["--demo", .. AnyPorts]);
