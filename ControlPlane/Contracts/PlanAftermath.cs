@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Until">The last measurement.</param>
 /// <param name="Peak">Highest CPU utilisation of any node, as a ratio; null if no node has a CPU limit.</param>
 /// <param name="Balance">Imbalance: the peak ÷ the highest average utilisation; null if the peak is.</param>
-/// <param name="MinutesOver">Sampled minutes of shards above the sharding threshold and of nodes outside their comfort zone.</param>
+/// <param name="MinutesOver">Sampled minutes in which any shard or node exceeded its limit.</param>
 internal sealed record PlanAftermath(DateTimeOffset From, DateTimeOffset Until, double? Peak, double? Balance, double MinutesOver)
 {
     /// <summary>Highest average utilisation of all nodes; null in records of older versions.</summary>
@@ -33,9 +33,9 @@ internal sealed record PlanAftermath(DateTimeOffset From, DateTimeOffset Until, 
     {
         var capacities = board.Members.ToDictionary(m => m.Member.Id, m => m.TakesLoad ? (double)m.Member.Capacity.CpuMillicores : 0);
         var ratios = board.Nodes.Where(n => capacities[n.Node] > 0 && double.IsFinite(n.Now)).Select(n => n.Now / capacities[n.Node]).ToArray();
-        var over = board.Shards.Count(s => s.Now > board.ThresholdMillicores) + ratios.Count(r => r > board.ComfortZone);
+        var over = board.Shards.Any(s => s.Now > board.ThresholdMillicores) || ratios.Any(r => r > board.ComfortZone);
         var minutes = now - Until <= LongestGap ? (now - Until).TotalMinutes : 0;
-        var next = this with { Until = now, MinutesOver = MinutesOver + (over * minutes) };
+        var next = this with { Until = now, MinutesOver = MinutesOver + (over ? minutes : 0) };
         if (ratios.Length == 0)
         {
             return next;

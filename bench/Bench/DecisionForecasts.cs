@@ -43,7 +43,7 @@ internal sealed class DecisionForecasts
         {
             Mean = All(made.Frame.Mean), Q10 = All(made.Frame.Q10), Q50 = All(made.Frame.Q50), Q90 = All(made.Frame.Q90), Models = Same(made.Frame.Models), Errors = Same(made.Frame.Errors),
         };
-        return made with { Frame = frame, Risk = RiskOf(made.Risk, weights, All), Coverage = Same(made.Coverage) };
+        return made with { Frame = frame, Path = All(made.Path), Risk = RiskOf(made.Risk, weights, All), Coverage = Same(made.Coverage) };
     }
 
     // Neighbours err together, and what is added up takes a segment's own error to be independent: each gets as much of it as makes the error of all together right.

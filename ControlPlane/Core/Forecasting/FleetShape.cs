@@ -26,6 +26,9 @@ internal sealed class FleetShape
 
     private FleetShape(double[]? profile, ErrorGrowth growth) => (this.profile, this.growth) = (profile, growth);
 
+    /// <summary>Whether any segment has a whole day of history.</summary>
+    public bool HasProfile => profile is not null;
+
     /// <summary>What a fleet has to lend; null where no segment is in need of it.</summary>
     /// <param name="core">Tells the errors of a state.</param>
     /// <param name="states">Enumerated twice; a state need only be valid until the next one.</param>

@@ -55,6 +55,7 @@ internal static class ForecastEngine
             Frame = driver.Frame.WithAll(Scale) with { Metric = metric },
             Risk = driver.Risk with { Sd = Scale(driver.Risk.Sd), Loadings = [.. driver.Risk.Loadings.Select(Scale)] },
             IsDerived = true,
+            Path = [],
         };
     }
 
@@ -63,8 +64,11 @@ internal static class ForecastEngine
         foreach (var announced in events)
         {
             IEnumerable<SegmentId> touched = announced.Segments ?? [.. Enumerable.Range(0, segments.Length).Select(s => new SegmentId((ushort)s))];
+            var factors = Enumerable.Range(0, ForecastSteps.BucketsPerDay)
+                .Select(bucket => (float)announced.FactorOf(starts[0] + (bucket * ForecastInput.Bucket), ForecastInput.Bucket)).ToArray();
             foreach (var segment in touched.Where(s => s.Value < segments.Length))
             {
+                segments[segment.Value].MultiplyPath(factors);
                 for (var k = 0; k < starts.Length; k++)
                 {
                     segments[segment.Value].Multiply(k, announced.FactorOf(starts[k], spans[k]));

@@ -10,6 +10,9 @@ internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, Fo
 {
     /// <summary>Whether it is the forecast of CPU times a ratio per segment.</summary>
     public bool IsDerived { get; init; }
+
+    /// <summary>The mean of every five minutes of the day, [bucket][segment]. It is not stored, and empty in a derived forecast.</summary>
+    public IReadOnlyList<float[]> Path { get; init; } = [];
 }
 
 /// <summary>

@@ -35,6 +35,9 @@ internal sealed class SegmentForecast
 
     public double[] Sd { get; } = new double[ForecastSteps.Count];
 
+    /// <summary>The mean of every five minutes of the day.</summary>
+    public float[] Path { get; } = new float[ForecastSteps.BucketsPerDay];
+
     /// <summary>Expert that weighs most an hour ahead.</summary>
     public string Model { get; private set; } = "none";
 
@@ -61,6 +64,16 @@ internal sealed class SegmentForecast
     {
         var forecast = new SegmentForecast();
         core.Forecast(state, path, fleet);
+        if (fleet is not { HasProfile: true })
+        {
+            YoungForecast.Limit(state, path);
+        }
+
+        for (var bucket = 0; bucket < forecast.Path.Length; bucket++)
+        {
+            forecast.Path[bucket] = (float)path.Mean[ahead[bucket] - 1];
+        }
+
         forecast.Model = Experts.Names[path.Best[Array.IndexOf(state.Cadence.Grid, 12)]];
         if (!state.Waits)
         {
@@ -94,9 +107,19 @@ internal sealed class SegmentForecast
         }
     }
 
+    /// <summary>Multiplies each bucket of <see cref="Path"/>, for an announced event.</summary>
+    public void MultiplyPath(float[] factors)
+    {
+        for (var bucket = 0; bucket < Path.Length && this != Zero && this != Unknown; bucket++)
+        {
+            Path[bucket] *= factors[bucket];
+        }
+    }
+
     private static SegmentForecast CreateUnknown()
     {
         var forecast = new SegmentForecast();
+        Array.Fill(forecast.Path, float.NaN);
         foreach (var values in forecast.Quantiles.Append(forecast.Mean).Append(forecast.Sd))
         {
             Array.Fill(values, double.NaN);

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
@@ -39,21 +38,6 @@ internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateT
 
 /// <summary>A time in which nothing may begin; <paramref name="End"/> is exclusive.</summary>
 internal readonly record struct FrozenTime(DateTimeOffset Start, DateTimeOffset End)
-{
-    /// <summary>How much of the time between two moments is frozen.</summary>
-    /// <param name="frozen">Ascending by their starts; they may overlap.</param>
-    public static TimeSpan Within(IReadOnlyList<FrozenTime> frozen, DateTimeOffset from, DateTimeOffset to)
-    {
-        var sum = TimeSpan.Zero;
-        foreach (var (start, end) in frozen)
-        {
-            var (first, last) = (start > from ? start : from, end < to ? end : to);
-            sum += last > first ? last - first : TimeSpan.Zero;
-            from = last > from ? last : from;
-        }
-
-        return sum;
-    }
 }
 
 /// <summary>A key that most of a segment's requests ask for.</summary>
@@ -69,8 +53,8 @@ internal sealed record SegmentLink(SegmentId One, SegmentId Other, double PerSec
 /// <param name="SegmentBytes">Bytes of keys and values per segment; its length is the segment count.</param>
 internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IReadOnlyList<long> SegmentBytes)
 {
-    /// <summary>Load of the whole horizon where a shorter time is planned for: it triggers nothing, but of placements that do for now one is taken that lasts. Null: nothing is known of it.</summary>
-    public LoadField? Later { get; init; }
+    /// <summary>Whether a plan answers load that is measured now: there is no forecast, or something exceeds its limit.</summary>
+    public bool AnswersMeasuredLoad => Scores.Reactive is not null || Scores.IsOverNow;
 
     /// <summary>Moves that run or wait in approved plans.</summary>
     public IReadOnlyList<MoveUnderWay> UnderWay { get; init; } = [];
@@ -98,9 +82,6 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
 
     /// <summary>What operators have forbidden; kept like what is pinned and excluded, and named in the reasons.</summary>
     public IReadOnlyList<PlanConstraint> Constraints { get; init; } = [];
-
-    /// <summary>What is searched as one segment, by the first of its segments: see <see cref="ShardConsole.ControlPlane.Core.Planning.Search.Bundles.Join"/>.</summary>
-    public IReadOnlyDictionary<int, Bundle> Bundles { get; init; } = new Dictionary<int, Bundle>();
 
     /// <summary>Times in which nothing may begin, ascending: starts are put before or after them.</summary>
     public IReadOnlyList<FrozenTime> Frozen { get; init; } = [];

@@ -9,17 +9,17 @@ internal sealed record PlanningOptions
     /// <summary>Maximum bytes that a plan copies.</summary>
     public long MaxBytes { get; init; } = 64L << 30;
 
-    /// <summary>Minimum benefit of a plan: the shard and node minutes over a limit that it saves.</summary>
+    /// <summary>Minimum benefit of a plan: the minutes of overload that it ends, or eases by at least five points.</summary>
     public double MinGainMinutes { get; init; } = 5;
 
     /// <summary>
-    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more, and measured overload an
-    /// eighth.
+    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more. Without a forecast an
+    /// eighth is enough.
     /// </summary>
     public double MinReliefPerCopy { get; init; } = 4;
 
     /// <summary>
-    /// For measured load, the margin below the limit to rebalance to, 0..0.5. Forecasts get their margin from the quantile.
+    /// A plan aims below a limit by this share of it plus a tenth, 0..0.5. It still starts while the load is within this share.
     /// </summary>
     public double Hysteresis { get; init; } = 0.05;
 
@@ -62,7 +62,7 @@ internal sealed record PlanningOptions
     public int MaxEvaluations { get; init; } = 200_000;
 
     /// <summary>
-    /// Clusters with at most this many placements are searched exhaustively, within the budget, 0..1000000000. 0 disables that.
+    /// Has no effect. It is accepted for existing configurations, 0..1000000000.
     /// </summary>
     public int ExactAssignments { get; init; } = 20_000_000;
 

@@ -1,72 +1,95 @@
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Planning;
 
-/// <summary>Predicted peak without and with the plan. For a shard mcore, for a node ratio of its CPU capacity.</summary>
+/// <summary>A shard's predicted peak without and with the plan.</summary>
 internal sealed record ShardEffect(ShardId Shard, double BeforeMillicores, double AfterMillicores);
 
-/// <summary>Predicted CPU peak of a node as a ratio of its capacity; NaN where that is not limited.</summary>
-internal sealed record NodeRatioEffect(NodeId Node, double Before, double After);
+/// <summary>A node's predicted CPU peak without and with the plan, as a ratio of its capacity; NaN if it has none.</summary>
+internal sealed record NodeRatioEffect(NodeId Node, double Before, double After)
+{
+    /// <summary>The same for its memory; null unless some node is running short of memory.</summary>
+    public (double Before, double After)? Memory { get; init; }
+}
 
-/// <summary>A transfer of leadership that was looked at and not taken, and why.</summary>
+/// <summary>A leader transfer that was considered and not taken, and why.</summary>
 internal sealed record TransferRefusal(ShardId Shard, NodeId From, NodeId To, string Reason);
 
-/// <summary>What the planner found.</summary>
-/// <param name="Plan">The plan; null when there is nothing to do.</param>
-/// <param name="Reason">Why the plan, or why none, in plain words with figures.</param>
-/// <param name="Refusals">Candidates that were looked at and not taken.</param>
-/// <param name="Reactive">Why it rests on measured load instead of a forecast; null when it is predictive.</param>
-/// <param name="Figures">What the plan changes; without a plan before and after are equal.</param>
-/// <param name="Shards">Before and after per shard, ascending by id.</param>
-/// <param name="Nodes">Before and after per node, in the order of the members.</param>
-internal sealed record PlanningResult(
-    Plan? Plan, string Reason, IReadOnlyList<Refusal> Refusals, string? Reactive, PlanFigures Figures,
-    IReadOnlyList<ShardEffect> Shards, IReadOnlyList<NodeRatioEffect> Nodes)
+/// <summary>Why there is no plan.</summary>
+internal enum NoPlan
 {
-    /// <summary>Transfers of leadership that were looked at and not taken.</summary>
+    NoOverload,
+
+    /// <summary>A score exceeds its limit, but the load is not likely to.</summary>
+    Unlikely,
+
+    NoMoveHelps,
+
+    /// <summary>The best moves lower no peak by five points, or ease less overload than the minimum benefit.</summary>
+    BenefitTooSmall,
+}
+
+/// <summary>Why one move or transfer is made.</summary>
+/// <param name="Source">The shard or node that it offloads most urgently.</param>
+/// <param name="Share">The share of the source's load that it takes off.</param>
+/// <param name="Target">The peak of the shard or node that takes the load.</param>
+/// <param name="MakesRoomFor">The number of the action that it makes room for; null if its own source needs it.</param>
+/// <param name="Constraint">The constraint that makes it move together with others; otherwise null.</param>
+internal sealed record ActionCause(Finding Source, double Share, Finding Target, int? MakesRoomFor, string? Constraint);
+
+/// <summary>What a planner found.</summary>
+/// <param name="Plan">Null if there is nothing to do. Its reasons are empty until they are written from the findings.</param>
+/// <param name="Reactive">Why it rests on measured load; null if it rests on a forecast.</param>
+/// <param name="Figures">Without a plan, before and after are equal.</param>
+/// <param name="Shards">In the order of the map.</param>
+/// <param name="Nodes">In the order of the members.</param>
+internal sealed record PlanningResult(
+    Plan? Plan, ForecastGap? Reactive, PlanFigures Figures, IReadOnlyList<ShardEffect> Shards, IReadOnlyList<NodeRatioEffect> Nodes)
+{
+    /// <summary>The main one first. One cause is one finding, however many limits it exceeds.</summary>
+    public IReadOnlyList<Finding> Findings { get; init; } = [];
+
+    /// <summary>One for each action, in the order of their numbers.</summary>
+    public IReadOnlyList<ActionCause> Causes { get; init; } = [];
+
+    /// <summary>Set if there is no plan.</summary>
+    public NoPlan? NoPlan { get; init; }
+
+    /// <summary>Why there is a plan or none; empty until it is written from the findings.</summary>
+    public string Reason { get; init; } = "";
+
+    /// <summary>The first sentence of the reason; null if it is not written separately.</summary>
+    public string? Headline { get; init; }
+
+    /// <summary>Segments of hot spots that stay, and why.</summary>
+    public IReadOnlyList<Refusal> Refusals { get; init; } = [];
+
     public IReadOnlyList<TransferRefusal> TransferRefusals { get; init; } = [];
 
-    /// <summary>Excess over the limits that is left, minutes × ratio; that without a plan where there is none.</summary>
-    public double ExcessLeft { get; init; }
+    /// <summary>The end of the time that the figures cover; null for the whole horizon.</summary>
+    public DateTimeOffset? PlannedUntil { get; init; }
 
-    /// <summary>What is left above the limits in the steps that begin within the next hour, minutes × ratio.</summary>
-    public double SoonLeft { get; init; }
-
-    /// <summary>What was planned for, where no placement holds for the whole horizon; figures and effects are of it. Null: the whole forecast.</summary>
-    public LoadField? PlannedFor { get; init; }
-
-    /// <summary>What later looks at the plan have to judge it by.</summary>
     public PlanBasis Basis { get; init; } = PlanBasis.Forecast;
 
-    /// <summary>Excess below which no plan can go, same unit.</summary>
-    public double ExcessBound { get; init; }
-
-    /// <summary>Moves that were looked at.</summary>
+    /// <summary>The number of candidates that the search tried.</summary>
     public int Evaluations { get; init; }
 
-    /// <summary>Whether the cluster is too small or too large for its forecast, with numbers; null where its size fits.</summary>
-    public string? Sizing { get; init; }
+    /// <summary>Set if the cluster is too small or too large for its outlook.</summary>
+    public SizingAdvice? Sizing { get; init; }
 }
 
-/// <summary>A plan in numbers.</summary>
-/// <param name="Moves">Moves of segments; transfers of leadership are not counted: they copy nothing.</param>
-/// <param name="BalanceBefore">Highest use of a node ÷ highest mean use of all nodes, over the time that is planned for; NaN without load.</param>
-/// <param name="MinutesOverBefore">Predicted shard-minutes over the sharding threshold in the horizon. Moves under way count as done.</param>
-/// <param name="NodeMinutesOverBefore">Predicted node-minutes outside the comfort zone.</param>
+/// <summary>A plan in numbers, over the time that it is planned for.</summary>
+/// <param name="Moves">Leader transfers are not counted.</param>
+/// <param name="BalanceBefore">The highest utilisation of any node ÷ the highest average; NaN without load.</param>
+/// <param name="MinutesOverBefore">The minutes in which any shard or node exceeds its limit.</param>
+/// <param name="GainMinutes">The minutes of overload that the plan ends, or eases by at least five points.</param>
 /// <param name="Confidence">0..1.</param>
-/// <param name="CrossesAt">When the first limit that the plan relieves is predicted to be passed; null where none is.</param>
-/// <param name="LatestStart">Last moment to start and be done before that; not before now. Null without a plan.</param>
-/// <param name="SuggestedStart">Lowest load of the fleet between now and <paramref name="LatestStart"/>. Null without a plan.</param>
+/// <param name="CrossesAt">When the first limit that the plan relieves is exceeded; null if there is none.</param>
+/// <param name="LatestStart">The last start with which the plan is done by then. Null without a plan.</param>
+/// <param name="SuggestedStart">The start of its first action. Null without a plan.</param>
 internal sealed record PlanFigures(
-    int Moves, long Bytes, double BalanceBefore, double BalanceAfter, double MinutesOverBefore, double MinutesOverAfter,
-    double NodeMinutesOverBefore, double NodeMinutesOverAfter, double Confidence,
-    DateTimeOffset? CrossesAt, DateTimeOffset? LatestStart, DateTimeOffset? SuggestedStart)
-{
-    /// <summary>The part of <see cref="MinutesOverAfter"/> that a shard takes on with a separated segment. It is not a loss.</summary>
-    public double InheritedMinutes { get; init; }
-
-    /// <summary>Minutes over a limit that the plan saves, shards and nodes together.</summary>
-    public double GainMinutes => MinutesOverBefore - MinutesOverAfter + NodeMinutesOverBefore - NodeMinutesOverAfter + InheritedMinutes;
-}
+    int Moves, long Bytes, double BalanceBefore, double BalanceAfter, double MinutesOverBefore, double MinutesOverAfter, double GainMinutes,
+    double Confidence, DateTimeOffset? CrossesAt, DateTimeOffset? LatestStart, DateTimeOffset? SuggestedStart);

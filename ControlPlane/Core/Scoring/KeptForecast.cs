@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
-/// <summary>A forecast from before a restart, of which only the frame is kept: good enough to be shown until the next one is there, and for nothing else.</summary>
+/// <summary>A forecast from before a restart, of which only the frame is kept: it serves until the next one is there.</summary>
 internal static class KeptForecast
 {
     /// <summary>Errors are as wide as the frame's bands. How much of them segments share is not kept: half of each one's spread is taken to be of all.</summary>

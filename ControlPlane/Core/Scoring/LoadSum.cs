@@ -24,6 +24,18 @@ internal sealed class LoadSum
         Array.Fill(mean, fixedLoad);
     }
 
+    /// <summary>The sum of some segments in one role.</summary>
+    public static LoadSum Of(LoadField field, LoadRole role, ReadOnlySpan<int> segments)
+    {
+        var sum = new LoadSum(field);
+        foreach (var segment in segments)
+        {
+            sum.Add(role, segment);
+        }
+
+        return sum;
+    }
+
     /// <summary>A sum of its own with the same content.</summary>
     public LoadSum Copy()
     {
@@ -95,48 +107,6 @@ internal sealed class LoadSum
         }
     }
 
-    /// <summary>What <see cref="Scores"/> would be after a segment changes its role here, without changing anything.</summary>
-    /// <param name="scores">Receives one score per step.</param>
-    /// <param name="segment">The segment.</param>
-    /// <param name="removed">The role that it loses; null: it was not part of the sum.</param>
-    /// <param name="added">The role that it gets; null: it leaves the sum.</param>
-    public void Preview(Span<double> scores, int segment, LoadRole? removed, LoadRole? added)
-    {
-        var factors = field.FactorCount;
-        var (oldMeans, oldOwn, oldLoadings) = Parts(removed, segment);
-        var (newMeans, newOwn, newLoadings) = Parts(added, segment);
-        for (var k = 0; k < mean.Length; k++)
-        {
-            var m = mean[k] - (removed is null ? 0 : oldMeans[k]) + (added is null ? 0 : newMeans[k]);
-            var v = Math.Max(0, own[k] - (removed is null ? 0 : oldOwn[k]) + (added is null ? 0 : newOwn[k]));
-            for (var i = k * factors; i < (k + 1) * factors; i++)
-            {
-                var l = loading[i] - (removed is null ? 0 : oldLoadings[i]) + (added is null ? 0 : newLoadings[i]);
-                v += l * l;
-            }
-
-            scores[k] = Math.Max(0, m + (field.Deviations * Math.Sqrt(v)));
-        }
-    }
-
-    /// <summary>What <see cref="Score"/> would be in a step after two segments change their roles here, without changing anything. A role that is null is none.</summary>
-    public double ScoreWith(int step, int first, LoadRole? firstRemoved, LoadRole? firstAdded, int second, LoadRole? secondRemoved, LoadRole? secondAdded)
-    {
-        var m = mean[step] + Of(first, firstAdded) - Of(first, firstRemoved) + Of(second, secondAdded) - Of(second, secondRemoved);
-        var v = Math.Max(0, own[step] + OwnOf(first, firstAdded) - OwnOf(first, firstRemoved) + OwnOf(second, secondAdded) - OwnOf(second, secondRemoved));
-        for (var i = step * field.FactorCount; i < (step + 1) * field.FactorCount; i++)
-        {
-            var l = loading[i] + LoadingOf(first, firstAdded, i) - LoadingOf(first, firstRemoved, i) + LoadingOf(second, secondAdded, i) - LoadingOf(second, secondRemoved, i);
-            v += l * l;
-        }
-
-        return Math.Max(0, m + (field.Deviations * Math.Sqrt(v)));
-
-        double Of(int segment, LoadRole? role) => role is { } r ? field.Means(r, segment)[step] : 0;
-        double OwnOf(int segment, LoadRole? role) => role is { } r ? field.OwnVariances(r, segment)[step] : 0;
-        double LoadingOf(int segment, LoadRole? role, int i) => role is { } r ? field.Loadings(r, segment)[i] : 0;
-    }
-
     /// <summary>Mean of the sum in a step, mcore.</summary>
     public double Mean(int step) => mean[step];
 
@@ -168,7 +138,15 @@ internal sealed class LoadSum
     /// <summary>Scores of all steps into an array of that many places.</summary>
     public void ScoresInto(double[] scores)
     {
-        for (var k = 0; k < scores.Length; k++)
+        var k = 0;
+        for (; field.FactorCount == 1 && k <= scores.Length - Vector<double>.Count; k += Vector<double>.Count)
+        {
+            var shared = new Vector<double>(loading, k);
+            var deviation = Vector.SquareRoot(Vector.MaxNative(Vector<double>.Zero, new Vector<double>(own, k)) + (shared * shared));
+            Vector.MaxNative(Vector<double>.Zero, new Vector<double>(mean, k) + (field.Deviations * deviation)).CopyTo(scores, k);
+        }
+
+        for (; k < scores.Length; k++)
         {
             scores[k] = Score(k);
         }
@@ -190,23 +168,6 @@ internal sealed class LoadSum
         for (; i < values.Length; i++)
         {
             sum[i] += sign * values[i];
-        }
-    }
-
-    private Part Parts(LoadRole? role, int segment) =>
-        role is { } r ? new Part(field.Means(r, segment), field.OwnVariances(r, segment), field.Loadings(r, segment)) : default;
-
-    private readonly ref struct Part(ReadOnlySpan<float> means, ReadOnlySpan<float> own, ReadOnlySpan<float> loadings)
-    {
-        private readonly ReadOnlySpan<float> means = means;
-        private readonly ReadOnlySpan<float> own = own;
-        private readonly ReadOnlySpan<float> loadings = loadings;
-
-        public void Deconstruct(out ReadOnlySpan<float> m, out ReadOnlySpan<float> o, out ReadOnlySpan<float> l)
-        {
-            m = means;
-            o = own;
-            l = loadings;
         }
     }
 }

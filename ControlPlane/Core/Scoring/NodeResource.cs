@@ -22,4 +22,8 @@ internal enum NodeResource : byte
 internal sealed record ResourceLoad(NodeResource Resource, LoadField Field, double Base, IReadOnlyList<double> Capacities);
 
 /// <summary>What a node is predicted to take of a resource: ratios of its capacity, one per step of the CPU's field.</summary>
-internal sealed record ResourceCourse(NodeId Node, NodeResource Resource, IReadOnlyList<double> PerStep);
+internal sealed record ResourceCourse(NodeId Node, NodeResource Resource, IReadOnlyList<double> PerStep)
+{
+    /// <summary>When its memory is predicted to be full; null if that is beyond the outlook, and for other resources.</summary>
+    public DateTimeOffset? FullAt { get; init; }
+}

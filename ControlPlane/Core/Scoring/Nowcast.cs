@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>
 /// What each shard costs in the next minutes, with the segments that it owns now. Over so short a time nothing says more than what is measured; the forecast adds where load is
-/// heading and how far it strays. That holds for a forecast that is too vague to plan on, too: it does not know when a burst comes, but it knows who has them.
+/// heading and how far it strays. That holds for an uncertain forecast too: it does not know when a burst comes, but it knows who has them.
 /// </summary>
 /// <param name="Leading">Cost for the node that leads it, in the order of the map's shards.</param>
 /// <param name="Following">Cost for each node that follows it.</param>

@@ -1,38 +1,125 @@
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
-/// <summary>
-/// What the nodes are told of the load to come. They add it up to refuse moves that would bring a node over its comfort zone, so it is the expected load and not a high quantile:
-/// those of several shards do not add up, and a refusal must not be stricter than the plan that it meets.
-/// </summary>
-internal static class Outlook
+/// <summary>Why there is no forecast to plan on.</summary>
+internal enum ForecastGap
 {
-    private static readonly TimeSpan Ahead = TimeSpan.FromHours(1);
+    NotYetMade,
 
-    /// <summary>The outlook of some shards; null where the scores are not predicted.</summary>
-    public static LoadOutlook? Of(ScoreBoard? scores, IReadOnlyCollection<ShardId> shards)
+    /// <summary>The last forecast is more than a day old.</summary>
+    Expired,
+
+    /// <summary>The last forecast is for another number of segments.</summary>
+    OtherSegments,
+}
+
+/// <summary>
+/// The expected demand per segment, resource and step. This is the only place that chooses between forecast and measurement; charts,
+/// alerts, the planner and the rollout all read the result.
+/// </summary>
+/// <remarks>
+/// A forecast is never replaced while it reaches beyond now. The previous day and the current load are members of its ensemble, which
+/// weights each by its past errors, so neither would do better. A measurement above it raises it at once. One below it lowers it only
+/// through the forecaster, that is, after it has lasted for a whole step.
+/// </remarks>
+/// <param name="Field">CPU, with the other resources that some node is running short of.</param>
+/// <param name="Gap">Null if it rests on a forecast; otherwise it is the recent measured peak with its trend.</param>
+/// <param name="Raised">The shards whose measured demand has raised their forecast.</param>
+/// <param name="Trust">Per segment, 0..1: how far its intervals can be relied on.</param>
+/// <param name="Resources">The nodes' memory, disk I/O and network.</param>
+internal sealed record Outlook(
+    LoadField Field, ForecastGap? Gap, IReadOnlyList<ShardId> Raised, float[] Trust, IReadOnlyList<ResourceCourse> Resources)
+{
+    private const float TrustWithoutForecast = 0.3f;
+
+    /// <summary>The share of values that the 10 to 90 % interval should cover.</summary>
+    private const double NominalCoverage = 0.8;
+
+    /// <summary>A measurement that exceeds the forecast by less than this share of the sharding threshold is noise.</summary>
+    private const double Noise = 0.05;
+
+    public static Outlook Of(ScoreInput input, ScoringOptions options)
     {
-        if (scores is not { Reactive: null })
+        var gap = GapOf(input);
+        var owned = OwnedSegments.Of(input.Map);
+        var alive = Placement.Alive(input.Members);
+        var lasts = TimeSpan.FromMinutes(options.ReactiveHorizonMinutes);
+        var field = gap is null
+            ? ForecastField.Of(input, owned, options)
+            : LoadField.Certain([input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
+        float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(s => gap is null ? TrustOf(input, s) : TrustWithoutForecast)];
+        var raised = new List<ShardId>();
+        if (gap is null)
         {
-            return null;
+            foreach (var led in input.Map.Shards.GroupBy(shard => Placement.LeaderOf(shard, alive)))
+            {
+                CapSpread(field, [.. led.SelectMany(shard => owned.Of(shard.Id))], options.MostVague, input.Now, trust);
+            }
+
+            var noise = Noise * options.ThresholdMillicores;
+            raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(field, owned.Of(id), input, input.Now + lasts, noise)));
         }
 
-        var sums = shards.Distinct().ToDictionary(s => s, _ => new double[scores.Field.StepCount]);
-        for (var segment = 0; segment < scores.Map.SegmentCount; segment++)
+        (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);
+        return new Outlook(field, gap, raised, trust, resources);
+    }
+
+    private static ForecastGap? GapOf(ScoreInput input) =>
+        input.Cpu?.Frame is not { } frame ? ForecastGap.NotYetMade
+        : frame.Starts[^1] + frame.Spans[^1] <= input.Now ? ForecastGap.Expired
+        : frame.Mean[0].Length != input.Map.SegmentCount ? ForecastGap.OtherSegments
+        : null;
+
+    private static float TrustOf(ScoreInput input, int segment)
+    {
+        var coverage = input.Cpu!.Coverage[segment];
+        var held = float.IsNaN(coverage) ? NominalCoverage : Math.Min(1, coverage / NominalCoverage);
+        return (float)(held * Math.Min(1, 0.5 + (0.5 * input.Cpu.HistoryDays)));
+    }
+
+    // The margin for bursty load would exceed any limit, and plans for it would copy data for nothing. The mean is left as it is.
+    private static void CapSpread(LoadField field, int[] segments, double limit, DateTimeOffset now, float[] trust)
+    {
+        var sum = LoadSum.Of(field, LoadRole.Lead, segments);
+        var hourAhead = field.StepsBefore(now.AddHours(1)) - 1;
+        for (var step = 0; step < field.StepCount && limit > 0; step++)
         {
-            if (sums.TryGetValue(scores.Map.Owners[segment], out var sum))
+            var factor = (float)(limit * sum.Mean(step) / sum.Sd(step));
+            foreach (var segment in factor < 1 ? segments : [])
             {
-                var means = scores.Field.Means(LoadRole.Lead, segment);
-                for (var step = 0; step < sum.Length; step++)
-                {
-                    sum[step] += means[step];
-                }
+                field.ScaleSpread(segment, step, factor);
+                trust[segment] *= step == hourAhead ? factor : 1;
+            }
+        }
+    }
+
+    // Holds a shard at its measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus may
+    // be the predicted peak arriving early.
+    private static bool MaybeRaise(LoadField field, int[] segments, ScoreInput input, DateTimeOffset until, double noise)
+    {
+        double Demand(LoadRole role, int segment, int step) => input.Measured.Demand(role, segment) ?? field.Means(role, segment)[step];
+
+        var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
+        if (segments.Sum(segment => Demand(LoadRole.Lead, segment, 0)) <= forecast.Mean(0) + noise)
+        {
+            return false;
+        }
+
+        foreach (var step in Enumerable.Range(0, field.StepsBefore(until)))
+        {
+            var (demand, mean, score) = (segments.Sum(s => Demand(LoadRole.Lead, s, step)), forecast.Mean(step), forecast.Score(step));
+
+            // The margin shrinks as the mean rises, so that the score is the larger of the demand and the forecast's score.
+            var margin = score > demand ? (float)((score - demand) / (score - mean)) : 0;
+            foreach (var segment in demand > mean ? segments : [])
+            {
+                field.SetMean(LoadRole.Lead, segment, step, Demand(LoadRole.Lead, segment, step));
+                field.SetMean(LoadRole.Follow, segment, step, Demand(LoadRole.Follow, segment, step));
+                field.ScaleSpread(segment, step, margin);
             }
         }
 
-        var steps = scores.Field.Starts.Count(start => start < scores.MadeAt + Ahead);
-        return new LoadOutlook([.. sums.OrderBy(s => s.Key).Select(s => new ShardOutlook(s.Key, (int)Math.Round(s.Value.Take(Math.Max(1, steps)).Max())))]);
+        return true;
     }
 }

@@ -3,7 +3,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>
-/// What nodes will take of their memory, disk and network. What a segment exchanges goes with its CPU, which is forecast; what it holds grows as it did in the last day.
+/// What nodes will take of their memory, disk and network. What a segment exchanges goes with its CPU, which is forecast; what it holds follows its <see cref="MemoryGrowth"/>.
 /// </summary>
 internal static class ResourceOutlook
 {
@@ -22,13 +22,25 @@ internal static class ResourceOutlook
             return ([], []);
         }
 
-        var per = new Exchange(input, field);
+        var growth = new MemoryGrowth(input.Bytes.Sizes, new SizeSample(input.Now, input.Bytes.Data), OwnedSegments.Of(input.Map));
+        var per = new Exchange(input, field, growth);
         var replicas = ResourcePrices.Replicas(input.Map);
         var (all, near) = (new List<ResourceCourse>(), new List<ResourceLoad>());
-        Look(NodeResource.Memory, prices.MemoryBase, m => m.Member.Capacity.MemoryBytes, (_, s, k) => prices.Memory * per.Data(s, k));
+        Look(NodeResource.Memory, prices.MemoryBase, m => m.Evicts ? 0 : m.Member.Capacity.MemoryBytes, (_, s, k) => prices.Memory * per.Data(s, k));
         Look(NodeResource.Disk, 0, m => m.Member.Capacity.DiskBytesPerSecond, (_, s, k) => prices.Disk * per.Written(s, k));
         Look(NodeResource.Network, 0, m => m.Member.Capacity.NetworkBytesPerSecond,
             (role, s, k) => prices.Network * (role == LoadRole.Lead ? (replicas * per.Received(s, k)) + per.Sent(s, k) : per.Received(s, k)));
+        if (growth.IsGrowing)
+        {
+            var hosted = Placement.Hosted(input.Map, alive);
+            var members = input.Members.ToDictionary(m => m.Member.Id);
+            var minutes = (field.Starts[^1] + field.Spans[^1] - input.Now).TotalMinutes;
+            all = all.ConvertAll(course => course.Resource != NodeResource.Memory ? course : course with
+            {
+                FullAt = input.Now + UntilFull(members[course.Node], minutes, at => prices.Memory * hosted[course.Node].Sum(c => growth.Of(c.Segment, at))),
+            });
+        }
+
         return (all, near);
 
         void Look(NodeResource resource, double basis, Func<MemberLoad, double> capacityOf, Func<LoadRole, int, int, double> load)
@@ -38,9 +50,28 @@ internal static class ResourceOutlook
             all.AddRange(courses);
             if (courses.Exists(c => c.PerStep.Max() > NearShare * comfortZone))
             {
-                near.Add(new ResourceLoad(resource, LoadField.Certain(field, load), basis, capacities));
+                near.Add(new ResourceLoad(resource, LoadField.Certain(field.Starts, field.Spans, field.SegmentCount, load), basis, capacities));
             }
         }
+    }
+
+    // Starts from the node's own reported use, since that is what it compares with its limit. Growth is monotonic, so bisection finds the minute.
+    private static TimeSpan? UntilFull(MemberLoad node, double minutes, Func<double, double> growthAfter)
+    {
+        var free = node.Member.Capacity.MemoryBytes - node.Use?.MemoryBytes;
+        if (!(growthAfter(minutes) > Math.Max(0, free ?? long.MaxValue)))
+        {
+            return null;
+        }
+
+        double early = 0, late = minutes;
+        while (late - early > 1)
+        {
+            var middle = (early + late) / 2;
+            (early, late) = growthAfter(middle) > free ? (early, middle) : (middle, late);
+        }
+
+        return TimeSpan.FromMinutes(early);
     }
 
     // By the sums of shards, which are much fewer than segments.
@@ -85,14 +116,15 @@ internal static class ResourceOutlook
     {
         private readonly MeasuredBytes bytes;
         private readonly LoadField field;
-        private readonly double[] daysAhead;
+        private readonly MemoryGrowth growth;
+        private readonly double[] minutesAhead;
         private readonly double[] writtenShares;
         private readonly (double In, double Out)[] perMillicore;
 
-        public Exchange(ScoreInput input, LoadField field)
+        public Exchange(ScoreInput input, LoadField field, MemoryGrowth growth)
         {
-            (this.field, bytes) = (field, input.Bytes!);
-            daysAhead = [.. field.Starts.Select((s, k) => (s + field.Spans[k] - input.Now).TotalDays)];
+            (this.field, this.growth, bytes) = (field, growth, input.Bytes!);
+            minutesAhead = [.. field.Starts.Select((s, k) => (s + field.Spans[k] - input.Now).TotalMinutes)];
             var cpu = input.Measured.Cpu;
             double received = 0, sent = 0, used = 0;
             for (var s = 0; s < field.SegmentCount; s++)
@@ -114,11 +146,6 @@ internal static class ResourceOutlook
 
         public double Sent(int segment, int step) => perMillicore[segment].Out * field.Means(LoadRole.Lead, segment)[step];
 
-        public double Data(int segment, int step)
-        {
-            var now = MeasuredBytes.Of(bytes.Data, segment);
-            var before = segment < bytes.DayAgo.Length && float.IsFinite(bytes.DayAgo[segment]) ? bytes.DayAgo[segment] : now;
-            return now + (Math.Max(0, now - before) * daysAhead[step]);
-        }
+        public double Data(int segment, int step) => MeasuredBytes.Of(bytes.Data, segment) + growth.Of(segment, minutesAhead[step]);
     }
 }

@@ -7,8 +7,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <param name="In">Received from clients.</param>
 /// <param name="Out">Sent to clients.</param>
 /// <param name="Data">Keys and values.</param>
-/// <param name="DayAgo">Keys and values a day ago; empty: not known, and they are taken to stay as they are.</param>
-internal sealed record MeasuredBytes(float[] In, float[] Out, float[] Data, float[] DayAgo)
+/// <param name="Sizes">Earlier values of <paramref name="Data"/>, for <see cref="MemoryGrowth"/>; empty if unknown.</param>
+internal sealed record MeasuredBytes(float[] In, float[] Out, float[] Data, IReadOnlyList<IReadOnlyList<SizeSample>> Sizes)
 {
     /// <summary>The size assumed for a read's request, where a segment has both reads and writes.</summary>
     private const float ReadRequestBytes = 64;
@@ -74,10 +74,10 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
             return null;
         }
 
-        var memory = Ratio(nodes.Select(n => ((double)n.Use.MemoryBytes, n.Data)), 1, MostMemory);
+        var memory = Math.Clamp(MedianByBytes(nodes.Select(n => ((double)n.Use.MemoryBytes, n.Data))), 1, MostMemory);
         return new ResourcePrices(
             memory, Math.Max(0, Median([.. nodes.Select(n => n.Use.MemoryBytes - (memory * n.Data))])),
-            DiskPrice(nodes.Select(n => (n.Use.DiskBytesPerSecond, n.Written))), Ratio(nodes.Select(n => (n.Use.NetworkBytesPerSecond, n.Exchanged)), 0, MostNetwork));
+            Math.Min(MedianByBytes(nodes.Select(n => (n.Use.DiskBytesPerSecond, n.Written))), MostDisk), Ratio(nodes.Select(n => (n.Use.NetworkBytesPerSecond, n.Exchanged)), 0, MostNetwork));
     }
 
     /// <summary>These, moved towards newer ones: one second's writing is not the next one's.</summary>
@@ -94,8 +94,8 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
         return ratios.Length == 0 ? Math.Max(1, least) : Math.Clamp(Median(ratios), least, most);
     }
 
-    // The median by bytes: small commits write many times their size, and must not set the price for the nodes that write most.
-    private static double DiskPrice(IEnumerable<(double Use, double Written)> nodes)
+    // The ratio of use to bytes, weighted by bytes: the overhead of nearly idle nodes must not set the price for the busy ones.
+    private static double MedianByBytes(IEnumerable<(double Use, double Written)> nodes)
     {
         var writing = nodes.Where(n => n.Written > 0).OrderBy(n => n.Use / n.Written).ToList();
         var rest = writing.Sum(n => n.Written) / 2;
@@ -103,7 +103,7 @@ internal sealed record ResourcePrices(double Memory, double MemoryBase, double D
         {
             if ((rest -= written) <= 0)
             {
-                return Math.Min(use / written, MostDisk);
+                return use / written;
             }
         }
 

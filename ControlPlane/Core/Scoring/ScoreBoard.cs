@@ -6,15 +6,14 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <param name="MadeAt">Model time.</param>
 /// <param name="Map">The map that was scored.</param>
 /// <param name="Members">All members.</param>
-/// <param name="Field">The load per segment and step, from which sums can be made again.</param>
-/// <param name="Reactive">Why a <see cref="ReactiveEstimate"/> was used instead of a forecast, in words; null when the scores are predicted.</param>
+/// <param name="Outlook">The demand per segment and step that the scores are sums of.</param>
 /// <param name="ThresholdMillicores">Sharding threshold in force.</param>
 /// <param name="ComfortZone">Comfort zone in force, ratio.</param>
 /// <param name="Segments">One per segment, in the order of the segments.</param>
 /// <param name="Shards">Ascending by id.</param>
 /// <param name="Nodes">In the order of <paramref name="Members"/>.</param>
 internal sealed record ScoreBoard(
-    DateTimeOffset MadeAt, ShardMap Map, IReadOnlyList<MemberLoad> Members, LoadField Field, string? Reactive, double ThresholdMillicores, double ComfortZone,
+    DateTimeOffset MadeAt, ShardMap Map, IReadOnlyList<MemberLoad> Members, Outlook Outlook, double ThresholdMillicores, double ComfortZone,
     IReadOnlyList<SegmentScore> Segments, IReadOnlyList<ShardScore> Shards, IReadOnlyList<NodeScore> Nodes)
 {
     /// <summary>When the forecast was made that the scores rest on, model time; null where they rest on measured load (<see cref="Reactive"/>).</summary>
@@ -23,32 +22,21 @@ internal sealed record ScoreBoard(
     /// <summary>Quantile that is judged, 0.5..0.99; scores of measured load (<see cref="Reactive"/>) have no spread.</summary>
     public double Quantile { get; init; } = 0.9;
 
-    /// <summary>The forecast's relative error, and the margin that the scores include for it.</summary>
-    public Vagueness Uncertainty { get; init; }
+    public LoadField Field => Outlook.Field;
 
-    /// <summary>
-    /// Who is over a limit now although the forecast sees it inside, in words; null where nobody is. The load measured is then taken to last for the next hour, wherever it is
-    /// above the forecast, so that a spike that nobody foresaw is answered as without a forecast.
-    /// </summary>
-    public string? Unforeseen { get; init; }
+    /// <summary>Why the scores rest on a <see cref="ReactiveEstimate"/>; null if they rest on a forecast.</summary>
+    public ForecastGap? Reactive => Outlook.Gap;
 
-    /// <summary>Load as it is measured, where that is over somebody's limit now and the scores are predicted; else null. What a plan on the forecast leaves of it is answered as without one.</summary>
-    public LoadField? Present { get; init; }
+    /// <summary>The shards and nodes that exceed their CPU limit now, by what is measured.</summary>
+    public IReadOnlyList<MeasuredOverload> MeasuredOverloads { get; init; } = [];
 
-    /// <summary>Whether a shard or node is over its limit by what is measured.</summary>
-    public bool IsOverNow => Present is not null || (Reactive is not null && (Shards.Any(s => s.CrossesAt is not null) || Nodes.Any(n => n.CrossesAt is not null)));
+    public bool IsOverNow => MeasuredOverloads.Count > 0;
+
+    /// <summary>The predicted use of memory, disk I/O and network, for the nodes that have a limit.</summary>
+    public IReadOnlyList<ResourceCourse> Resources => Outlook.Resources;
 
     /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
     public Nowcast? Nowcast { get; init; }
-
-    /// <summary>Segments whose own forecast was worse than repeating yesterday over the last day: their <see cref="ReactiveEstimate"/> is taken. Ascending.</summary>
-    public IReadOnlyList<SegmentId> ReactiveSegments { get; init; } = [];
-
-    /// <summary>Shards whose measured load has left the forecast's 95 % interval: their segments' forecasts were moved to what was measured. Ascending.</summary>
-    public IReadOnlyList<ShardId> SurprisedShards { get; init; } = [];
-
-    /// <summary>What nodes are predicted to take of their memory, disk and network; those without a capacity are left out.</summary>
-    public IReadOnlyList<ResourceCourse> Resources { get; init; } = [];
 }
 
 /// <summary>Score of one segment for the node that leads it.</summary>

@@ -18,6 +18,12 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 
     /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
     public double BaseMillicores { get; init; }
+
+    /// <summary>It uses all of its CPU, so its measured load is only a lower bound of its demand.</summary>
+    public bool IsSaturated { get; init; }
+
+    /// <summary>It is a cache that evicts at its memory limit, so being full is no overload.</summary>
+    public bool Evicts { get; init; }
 }
 
 /// <summary>Load of the last minutes per segment, mcore; NaN = not measured.</summary>
@@ -41,12 +47,16 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
     public float? Of(LoadRole role, int segment) =>
         (role == LoadRole.Lead ? Cpu : FollowerCpu) is var values && segment < values.Length && float.IsFinite(values[segment]) ? Math.Max(0, values[segment]) : null;
 
+    /// <summary>Per segment: it was last measured on a saturated node. May be empty.</summary>
+    public bool[] Saturated { get; init; } = [];
+
+    /// <summary>The load that clients ask for, which exceeds what a saturated node serves; null if it was not measured.</summary>
+    public float? Demand(LoadRole role, int segment) =>
+        Of(role, segment) * (segment < Saturated.Length && Saturated[segment] ? (float)Saturation.DemandFactor : 1);
+
     /// <summary>What is expected of a segment without a forecast.</summary>
-    public ReactiveEstimate Estimate(LoadRole role, int segment)
-    {
-        var (measured, recent) = role == LoadRole.Lead ? (Cpu, lead) : (FollowerCpu, follow);
-        return recent.Estimate(segment, segment < measured.Length ? measured[segment] : float.NaN, BucketMinutes);
-    }
+    public ReactiveEstimate Estimate(LoadRole role, int segment) =>
+        (role == LoadRole.Lead ? lead : follow).Estimate(segment, Demand(role, segment) ?? float.NaN, BucketMinutes);
 }
 
 /// <summary>What the scores are made from.</summary>
@@ -59,12 +69,6 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 internal sealed record ScoreInput(
     DateTimeOffset Now, ShardMap Map, IReadOnlyList<MemberLoad> Members, MeasuredLoad Measured, ForecastResult? Cpu, ForecastResult? FollowerCpu)
 {
-    /// <summary>Over which model time <see cref="Measured"/> is a mean; null: not known, and the forecast is not compared with it.</summary>
-    public TimeSpan? MeasuredOver { get; init; }
-
-    /// <summary>A forecast from before the last start is kept: it can be shown, and without its spread it cannot be planned with.</summary>
-    public bool HasKeptForecast { get; init; }
-
     /// <summary>What segments hold and exchange; null: not known, and only CPU is judged.</summary>
     public MeasuredBytes? Bytes { get; init; }
 

@@ -19,17 +19,17 @@ internal sealed class ScoringOptions
     public double HorizonHours { get; init; } = 24;
 
     /// <summary>
-    /// Model minutes after which a forecast is no longer used. The default rises with a fast clock or a long forecast interval.
+    /// Model minutes for which a forecast is current: policies approve the moves that start within this time, and leader balancing ignores
+    /// an older forecast. The default rises with a fast clock or a long forecast interval.
     /// </summary>
     public double ForecastMaxAgeMinutes { get; init; } = 15;
 
     /// <summary>
-    /// Largest relative forecast error, one hour ahead, that is planned on; 0 accepts any. Up to twice this value, a clear rise is still
-    /// planned for, with a wider margin.
+    /// The largest forecast error, relative to a node's load, that the safety margin allows for; 0 allows for any.
     /// </summary>
     public double MostVague { get; init; } = 0.25;
 
-    /// <summary>How long measured load is assumed to last when there is no usable forecast.</summary>
+    /// <summary>How long measured load is assumed to last if it exceeds the forecast, or if there is none.</summary>
     public double ReactiveHorizonMinutes { get; init; } = 60;
 
     /// <summary>A sharding threshold that suits a cluster of such nodes, mcore: a fifth more than a shard's part of its node's comfort zone.</summary>

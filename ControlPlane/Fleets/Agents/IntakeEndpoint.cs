@@ -56,7 +56,7 @@ internal static class IntakeEndpoint
         var answer = await intake.AcceptAsync(report, http.RequestAborted);
         return answer.Verdict switch
         {
-            IntakeVerdict.Taken => Outlook.Of(scores?.Newest, Led(report)) is { } outlook ? Results.Json(outlook, Json) : Results.NoContent(),
+            IntakeVerdict.Taken => NodeOutlook.Of(scores?.Newest, Led(report)) is { } outlook ? Results.Json(outlook, Json) : Results.NoContent(),
             IntakeVerdict.NotReady => Results.Problem(answer.Detail, statusCode: StatusCodes.Status503ServiceUnavailable),
             IntakeVerdict.Foreign => Results.Problem(answer.Detail, statusCode: StatusCodes.Status409Conflict),
             _ => Results.Problem(answer.Detail, statusCode: StatusCodes.Status400BadRequest),

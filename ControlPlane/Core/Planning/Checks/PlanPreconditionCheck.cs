@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -11,6 +12,13 @@ internal static class PlanPreconditionCheck
 {
     /// <summary>Difference of a peak that never makes a plan stale, mcore.</summary>
     private const double NegligibleMillicores = 5;
+
+    /// <summary>Each shard's newest predicted peak, with the moves under way counted as done.</summary>
+    public static IReadOnlyDictionary<ShardId, double> ShardPeaks(ScoreBoard board, IReadOnlyList<MoveUnderWay> underWay)
+    {
+        var placement = Evaluation.Of(new PlanningInput(board.MadeAt, board, []) { UnderWay = underWay });
+        return board.Map.Shards.Zip(placement.Model.Subjects).ToDictionary(s => s.First.Id, s => placement.Scores(s.Second).Max());
+    }
 
     /// <summary>The failed preconditions in words; empty when the plan holds.</summary>
     /// <param name="plan">The plan.</param>

@@ -1,4 +1,3 @@
-using MathNet.Numerics.Distributions;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
@@ -15,11 +14,6 @@ internal static class PlanVerifier
     public static IReadOnlyList<string> Violations(PlanningInput input, PlanningResult result, PlanningOptions options)
     {
         var found = new List<string>();
-        if (string.IsNullOrWhiteSpace(result.Reason))
-        {
-            found.Add("the result gives no reason");
-        }
-
         if (result.Plan is not { } plan)
         {
             if (result.Figures.Moves != 0 || Math.Abs(result.Figures.GainMinutes) > 1e-9)
@@ -31,7 +25,7 @@ internal static class PlanVerifier
         }
 
         found.AddRange(BrokenRules(input, plan, result.Basis, options));
-        CheckLoads(input with { Scores = input.Scores with { Field = result.PlannedFor ?? input.Scores.Field } }, result, plan, options, found);
+        found.AddRange(LoadVerifier.Violations(input, result, plan));
         return found;
     }
 
@@ -56,11 +50,12 @@ internal static class PlanVerifier
         return result with
         {
             Plan = null,
-            Reason = $"Discarded an invalid plan ({Words.Actions(plan)}). It failed {broken.Count} of the safety checks, first: {first}. This is a bug in the planner; please report it.",
+            Headline = "Discarded an invalid plan.",
+            Reason = $"Discarded an invalid plan. It had {Words.Actions(plan)} and failed {broken.Count} of the safety checks, first: {first}. This is a bug in the planner; please report it.",
             Figures = figures with
             {
-                Moves = 0, Bytes = 0, BalanceAfter = figures.BalanceBefore, MinutesOverAfter = figures.MinutesOverBefore, NodeMinutesOverAfter = figures.NodeMinutesOverBefore,
-                LatestStart = null, SuggestedStart = null, InheritedMinutes = 0,
+                Moves = 0, Bytes = 0, BalanceAfter = figures.BalanceBefore, MinutesOverAfter = figures.MinutesOverBefore,
+                LatestStart = null, SuggestedStart = null, GainMinutes = 0,
             },
             Shards = [.. result.Shards.Select(s => s with { AfterMillicores = s.BeforeMillicores })],
             Nodes = [.. result.Nodes.Select(n => n with { After = n.Before })],
@@ -217,121 +212,5 @@ internal static class PlanVerifier
         {
             found.Add("the preconditions do not name every shard that is used");
         }
-    }
-
-    private static void CheckLoads(PlanningInput input, PlanningResult result, Plan plan, PlanningOptions options, List<string> found)
-    {
-        var board = input.Scores;
-        var before = board.Map.Owners.ToArray();
-        foreach (var move in input.UnderWay)
-        {
-            before[move.Segment.Value] = move.To;
-        }
-
-        var after = (ShardId[])before.Clone();
-        foreach (var move in plan.Moves)
-        {
-            after[move.Segment.Value] = move.To;
-        }
-
-        var separations = plan.Moves.Where(m => IsOversized(m.Segment.Value) && after.Where((owner, s) => owner == m.From && IsOversized(s)).Any()).ToArray();
-        bool IsOversized(int segment)
-        {
-            var alone = new LoadSum(board.Field);
-            alone.Add(LoadRole.Lead, segment);
-            return alone.Scores().Max() > (board.Field.Deviations > 0 ? 1 : 1 - options.Hysteresis) * board.ThresholdMillicores;
-        }
-
-        // The target of a separation may get as hot as its source was.
-        double Inherited(ShardId? shard, int step) => separations.Where(m => m.To == shard)
-            .Select(m => Score(board.Field, board.Quantile, before, id => id == m.From ? LoadRole.Lead : null, step, 0)).DefaultIfEmpty().Max();
-
-        double minutesBefore = 0, minutesAfter = 0;
-        void Compare(string name, LoadField field, double limit, double fixedLoad, Func<ShardId, LoadRole?> oldRole, Func<ShardId, LoadRole?> newRole, ShardId? shard = null)
-        {
-            var room = field.Deviations > 0 ? limit : (1 - options.Hysteresis) * limit;
-            for (var k = 0; k < board.Field.StepCount; k++)
-            {
-                var old = Score(field, board.Quantile, before, oldRole, k, fixedLoad);
-                var now = Score(field, board.Quantile, after, newRole, k, fixedLoad);
-                minutesBefore += old > limit ? board.Field.Spans[k].TotalMinutes : 0;
-                minutesAfter += now > limit ? board.Field.Spans[k].TotalMinutes : 0;
-                if (now > (room * (1 + 1e-5)) + 1e-3 && now > (Math.Max(old, Inherited(shard, k)) * (1 + 1e-5)) + 1e-3)
-                {
-                    found.Add($"the plan pushes {name} from {old:0.###} to {now:0.###} in step {k}, limit {limit:0.###}");
-                }
-            }
-        }
-
-        foreach (var shard in board.Map.Shards)
-        {
-            LoadRole? Own(ShardId id) => id == shard.Id ? LoadRole.Lead : null;
-            Compare(shard.Id.ToString(), board.Field, board.ThresholdMillicores, 0, Own, Own, shard.Id);
-        }
-
-        var alive = board.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
-        for (var i = 0; i < board.Members.Count; i++)
-        {
-            var (member, fixedLoad) = (board.Members[i], board.Nodes[i].BaseMillicores);
-            Dictionary<ShardId, LoadRole?> Roles(bool planned) => board.Map.Shards.ToDictionary(s => s.Id, s => RoleOf(Led(s, input, planned ? plan : null, alive), member.Member.Id, alive));
-            var (oldRoles, newRoles) = (Roles(false), Roles(true));
-            void CompareNode(LoadField field, double capacity, double basis) => Compare(
-                member.Member.Name, field, board.ComfortZone * (member.Alive && capacity > 0 ? capacity : double.PositiveInfinity), basis, id => oldRoles.GetValueOrDefault(id), id => newRoles.GetValueOrDefault(id));
-            CompareNode(board.Field, member.Member.Capacity.CpuMillicores, fixedLoad);
-            foreach (var resource in board.Field.Beside)
-            {
-                CompareNode(resource.Field, resource.Capacities[i], resource.Base);
-            }
-        }
-
-        var claimed = result.Figures;
-        if (Math.Abs(claimed.MinutesOverBefore + claimed.NodeMinutesOverBefore - minutesBefore) > 0.01
-            || Math.Abs(claimed.MinutesOverAfter + claimed.NodeMinutesOverAfter - minutesAfter) > 0.01)
-        {
-            found.Add($"minutes over the limits are {minutesBefore:0} and {minutesAfter:0}, but the figures differ");
-        }
-
-        if (separations.Length == 0 && plan.Kind != RebalancePlanner.Kind && minutesBefore - minutesAfter < options.MinGainMinutes - 1e-6)
-        {
-            found.Add($"the plan saves {minutesBefore - minutesAfter:0} minutes, less than {options.MinGainMinutes:0}");
-        }
-    }
-
-    // The shard with the leader that it has once what is under way, and then the plan, is carried out.
-    private static ShardInfo Led(ShardInfo shard, PlanningInput input, Plan? plan, HashSet<NodeId> alive)
-    {
-        var underWay = input.TransfersUnderWay.FirstOrDefault(t => t.Shard == shard.Id && alive.Contains(t.To) && shard.Replicas.Contains(t.To));
-        var led = underWay is null ? shard : shard with { PreferredLeader = underWay.To };
-        return plan?.Transfers.FirstOrDefault(t => t.Shard == shard.Id) is { } transfer ? led with { PreferredLeader = transfer.To } : led;
-    }
-
-    private static LoadRole? RoleOf(ShardInfo shard, NodeId node, HashSet<NodeId> alive)
-    {
-        var leads = alive.Contains(shard.PreferredLeader) || !shard.Replicas.Any(alive.Contains)
-            ? shard.PreferredLeader
-            : shard.Replicas.First(alive.Contains);
-        return node == leads ? LoadRole.Lead : shard.Replicas.Contains(node) ? LoadRole.Follow : null;
-    }
-
-    private static double Score(LoadField field, double quantile, ShardId[] owners, Func<ShardId, LoadRole?> role, int step, double fixedLoad)
-    {
-        double mean = fixedLoad, variance = 0;
-        var loadings = new double[field.FactorCount];
-        for (var s = 0; s < owners.Length; s++)
-        {
-            if (role(owners[s]) is not { } carried)
-            {
-                continue;
-            }
-
-            mean += field.Means(carried, s)[step];
-            variance += field.OwnVariances(carried, s)[step];
-            for (var f = 0; f < loadings.Length; f++)
-            {
-                loadings[f] += field.Loadings(carried, s)[(step * loadings.Length) + f];
-            }
-        }
-
-        return Math.Max(0, mean + (Normal.InvCDF(0, 1, quantile) * Math.Sqrt(variance + loadings.Sum(l => l * l))));
     }
 }

@@ -1,124 +1,131 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Explaining;
 
-/// <summary>What a plan changes, in numbers.</summary>
-internal static class PlanReport
+/// <summary>Turns a placement into a plan with its figures and findings.</summary>
+/// <param name="steps">The steps that were planned for.</param>
+internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions options)
 {
-    /// <summary>The plan's figures.</summary>
-    /// <param name="starts">When its moves and transfers begin.</param>
-    public static PlanFigures Figures(PlanningInput input, PlanningOptions options, PlanSearch search, IReadOnlyList<DateTimeOffset> starts)
+    private readonly Evaluation before = after.Baseline;
+    private readonly ClusterModel model = after.Model;
+    private readonly PlanningInput input = after.Model.Input;
+
+    public PlanningResult WithPlan(string kind, Schedule schedule)
     {
-        var layout = search.Layout;
-        double Minutes(IEnumerable<Limited> all, bool after) => all.Sum(l => l.MinutesOver(k => after ? l.Sum.Score(k) : l.Before[k]));
-        var crosses = CrossesAt(input, layout);
-        DateTimeOffset? latest = null, suggested = null;
-        if (search.Moves.Count + search.Transfers.Count > 0)
-        {
-            latest = input.Now;
-            if (crosses is { } at && at.AddSeconds(-PlanTimetable.DurationReserve * PlanTimetable.DurationOf(input, options, search).TotalSeconds) is var start && start > input.Now)
-            {
-                latest = start;
-            }
+        List<Change> transfers = [.. after.Changes.Where(change => change.IsTransfer)];
+        List<Change> moves = [.. after.Changes.Where(change => !change.IsTransfer)];
 
-            suggested = starts.Count > 0 ? starts.Min() : input.Now;
-        }
+        // A move that makes room goes first. Moves between the same shards are adjacent, because they are copied together.
+        var targets = moves.Select(move => move.To).ToHashSet();
+        moves = [.. moves.OrderBy(move => (schedule.Starts[move], !targets.Contains(move.From), move.From, move.To, move.Item))];
+        var rules = new PlacementRules(model, options);
+        var groups = new PlanClumps([.. input.Links, .. Bound(moves, rules)]).Number(moves);
+        var plan = new Plan(
+            kind, input.Now, model.Map.Epoch, "",
+            [
+                .. moves.Select((move, i) => new Move(
+                    i + 1, new SegmentId((ushort)move.Item), ShardIdOf(move.From), ShardIdOf(move.To), input.Scores.Segments[move.Item].Peak,
+                    input.SegmentBytes[move.Item], "", input.Scores.Reactive is null ? schedule.Starts[move] : null, groups[i] > 0 ? groups[i] : null)),
+            ],
+            Preconditions(moves, transfers),
+            [
+                .. transfers.Select((transfer, i) => new LeaderTransfer(
+                    moves.Count + i + 1, ShardIdOf(transfer.Item), NodeIdOf(transfer.From), NodeIdOf(transfer.To),
+                    after.Peak(model.Subjects[transfer.Item], steps), "", schedule.Starts[transfer] > input.Now ? schedule.Starts[transfer] : null)),
+            ]);
+        List<Change> actions = [.. moves, .. transfers];
+        return Result(plan, schedule) with { Causes = [.. actions.Select(action => CauseOf(action, actions, rules))] };
+    }
 
-        return new PlanFigures(
-            search.Moves.Count, search.Bytes, Balance(input, layout, after: false), Balance(input, layout, after: true),
-            Minutes(layout.Shards, false), Minutes(layout.Shards, true), Minutes(layout.Nodes, false), Minutes(layout.Nodes, true),
-            Confidence(input, search), crosses, latest, suggested)
+    /// <param name="attempt">The best placement that the search found.</param>
+    public PlanningResult WithoutPlan(Evaluation attempt)
+    {
+        var result = Result(null, null);
+        var isHot = before.HotSpots(steps).Any(subject => Diagnosis.IsAsked(before, subject));
+        return result with
         {
-            InheritedMinutes = Separation.InheritedMinutes(search),
+            Findings = result.Findings.Count > 0 || Diagnosis.Busiest(before, steps) is not { } busiest ? result.Findings : [busiest],
+            NoPlan = isHot ? (attempt.Changes.IsEmpty ? NoPlan.NoMoveHelps : NoPlan.BenefitTooSmall)
+                : result.Findings.Count > 0 ? NoPlan.Unlikely : NoPlan.NoOverload,
         };
     }
 
-    /// <summary>Minutes over a limit that the moves taken so far save, shards and nodes together.</summary>
-    public static double GainMinutes(Layout layout) => layout.All.Sum(l => l.MinutesOver(k => l.Before[k]) - l.MinutesOver(l.Sum.Score));
-
-    /// <summary>Steps that begin within the next hour.</summary>
-    public static int SoonSteps(PlanningInput input) => input.Scores.Field.Starts.Count(s => s < input.Now.AddHours(1));
-
-    /// <summary>What the moves taken so far leave above the limits in the steps that begin within the next hour, minutes × ratio.</summary>
-    /// <param name="planned">False: what there would be without them.</param>
-    public static double SoonLeft(PlanningInput input, Layout layout, bool planned = true)
+    private PlanningResult Result(Plan? plan, Schedule? schedule)
     {
-        var field = input.Scores.Field;
-        var soon = SoonSteps(input);
-        double left = 0;
-        foreach (var limited in layout.All)
+        var findings = Diagnosis.Overloads(after, steps);
+        var end = steps < model.Field.StepCount ? model.Field.Starts[steps] : (DateTimeOffset?)null;
+        var figures = new PlanFigures(
+            plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(before, steps), Benefit.Imbalance(after, steps),
+            Benefit.MinutesOver(before, steps), Benefit.MinutesOver(after, steps), Benefit.Minutes(after, steps), Confidence(),
+            schedule is null ? findings.Min(finding => (DateTimeOffset?)finding.At) : schedule.Deadline, schedule?.LatestStart,
+            schedule?.Starts.Values.Min());
+        var shards = model.Subjects.Take(model.ShardCount).Select(s => new ShardEffect(ShardIdOf(s.Owner), before.Peak(s, steps), after.Peak(s, steps)));
+        var ahead = end ?? (input.Scores.Reactive is null ? input.Now + Planner.Near : input.Now + model.Field.Spans[0]);
+        return new PlanningResult(plan, input.Scores.Reactive, figures, [.. shards], [.. model.Resources.Select(EffectOn)])
         {
-            for (var k = 0; k < soon; k++)
-            {
-                left += limited.IsJudged(k) ? field.SpanMinutes[k] * Math.Max(0, ((planned ? limited.Scores[k] : limited.Before[k]) / limited.Limit) - 1) : 0;
-            }
-        }
-
-        return left;
+            Findings = findings,
+            PlannedUntil = end,
+            Basis = new PlanBasis(ahead - input.Now, input.AnswersMeasuredLoad),
+        };
     }
 
-    /// <summary>Peaks of all shards.</summary>
-    public static IReadOnlyList<ShardEffect> Shards(Layout layout) =>
-        [.. layout.Shards.Select((s, i) => new ShardEffect(layout.Map.Shards[i].Id, s.Before.Max(), s.Sum.Scores().Max()))];
-
-    /// <summary>Peaks of all nodes as a ratio of their capacity.</summary>
-    public static IReadOnlyList<NodeRatioEffect> Nodes(PlanningInput input, Layout layout) =>
-        [.. layout.Members.Select((n, i) =>
-        {
-            double capacity = input.Scores.Members[i].Member.Capacity.CpuMillicores;
-            return new NodeRatioEffect(
-                input.Scores.Members[i].Member.Id, capacity > 0 ? n.Before.Max() / capacity : double.NaN, capacity > 0 ? n.Sum.Scores().Max() / capacity : double.NaN);
-        })];
-
-    /// <summary>When the first limit is passed by anyone whom the plan relieves; without a plan, by anyone. Null: nobody passes one.</summary>
-    public static DateTimeOffset? CrossesAt(PlanningInput input, Layout layout)
+    private NodeRatioEffect EffectOn(Subject[] resources)
     {
-        var field = input.Scores.Field;
-        var anyone = layout.All.Any(l => l.Triggered && l.MinutesOver(l.Sum.Score) < l.MinutesOver(k => l.Before[k]));
-        for (var k = 0; k < field.StepCount; k++)
-        {
-            if (layout.All.Any(l => l.Before[k] > l.Limit && (!anyone || l.Sum.Score(k) <= l.Limit)))
-            {
-                return field.Starts[k];
-            }
-        }
+        (double, double) Ratios(Subject subject) => subject.Capacity > 0
+            ? (before.Peak(subject, steps) / subject.Capacity, after.Peak(subject, steps) / subject.Capacity)
+            : (double.NaN, double.NaN);
 
-        return null;
+        var (without, with) = Ratios(resources[0]);
+        return new NodeRatioEffect(NodeIdOf(resources[0].Owner), without, with)
+        {
+            Memory = Array.Find(resources, subject => subject.Resource == NodeResource.Memory) is { } memory ? Ratios(memory) : null,
+        };
     }
 
-    // Highest use of a node ÷ highest mean use of all: moves hardly change the second, so whatever lowers the highest peak lowers this.
-    private static double Balance(PlanningInput input, Layout layout, bool after) =>
-        Utilisation(input, layout, after) is { Mean: > 0 } use ? use.Peak / use.Mean : double.NaN;
-
-    /// <summary>The highest CPU utilisation of any node, and of the nodes' average; NaN if no node has a capacity.</summary>
-    public static (double Peak, double Mean) Utilisation(PlanningInput input, Layout layout, bool after)
+    private ActionCause CauseOf(Change action, List<Change> actions, PlacementRules rules)
     {
-        var nodes = layout.Members.Select((n, i) => (Node: n, Capacity: (double)input.Scores.Members[i].Member.Capacity.CpuMillicores))
-            .Where((n, i) => double.IsFinite(n.Node.Limit) && input.Scores.Members[i].TakesLoad).ToArray();
-        if (nodes.Length == 0)
-        {
-            return (double.NaN, double.NaN);
-        }
-
-        double[][] ratios = [.. Enumerable.Range(0, input.Scores.Field.StepCount).Select(k => nodes.Select(n => (after ? n.Node.Sum.Score(k) : n.Node.Before[k]) / n.Capacity).ToArray())];
-        return (ratios.Max(step => step.Max()), ratios.Max(step => step.Average()));
+        // Of a shard and its node that are equally urgent, the node says more.
+        var source = model.SourcesOf(action).Where(subject => subject.IsLimited).DefaultIfEmpty(model.SourcesOf(action).First())
+            .MaxBy(s => (after.Peak(s, steps) < before.Peak(s, steps), before.Peak(s, steps) / s.Limit, s.IsNode))!;
+        var step = before.PeakStep(source, steps);
+        var role = action.IsTransfer ? LoadRole.Lead : after.RoleOf(source, action.From);
+        var load = (action.IsTransfer ? after.SegmentsOf(action.Item) : [action.Item]).Sum(segment => source.Field.Means(role, segment)[step]);
+        var leader = action.IsTransfer ? action.To : after.LeaderOf(action.To);
+        var target = source.IsNode && leader >= 0 ? Array.Find(model.Resources[leader], s => s.Resource == source.Resource)! : model.Subjects[action.To];
+        var other = before.Peak(source, steps) > source.Limit ? -1 : actions.FindIndex(a => a.IsTransfer == action.IsTransfer && a.To == action.From);
+        return new ActionCause(
+            Diagnosis.Of(after, source, steps), before.SumOf(source).Mean(step) is > 0 and var total ? load / total : 0,
+            Diagnosis.Of(after, target, steps), other >= 0 ? other + 1 : null, action.IsTransfer ? null : rules.BundleOf(action.Item)?.Constraint);
     }
 
-    // How far the scores of those that the plan relieves can be trusted, by what they carry; of all shards when it relieves nobody.
-    private static double Confidence(PlanningInput input, PlanSearch search)
+    // The peaks are those of the whole horizon, because later checks compare them with the newest ones.
+    private PlanPreconditions Preconditions(List<Change> moves, List<Change> transfers)
     {
-        var board = input.Scores;
-        double sum = 0, weight = 0;
-        var sources = search.Moves.Select(m => m.From).Concat(search.Transfers.Select(t => t.Shard)).ToHashSet();
-        for (var i = 0; i < board.Shards.Count; i++)
-        {
-            if (sources.Count == 0 || sources.Contains(i))
-            {
-                sum += board.Shards[i].Confidence * (board.Shards[i].Peak + 1e-9);
-                weight += board.Shards[i].Peak + 1e-9;
-            }
-        }
-
-        return weight > 0 ? sum / weight : 0;
+        int[] shards = [.. moves.SelectMany(m => new[] { m.From, m.To }).Concat(transfers.Select(t => t.Item)).Distinct().OrderBy(ShardIdOf)];
+        var nodes = moves.SelectMany(move => model.Holders[move.To].Append(before.LeaderOf(move.From)))
+            .Concat(transfers.SelectMany(transfer => new[] { transfer.From, transfer.To }));
+        return new PlanPreconditions(
+            [.. shards.Select(ShardIdOf)], [.. nodes.Where(node => node >= 0).Select(NodeIdOf).Where(model.Alive.Contains).Distinct().Order()],
+            options.ForecastTolerance, [.. shards.Select(shard => before.Scores(model.Subjects[shard]).Max())], input.Scores.ThresholdMillicores);
     }
+
+    // Of the shards that the plan offloads, weighted by their peaks; of all shards without a plan.
+    private double Confidence()
+    {
+        var sources = after.Changes.Select(change => change.IsTransfer ? change.Item : change.From).ToHashSet();
+        var shards = input.Scores.Shards.Where((_, shard) => sources.Count == 0 || sources.Contains(shard)).ToList();
+        return shards.Count == 0 ? 0 : shards.Sum(s => s.Confidence * (s.Peak + 1e-9)) / shards.Sum(s => s.Peak + 1e-9);
+    }
+
+    private static IEnumerable<SegmentLink> Bound(List<Change> moves, PlacementRules rules) =>
+        moves.Select(move => (move.Item, First: rules.UnitOf(move.Item)[0])).Where(pair => pair.Item != pair.First)
+            .Select(pair => new SegmentLink(new SegmentId((ushort)pair.First), new SegmentId((ushort)pair.Item), double.MaxValue));
+
+    private ShardId ShardIdOf(int shard) => model.Map.Shards[shard].Id;
+
+    private NodeId NodeIdOf(int node) => model.Members[node].Member.Id;
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
@@ -34,14 +35,16 @@ internal static class Words
         resource switch { null => Millicores(value), NodeResource.Memory => Bytes((long)value), _ => Bytes((long)value) + "/s" };
 
     /// <summary>A load of a shard ("137 millicores") or of a node ("83 % of its CPU").</summary>
-    public static string Figure(Limited limited, double score, double comfortZone) =>
-        limited.IsNode ? $"{Percent(score / limited.Limit * comfortZone)} of its {Of(limited.Resource)}" : Millicores(score);
+    public static string Figure(Subject subject, double score) =>
+        subject.IsNode ? $"{Percent(score / subject.Capacity)} of its {Of(subject.Resource)}" : Millicores(score);
 
     /// <summary>"threshold 250", "comfort zone 70 %".</summary>
-    public static string Limit(Limited limited, double comfortZone) => limited.IsNode ? $"comfort zone {Percent(comfortZone)}" : $"threshold {Number(limited.Limit)}";
+    public static string Limit(Subject subject) =>
+        subject.IsNode ? $"comfort zone {Percent(subject.Limit / subject.Capacity)}" : $"threshold {Number(subject.Limit)}";
 
-    /// <summary>" minus a 5 % margin": what is kept free below the limit; empty where nothing is.</summary>
-    public static string Kept(Limited limited) => 1 - (limited.Relief / limited.Limit) is >= 0.005 and var kept ? $" minus a {Percent(kept)} margin" : "";
+    /// <summary>"n2 would reach 83 % of its CPU at 09:00 (comfort zone 70 %)".</summary>
+    public static string WouldReach(Harm harm, DateTimeOffset now) =>
+        $"{harm.Subject.Name} would reach {Figure(harm.Subject, harm.Score)} at {Time(harm.Subject.Field.Starts[harm.Step], now)} ({Limit(harm.Subject)})";
 
     /// <summary>Whole from 10 on, one digit below.</summary>
     public static string Number(double value) => value.ToString(Math.Abs(value) < 10 ? "0.0" : "0", CultureInfo.InvariantCulture);
@@ -80,10 +83,6 @@ internal static class Words
     public static string Minutes(double minutes) => minutes < 120
         ? string.Create(CultureInfo.InvariantCulture, $"{minutes:0} min")
         : string.Create(CultureInfo.InvariantCulture, $"{minutes / 60:0.#} h");
-
-    /// <summary>"segment 3", "segments 3, 4".</summary>
-    public static string Segments(IReadOnlyList<int> segments) =>
-        $"{(segments.Count == 1 ? "segment" : "segments")} {string.Join(", ", segments)}";
 
     /// <summary>"73 %".</summary>
     public static string Percent(double ratio) => (100 * ratio).ToString("0", CultureInfo.InvariantCulture) + " %";

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
+
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>Segments that are asked for together: what belongs to a segment by its links, strongest first.</summary>
@@ -40,21 +42,21 @@ internal sealed class PlanClumps
     }
 
     /// <summary>Which of some moves go together: for each its clump's number from 1, 0 where it goes alone. Moves between the same two shards whose segments are linked are one clump.</summary>
-    public int[] Number(IReadOnlyList<PickedMove> moves)
+    public int[] Number(IReadOnlyList<Change> moves)
     {
         var numbers = new int[moves.Count];
         var last = 0;
         for (var i = 0; i < moves.Count; i++)
         {
             var move = moves[i];
-            if (numbers[i] != 0 || !links.ContainsKey(move.Segment))
+            if (numbers[i] != 0 || !links.ContainsKey(move.Item))
             {
                 continue;
             }
 
-            var same = moves.Select((m, place) => (m.Segment, m.From, m.To, Place: place))
+            var same = moves.Select((m, place) => (Segment: m.Item, m.From, m.To, Place: place))
                 .Where(m => m.From == move.From && m.To == move.To && numbers[m.Place] == 0).ToDictionary(m => m.Segment, m => m.Place);
-            if (Around(move.Segment, same.ContainsKey) is { Count: > 1 } clump)
+            if (Around(move.Item, same.ContainsKey) is { Count: > 1 } clump)
             {
                 last++;
                 foreach (var segment in clump)

@@ -78,7 +78,7 @@ internal sealed class CourseRun
 
     private int StepAt(DateTimeOffset at) => Math.Max(0, Array.FindLastIndex(ahead.Starts, s => s <= at));
 
-    // How busy the busiest node is in each step under a map, and how many limits are passed.
+    // How busy the busiest node is in each step under a map, and whether a limit is exceeded.
     private (ShardMap Map, double[] Busiest, int[] Over) Judge(ShardMap map)
     {
         if (judged is { } known && ReferenceEquals(known.Map, map))
@@ -92,7 +92,7 @@ internal sealed class CourseRun
         {
             var used = input.Scores.Members.Select((m, n) => m.Alive && m.Member.Capacity.CpuMillicores > 0 ? nodes[n].Score(k) / m.Member.Capacity.CpuMillicores : double.NaN).Where(double.IsFinite).ToArray();
             busiest[k] = used.Length == 0 ? double.NaN : used.Max();
-            over[k] = shards.Count(s => s.Score(k) > scoring.ThresholdMillicores) + used.Count(u => u > scoring.ComfortZone);
+            over[k] = shards.Any(s => s.Score(k) > scoring.ThresholdMillicores) || used.Any(u => u > scoring.ComfortZone) ? 1 : 0;
         }
 
         judged = (map, busiest, over);

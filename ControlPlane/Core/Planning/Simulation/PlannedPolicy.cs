@@ -101,7 +101,7 @@ internal sealed class PlannedPolicy(ScoringOptions scoring, PlanningOptions plan
     private ScoreInput Measured(PaperMoment moment)
     {
         var forecast = forecasts?.Invoke(moment);
-        return new ScoreInput(moment.Now, moment.Map, moment.Members, moment.Measured, forecast?.Cpu, forecast?.FollowerCpu) { MeasuredOver = PaperRun.Recent };
+        return new ScoreInput(moment.Now, moment.Map, moment.Members, moment.Measured, forecast?.Cpu, forecast?.FollowerCpu);
     }
 
     private PlanningInput InputOf(PaperMoment moment, ScoreInput measured)

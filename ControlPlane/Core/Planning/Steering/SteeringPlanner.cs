@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
 
@@ -39,8 +38,9 @@ internal static class SteeringPlanner
         var plan = new Plan(Kind, input.Now, board.Map.Epoch, wording.Reason(), [], conditions, transfers);
         double Ratio(NodeRisks risks, int node) => board.Members[node].Member.Capacity.CpuMillicores > 0 ? board.ComfortZone * risks.Expected(node) : double.NaN;
         NodeRatioEffect[] nodes = [.. board.Members.Select((m, n) => new NodeRatioEffect(m.Member.Id, Ratio(before, n), Ratio(after, n)))];
-        return new PlanningResult(plan, plan.Reason, [], board.Reactive, Figures(input, nodes, picked), [], nodes)
+        return new PlanningResult(plan, board.Reactive, Figures(input, nodes, picked), [], nodes)
         {
+            Reason = plan.Reason,
             Basis = new PlanBasis(Nowcast.Span, board.Nowcast?.IsForecast != true),
             Evaluations = search.Evaluations,
             TransferRefusals = [.. wording.Refusals(rules).Take(options.MaxRefusals)],
@@ -54,9 +54,9 @@ internal static class SteeringPlanner
     {
         var judged = Array.FindAll(nodes, n => n.Before > 0);
         double Balance(Func<NodeRatioEffect, double> use) => judged.Max(use) / judged.Average(use);
-        double Minutes(Func<NodeRatioEffect, double> use) => Nowcast.Span.TotalMinutes * nodes.Count(n => use(n) > input.Scores.ComfortZone);
+        double Minutes(Func<NodeRatioEffect, double> use) => nodes.Any(n => use(n) > input.Scores.ComfortZone) ? Nowcast.Span.TotalMinutes : 0;
         return new PlanFigures(
-            0, 0, Balance(n => n.Before), Balance(n => n.After), 0, 0, Minutes(n => n.Before), Minutes(n => n.After), picked.Average(t => input.Scores.Nodes[t.From].Confidence),
+            0, 0, Balance(n => n.Before), Balance(n => n.After), Minutes(n => n.Before), Minutes(n => n.After), Minutes(n => n.Before) - Minutes(n => n.After), picked.Average(t => input.Scores.Nodes[t.From].Confidence),
             null, input.Now, input.Now);
     }
 }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.Shared.Cluster;
 
@@ -7,11 +8,14 @@ namespace ShardConsole.ControlPlane.Core.Planning.Steering;
 /// <summary>What steering may do beside the CPU that it is for. Every no has its words.</summary>
 internal sealed class SteeringRules(PlanningInput input, PlanningOptions options, NodeRisks risks)
 {
+    private static readonly Objective OtherResourcesNow = new(1, _ => 1, subject => subject.Resource is null ? double.PositiveInfinity : 1);
+
     private readonly PlanConstraints constraints = new(input.Constraints);
     private readonly ILookup<ShardId, PastTransfer> resting = input.PastTransfers.Where(p => (input.Now - p.EndedAt).TotalMinutes < options.SteeringRestMinutes).ToLookup(p => p.Shard);
     private readonly int[] leaders = [.. input.Scores.Map.Shards.Select((_, shard) => risks.LeaderOf(shard))];
     private readonly Dictionary<(int Shard, int To), string?> known = [];
-    private Layout? layout;
+    private Evaluation? placement;
+    private Probe? probe;
 
     /// <summary>Why a member can not take a shard over from the one that led it at the beginning, load aside; null when it can.</summary>
     public string? WhyNot(int shard, int to)
@@ -27,25 +31,15 @@ internal sealed class SteeringRules(PlanningInput input, PlanningOptions options
     }
 
     /// <summary>Who would be pushed out of its comfort zone in network or disk I/O by these transfers together; null where nobody would.</summary>
-    public Limited? Short(IReadOnlyList<PickedTransfer> transfers)
+    public Subject? Short(IReadOnlyList<PickedTransfer> transfers)
     {
         if (input.Scores.Field.Beside.Count == 0)
         {
             return null;
         }
 
-        var now = layout ??= new Layout(input with { UnderWay = [], TransfersUnderWay = [], Scores = input.Scores with { Field = input.Scores.Field.Until(input.Now) } }, options);
-        foreach (var transfer in transfers)
-        {
-            now.Transfer(transfer.Shard, transfer.To);
-        }
-
-        var harmed = transfers.SelectMany(t => now.FacesOf(t.To)).FirstOrDefault(face => face.Resource is not null && face.FirstHarm(face.Scores) >= 0);
-        foreach (var transfer in transfers)
-        {
-            now.Transfer(transfer.Shard, transfer.From);
-        }
-
-        return harmed;
+        var now = placement ??= Evaluation.Of(input with { UnderWay = [], TransfersUnderWay = [] });
+        probe ??= new Probe(now.Model);
+        return probe.Of(now, [.. transfers.Select(t => Change.Transfer(t.Shard, t.From, t.To))], OtherResourcesNow).Harm?.Subject;
     }
 }

@@ -1,6 +1,7 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
-
 namespace ShardConsole.ControlPlane.Core.Planning.Steering;
+
+/// <summary>A leader transfer, by indexes of the shard and the nodes.</summary>
+internal readonly record struct PickedTransfer(int Shard, int From, int To);
 
 /// <summary>
 /// Takes the transfer, or the chain of them, that saves most expected overload beyond what each has to, until none does. In a chain who takes a shard on hands one of its own on

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
 
@@ -11,16 +10,14 @@ namespace ShardConsole.ControlPlane.Core.Planning.Steering;
 /// <param name="after">With them.</param>
 internal sealed class SteeringWording(ScoreBoard board, NodeRisks before, NodeRisks after, IReadOnlyList<PickedTransfer> picked)
 {
-    /// <summary>Nodes that a plan's reason names.</summary>
-    private const int Named = 3;
-
     /// <summary>Why there is a plan: who is at risk, and where the plan brings them.</summary>
     public string Reason()
     {
         int[] relieved = [.. before.AtRisk().Where(n => after.Overload(n) < before.Overload(n))];
-        var sentences = relieved.Take(Named).Select(n => $"{Risk(n)}. The plan lowers it to {Use(after.Measured(n))}. ");
-        var more = relieved.Length > Named ? $"It offloads {relieved.Length - Named} more. " : "";
-        return $"{string.Concat(sentences)}{more}{Words.Work(0, picked.Count, 0)}.";
+        var more = relieved.Length > 1 ? $", and offloads {relieved.Length - 1} more" : "";
+        return relieved is [var worst, ..]
+            ? $"{Risk(worst)}. With {Words.Actions(0, picked.Count)}, the plan lowers it to {Use(after.Measured(worst))}{more}."
+            : $"{Words.Work(0, picked.Count, 0)}.";
     }
 
     /// <summary>The transfers with their reasons.</summary>

@@ -1,7 +1,7 @@
-using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 
-namespace ShardConsole.ControlPlane.Core.Planning.Explaining;
+namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
 /// <summary>
 /// Nodes as they are while moves are under way. A plan counts those moves as done, but a transfer of leadership is made at once: it must not go to a node that only has room on paper,
@@ -14,8 +14,8 @@ internal sealed class UnrelievedNodes
 
     private UnrelievedNodes(NodeRisks now, HashSet<int> sources) => (this.now, this.sources) = (now, sources);
 
-    /// <summary>With the leaders of a layout; null where no move is still to arrive, or nothing is measured.</summary>
-    public static UnrelievedNodes? Of(PlanningInput input, Layout layout)
+    /// <summary>With the leaders of a placement; null where no move is still to arrive, or nothing is measured.</summary>
+    public static UnrelievedNodes? Of(PlanningInput input, Evaluation layout)
     {
         var (board, leaving) = (input.Scores, input.UnderWay.Where(m => !m.HasArrived).Select(m => m.From).ToHashSet());
         if (leaving.Count == 0 || board.Nowcast is not { } nowcast)

@@ -1,0 +1,103 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Explaining;
+
+/// <summary>Derives the findings from a placement and its baseline.</summary>
+internal static class Diagnosis
+{
+    private const int MaxFindings = 20;
+
+    /// <summary>
+    /// The overloads, one per cause: first those that the placement relieves, the earliest first, then those that it leaves or adds. Each
+    /// is followed by its segment, if that is too hot by itself.
+    /// </summary>
+    public static IReadOnlyList<Finding> Overloads(Evaluation after, int steps)
+    {
+        var before = after.Baseline;
+        double Severity(Subject subject) => Math.Max(before.Peak(subject, steps), after.Peak(subject, steps)) / subject.Limit;
+
+        // A hot shard, its primary and its replica are one cause. The node tells it best, in per cent of its CPU.
+        var causes = after.Model.Subjects.Where(subject => Severity(subject) > 1 && IsAsked(before, subject))
+            .GroupBy(s => (s.Resource, Shard: MainShard(before.Peak(s, steps) > s.Limit ? before : after, s, steps)))
+            .Select(cause => cause.MaxBy(subject => (subject.IsNode, Severity(subject)))!)
+            .OrderByDescending(subject => Benefit.IsRelieved(after, subject, steps)).ThenByDescending(subject => before.IsHot(subject, steps))
+            .ThenBy(subject => (uint)before.FirstOver(subject)).ThenByDescending(Severity).ToList();
+        var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit).OrderByDescending(s => after.Peak(s, steps) / s.Limit);
+        var listed = causes.Take(MaxFindings / 2).Union(remaining.Take(MaxFindings / 2));
+        return [.. listed.SelectMany(subject => new[] { Of(after, subject, steps), HotSegment(after, subject, steps) }).OfType<Finding>().Distinct()];
+    }
+
+    /// <summary>The subject that comes closest to its limit; null in an empty cluster.</summary>
+    public static Finding? Busiest(Evaluation placement, int steps) =>
+        placement.Model.Subjects.Where(subject => subject.IsLimited && IsAsked(placement, subject))
+            .MaxBy(subject => (placement.Peak(subject, steps) / subject.Limit, subject.IsNode)) is { } busiest ? Of(placement, busiest, steps) : null;
+
+    public static Finding Imbalance(Evaluation after)
+    {
+        var (model, steps) = (after.Model, after.Model.Field.StepCount);
+        var busiest = model.Resources.Select(resources => resources[0]).MaxBy(cpu => after.Baseline.Peak(cpu, steps) / cpu.Limit)!;
+        var (mean, peak) = (Benefit.Utilisation(after.Baseline, steps).Mean, Benefit.Utilisation(after, steps).Peak);
+        return Of(after, busiest, steps) with { Kind = FindingKind.Imbalance, Limit = double.MaxNumber(0, mean), After = double.MaxNumber(0, peak) };
+    }
+
+    public static Finding SplitGroups(Evaluation after) => new(
+        FindingKind.SplitGroups, SubjectKind.Cluster, "", FindingResource.Network, after.Model.Input.Now, after.Model.Input.Now, 0,
+        Benefit.CrossShardRate(after.Baseline), Benefit.CrossShardRate(after), FindingBasis.Measured);
+
+    /// <summary>One subject's peak without and with the changes.</summary>
+    public static Finding Of(Evaluation after, Subject subject, int steps)
+    {
+        var (before, model, board) = (after.Baseline, after.Model, after.Model.Input.Scores);
+        var unit = subject.IsNode && subject.Capacity > 0 ? subject.Capacity : 1;
+        var (peak, first) = (before.PeakStep(subject, steps), before.FirstOver(subject) is >= 0 and var over && over < steps ? over : -1);
+        var isMeasured = board.Reactive is not null || (first == 0 && subject.Resource is null
+            && board.MeasuredOverloads.Any(overload => overload.Subject == subject.Name && overload.IsUnforeseen));
+        var kind = subject is { IsNode: true, Resource: null } && model.Members[subject.Owner].IsSaturated && first == 0 ? FindingKind.Saturation
+            : first >= 0 || after.Peak(subject, steps) > subject.Limit ? FindingKind.Overload
+            : FindingKind.Busiest;
+        return new Finding(
+            kind, subject.IsNode ? SubjectKind.Node : SubjectKind.Shard, subject.Name, ResourceOf(subject.Resource),
+            model.Field.Starts[first >= 0 ? first : peak], model.Field.Starts[peak], subject.IsNode ? board.ComfortZone : subject.Limit,
+            before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit, isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
+        {
+            FullAt = subject.Resource != NodeResource.Memory ? null
+                : board.Resources.FirstOrDefault(course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,
+        };
+    }
+
+    /// <summary>Whether a subject carries one of the segments that the plan was asked for.</summary>
+    public static bool IsAsked(Evaluation placement, Subject subject) => placement.Model.Input.Only is not { } only
+        || only.Any(segment => placement.Model.ShardsOf(subject).Contains(placement.OwnerOf(segment.Value)));
+
+    private static FindingResource ResourceOf(NodeResource? resource) => resource switch
+    {
+        NodeResource.Memory => FindingResource.Memory,
+        NodeResource.Disk => FindingResource.Disk,
+        NodeResource.Network => FindingResource.Network,
+        _ => FindingResource.Cpu,
+    };
+
+    // The shard that contributes most to a subject's peak.
+    private static int MainShard(Evaluation placement, Subject subject, int steps)
+    {
+        var step = placement.PeakStep(subject, steps);
+        return placement.Model.ShardsOf(subject).DefaultIfEmpty(-1 - subject.Index).MaxBy(shard =>
+            shard < 0 ? 0 : placement.SegmentsOf(shard).Sum(segment => subject.Field.Means(placement.RoleOf(subject, shard), segment)[step]));
+    }
+
+    private static Finding? HotSegment(Evaluation after, Subject subject, int steps)
+    {
+        var board = after.Model.Input.Scores;
+        if (subject.Resource is not null || after.Peak(subject, steps) <= subject.Limit)
+        {
+            return null;
+        }
+
+        var limit = Math.Min(subject.Limit, board.ThresholdMillicores);
+        var hottest = after.CarriedBy(subject).Where(c => c.Role == LoadRole.Lead).Select(c => board.Segments[c.Segment]).MaxBy(s => s.Peak);
+        return hottest is null || hottest.Peak <= limit ? null : new Finding(
+            FindingKind.HotSegment, SubjectKind.Segment, hottest.Segment.ToString(), FindingResource.Cpu, hottest.PeakAt, hottest.PeakAt,
+            limit, hottest.Peak, hottest.Peak, Of(after, subject, steps).Basis);
+    }
+}

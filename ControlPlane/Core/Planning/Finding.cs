@@ -1,0 +1,99 @@
+using System.Text.Json.Serialization;
+
+namespace ShardConsole.ControlPlane.Core.Planning;
+
+/// <summary>What the planner found.</summary>
+/// <remarks>Persisted by name, append-only.</remarks>
+[JsonConverter(typeof(JsonStringEnumConverter<FindingKind>))]
+internal enum FindingKind
+{
+    /// <summary>A shard or node exceeds its limit, without the plan or with it.</summary>
+    [JsonStringEnumMemberName("overload")]
+    Overload,
+
+    /// <summary>A node uses all of its CPU. The values are its estimated demand.</summary>
+    [JsonStringEnumMemberName("saturation")]
+    Saturation,
+
+    /// <summary>One segment alone exceeds the sharding threshold, so no move can end the overload.</summary>
+    [JsonStringEnumMemberName("hot-segment")]
+    HotSegment,
+
+    /// <summary>Nothing exceeds its limit; this subject comes closest.</summary>
+    [JsonStringEnumMemberName("busiest")]
+    Busiest,
+
+    /// <summary>The busiest node's CPU utilisation; the limit is the average.</summary>
+    [JsonStringEnumMemberName("imbalance")]
+    Imbalance,
+
+    /// <summary>Co-accesses a second between shards.</summary>
+    [JsonStringEnumMemberName("split-groups")]
+    SplitGroups,
+}
+
+/// <summary>What a finding rests on.</summary>
+/// <remarks>Persisted by name, append-only.</remarks>
+[JsonConverter(typeof(JsonStringEnumConverter<FindingBasis>))]
+internal enum FindingBasis
+{
+    [JsonStringEnumMemberName("forecast")]
+    Forecast,
+
+    [JsonStringEnumMemberName("measured")]
+    Measured,
+}
+
+/// <summary>What a finding is about.</summary>
+/// <remarks>Persisted by name, append-only.</remarks>
+[JsonConverter(typeof(JsonStringEnumConverter<SubjectKind>))]
+internal enum SubjectKind
+{
+    [JsonStringEnumMemberName("node")]
+    Node,
+
+    [JsonStringEnumMemberName("shard")]
+    Shard,
+
+    [JsonStringEnumMemberName("segment")]
+    Segment,
+
+    [JsonStringEnumMemberName("cluster")]
+    Cluster,
+}
+
+/// <summary>The resource that a finding measures.</summary>
+/// <remarks>Persisted by name, append-only.</remarks>
+[JsonConverter(typeof(JsonStringEnumConverter<FindingResource>))]
+internal enum FindingResource
+{
+    [JsonStringEnumMemberName("cpu")]
+    Cpu,
+
+    [JsonStringEnumMemberName("memory")]
+    Memory,
+
+    [JsonStringEnumMemberName("disk")]
+    Disk,
+
+    [JsonStringEnumMemberName("network")]
+    Network,
+}
+
+/// <summary>
+/// One cause that the planner found, and what the plan makes of it. Values are ratios of capacity for a node, and millicores for a shard
+/// or segment.
+/// </summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+/// <param name="Subject">The name of the node or shard, or the segment's number; empty for the cluster.</param>
+/// <param name="At">When the limit is first exceeded, in model time; the time of the peak if it never is.</param>
+/// <param name="Limit">The comfort zone or the sharding threshold.</param>
+/// <param name="Before">The peak without the plan.</param>
+/// <param name="After">The peak with the plan.</param>
+internal sealed record Finding(
+    FindingKind Kind, SubjectKind SubjectKind, string Subject, FindingResource Resource, DateTimeOffset At, DateTimeOffset PeakAt,
+    double Limit, double Before, double After, FindingBasis Basis)
+{
+    /// <summary>When the node's memory is predicted to be full without the plan; otherwise null.</summary>
+    public DateTimeOffset? FullAt { get; init; }
+}

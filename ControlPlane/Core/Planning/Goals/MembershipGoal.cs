@@ -1,0 +1,184 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Goals;
+
+/// <summary>
+/// Fills new shards or drains leaving ones, so that load, bytes and slots end up even. Hot segments are placed one by one. Cold ones
+/// move in runs of neighbours, which keeps the slot ranges few.
+/// </summary>
+internal sealed class MembershipGoal
+{
+    /// <summary>A segment with more than this share of an average shard's load or bytes is hot.</summary>
+    private const double HotShare = 0.02;
+
+    /// <summary>Slots count a little, because future keys hash evenly, and an idle cluster has nothing else to go by.</summary>
+    private const double SlotWeight = 0.1;
+
+    /// <summary>Load below this share of the threshold, and data below this size, are noise and are not balanced.</summary>
+    private const double MinLoadShare = 0.05, MinBytes = 1e6;
+
+    private readonly LocalSearch search;
+    private readonly Objective withinLimits;
+    private readonly Objective unlimited;
+
+    // The objective's cost of one average shard, by which its gains become comparable with the squared shares of bytes and slots.
+    private readonly double loadUnit;
+    private readonly (double Bytes, double Slots)[] segmentShares;
+    private readonly (double Bytes, double Slots)[] shardShares;
+    private readonly double[] heat;
+
+    /// <param name="slots">The number of slots in each segment.</param>
+    public MembershipGoal(LocalSearch search, IReadOnlyList<int> slots)
+    {
+        var (model, input) = (search.Model, search.Model.Input);
+        var (steps, shards) = (model.Field.StepCount, Math.Max(1, model.ShardCount));
+        this.search = search;
+        withinLimits = new Objective(steps, subject => subject.IsNode ? Objective.AimOf(search.Options) : 0, _ => 1);
+        unlimited = withinLimits with { Ceiling = _ => double.PositiveInfinity };
+
+        var total = LoadSum.Of(model.Field, LoadRole.Lead, [.. Enumerable.Range(0, slots.Count)]).Scores().Max();
+        var load = Math.Max(total / shards, MinLoadShare * input.Scores.ThresholdMillicores);
+        var (bytes, slotCount) = (Math.Max(input.SegmentBytes.Sum() / (double)shards, MinBytes), slots.Sum() / (double)shards);
+        loadUnit = model.Subjects is [var any, ..] ? unlimited.CostOf(any, [.. Enumerable.Repeat(load, steps)]).Planned : 1;
+        segmentShares = [.. slots.Select((count, s) => (input.SegmentBytes[s] / bytes, Math.Sqrt(SlotWeight) * count / slotCount))];
+        shardShares =
+        [
+            .. Enumerable.Range(0, model.ShardCount).Select(search.Current.SegmentsOf)
+                .Select(own => (own.Sum(s => segmentShares[s].Bytes), own.Sum(s => segmentShares[s].Slots))),
+        ];
+        heat = [.. segmentShares.Select((share, s) => Math.Max(share.Bytes, input.Scores.Segments[s].Peak / load))];
+    }
+
+    /// <summary>The reason why the first segment that was to move stays; null if there is none.</summary>
+    public string? FirstRefusal { get; private set; }
+
+    /// <summary>Takes the moves that consistent hashing prescribes, apart from those that break a rule or overload their target.</summary>
+    public void Follow(IReadOnlyList<Change> prescribed)
+    {
+        var wanted = prescribed.Select(move => move.Item).ToHashSet();
+        foreach (var move in prescribed.Where(move => search.Current.OwnerOf(move.Item) == move.From))
+        {
+            var moves = search.Moves([move.Item], move.To);
+            if (MayMove(move.Item) && Array.TrueForAll(moves, one => wanted.Contains(one.Item)))
+            {
+                TakeBest([moves], withinLimits, double.NegativeInfinity);
+            }
+        }
+    }
+
+    /// <summary>Moves segments to the targets until no further one makes the cluster more even.</summary>
+    public void Fill(IReadOnlyList<int> targets)
+    {
+        var donors = Enumerable.Range(0, search.Model.ShardCount).Except(targets).Select(search.Current.SegmentsOf).ToList();
+        var hot = donors.SelectMany(own => own).Where(segment => heat[segment] > HotShare).Order().ToList();
+
+        // Each donor gives its cold segments from the end of its last range.
+        var cold = donors.ConvertAll(own => new Stack<int>(own.Where(segment => heat[segment] <= HotShare).Order()));
+        IEnumerable<int> Next(Stack<int> segments)
+        {
+            while (segments.TryPeek(out var segment) && !search.MayMove(segment))
+            {
+                segments.Pop();
+            }
+
+            return segments.Take(1);
+        }
+
+        while (TakeBest(Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), withinLimits, 1e-9))
+        {
+        }
+    }
+
+    /// <summary>Moves every segment off the sources. One that the rules allow nowhere stays.</summary>
+    public void Drain(IReadOnlyList<int> sources, IReadOnlyList<int> targets)
+    {
+        int[] segments = [.. sources.SelectMany(search.Current.SegmentsOf).Where(MayMove).Order()];
+        foreach (var segment in segments.Where(segment => heat[segment] > HotShare).OrderByDescending(segment => heat[segment]))
+        {
+            Place([segment], targets);
+        }
+
+        // The runs get shorter, so that the last ones even out what the first ones left.
+        for (int[] cold = [.. segments.Where(segment => heat[segment] <= HotShare)]; cold.Length > 0;)
+        {
+            var length = Math.Max(1, cold.Length / (targets.Count + 1));
+            Place(cold[..length], targets);
+            cold = cold[length..];
+        }
+    }
+
+    private bool MayMove(int segment)
+    {
+        FirstRefusal ??= search.Rules.WhyStays(segment) is { } why ? $"segment {segment} stays: {why}" : null;
+        return search.MayMove(segment);
+    }
+
+    private void Place(int[] segments, IReadOnlyList<int> targets)
+    {
+        int[] run = [.. segments.Where(search.MayMove)];
+        var candidates = Candidates([run], targets).ToList();
+        if (run.Length == 0 || TakeBest(candidates, withinLimits, double.NegativeInfinity))
+        {
+            return;
+        }
+
+        if (run.Length > 1)
+        {
+            Place(run[..(run.Length / 2)], targets);
+            Place(run[(run.Length / 2)..], targets);
+        }
+        else
+        {
+            // The node has to go, even if that overloads another. The plan shows it.
+            TakeBest(candidates, unlimited, double.NegativeInfinity);
+        }
+    }
+
+    private IEnumerable<Change[]> Candidates(IEnumerable<int[]> runs, IReadOnlyList<int> targets) =>
+        runs.SelectMany(run => targets.Select(to => search.Moves(run, to))).Where(moves => moves.Length > 0);
+
+    private bool TakeBest(IEnumerable<Change[]> candidates, Objective objective, double minGain)
+    {
+        (Change[]? Moves, double Gain) best = (null, minGain);
+        string? refusal = null;
+        foreach (var moves in candidates)
+        {
+            if (search.WhyNot(moves) is { } why)
+            {
+                refusal ??= moves.Length == search.Rules.UnitOf(moves[0].Item).Count ? $"segment {moves[0].Item} stays: {why}" : null;
+            }
+            else if (search.Try(moves, objective) is { Harm: null } effect && (effect.Gain / loadUnit) + ShareGain(moves) is var gain
+                && gain > best.Gain)
+            {
+                best = (moves, gain);
+            }
+        }
+
+        if (best.Moves is null)
+        {
+            FirstRefusal ??= refusal;
+            return false;
+        }
+
+        search.Take(best.Moves);
+        Array.ForEach(best.Moves, move => Shift(move));
+        return true;
+    }
+
+    private double ShareGain(Change[] moves)
+    {
+        var gain = moves.Sum(Shift);
+        Array.ForEach(moves, move => Shift(move.Reversed));
+        return gain;
+    }
+
+    // Applies a move to the shares of bytes and slots, and returns the fall of the sum of their squares.
+    private double Shift(Change move)
+    {
+        var ((bytes, slots), from, to) = (segmentShares[move.Item], shardShares[move.From], shardShares[move.To]);
+        (shardShares[move.From], shardShares[move.To]) = ((from.Bytes - bytes, from.Slots - slots), (to.Bytes + bytes, to.Slots + slots));
+        return 2 * ((bytes * (from.Bytes - to.Bytes - bytes)) + (slots * (from.Slots - to.Slots - slots)));
+    }
+}

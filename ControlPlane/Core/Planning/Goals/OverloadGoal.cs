@@ -1,0 +1,45 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Goals;
+
+/// <summary>Brings hot spots under their limits, with headroom; where that is impossible, lowers the worst.</summary>
+internal static class OverloadGoal
+{
+    /// <param name="steps">The steps that are planned for.</param>
+    public static void Pursue(LocalSearch search, int steps)
+    {
+        var hot = search.Current.HotSpots(steps);
+        var objective = Objective.ForOverload(steps, search.Options);
+        var offloading = new Offloading(search, objective);
+        offloading.Transfer(hot);
+        offloading.Move(hot, _ => 1);
+        offloading.Move(hot, objective.Aim);
+        foreach (var source in hot.Where(source => source.Resource != NodeResource.Memory && search.Current.IsHot(source, steps)))
+        {
+            Overflow(search, objective, source);
+        }
+
+        search.Prune(objective);
+    }
+
+    // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.
+    private static void Overflow(LocalSearch search, Objective objective, Subject source)
+    {
+        var start = search.Current;
+        var peak = start.Peak(source, objective.Steps) / source.Capacity;
+        var highest = Math.Min(peak - Objective.MinRelief, source.IsNode ? Objective.MaxOverflow : double.MaxValue);
+        double Ceiling(Subject subject) =>
+            !subject.IsLimited || (subject.IsNode && (!source.IsNode || subject.Resource != source.Resource))
+                ? 1
+                : Math.Max(1, highest * subject.Capacity / subject.Limit);
+
+        if (Ceiling(source) > 1)
+        {
+            new Offloading(search, objective with { Ceiling = Ceiling }).Move([source], _ => 1);
+            var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - Objective.MinRelief;
+            search.Current = isWorthIt ? search.Current : start;
+        }
+    }
+}

@@ -1,0 +1,200 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Model;
+
+/// <summary>
+/// The load of every shard and node in every step, under one placement. Immutable: <see cref="With(IEnumerable{Change})"/> returns
+/// another evaluation, which shares all sums that the changes do not touch. Not safe for concurrent use, since it caches.
+/// </summary>
+internal sealed class Evaluation
+{
+    /// <summary>A likely load of less than this multiple of the limit is within the noise of a forecast, unless it lasts.</summary>
+    private const double Tolerance = 1.03;
+
+    private readonly int[] owners;
+    private readonly int[] leaders;
+    private readonly int[][] segments;
+    private readonly LoadSum[] sums;
+    private readonly double[]?[] scores;
+
+    // Per shard: the load on its leader and on a follower, for each resource.
+    private readonly (LoadSum Lead, LoadSum Follow)[]?[] shardLoads;
+
+    private Evaluation(ClusterModel model)
+    {
+        (Model, Baseline, owners, leaders) = (model, this, model.Owners, model.Leaders);
+        var owned = Enumerable.Range(0, owners.Length).ToLookup(segment => owners[segment]);
+        segments = [.. Enumerable.Range(0, model.ShardCount).Select(shard => owned[shard].ToArray())];
+        shardLoads = new (LoadSum, LoadSum)[]?[model.ShardCount];
+        scores = new double[]?[model.Subjects.Length];
+        sums = [.. model.Subjects.Select(subject => subject.IsNode ? NodeSum(subject) : LoadsOf(subject.Owner)[0].Lead)];
+    }
+
+    private Evaluation(Evaluation other)
+    {
+        (Model, Baseline, Changes) = (other.Model, other.Baseline, other.Changes);
+        (owners, leaders, segments) = ([.. other.owners], [.. other.leaders], [.. other.segments]);
+        (sums, scores, shardLoads) = ([.. other.sums], [.. other.scores], [.. other.shardLoads]);
+    }
+
+    public ClusterModel Model { get; }
+
+    /// <summary>The evaluation without any change.</summary>
+    public Evaluation Baseline { get; }
+
+    /// <summary>What differs from the baseline, in the order in which it was added.</summary>
+    public ImmutableList<Change> Changes { get; private set; } = [];
+
+    /// <summary>The placement of an input, with the moves and transfers under way counted as done.</summary>
+    public static Evaluation Of(PlanningInput input) => new(new ClusterModel(input));
+
+    /// <summary>The placement after more changes. The reverse of an earlier change removes that one.</summary>
+    public Evaluation With(IEnumerable<Change> changes)
+    {
+        var next = new Evaluation(this);
+        foreach (var change in changes)
+        {
+            next.Apply(change, subject =>
+            {
+                next.scores[subject.Index] = null;
+                ref var sum = ref next.sums[subject.Index];
+                return sum = ReferenceEquals(sum, sums[subject.Index]) ? sum.Copy() : sum;
+            });
+            next.Record(change);
+        }
+
+        return next;
+    }
+
+    /// <summary>The placement after a plan's actions. Those that are done, or name what the map lacks, are left out.</summary>
+    public Evaluation With(IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers) =>
+        With(transfers.Select(ChangeOf).Concat(moves.Select(ChangeOf)).OfType<Change>());
+
+    public Change? ChangeOf(Move move) =>
+        Model.IndexOf(move.To) is >= 0 and var to && move.Segment.Value < owners.Length && owners[move.Segment.Value] is >= 0 and var from
+        && from != to ? Change.Move(move.Segment.Value, from, to) : null;
+
+    public Change? ChangeOf(LeaderTransfer transfer) =>
+        (Model.IndexOf(transfer.Shard), Model.IndexOf(transfer.To)) is ( >= 0 and var shard, var to) && Model.Holders[shard].Contains(to)
+        && leaders[shard] is >= 0 and var from && from != to ? Change.Transfer(shard, from, to) : null;
+
+    public int OwnerOf(int segment) => owners[segment];
+
+    public int LeaderOf(int shard) => leaders[shard];
+
+    /// <summary>A shard's segments, in no order. Do not modify.</summary>
+    public int[] SegmentsOf(int shard) => segments[shard];
+
+    /// <summary>The role in which a subject carries one of its shards.</summary>
+    public LoadRole RoleOf(Subject subject, int shard) => !subject.IsNode || leaders[shard] == subject.Owner ? LoadRole.Lead : LoadRole.Follow;
+
+    /// <summary>The segments whose load counts for a subject.</summary>
+    public IEnumerable<(int Segment, LoadRole Role)> CarriedBy(Subject subject) =>
+        Model.ShardsOf(subject).SelectMany(shard => segments[shard].Select(segment => (segment, RoleOf(subject, shard))));
+
+    /// <summary>Do not modify.</summary>
+    public LoadSum SumOf(Subject subject) => sums[subject.Index];
+
+    /// <summary>The load score in each step. Do not modify.</summary>
+    public double[] Scores(Subject subject) => scores[subject.Index] ??= sums[subject.Index].Scores();
+
+    /// <summary>The first of the first steps with the highest score.</summary>
+    public int PeakStep(Subject subject, int steps)
+    {
+        var (own, peak) = (Scores(subject), 0);
+        for (var step = 1; step < steps; step++)
+        {
+            peak = own[step] > own[peak] + 1e-9 ? step : peak;
+        }
+
+        return peak;
+    }
+
+    public double Peak(Subject subject, int steps) => Scores(subject)[PeakStep(subject, steps)];
+
+    /// <summary>The first step with a score over the limit; -1 if there is none.</summary>
+    public int FirstOver(Subject subject) => Array.FindIndex(Scores(subject), score => score > subject.Limit);
+
+    /// <summary>Halfway from the mean to the score. Data that are copied for less likely load are mostly copied for nothing.</summary>
+    public double Likely(Subject subject, int step) => (sums[subject.Index].Mean(step) + Scores(subject)[step]) / 2;
+
+    /// <summary>Whether a subject needs a plan: its likely load clearly exceeds the limit, or its mean over the next hour does at all.</summary>
+    public bool IsHot(Subject subject, int steps)
+    {
+        if (Peak(subject, steps) <= subject.Limit)
+        {
+            return false;
+        }
+
+        var hour = Math.Min(steps, Model.Field.StepsBefore(Model.Input.Now.AddHours(1)));
+        return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > Tolerance * subject.Limit)
+            || Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit;
+    }
+
+    /// <summary>The subjects that need a plan, the furthest over its limit first.</summary>
+    public IReadOnlyList<Subject> HotSpots(int steps) =>
+        [.. Model.Subjects.Where(subject => IsHot(subject, steps)).OrderByDescending(subject => Peak(subject, steps) / subject.Limit)];
+
+    /// <summary>Adds what a change does to the sum of each subject that it concerns. It does not change this evaluation.</summary>
+    /// <param name="sumOf">Returns the sum to be modified.</param>
+    public void Apply(Change change, Func<Subject, LoadSum> sumOf)
+    {
+        if (change.IsTransfer)
+        {
+            foreach (var (resource, (lead, follow)) in LoadsOf(change.Item).Index())
+            {
+                sumOf(Model.Resources[change.From][resource]).Exchange(lead, follow);
+                sumOf(Model.Resources[change.To][resource]).Exchange(follow, lead);
+            }
+
+            return;
+        }
+
+        foreach (var (shard, sign) in (ReadOnlySpan<(int, int)>)[(change.To, 1), (change.From, -1)])
+        {
+            sumOf(Model.Subjects[shard]).Add(LoadRole.Lead, change.Item, sign);
+            foreach (var node in Model.Holders[shard])
+            {
+                foreach (var subject in Model.Resources[node])
+                {
+                    sumOf(subject).Add(RoleOf(subject, shard), change.Item, sign);
+                }
+            }
+        }
+    }
+
+    private void Record(Change change)
+    {
+        var isReversal = change.To == (change.IsTransfer ? Model.Leaders : Model.Owners)[change.Item];
+        Changes = isReversal ? Changes.Remove(change.Reversed) : Changes.Add(change);
+        if (change.IsTransfer)
+        {
+            leaders[change.Item] = change.To;
+            return;
+        }
+
+        owners[change.Item] = change.To;
+        segments[change.From] = Array.FindAll(segments[change.From], segment => segment != change.Item);
+        segments[change.To] = [.. segments[change.To], change.Item];
+        (shardLoads[change.From], shardLoads[change.To]) = (null, null);
+    }
+
+    private (LoadSum Lead, LoadSum Follow)[] LoadsOf(int shard) => shardLoads[shard] ??=
+    [
+        .. Model.Field.Beside.Select(other => other.Field).Prepend(Model.Field)
+            .Select(field => (LoadSum.Of(field, LoadRole.Lead, segments[shard]), LoadSum.Of(field, LoadRole.Follow, segments[shard]))),
+    ];
+
+    private LoadSum NodeSum(Subject subject)
+    {
+        var (sum, resource) = (new LoadSum(subject.Field, subject.Base), Array.IndexOf(Model.Resources[subject.Owner], subject));
+        foreach (var shard in Model.Hosted[subject.Owner])
+        {
+            sum.Add(leaders[shard] == subject.Owner ? LoadsOf(shard)[resource].Lead : LoadsOf(shard)[resource].Follow);
+        }
+
+        return sum;
+    }
+}

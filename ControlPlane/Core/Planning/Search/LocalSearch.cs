@@ -1,0 +1,109 @@
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Search;
+
+/// <summary>
+/// The state of one search, which every goal shares: the current placement, the rules, and the budget. A goal proposes changes, and
+/// takes the best of those that the rules allow. The budget counts candidates and not time, so every machine finds the same plan.
+/// </summary>
+internal sealed class LocalSearch(Evaluation start, PlanningOptions options, bool changesMembers = false)
+{
+    private readonly Probe probe = new(start.Model);
+    private readonly bool?[] isMovable = new bool?[start.Model.Owners.Length];
+    private long bytes;
+
+    public ClusterModel Model => Current.Model;
+
+    public PlanningOptions Options => options;
+
+    public PlacementRules Rules { get; } = new(start.Model, options) { ChangesMembers = changesMembers };
+
+    public CopyPrice Price { get; } = new(start.Model, options);
+
+    public PlanClumps Groups { get; } = new(start.Model.Input.Links);
+
+    /// <summary>Set it to an earlier value to take changes back.</summary>
+    public Evaluation Current
+    {
+        get;
+        set => (field, bytes) = (value, value.Changes.Sum(BytesOf));
+    } = start;
+
+    /// <summary>The number of candidates tried.</summary>
+    public int Evaluations { get; private set; }
+
+    public bool IsSpent => Evaluations >= options.MaxEvaluations;
+
+    public bool IsFull => Current.Changes.Count >= options.MaxMoves;
+
+    /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
+    public bool MayMove(int segment) =>
+        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
+
+    /// <summary>The moves that take segments to a shard, together with those that constraints bind to them.</summary>
+    public Change[] Moves(IEnumerable<int> segments, int to) =>
+        [.. segments.SelectMany(Rules.UnitOf).Distinct().Where(s => Current.OwnerOf(s) != to).Select(s => Change.Move(s, Current.OwnerOf(s), to))];
+
+    /// <summary>Why the rules, or the limits on a plan's size, refuse changes; null if they allow them.</summary>
+    public string? WhyNot(ReadOnlySpan<Change> changes)
+    {
+        var added = 0L;
+        foreach (var change in changes)
+        {
+            added += BytesOf(change);
+        }
+
+        return IsFull ? $"the plan has reached its limit of {options.MaxMoves} moves"
+            : Current.Changes.Count + changes.Length > options.MaxMoves ? $"its {changes.Length} moves would exceed the plan's limit of {options.MaxMoves}"
+            : added > options.MaxBytes - bytes ? $"copying {Words.Bytes(added)} would exceed the plan's limit of {Words.Bytes(options.MaxBytes)}"
+            : changes is [.., { IsTransfer: true } last] ? Rules.WhyNotLead(Current, last.Item, last.To)
+            : Rules.WhyNot(Current, changes);
+    }
+
+    public Effect Try(ReadOnlySpan<Change> changes, Objective objective)
+    {
+        Evaluations++;
+        return probe.Of(Current, changes, objective);
+    }
+
+    public void Take(IEnumerable<Change> changes) => Current = Current.With(changes);
+
+    /// <summary>Takes back the moves that later ones have made not worth their price, the largest first.</summary>
+    public void Prune(Objective objective)
+    {
+        var units = Current.Changes.Where(change => !change.IsTransfer).DistinctBy(move => Rules.UnitOf(move.Item)[0]);
+        foreach (var move in units.OrderByDescending(BytesOf).ThenByDescending(move => move.Item).ToList())
+        {
+            var back = Moves([move.Item], move.From);
+            var effect = Try(back, objective);
+            if (effect.Harm is not null || Array.Exists(back, one => Rules.WhyApart(Current, one, back) is not null)
+                || (Model.Input.LeadersStay && Current.SegmentsOf(move.To).Length == back.Length))
+            {
+                continue;
+            }
+
+            var without = Current.With(back);
+            Current = -effect.Gain < Price.Of(without, Array.ConvertAll(back, one => one.Reversed)) / 2 ? without : Current;
+        }
+    }
+
+    /// <summary>The shards with the most room for load of a subject's resource, the emptiest first.</summary>
+    public int[] Targets(Subject source, int count, int steps)
+    {
+        var resource = source.IsNode ? Array.IndexOf(Model.Resources[source.Owner], source) : 0;
+        var nodes = Array.ConvertAll(Model.Resources, resources => Fullness(resources[resource]));
+        double Fullness(Subject subject) => Current.Peak(subject, steps) / subject.Limit;
+
+        // Every replica stores a segment, but the leader bears most of its other load.
+        double OnNodes(int shard) => source.Resource == NodeResource.Memory
+            ? Model.Holders[shard].Select(node => nodes[node]).DefaultIfEmpty().Max()
+            : nodes.ElementAtOrDefault(Current.LeaderOf(shard));
+        return Emptiest.Of(
+            [.. Enumerable.Range(0, Model.ShardCount)], shard => (Fullness(Model.Subjects[shard]) + OnNodes(shard), shard),
+            Math.Min(count, Model.ShardCount));
+    }
+
+    private long BytesOf(Change change) => change.IsTransfer ? 0 : start.Model.Input.SegmentBytes[change.Item];
+}

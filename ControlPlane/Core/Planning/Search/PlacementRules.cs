@@ -1,0 +1,217 @@
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Search;
+
+/// <summary>The hard constraints on moves and transfers, apart from load. Each check returns the reason for a refusal, or null.</summary>
+internal sealed class PlacementRules
+{
+    private readonly ClusterModel model;
+    private readonly PlanningInput input;
+    private readonly PlanningOptions options;
+    private readonly PlanConstraints constraints;
+    private readonly ILookup<int, MoveUnderWay> underWay;
+    private readonly ILookup<int, PastMove> pastMoves;
+    private readonly ILookup<ShardId, PastTransfer> pastTransfers;
+    private readonly Dictionary<int, Bundle> bundles;
+    private readonly string?[] closedTargets;
+    private readonly int[] zones;
+    private (Evaluation? Placement, long[] Bytes) incoming = (null, []);
+
+    public PlacementRules(ClusterModel model, PlanningOptions options)
+    {
+        (this.model, input, this.options, constraints) = (model, model.Input, options, new PlanConstraints(model.Input.Constraints));
+        underWay = input.UnderWay.ToLookup(move => (int)move.Segment.Value);
+        pastMoves = input.Past.OrderByDescending(move => move.EndedAt).ToLookup(move => (int)move.Segment.Value);
+        pastTransfers = input.PastTransfers.Where(t => t.Cause != TransferCause.Steering).OrderByDescending(t => t.EndedAt).ToLookup(t => t.Shard);
+        bundles = Bundles.Of(input.Constraints, PlaceOf)
+            .SelectMany(bundle => bundle.Segments.Select(segment => (segment, bundle))).ToDictionary();
+        zones = Placement.Zones(model.Map, model.Members);
+        closedTargets = [.. Enumerable.Range(0, model.ShardCount).Select(WhyClosed)];
+    }
+
+    /// <summary>
+    /// The moves fill or drain a node. A node that holds both shards then needs no memory for one, and a primary may lose its last segment.
+    /// </summary>
+    public bool ChangesMembers { get; init; }
+
+    /// <summary>The segments that a constraint makes move together with one, including itself.</summary>
+    public IReadOnlyList<int> UnitOf(int segment) => bundles.TryGetValue(segment, out var bundle) ? bundle.Segments : [segment];
+
+    public Bundle? BundleOf(int segment) => bundles.GetValueOrDefault(segment);
+
+    /// <summary>Why a segment, or one that has to move with it, stays where it is.</summary>
+    public string? WhyStays(int segment) => UnitOf(segment).Select(WhyStaysAlone).FirstOrDefault(reason => reason is not null);
+
+    /// <summary>Why moves of segments that may move cannot be added to a placement.</summary>
+    public string? WhyNot(Evaluation placement, ReadOnlySpan<Change> moves)
+    {
+        foreach (var move in moves)
+        {
+            if ((closedTargets[move.To] ?? WhyNotThere(move) ?? WhyApart(placement, move, moves) ?? WhyNoMemory(placement, move.To, moves)
+                ?? WhyLast(placement, move.From, moves)) is { } reason)
+            {
+                return reason;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Why a follower cannot take over a shard's leadership.</summary>
+    public string? WhyNotLead(Evaluation placement, int shard, int node)
+    {
+        var (info, member) = (model.Map.Shards[shard], model.Members[node].Member);
+        if (TransferRules.WhyNot(input, constraints, info, placement.LeaderOf(shard), node) is { } reason)
+        {
+            return reason;
+        }
+
+        var past = pastTransfers[info.Id];
+        return past.FirstOrDefault() is { } last && Age(last.EndedAt) < options.CoolDownMinutes
+            ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: the leader changed {Words.Minutes(Age(last.EndedAt))} ago"
+            : past.FirstOrDefault(transfer => transfer.From == member.Id) is { } led && Age(led.EndedAt) < options.ReturnTransferMinutes
+            ? $"{member.Name} was its leader {Words.Minutes(Age(led.EndedAt))} ago (return cooldown {Words.Minutes(options.ReturnTransferMinutes)})"
+            : null;
+    }
+
+    /// <summary>Why a constraint keeps a segment from the others that would be in its target.</summary>
+    public string? WhyApart(Evaluation placement, Change move, ReadOnlySpan<Change> moves)
+    {
+        var id = new SegmentId((ushort)move.Item);
+        if (input.Constraints.Count == 0 || !constraints.IsApart(id))
+        {
+            return null;
+        }
+
+        var moved = moves.ToArray().ToDictionary(other => other.Item, other => other.To);
+        return constraints.WhyApart(
+            id, other => other.Value < model.Owners.Length && moved.GetValueOrDefault(other.Value, placement.OwnerOf(other.Value)) == move.To);
+    }
+
+    private double Age(DateTimeOffset at) => (input.Now - at).TotalMinutes;
+
+    private ShardId ShardIdOf(int shard) => model.Map.Shards[shard].Id;
+
+    private ShardId? PlaceOf(SegmentId segment) =>
+        segment.Value < model.Owners.Length && model.Owners[segment.Value] is >= 0 and var shard ? ShardIdOf(shard) : null;
+
+    private string? WhyStaysAlone(int segment)
+    {
+        var id = new SegmentId((ushort)segment);
+        if (underWay[segment].FirstOrDefault() is { } running)
+        {
+            return running.HasArrived ? $"in its rollback window after moving to {running.To}" : $"already migrating to {running.To}";
+        }
+
+        return model.Owners[segment] < 0 ? "not assigned to any shard"
+            : constraints.WhyPinned(id) is { } pinned ? pinned
+            : input.Pinned.Contains(id) ? "pinned"
+            : input.Only?.Contains(id) == false ? "not among the selected segments"
+            : pastMoves[segment].FirstOrDefault() is { } last && Age(last.EndedAt) < options.CoolDownMinutes
+            ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: "
+                + $"{(last.WasCancelled ? $"a move to {last.To} was cancelled" : $"moved to {last.To}")} {Words.Minutes(Age(last.EndedAt))} ago"
+            : null;
+    }
+
+    private string? WhyClosed(int index)
+    {
+        var shard = model.Map.Shards[index];
+        if (shard.Replicas.Count(model.Alive.Contains) is var alive && 2 * alive <= shard.Replicas.Length)
+        {
+            return $"{shard.Id} has {alive} of {shard.Replicas.Length} replicas up";
+        }
+
+        foreach (var member in model.Holders[index].Select(node => model.Members[node].Member))
+        {
+            if ((input.Excluded.Contains(member.Id) ? "is draining" : constraints.WhyExcluded(member.Id)) is { } excluded)
+            {
+                return $"{shard.Id} has a replica on {member.Name}, which {excluded}";
+            }
+        }
+
+        return model.Leaders[index] is not (>= 0 and var leader) ? $"the leader of {shard.Id} is not a cluster member"
+            : input.Scores.Nodes[leader] is var score && (score.DiskHeadroom < 0 || score.NetworkHeadroom < 0)
+            ? $"{model.Members[leader].Member.Name}, which leads {shard.Id}, exceeds its comfort zone for "
+                + Words.Of(score.DiskHeadroom < 0 ? NodeResource.Disk : NodeResource.Network)
+            : null;
+    }
+
+    private string? WhyNotThere(Change move)
+    {
+        var (id, spanned) = (ShardIdOf(move.To), zones[move.To]);
+        if (spanned < zones[move.From] && !ChangesMembers)
+        {
+            return $"{id} spans {spanned} failure {(spanned == 1 ? "zone" : "zones")}, the current shard {zones[move.From]}";
+        }
+
+        return pastMoves.Contains(move.Item) && pastMoves[move.Item].FirstOrDefault(past => past.From == id && !past.WasCancelled) is { } left
+            && Age(left.EndedAt) < options.ReturnCoolDownMinutes
+            ? $"left {id} {Words.Minutes(Age(left.EndedAt))} ago (return cooldown {Words.Minutes(options.ReturnCoolDownMinutes)})"
+            : null;
+    }
+
+    // A Valkey or Redis primary that loses its last slot becomes a replica.
+    private string? WhyLast(Evaluation placement, int shard, ReadOnlySpan<Change> moves)
+    {
+        var left = placement.SegmentsOf(shard).Length;
+        foreach (var move in moves)
+        {
+            left += move.To == shard ? 1 : move.From == shard ? -1 : 0;
+        }
+
+        return left == 0 && input.LeadersStay && !(ChangesMembers && closedTargets[shard] is not null)
+            ? $"{ShardIdOf(shard)} would lose its last slots"
+            : null;
+    }
+
+    // What leaves a node frees nothing, because it may leave after the new data has arrived.
+    private string? WhyNoMemory(Evaluation placement, int shard, ReadOnlySpan<Change> moves)
+    {
+        foreach (var node in model.Holders[shard])
+        {
+            if (double.IsNaN(input.Scores.Nodes[node].MemoryHeadroomBytes))
+            {
+                continue;
+            }
+
+            var (free, needed) = (input.Scores.Nodes[node].MemoryHeadroomBytes - Incoming(placement)[node], 0L);
+            foreach (var move in moves)
+            {
+                needed += Copies(node, move) ? input.SegmentBytes[move.Item] : 0;
+            }
+
+            if (needed > Math.Max(0, free) || (free < 0 && !ChangesMembers))
+            {
+                return $"{model.Members[node].Member.Name} has {Words.Bytes((long)Math.Max(0, free))} of memory left in its comfort zone, "
+                    + $"but the segment needs {Words.Bytes(needed)}";
+            }
+        }
+
+        return null;
+    }
+
+    private bool Copies(int node, Change move) =>
+        model.Holders[move.To].Contains(node) && !(ChangesMembers && move.From >= 0 && model.Holders[move.From].Contains(node));
+
+    private long[] Incoming(Evaluation placement)
+    {
+        if (incoming.Placement != placement)
+        {
+            incoming = (placement, new long[model.Members.Count]);
+            var running = input.UnderWay.Where(move => !move.HasArrived && move.Segment.Value < input.SegmentBytes.Count)
+                .DistinctBy(move => move.Segment).Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)));
+            foreach (var move in placement.Changes.Concat(running).Where(change => change is { IsTransfer: false, To: >= 0 }))
+            {
+                foreach (var node in model.Holders[move.To])
+                {
+                    incoming.Bytes[node] += Copies(node, move) ? input.SegmentBytes[move.Item] : 0;
+                }
+            }
+        }
+
+        return incoming.Bytes;
+    }
+}
