@@ -105,6 +105,7 @@ internal sealed record HostSettings(
             (settings.LocalCluster.Segments, settings.Intake.CountsRequestsOnly) = (DemoOptions.Segments, true);
         }
 
+        settings.Intake.HasNominalCapacities = settings.ControlPlane.Demo;
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));
     }

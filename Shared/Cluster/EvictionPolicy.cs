@@ -42,6 +42,14 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool IsVol
     /// <summary>The policy of that name, in any case; null if there is none.</summary>
     public static EvictionPolicy? Find(string name) => All.FirstOrDefault(p => p.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
+    /// <summary>
+    /// Whether a server makes room at its memory limit. A volatile policy counts only once it has evicted, because it needs keys
+    /// with an expiry. The name is matched by prefix, since newer servers add policies.
+    /// </summary>
+    public static bool EvictsAtLimit(string name, long maxMemory, long evictedKeys) =>
+        maxMemory > 0 && (name.StartsWith("allkeys-", StringComparison.OrdinalIgnoreCase)
+            || (name.StartsWith("volatile-", StringComparison.OrdinalIgnoreCase) && evictedKeys > 0));
+
     /// <summary>The error for an option that names no policy; empty if it names one.</summary>
     public static IEnumerable<string> Problems(string option, string name) =>
         Find(name) is null ? [$"{option} '{name}' is not one of {string.Join(", ", All.Select(p => p.Name))}."] : [];

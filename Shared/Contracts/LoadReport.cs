@@ -51,6 +51,9 @@ public sealed record NodeStatus(
 
     /// <summary>The limits that the node has measured. Null from older versions.</summary>
     public MeasuredCapacity? Measured { get; init; }
+
+    /// <summary>The node evicts keys at its memory limit by design. Older versions omit it.</summary>
+    public bool Evicts { get; init; }
 }
 
 /// <summary>

@@ -128,6 +128,9 @@ internal sealed record FleetNode(
     /// <summary>Which limits were measured, in words; null if none.</summary>
     public string? CapacityNote { get; init; }
 
+    /// <summary>The server evicts keys at its memory limit by design, so being full is not an overload.</summary>
+    public bool Evicts { get; init; }
+
     /// <summary>Whether the node can be asked for something.</summary>
     public bool IsServing => Health is NodeHealth.Alive or NodeHealth.Suspect;
 }

@@ -1,7 +1,7 @@
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
 /// <summary>A per-segment load metric.</summary>
-/// <remarks>Persisted, append-only, never renumber.</remarks>
+/// <remarks>Persisted, append-only, never renumber. The history uses 9 for unserved CPU.</remarks>
 internal enum LoadMetric : byte
 {
     /// <summary>mcore: CPU of the leader.</summary>

@@ -22,6 +22,12 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
     private long? oldest;
     private long notedVersion;
 
+    private enum View
+    {
+        Load,
+        Demand,
+    }
+
     /// <summary>Raised with tier and start (Unix seconds) of a frame that is added to from now on. Handlers must not block, nor ask the store.</summary>
     public event Action<HistoryTier, long>? Opened;
 
@@ -201,7 +207,18 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
 
     /// <inheritdoc cref="ReadAsync(LoadMetric, DateTimeOffset, DateTimeOffset, TimeSpan, CancellationToken)"/>
     /// <param name="isPart">Who asks has the columns beside these: where nothing was measured finely here, it was there, and what is missing is a gap.</param>
-    public async Task<SegmentMatrix> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, bool isPart, CancellationToken cancellation)
+    public Task<SegmentMatrix> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, bool isPart, CancellationToken cancellation) =>
+        ReadAsync(metric, from, to, step, isPart, View.Load, cancellation);
+
+    /// <summary>Reads CPU demand: the CPU history, with saturated time raised by <see cref="UnservedCpu"/>.</summary>
+    public Task<SegmentMatrix> ReadDemandAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation) =>
+        ReadAsync(LoadMetric.Cpu, from, to, step, isPart: false, View.Demand, cancellation);
+
+    /// <inheritdoc/>
+    public void Dispose() => writing.Dispose();
+
+    private async Task<SegmentMatrix> ReadAsync(
+        LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, bool isPart, View view, CancellationToken cancellation)
     {
         var (first, last, stepSeconds) = Span(from, to, step);
         if (SegmentCount == 0)
@@ -219,7 +236,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
             }
 
             // A coarser tier may speak only for the time before the finer one was kept: later it would paint over the finer one's gaps.
-            if (await ReadTierAsync(columns, tier, metric, first, last, measuredBefore, cancellation) || (isPart && tier == TierOf(stepSeconds)))
+            if (await ReadTierAsync(columns, tier, metric, first, last, measuredBefore, view, cancellation) || (isPart && tier == TierOf(stepSeconds)))
             {
                 measuredBefore = Math.Min(measuredBefore, (clock.GetUtcNow() - options.Retention(tier)).ToUnixTimeSeconds());
             }
@@ -228,9 +245,6 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
         return columns.ToMatrix();
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => writing.Dispose();
-
     /// <summary>The coarsest tier of which a step is a multiple: the fewest frames that give it exactly.</summary>
     private static HistoryTier BaseTier(int stepSeconds) => HistoryTiers.All.Last(t => stepSeconds % t.Seconds() == 0);
 
@@ -238,7 +252,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
 
     /// <summary>Adds the frames of a tier. True when some of them were measured.</summary>
     private async Task<bool> ReadTierAsync(
-        HistoryColumns columns, HistoryTier tier, LoadMetric metric, long first, long last, long measuredBefore, CancellationToken cancellation)
+        HistoryColumns columns, HistoryTier tier, LoadMetric metric, long first, long last, long measuredBefore, View view, CancellationToken cancellation)
     {
         var start = tier.StartOf(first);
         var live = new HashSet<long>();
@@ -247,10 +261,14 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
             foreach (var (at, frame) in open?.Of(tier, metric, start, last) ?? [])
             {
                 live.Add(at);
-                columns.Add(tier, at, HistoryColumns.Measured, frame, measuredBefore);
+                columns.Add(tier, at, HistoryColumns.Measured, view == View.Demand ? Demand_NeedsLock(tier, at, frame) : frame, measuredBefore);
             }
         }
 
+        // These frames are few and stay compressed until their CPU frame is read.
+        var unserved = (view == View.Demand ? await table.ReadAsync(tier, UnservedCpu.Metric, start, last, cancellation) : [])
+            .ToDictionary(row => (row.Start, row.Source), row => row.Data);
+        MetricFrame? extra = null;
         var measured = live.Count > 0;
         MetricFrame? stored = null;
         await table.ScanAsync(tier, metric, start, last, row =>
@@ -261,11 +279,29 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
                 && columns.Wants(tier, row.Start, row.Source, measuredBefore)
                 && (stored ??= new MetricFrame(SegmentCount)).TryLoad(row.Data))
             {
+                if (unserved.TryGetValue((row.Start, row.Source), out var data) && (extra ??= new MetricFrame(SegmentCount)).TryLoad(data))
+                {
+                    stored.Add(extra);
+                }
+
                 columns.Add(tier, row.Start, row.Source, stored, measuredBefore);
             }
         }, cancellation);
         columns.EndTier();
         return measured;
+    }
+
+    private MetricFrame Demand_NeedsLock(HistoryTier tier, long start, MetricFrame cpu)
+    {
+        if (open!.Of(tier, UnservedCpu.Metric, start, start + 1).FirstOrDefault().Frame is not { } unserved)
+        {
+            return cpu;
+        }
+
+        var demand = new MetricFrame(SegmentCount);
+        demand.Add(cpu);
+        demand.Add(unserved);
+        return demand;
     }
 
     private async Task HoldAsync(double from, double to, CancellationToken cancellation)
@@ -281,7 +317,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
             var kept = new Dictionary<LoadMetric, MetricFrame>();
             try
             {
-                foreach (var metric in Enum.GetValues<LoadMetric>())
+                foreach (var metric in Enum.GetValues<LoadMetric>().Append(UnservedCpu.Metric))
                 {
                     var rows = await table.ReadAsync(tier, metric, start, start + 1, cancellation);
                     if (rows.Find(r => r.Source == 0) is { } row && MetricFrame.Decode(row.Data, SegmentCount) is { } frame)

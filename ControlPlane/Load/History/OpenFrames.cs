@@ -132,7 +132,7 @@ internal sealed class OpenFrames(int segments, HistoryTier finest)
 
     private sealed class Open
     {
-        public MetricFrame?[] Metrics { get; } = new MetricFrame?[(int)LoadMetric.DataBytes + 1];
+        public MetricFrame?[] Metrics { get; } = new MetricFrame?[(int)UnservedCpu.Metric + 1];
 
         public bool Dirty { get; set; }
     }

@@ -24,6 +24,9 @@ internal sealed class IntakeOptions
     /// <summary>Leaves a node's own overhead out of its CPU use. Set by the demo, whose nodes are so small that starting would overload them.</summary>
     internal bool CountsRequestsOnly { get; set; }
 
+    /// <summary>Turns off the detection of saturation. Set by the demos, whose nodes are not limited to their capacity.</summary>
+    internal bool HasNominalCapacities { get; set; }
+
     /// <summary>All that is wrong with these options, one sentence each.</summary>
     public IEnumerable<string> Problems()
     {

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -23,6 +24,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly CostModel prices = new(segments);
     private readonly Dictionary<NodeId, NodeUse> uses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
+    private readonly Dictionary<NodeId, Saturation> detectors = [];
+    private readonly Dictionary<NodeId, SaturationMark> nodeMarks = [];
+    private readonly SaturationMark[] marks = new SaturationMark[segments];
+
+    // Per segment, the weight of its leader's latest report.
+    private readonly double[] weights = new double[segments];
     private double p99Micros;
     private long servedAt;
     private (double Requests, double CpuMicros) total;
@@ -83,22 +90,56 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
 
     private bool HasLatency => p99Micros > 0 && realTime.GetElapsedTime(servedAt) <= LatencyValidFor;
 
+    /// <summary>Feeds a report to its node's <see cref="Saturation"/> detector, and returns whether the node is saturated.</summary>
+    /// <param name="capacity">The node's CPU capacity in millicores; 0 if it has no limit.</param>
+    public bool DetectSaturation(LoadReport report, double capacity)
+    {
+        var attributed = report.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros) / (double)report.BucketMs;
+        var reading = new CpuReading(report.BucketUnixMs, report.BucketMs, report.Status.Use.CpuMillicores, attributed);
+        lock (gate)
+        {
+            return (CollectionsMarshal.GetValueRefOrAddDefault(detectors, report.Node, out _) ??= new Saturation()).Add(reading, capacity);
+        }
+    }
+
+    /// <summary>Per segment, whether its latest report came from a saturated leader. Its load is then a lower bound.</summary>
+    public bool[] Saturated()
+    {
+        lock (gate)
+        {
+            return Array.ConvertAll(marks, mark => mark.IsSet);
+        }
+    }
+
+    /// <summary>Whether the node was saturated at its latest report.</summary>
+    public bool IsSaturated(NodeId node)
+    {
+        lock (gate)
+        {
+            return nodeMarks.GetValueOrDefault(node).IsSet;
+        }
+    }
+
     /// <summary>Takes a report that was turned into a slice.</summary>
-    public void Add(LoadReport report, LoadSlice slice)
+    /// <param name="isSaturated">The result of <see cref="DetectSaturation"/> for this report.</param>
+    public void Add(LoadReport report, LoadSlice slice, bool isSaturated = false)
     {
         lock (gate)
         {
             var weight = 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
-            foreach (var (metric, values) in slice.Metrics)
+            var cpuWeight = CollectionsMarshal.GetValueRefOrAddDefault(nodeMarks, report.Node, out _).Update(isSaturated, report.BucketMs, weight);
+            MarkSegments(slice, isSaturated, report.BucketMs, weight);
+            foreach (var (metric, values) in slice.Metrics.Where(m => m.Key != UnservedCpu.Metric))
             {
-                AddRates(Of(metric), values, weight);
+                var isLeaderRate = metric is not (LoadMetric.FollowerCpu or LoadMetric.Keys or LoadMetric.DataBytes);
+                AddRates(Of(metric), values, weight, isLeaderRate ? weights : null);
             }
 
             AddScanned(report, slice, weight);
 
             AddCost(report);
             AddLatency(report, weight);
-            AddUse(report, weight);
+            AddUse(report, weight, cpuWeight);
             AddBase(report);
             foreach (var sample in report.Samples)
             {
@@ -155,18 +196,29 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    private static void AddRates(float[] means, Dictionary<int, SegmentRate> values, double weight)
+    private static void AddRates(float[] means, Dictionary<int, SegmentRate> values, double weight, double[]? ownWeights)
     {
         foreach (var (segment, (rate, covers)) in values)
         {
             if (covers)
             {
-                AddRate(ref means[segment], rate, weight);
+                AddRate(ref means[segment], rate, ownWeights?[segment] ?? weight);
             }
         }
     }
 
     private static void AddRate(ref float mean, float rate, double weight) => mean = float.IsNaN(mean) ? rate : mean + (float)(weight * (rate - mean));
+
+    private void MarkSegments(LoadSlice slice, bool isSaturated, int reportMs, double weight)
+    {
+        foreach (var (segment, (_, covers)) in slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [])
+        {
+            if (covers)
+            {
+                weights[segment] = marks[segment].Update(isSaturated, reportMs, weight);
+            }
+        }
+    }
 
     // Of all segments that the node serves: one that the report does not list was not scanned.
     private void AddScanned(LoadReport report, LoadSlice slice, double weight)
@@ -237,11 +289,11 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    private void AddUse(LoadReport report, double weight)
+    private void AddUse(LoadReport report, double weight, double cpuWeight)
     {
         var use = report.Status.Use;
         uses[report.Node] = !uses.TryGetValue(report.Node, out var mean) ? use : new NodeUse(
-            mean.CpuMillicores + (weight * (use.CpuMillicores - mean.CpuMillicores)),
+            mean.CpuMillicores + (cpuWeight * (use.CpuMillicores - mean.CpuMillicores)),
             use.MemoryBytes,
             mean.DiskBytesPerSecond + (weight * (use.DiskBytesPerSecond - mean.DiskBytesPerSecond)),
             mean.NetworkBytesPerSecond + (weight * (use.NetworkBytesPerSecond - mean.NetworkBytesPerSecond)));

@@ -141,6 +141,13 @@ internal sealed class LoadIntake(
         }
 
         var slice = ReportSlice.Of(report, held, from, clock.ToModel(DateTimeOffset.FromUnixTimeMilliseconds(report.BucketUnixMs + report.BucketMs)), load.Levels);
+        var capacity = options.HasNominalCapacities ? 0 : state.Find(report.Node)!.Member.Capacity.CpuMillicores;
+        var isSaturated = load.DetectSaturation(report, capacity);
+        if (isSaturated)
+        {
+            UnservedCpu.AddTo(slice);
+        }
+
         try
         {
             await history.RecordAsync(slice, cancellation);
@@ -155,7 +162,7 @@ internal sealed class LoadIntake(
             throw;
         }
 
-        load.Add(options.CountsRequestsOnly ? WithoutOverhead(report) : report, slice);
+        load.Add(options.CountsRequestsOnly ? WithoutOverhead(report) : report, slice, isSaturated);
     }
 
     private static LoadReport WithoutOverhead(LoadReport report)

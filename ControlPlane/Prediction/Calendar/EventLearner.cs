@@ -102,7 +102,7 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
         for (var at = begin; at < end; at = at.AddDays(DaysAtOnce))
         {
             var until = at.AddDays(DaysAtOnce) < end ? at.AddDays(DaysAtOnce) : end;
-            var quiet = EventColumns.Quiet((await history.ReadAsync(LoadMetric.Cpu, at, until, Hour, cancellation)).Values, at, Hour, events);
+            var quiet = EventColumns.Quiet((await history.ReadDemandAsync(at, until, Hour, cancellation)).Values, at, Hour, events);
             total.AddRange(EventColumns.Total(quiet, null));
             foreach (var (segment, hours) in single)
             {

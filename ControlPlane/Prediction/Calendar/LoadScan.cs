@@ -55,7 +55,7 @@ internal sealed class LoadScan(HistoryStore history, DateTimeOffset begin, DateT
 
     private async Task<IReadOnlyList<float[]>> ReadAsync(DateTimeOffset at, CancellationToken cancellation)
     {
-        var day = await history.ReadAsync(LoadMetric.Cpu, at, Next(at), ForecastInput.Bucket, cancellation);
+        var day = await history.ReadDemandAsync(at, Next(at), ForecastInput.Bucket, cancellation);
         return EventColumns.Quiet(day.Values, at, ForecastInput.Bucket, events);
     }
 }

@@ -125,7 +125,9 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
     private async Task<IReadOnlyList<float[]>> QuietAsync(DateTimeOffset from, DateTimeOffset to, IReadOnlyList<FleetEvent> events, CancellationToken cancellation)
     {
-        var columns = (await history.ReadAsync(metric, from, to, ForecastInput.Bucket, cancellation)).Values;
+        var columns = (metric == LoadMetric.Cpu
+            ? await history.ReadDemandAsync(from, to, ForecastInput.Bucket, cancellation)
+            : await history.ReadAsync(metric, from, to, ForecastInput.Bucket, cancellation)).Values;
         return EventColumns.Quiet(columns, to - (ForecastInput.Bucket * columns.Count), ForecastInput.Bucket, events);
     }
 

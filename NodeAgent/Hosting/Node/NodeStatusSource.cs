@@ -27,6 +27,7 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
         Problems = health.Problems,
         Addresses = knowledge.Announced(Node)?.Addresses,
         Measured = capacity.Latest,
+        Evicts = EvictionPolicy.EvictsAtLimit(clients.Config.Word("maxmemory-policy"), clients.Config.Number("maxmemory"), clients.Stats.CountEvicted()),
     };
 
     /// <inheritdoc/>

@@ -60,6 +60,7 @@ internal static class FleetStates
             new Dictionary<NodeId, int>(), server.Latest?.At)
         {
             ServerId = server.Id,
+            Evicts = info?.Evicts ?? false,
             Problems = server.Now is { } polled ? [.. ServerFaults.Of(polled)] : [],
         };
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
@@ -40,6 +41,8 @@ internal sealed class ServerInfo
 
     /// <summary>maxmemory, or the machine's memory where there is none; 0 if unknown.</summary>
     public long MemoryLimit => Number("maxmemory") is > 0 and var limit ? limit : Number("total_system_memory");
+
+    public bool Evicts => EvictionPolicy.EvictsAtLimit(this["maxmemory_policy"], Number("maxmemory"), Number("evicted_keys"));
 
     public bool HasMigrationFork => Number("slot_migration_fork_in_progress") > 0;
 
