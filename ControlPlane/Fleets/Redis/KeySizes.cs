@@ -1,27 +1,22 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
-using ShardConsole.Shared.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Estimates the memory of each slot from a few of its keys, where the server does not track it. One caller at a time.</summary>
 internal sealed class KeySizes(ClusterClient client)
 {
-    private const int SlotsPerPoll = 64;
     private const int KeysPerSlot = 3;
     private const int ElementsPerKey = 5;
-
-    private static readonly TimeSpan Kept = TimeSpan.FromHours(6);
 
     /// <summary>A server that refused is not asked again for this long; every refusal is an entry in its ACL log.</summary>
     private static readonly TimeSpan RefusalKept = TimeSpan.FromMinutes(10);
 
-    private readonly Sample?[] samples = new Sample?[Slot.Count];
+    private readonly SlotSizes sizes = new();
     private readonly Dictionary<string, DateTimeOffset> refused = [];
 
-    /// <summary>
-    /// Samples some slots of each primary: those without a sample first, then those whose key count changed or that are old.
-    /// </summary>
+    /// <summary>Samples the slots of each primary that are due.</summary>
     public async Task SampleAsync(ClusterView view)
     {
         foreach (var id in refused.Where(r => view.At - r.Value > RefusalKept).Select(r => r.Key).ToList())
@@ -37,24 +32,21 @@ internal sealed class KeySizes(ClusterClient client)
         }
     }
 
-    /// <summary>The bytes of a slot of this server. Without a sample, its keys count as the server's average key.</summary>
-    public Func<SlotCounters, long> For(NodeSnapshot server)
-    {
-        var mean = server.Info.Number("used_memory_dataset") / Math.Max(1.0, server.Counters?.Sum(c => c.Keys) ?? 0);
-        return slot => slot.MemoryBytes ?? (long)(slot.Keys * (samples[slot.Slot]?.BytesPerKey ?? mean));
-    }
+    /// <inheritdoc cref="SlotSizes.For"/>
+    public Func<SlotCounters, long> For(NodeSnapshot server) => sizes.For(server.Info, server.Counters ?? []);
 
     private async Task<bool> TrySampleAsync(Server primary, DateTimeOffset now)
     {
-        bool IsDue(SlotCounters c) => samples[c.Slot] is not { } s || now - s.At > Kept || c.Keys > 2 * s.Keys || 2 * c.Keys < s.Keys;
-        var due = primary.Now!.Counters!.Value.Where(c => c is { Keys: > 0, MemoryBytes: null } && IsDue(c))
-            .OrderBy(c => samples[c.Slot]?.At).Take(SlotsPerPoll).ToList();
+        var info = primary.Now!.Info;
+        var due = sizes.Due(info, primary.Now.Counters!.Value, now);
         try
         {
             var server = client.To(primary);
-            async Task SampleAsync(SlotCounters slot) =>
-                samples[slot.Slot] = await SlotKeys.WeighAsync(server, slot.Slot, KeysPerSlot, ElementsPerKey) is { Keys: > 0 } weighed
-                    ? new Sample(now, slot.Keys, weighed.Bytes / (double)weighed.Keys) : new Sample(now, slot.Keys, null);
+            async Task SampleAsync(SlotCounters slot)
+            {
+                var (keys, bytes) = await SlotKeys.WeighAsync(server, slot.Slot, KeysPerSlot, ElementsPerKey);
+                sizes.Record(info, slot, now, keys > 0 ? bytes / (double)keys : null);
+            }
 
             // One slot first, so that a missing right costs one refusal.
             await Task.WhenAll(due.Take(1).Select(SampleAsync));
@@ -67,6 +59,4 @@ internal sealed class KeySizes(ClusterClient client)
             return e.Fault is ServerFault.Unreachable or ServerFault.Refused;
         }
     }
-
-    private sealed record Sample(DateTimeOffset At, long Keys, double? BytesPerKey);
 }

@@ -1,0 +1,40 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
+
+/// <summary>Three slots of 10 MB each, all sampled.</summary>
+public sealed class SlotSizesTests
+{
+    private readonly SlotSizes sizes = new();
+
+    public SlotSizesTests() => Array.ForEach(Slots(0, 0, 0), slot => sizes.Record(Info(30), slot, TestClock.Start, 1e6));
+
+    [Theory]
+    [InlineData(30.2, new int[0])]
+    [InlineData(31, new[] { 2, 0 })]
+    [InlineData(20, new[] { 2, 0 })]
+    public void Slots_that_received_bytes_are_resampled_only_when_the_dataset_has_changed(double megabytes, int[] expected) =>
+        Assert.Equal(expected, sizes.Due(Info(megabytes), Slots(50, 0, 1_000_000), TestClock.Start).Select(c => c.Slot));
+
+    [Fact]
+    public void Without_byte_counters_all_slots_of_a_grown_server_are_resampled() =>
+        Assert.Equal(3, sizes.Due(Info(31), Slots(0, 0, 0), TestClock.Start).Count);
+
+    [Theory]
+    [InlineData(20, "", 30)]
+    [InlineData(33, "", 30)]
+    [InlineData(100, "", 93)]
+    [InlineData(100, "db1:keys=5", 30)]
+    public void Estimates_are_scaled_up_where_they_fall_clearly_short(double megabytes, string keyspace, double expected)
+    {
+        var slots = Slots(0, 0, 0);
+        Assert.Equal(expected, slots.Sum(sizes.For(Info(megabytes, keyspace), slots)) / 1e6, 0.5);
+    }
+
+    private static ServerInfo Info(double megabytes, string keyspace = "") =>
+        new($"used_memory_dataset:{(long)(megabytes * 1e6)}\n{keyspace}");
+
+    private static SlotCounters[] Slots(params long[] bytesIn) => [.. bytesIn.Select((bytes, i) => new SlotCounters(i, 10, 0, bytes, 0))];
+}
