@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
+using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -20,6 +21,28 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     {
         using var db = databases.CreateDbContext();
         return db.Settings.AsNoTracking().FirstOrDefault(s => s.Name == VersionName) is { } row ? long.Parse(row.Value, CultureInfo.InvariantCulture) : 0;
+    }
+
+    /// <inheritdoc cref="SourceScale.Read"/>
+    public Dictionary<long, SourceScale> ReadScales()
+    {
+        using var db = databases.CreateDbContext();
+        return SourceScale.Read(db);
+    }
+
+    /// <summary>Replaces the scales of all sources, and raises the sources' version in the same transaction.</summary>
+    public async Task WriteScalesAsync(Dictionary<long, SourceScale> scales, CancellationToken cancellation)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        await using var transaction = await db.Database.BeginTransactionAsync(cancellation);
+        await db.Database.ExecuteSqlAsync(
+            $"""
+            INSERT INTO settings ("Name", "Value") VALUES ({SourceScale.SettingName}, {JsonSerializer.Serialize(scales)})
+            ON CONFLICT ("Name") DO UPDATE SET "Value" = excluded."Value"
+            """,
+            cancellation);
+        await RaiseVersionAsync(db, cancellation);
+        await transaction.CommitAsync(cancellation);
     }
 
     /// <summary>Frames of a metric and tier that start in [from, to) (Unix seconds), of all sources, ascending by start.</summary>

@@ -26,6 +26,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
     {
         Load,
         Demand,
+        Measured,
     }
 
     /// <summary>Raised with tier and start (Unix seconds) of a frame that is added to from now on. Handlers must not block, nor ask the store.</summary>
@@ -214,6 +215,10 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
     public Task<SegmentMatrix> ReadDemandAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation) =>
         ReadAsync(LoadMetric.Cpu, from, to, step, isPart: false, View.Demand, cancellation);
 
+    /// <summary>Reads only what the cluster reported, without imported or generated history.</summary>
+    public Task<SegmentMatrix> ReadMeasuredAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation) =>
+        ReadAsync(metric, from, to, step, isPart: true, View.Measured, cancellation);
+
     /// <inheritdoc/>
     public void Dispose() => writing.Dispose();
 
@@ -227,6 +232,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
         }
 
         var columns = new HistoryColumns(metric, first, last, stepSeconds, SegmentCount);
+        var scales = table.ReadScales();
         var measuredBefore = long.MaxValue;
         foreach (var tier in HistoryTiers.All.Where(t => t >= BaseTier(stepSeconds)))
         {
@@ -236,7 +242,7 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
             }
 
             // A coarser tier may speak only for the time before the finer one was kept: later it would paint over the finer one's gaps.
-            if (await ReadTierAsync(columns, tier, metric, first, last, measuredBefore, view, cancellation) || (isPart && tier == TierOf(stepSeconds)))
+            if (await ReadTierAsync(columns, tier, metric, first, last, measuredBefore, view, scales, cancellation) || (isPart && tier == TierOf(stepSeconds)))
             {
                 measuredBefore = Math.Min(measuredBefore, (clock.GetUtcNow() - options.Retention(tier)).ToUnixTimeSeconds());
             }
@@ -252,7 +258,8 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
 
     /// <summary>Adds the frames of a tier. True when some of them were measured.</summary>
     private async Task<bool> ReadTierAsync(
-        HistoryColumns columns, HistoryTier tier, LoadMetric metric, long first, long last, long measuredBefore, View view, CancellationToken cancellation)
+        HistoryColumns columns, HistoryTier tier, LoadMetric metric, long first, long last, long measuredBefore, View view,
+        Dictionary<long, SourceScale> scales, CancellationToken cancellation)
     {
         var start = tier.StartOf(first);
         var live = new HashSet<long>();
@@ -275,13 +282,18 @@ internal sealed class HistoryStore(FrameTable table, HistoryOptions options, Mod
         {
             measured |= row.Source == HistoryColumns.Measured;
             columns.FinishUntil(row.Start);
-            if (!(row.Source == HistoryColumns.Measured && live.Contains(row.Start))
+            if ((row.Source == HistoryColumns.Measured ? !live.Contains(row.Start) : view != View.Measured)
                 && columns.Wants(tier, row.Start, row.Source, measuredBefore)
                 && (stored ??= new MetricFrame(SegmentCount)).TryLoad(row.Data))
             {
                 if (unserved.TryGetValue((row.Start, row.Source), out var data) && (extra ??= new MetricFrame(SegmentCount)).TryLoad(data))
                 {
                     stored.Add(extra);
+                }
+
+                if (scales.TryGetValue(row.Source, out var scale))
+                {
+                    stored.Scale((float)scale.FactorOf(metric));
                 }
 
                 columns.Add(tier, row.Start, row.Source, stored, measuredBefore);

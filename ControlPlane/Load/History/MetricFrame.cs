@@ -41,6 +41,29 @@ internal sealed class MetricFrame(int segments)
         }
     }
 
+    /// <summary>Multiplies all rates.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Scale(float factor)
+    {
+        for (var i = 0; i < sum.Length; i++)
+        {
+            sum[i] *= factor;
+        }
+    }
+
+    /// <summary>The sum of the covered segments' mean rates.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public double TotalRate()
+    {
+        double total = 0;
+        for (var i = 0; i < sum.Length; i++)
+        {
+            total += seconds[i] > 0 ? sum[i] / seconds[i] : 0;
+        }
+
+        return total;
+    }
+
     /// <summary>Adds this frame's rate × seconds and seconds to those of a column. Uncovered segments add nothing: a gap is no zero.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddTo(double[] rateSeconds, double[] covered, LoadMetric metric, double frameSeconds)

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.Shared.Cluster;
 
@@ -24,7 +25,17 @@ internal sealed class ImportStore(IDbContextFactory<ControlPlaneDb> databases)
     public List<ImportRow> List(int count)
     {
         using var db = databases.CreateDbContext();
-        return [.. db.Imports.AsNoTracking().OrderByDescending(i => i.Id).Take(count).AsEnumerable().Select(ToRow)];
+        var corrections = SourceScale.Read(db).SelectMany(s => ImportCorrection.Warnings(s.Value), (s, text) => (Id: Math.Abs(s.Key), Text: text))
+            .ToLookup(c => c.Id, c => c.Text);
+        return [.. db.Imports.AsNoTracking().OrderByDescending(i => i.Id).Take(count).AsEnumerable().Select(ToRow)
+            .Select(row => row.State == Done && corrections.Contains(row.Id) ? row with { Warnings = [.. row.Warnings, .. corrections[row.Id]] } : row)];
+    }
+
+    /// <summary>The completed imports of query logs. Generated history has no rows, and is left out.</summary>
+    public async Task<List<ImportLogRow>> ListLogsAsync(CancellationToken cancellation)
+    {
+        await using var db = await databases.CreateDbContextAsync(cancellation);
+        return await db.Imports.AsNoTracking().Where(i => i.State == Done && i.Rows > 0 && i.From != null && i.To != null).ToListAsync(cancellation);
     }
 
     /// <inheritdoc cref="ControlPlaneDb.LayoutAsync"/>

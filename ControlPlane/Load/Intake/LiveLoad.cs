@@ -14,6 +14,8 @@ namespace ShardConsole.ControlPlane.Load.Intake;
 /// </summary>
 internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider realTime)
 {
+    private const double MinMeasuredRequests = 10_000;
+
     private static readonly TimeSpan LatencyValidFor = TimeSpan.FromMinutes(1);
 
     private readonly Lock gate = new();
@@ -72,6 +74,18 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             lock (gate)
             {
                 return cost.Current();
+            }
+        }
+    }
+
+    /// <summary><see cref="Cost"/>, or null while too few requests were measured to rely on it.</summary>
+    public (double Read, double Write, double Follow)? MeasuredCost
+    {
+        get
+        {
+            lock (gate)
+            {
+                return total.Requests >= MinMeasuredRequests && cost.IsMeasured ? cost.Current() : null;
             }
         }
     }

@@ -27,6 +27,9 @@ internal sealed class OperationCost
     private double readRead = Prior, readWrite, writeWrite = Prior, readCpu = Prior * DefaultRead, writeCpu = Prior * DefaultWrite;
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
+    /// <summary>Whether recent requests outweigh the defaults by far. On an idle cluster the costs drift back to the defaults.</summary>
+    public bool IsMeasured => Math.Max(readRead, writeWrite) >= 50 * Prior;
+
     /// <summary>Adds the totals of one report.</summary>
     public void Add(double reads, double writes, double cpuMicros)
     {

@@ -9,6 +9,7 @@ using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 
@@ -20,7 +21,8 @@ namespace ShardConsole.ControlPlane.Prediction.Forecasts;
 /// added again to what is forecast. A turn that comes due while one runs is left out: on a fast clock or a busy machine they would queue up.
 /// </summary>
 internal sealed partial class ForecastJob(
-    HistoryStore history, ForecastStore store, EventLearner calendar, ForecastOptions options, SettingsStore settings, JobsOptions jobs, ForecastStateFile file, ModelClock clock, TimeProvider realTime, ILogger<ForecastJob> log)
+    HistoryStore history, ForecastStore store, EventLearner calendar, ForecastOptions options, SettingsStore settings, JobsOptions jobs, ForecastStateFile file, ModelClock clock, TimeProvider realTime, ILogger<ForecastJob> log,
+    ImportCorrector? imports = null)
     : IForecastTrigger, IHorizonQueries
 {
     /// <summary>Share of the time between two turns in which segments may be learnt anew after a change of the calendar, so that forecasts stay recent meanwhile.</summary>
@@ -174,6 +176,11 @@ internal sealed partial class ForecastJob(
         if (history.SegmentCount == 0 || history.Oldest is not { } oldest || oldest >= now)
         {
             return false;
+        }
+
+        if (imports is not null)
+        {
+            await imports.CheckAsync(ForecastSchedule.ReportedUntil(clock), cancellation);
         }
 
         streams.Forced = Experts.NumberOf(settings.Now.Values.ForecastModel);

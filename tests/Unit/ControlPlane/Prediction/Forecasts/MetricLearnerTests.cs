@@ -108,6 +108,27 @@ public sealed class MetricLearnerTests : IDisposable
     private MetricLearner Learner(TestDatabase folder, StreamOptions streams, TimeProvider? time = null) => new(
         LoadMetric.Cpu, history, new ForecastOptions(), streams, new ForecastStateFile(folder.Folder, NullLogger<ForecastStateFile>.Instance), time ?? real, TimeSpan.Zero);
 
+    [Fact]
+    public async Task A_daily_peak_that_saturates_its_node_is_learned_as_its_demand()
+    {
+        await history.StartAsync(Segments, reportSeconds: 300, default);
+        for (var at = Now.AddDays(-4); at < Now; at = at.AddHours(1))
+        {
+            var slice = new LoadSlice(at, at.AddHours(1));
+            slice.Add(LoadMetric.Cpu, Early, at.Hour == 10 ? 400 : 100, covers: true);
+            if (at.Hour == 10)
+            {
+                UnservedCpu.AddTo(slice);
+            }
+
+            await history.RecordAsync(slice, default);
+        }
+
+        var learnt = await Learner(database, new StreamOptions()).TurnAsync(Now, Now.AddDays(-4), [], _ => { }, default);
+
+        Assert.InRange(TenOf(learnt, Early), 520, 680);
+    }
+
     // Each look at it takes more than half of the time that a turn may learn.
     private sealed class SlowTime : TimeProvider
     {

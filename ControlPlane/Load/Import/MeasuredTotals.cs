@@ -1,0 +1,75 @@
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+
+namespace ShardConsole.ControlPlane.Load.Import;
+
+/// <summary>The cluster's measured CPU per five-minute bucket of the last day, read incrementally. One caller at a time.</summary>
+internal sealed class MeasuredTotals(HistoryStore history)
+{
+    private const HistoryTier Tier = HistoryTier.FiveMinutes;
+
+    /// <summary>A whole day, so that a peak of some hours does not decide the median.</summary>
+    private const int RetainedSeconds = 24 * 3600;
+
+    /// <summary>With fewer of the segments reported, the sum is not the cluster's load.</summary>
+    private const double MinCoverage = 0.9;
+
+    private readonly Dictionary<long, double> buckets = [];
+    private readonly Dictionary<long, double> liveSamples = [];
+    private long readUntil;
+
+    /// <summary>Reads the buckets that were completed since the last call, and samples the live load.</summary>
+    /// <param name="since">Earlier buckets are not needed.</param>
+    public async Task UpdateAsync(DateTimeOffset since, DateTimeOffset now, LiveLoad? live, CancellationToken cancellation)
+    {
+        var end = Tier.StartOf(now.ToUnixTimeSeconds());
+        var start = Math.Max(Math.Max(readUntil, end - RetainedSeconds), Tier.StartOf(since.ToUnixTimeSeconds()));
+        if (start < end)
+        {
+            var matrix = await history.ReadMeasuredAsync(
+                LoadMetric.Cpu, DateTimeOffset.FromUnixTimeSeconds(start), DateTimeOffset.FromUnixTimeSeconds(end),
+                TimeSpan.FromSeconds(Tier.Seconds()), cancellation);
+            foreach (var (at, column) in matrix.Starts.Zip(matrix.Values))
+            {
+                Store(buckets, at.ToUnixTimeSeconds(), column);
+            }
+
+            readUntil = end;
+        }
+
+        if (live is not null)
+        {
+            Store(liveSamples, end, live.Now(LoadMetric.Cpu));
+        }
+
+        foreach (var at in buckets.Keys.Union(liveSamples.Keys).Where(at => at < end - RetainedSeconds).ToList())
+        {
+            buckets.Remove(at);
+            liveSamples.Remove(at);
+        }
+    }
+
+    /// <summary>The buckets that began since a moment. The live load stands in for the time before the first of them.</summary>
+    public Dictionary<long, double> Since(DateTimeOffset moment)
+    {
+        var from = moment.ToUnixTimeSeconds();
+        var complete = buckets.Where(b => b.Key >= from).ToList();
+        var first = complete.Count > 0 ? complete.Min(b => b.Key) : long.MaxValue;
+        return complete.Concat(liveSamples.Where(s => s.Key >= Tier.StartOf(from) && s.Key < first)).ToDictionary();
+    }
+
+    private static void Store(Dictionary<long, double> totals, long at, float[] column)
+    {
+        var (sum, reported) = (0.0, 0);
+        foreach (var value in column)
+        {
+            (sum, reported) = float.IsNaN(value) ? (sum, reported) : (sum + value, reported + 1);
+        }
+
+        if (reported >= MinCoverage * column.Length)
+        {
+            totals[at] = sum;
+        }
+    }
+}
