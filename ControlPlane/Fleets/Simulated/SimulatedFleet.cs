@@ -37,7 +37,7 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
         this.realTime = realTime;
         Options = options;
         var founders = Enumerable.Range(1, options.Nodes).Select(n => NodeOf(options, n, $"zone-{(char)('a' + ((n - 1) % 3))}")).ToImmutableArray();
-        Genesis = Founding.Create(options.ClusterId, founders, options.Segments, options.ShardsPerNode, null);
+        Genesis = Founding.Create(options.ClusterId, founders, options.Segments, options.ShardsPerNode, options.Replicas);
         replicas = new SimulatedReplicas(founders, Genesis.MetaVoters);
         bytes = Sizes(options, Genesis);
         moves = new SimulatedMoves(Genesis.Map, s => bytes[s.Value]) { Limits = limits };
@@ -132,6 +132,15 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
         }
 
         Show();
+    }
+
+    /// <summary>Changes a segment's size. A migration that has already started copies the former size.</summary>
+    public void Resize(SegmentId segment, long size)
+    {
+        lock (gate)
+        {
+            bytes[segment.Value] = size;
+        }
     }
 
     /// <summary>Takes what a node reported of itself.</summary>

@@ -43,6 +43,9 @@ internal sealed class SimulatedOptions
     /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;
 
+    /// <summary>Replicas of each shard; null for the default. Internal, so that it is no configuration key.</summary>
+    internal int? Replicas { get; init; }
+
     /// <summary>Id of the cluster that these options make. Those of real clusters have no hyphen.</summary>
     public string ClusterId => $"{ClusterIdPrefix}{Nodes}-{Segments}-{Seed}";
 

@@ -6,16 +6,28 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Simulated.Core;
 
-/// <summary>What each node of a simulated fleet would report: the profile's requests at their cost, spread over leaders and followers as the map has it.</summary>
-internal sealed class SimulatedLoad(SimulatedOptions options, DemoProfile profile, IReadOnlyList<Member> members, long[] segmentBytes)
+/// <summary>
+/// What each node of a simulated fleet would report: the offered requests at their cost, spread over leaders and followers by the map.
+/// A node serves at most its CPU capacity, so a saturated node reports less than it was offered.
+/// </summary>
+/// <param name="offered">Requests per second of each segment, given a bucket's middle (model time) and start (real, Unix ms).</param>
+/// <param name="segmentBytes">Read for each report, so sizes may change.</param>
+internal sealed class SimulatedLoad(
+    SimulatedOptions options, Func<DateTimeOffset, long, double[]> offered, IReadOnlyList<Member> members, IReadOnlyList<long> segmentBytes)
 {
     /// <summary>CPU of a node's process beside its segments, mcore.</summary>
-    private const double BaseMillicores = 40;
+    public const double BaseMillicores = 40;
     private const int RequestBytes = 40;
     private const int ValueBytes = 400;
     private const int BytesPerKey = 450;
     private const double WriteShare = 0.3;
     private readonly QueueModel queue = new();
+
+    /// <summary>Offers the profile's load, with its noise.</summary>
+    public SimulatedLoad(SimulatedOptions options, DemoProfile profile, IReadOnlyList<Member> members, IReadOnlyList<long> segmentBytes)
+        : this(options, (at, tick) => WithNoise(profile, at, tick), members, segmentBytes)
+    {
+    }
 
     /// <summary>What the requests are like, for the history that such a fleet would have left.</summary>
     public static DemoOptions Requests => new() { WriteShare = WriteShare, ValueBytes = ValueBytes };
@@ -26,6 +38,25 @@ internal sealed class SimulatedLoad(SimulatedOptions options, DemoProfile profil
     /// <summary>CPU of an average request with its followers, µs.</summary>
     public static double MicrosPerRequest(int replicas) => (Cost.Read * (1 - WriteShare)) + (Cost.Write * WriteShare) + (WriteShare * Cost.Follow * (replicas - 1));
 
+    /// <summary>The CPU that each node would need to serve all requests, in millicores. It may exceed the node's capacity.</summary>
+    /// <param name="rates">Requests per second of each segment.</param>
+    public static Dictionary<NodeId, double> Demand(ShardMap map, IReadOnlyList<Member> members, double[] rates)
+    {
+        var demand = members.ToDictionary(m => m.Id, _ => BaseMillicores);
+        var shards = map.Shards.ToDictionary(s => s.Id);
+        for (var s = 0; s < rates.Length; s++)
+        {
+            var shard = shards[map.Owners[s]];
+            foreach (var node in shard.Replicas)
+            {
+                var micros = node == shard.PreferredLeader ? Lead(rates[s]) : Follow(rates[s]);
+                demand[node] = demand.GetValueOrDefault(node) + (micros / 1000);
+            }
+        }
+
+        return demand;
+    }
+
     /// <summary>The reports of all nodes for one bucket.</summary>
     /// <param name="at">Middle of the bucket, model time.</param>
     /// <param name="startUnixMs">Its start, real time.</param>
@@ -33,12 +64,8 @@ internal sealed class SimulatedLoad(SimulatedOptions options, DemoProfile profil
     public IEnumerable<LoadReport> Reports(
         string clusterId, ShardMap map, IReadOnlyList<MigrationStatus> migrations, bool halted, DateTimeOffset at, long startUnixMs, int bucketMs, ulong boot, long sequence)
     {
-        var rates = profile.Rates(at);
-        for (var s = 0; s < rates.Length; s++)
-        {
-            rates[s] = Math.Max(0, rates[s] * profile.NoiseOf(s, startUnixMs));
-        }
-
+        var rates = offered(at, startUnixMs);
+        var demand = Demand(map, members, rates);
         var owned = map.Shards.ToDictionary(s => s.Id, _ => new List<int>());
         for (var s = 0; s < map.SegmentCount; s++)
         {
@@ -49,23 +76,40 @@ internal sealed class SimulatedLoad(SimulatedOptions options, DemoProfile profil
         foreach (var member in members)
         {
             var hosted = map.Shards.Where(s => s.Replicas.Contains(member.Id)).ToArray();
-            var loads = hosted.SelectMany(shard => owned[shard.Id].Select(s => (Segment: s, Leads: shard.PreferredLeader == member.Id))).ToArray();
+
+            // A follower receives only the writes that its leader served.
+            var arriving = (
+                from shard in hosted
+                let leads = shard.PreferredLeader == member.Id
+                let share = leads ? 1 : ServedShare(demand.GetValueOrDefault(shard.PreferredLeader))
+                from segment in owned[shard.Id]
+                select (Segment: segment, Leads: leads, Rate: rates[segment] * share)).ToArray();
+            var needed = BaseMillicores + (arriving.Sum(l => l.Leads ? Lead(l.Rate) : Follow(l.Rate)) / 1000);
+            var served = ServedShare(needed);
+            var loads = Array.ConvertAll(arriving, l => l with { Rate = l.Rate * served });
             var seconds = bucketMs / 1000.0;
-            var mcore = BaseMillicores + loads.Sum(l => l.Leads ? Lead(rates[l.Segment]) : Follow(rates[l.Segment])) / 1000;
+            var mcore = Math.Min(needed, options.NodeCpuMillicores);
             var p99 = (int)Math.Min(1_000_000, 1000 * queue.P99Ms(Math.Min(0.999, mcore / options.NodeCpuMillicores)));
             var bytes = loads.Sum(l => segmentBytes[l.Segment]);
             var copying = migrations.Where(m => m.BytesPerSecond > 0 && hosted.Any(h => h.Id == m.From || h.Id == m.To)).Sum(m => m.BytesPerSecond);
-            var use = new NodeUse(mcore, bytes, loads.Sum(l => rates[l.Segment] * WriteShare * ValueBytes) + copying, loads.Where(l => l.Leads).Sum(l => rates[l.Segment] * (RequestBytes + ValueBytes)) + copying);
+            var use = new NodeUse(mcore, bytes, loads.Sum(l => l.Rate * WriteShare * ValueBytes) + copying, loads.Where(l => l.Leads).Sum(l => l.Rate * (RequestBytes + ValueBytes)) + copying);
             yield return new LoadReport(
-                clusterId, member.Id, boot, sequence, startUnixMs, bucketMs, [.. loads.Select(l => Of(l.Segment, l.Leads, rates[l.Segment] * seconds, p99))], [],
+                clusterId, member.Id, boot, sequence, startUnixMs, bucketMs, [.. loads.Select(l => Of(l.Segment, l.Leads, l.Rate * seconds, p99))], [],
                 new NodeStatus(map.Epoch, digest, use, (long)loads.Count(l => l.Leads) * 4, members[0].Id, halted,
                     [.. hosted.Select(h => new ReplicaStatus(h.Id, h.PreferredLeader == member.Id ? ReplicaRole.Leader : ReplicaRole.Follower, 1, h.PreferredLeader, map.Epoch, map.Epoch, 1, map.Epoch))], []));
         }
     }
 
+    private static double[] WithNoise(DemoProfile profile, DateTimeOffset at, long tick) =>
+        [.. profile.Rates(at).Select((rate, segment) => Math.Max(0, rate * profile.NoiseOf(segment, tick)))];
+
     private static double Lead(double rate) => rate * ((Cost.Read * (1 - WriteShare)) + (Cost.Write * WriteShare));
 
     private static double Follow(double rate) => rate * WriteShare * Cost.Follow;
+
+    // The process's own overhead does not shrink under load.
+    private double ServedShare(double millicores) =>
+        millicores <= options.NodeCpuMillicores ? 1 : (options.NodeCpuMillicores - BaseMillicores) / (millicores - BaseMillicores);
 
     private SegmentLoad Of(int segment, bool leads, double requests, int p99Micros)
     {

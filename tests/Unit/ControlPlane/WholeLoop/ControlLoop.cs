@@ -1,0 +1,140 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Fleets.Simulated;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Prediction.Forecasts;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Queries;
+using ShardConsole.ControlPlane.Sharding.Rollout;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.ControlPlane.Sharding.Approval;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.WholeLoop;
+
+/// <summary>The control plane's own classes with default options. The caller runs the steps that background services would.</summary>
+internal sealed class ControlLoop : IDisposable
+{
+    public const int ReportSeconds = 5;
+
+    private readonly TestDatabase database = new();
+    private readonly SimulatedFleet fleet;
+    private readonly AuditTrail audit;
+    private readonly SettingsStore settings;
+    private readonly HistoryStore history;
+    private readonly LoadIntake intake;
+    private readonly EventDesk calendar;
+    private readonly ForecastStore forecasts;
+    private readonly ForecastJob forecaster;
+    private readonly ThresholdDriver threshold;
+    private readonly ScoreKeeper scores;
+    private readonly PlanDesk desk;
+    private readonly PlanJob planner;
+    private readonly RolloutDriver rollout;
+    private bool hasNews;
+
+    public ControlLoop(SimulatedFleet fleet, TimeProvider time)
+    {
+        this.fleet = fleet;
+        var clock = new ModelClock(time, ModelClockAnchor.Fresh(time.GetUtcNow(), 1));
+        var start = new SettingsStart(new(), new(), new(), new(), new());
+        audit = new AuditTrail(database, time);
+        settings = new SettingsStore(database, start, audit, time);
+        threshold = new ThresholdDriver(fleet, settings, time, NullLogger<ThresholdDriver>.Instance);
+
+        history = new HistoryStore(new FrameTable(database), new HistoryOptions(), clock);
+        intake = new LoadIntake(fleet, history, database, new IntakeOptions(), clock, time);
+        calendar = new EventDesk(database, audit, database.Folder, time);
+        forecasts = new ForecastStore(database, new HistoryOptions());
+        forecaster = new ForecastJob(
+            history, forecasts, new EventLearner(history, calendar, start.Forecasting), start.Forecasting, settings, new JobsOptions(),
+            new ForecastStateFile(database.Folder, NullLogger<ForecastStateFile>.Instance), clock, time, NullLogger<ForecastJob>.Instance);
+        scores = new ScoreKeeper(fleet, intake, forecasts, settings, database, history, clock, row => PlanRecord.Contents(row).Plan);
+
+        var plans = new PlanStore(database, start.Approval, audit, fleet);
+        var maker = new PlanMaker(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
+        var check = new PlanCheck(fleet, scores, maker, settings);
+        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, maker, start.Approval), plans, clock);
+        var steering = new SteeringDesk(fleet, scores, maker, plans, settings, clock);
+        desk = new PlanDesk(plans, maker, membership, check, settings, fleet, clock);
+        planner = new PlanJob(forecasts, scores, plans, maker, desk, check, steering, settings, clock, time, NullLogger<PlanJob>.Instance);
+        rollout = new RolloutDriver(
+            plans, check, fleet, settings, () => intake.Live!.ClientP99Ms, start.Rollout, clock, time, NullLogger<RolloutDriver>.Instance);
+
+        intake.Taken += fleet.Reported;
+        forecasts.Changed += () => hasNews = true;
+        scores.Surprised += () => hasNews = true;
+    }
+
+    /// <summary>Each node's predicted peak, as a share of its capacity.</summary>
+    public double[] PredictedPeaks =>
+        [.. fleet.Members.Select(member => scores.Newest?.Nodes.FirstOrDefault(n => n.Node == member.Id)?.PeakRatio ?? double.NaN)];
+
+    public async Task StartAsync(IReadOnlyCollection<FrameRow> past, EventInput? announced)
+    {
+        Assert.Null(database.Folder.Bind(fleet.Genesis.ClusterId, Topology.Segments));
+        await intake.StartAsync(Topology.Segments, ReportSeconds, default);
+        await history.WriteSourceAsync(past, default);
+        await threshold.UpdateAsync(default);
+        AutoApplyPolicy all = new("all", Enabled: true, MaxMoves: 1024, MaxBytes: long.MaxValue, MinConfidence: 0, MinGainMinutes: 0);
+        Assert.True((await settings.ChangeAsync(now => (now.Values with { Policies = [all] }, null), "root", "", null, default)).Done);
+        Assert.Equal(0.84 * Topology.NodeMillicores / fleet.Options.ShardsPerNode, settings.Now.Values.ThresholdMillicores, 0.5);
+        if (announced is not null)
+        {
+            Assert.Null((await calendar.AddAsync(announced, "root", default)).Code);
+        }
+    }
+
+    public async Task AcceptAsync(LoadReport report) =>
+        Assert.Equal(new IntakeAnswer(IntakeVerdict.Taken), await intake.AcceptAsync(report, default));
+
+    public async Task ForecastAsync()
+    {
+        await intake.FlushAsync(default);
+        await forecaster.RunTurnAsync(default);
+    }
+
+    /// <summary>Refreshes the scores, then does what <see cref="PlanJob"/>'s background loop does when that wakes it.</summary>
+    public async Task PlanAsync()
+    {
+        await scores.RefreshAsync(default);
+        do
+        {
+            var isFullRun = hasNews;
+            hasNews = false;
+            await (isFullRun ? planner.TurnAsync(default) : planner.LookAsync(default));
+        }
+        while (hasNews);
+    }
+
+    public Task RollOutAsync() => rollout.TurnAsync(default);
+
+    public Task<IReadOnlyList<PlanSummary>> PlansAsync() => desk.ListAsync(default);
+
+    /// <summary>As on the overview, which leaves an overload to the planner while a plan is open or there is no forecast yet.</summary>
+    public IEnumerable<NeedsYou> Alerts(IEnumerable<PlanSummary> plans)
+    {
+        var isPlanned = plans.Any(p => PlanStates.Open.Contains(p.State)) || forecasts.Latest(LoadMetric.Cpu) is null;
+        return Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned);
+    }
+
+    public void Dispose()
+    {
+        rollout.Dispose();
+        planner.Dispose();
+        threshold.Dispose();
+        settings.Dispose();
+        audit.Dispose();
+        history.Dispose();
+        database.Dispose();
+    }
+}
