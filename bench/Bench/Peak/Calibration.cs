@@ -5,24 +5,30 @@ internal static class Calibration
 {
     private const double WarmUpRate = 2000;
     private const int Rounds = 9;
-    private const double RoundSeconds = 2;
 
-    /// <summary>Requests per second, measured on a cluster of its own without a quota.</summary>
+    /// <summary>Requests per second, measured on a cluster of its own so that no control plane sees the load.</summary>
     public static async Task<double> CapacityAsync(PeakSettings settings)
     {
         using var cleanup = new Cleanup();
         var cluster = PeakCluster.Start(settings, watched: false, cleanup);
-        var load = cleanup.Add(new PooledLoad(cluster, await Tenants.CreateAsync(cluster)));
+        var load = cleanup.Add(new PooledLoad(cluster, await Tenants.CreateAsync(cluster), settings.Connections));
         await WarmUpAsync(settings, load);
+
+        // A throttled server batches its requests, which makes them cheaper. The step has to exceed that higher capacity.
+        var (offered, seconds) = settings.IsStep ? (settings.PeakRatio, 1.0) : (1, 2);
+        if (settings.IsStep)
+        {
+            cleanup.Add(cluster.Limit(settings));
+        }
 
         // The cost of a request falls as the rate rises, so the rate is found by iteration, not from one measurement.
         var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60 : 22) };
         for (var round = 0; round < Rounds; round++)
         {
-            var requests = Schedule.Steady([1, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, RoundSeconds);
+            var requests = Schedule.Steady([offered, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, seconds);
             var before = cluster.CpuSeconds()[0];
             await load.RunAsync(requests, TimeProvider.System.GetTimestamp());
-            var millicores = 1000 * (cluster.CpuSeconds()[0] - before) / RoundSeconds;
+            var millicores = 1000 * (cluster.CpuSeconds()[0] - before) / (offered * seconds);
             Console.Error.WriteLine($"calibration: {estimates[^1]:0} requests/s take {millicores:0} millicores");
             estimates.Add(estimates[^1] * settings.QuotaMillicores / millicores);
         }

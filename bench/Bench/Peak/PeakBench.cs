@@ -9,7 +9,8 @@ namespace ShardConsole.Bench;
 internal static class PeakBench
 {
     /// <summary>The command.</summary>
-    public static Command Create() => PeakSettings.Command(RunAsync);
+    public static Command Create() =>
+        PeakSettings.Command(settings => settings.IsStep ? StepBench.RunAsync(settings) : RunAsync(settings));
 
     private static async Task<int> RunAsync(PeakSettings settings)
     {

@@ -55,6 +55,10 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
     public Task<ConnectionMultiplexer> ConnectAsync() => ConnectionMultiplexer.ConnectAsync(
         $"{string.Join(',', Ports.Select(Address))},allowAdmin=true,connectTimeout=30000,asyncTimeout=30000,configChannel=,tiebreaker=");
 
+    /// <summary>Puts each server under the CPU quota.</summary>
+    public CpuQuota Limit(PeakSettings settings) =>
+        CpuQuota.Apply([.. Servers.Select(server => server.Id)], settings.QuotaMillicores, settings.Cgroup);
+
     /// <summary>The CPU time that each server has used so far, in seconds.</summary>
     public double[] CpuSeconds() => [.. Servers.Select(server => Native.CpuSeconds(server.Id))];
 

@@ -1,7 +1,9 @@
+using System.Globalization;
 using System.Text.Json;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Platform.Runtime.Documents;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Bench;
 
@@ -9,7 +11,7 @@ namespace ShardConsole.Bench;
 /// <param name="ApprovedAt">Model time.</param>
 /// <param name="DoneAt">Model time; null if it did not complete.</param>
 internal sealed record AppliedPlan(
-    DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves, int MovesDone);
+    DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves, int MovesDone, string Reason);
 
 /// <summary>The control plane of a <see cref="PeakCluster"/>, driven over REST.</summary>
 internal sealed class PeakConsole(ConsoleClient client)
@@ -25,30 +27,43 @@ internal sealed class PeakConsole(ConsoleClient client)
     /// <summary>Starts a control plane with default options, which only watches.</summary>
     public static Task<PeakConsole> WatchAsync(PeakCluster cluster, Cleanup cleanup) => StartAsync(cluster, [], [], cleanup);
 
-    /// <summary>Starts a control plane that may move data. It makes no plan before <see cref="EnablePolicyAsync"/>.</summary>
-    /// <param name="useForecasts">False makes the product fall back to measured load, as it does when a forecast is too uncertain.</param>
-    public static Task<PeakConsole> BalanceAsync(PeakCluster cluster, PeakSettings settings, bool useForecasts, Cleanup cleanup)
+    /// <summary>Starts a control plane with default options that may move data.</summary>
+    /// <param name="offset">How far its clock is ahead of real time.</param>
+    public static Task<PeakConsole> BalanceInRealTimeAsync(PeakCluster cluster, PeakSettings settings, TimeSpan offset, Cleanup cleanup)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        PrivateFolder.Create(FolderOf(cluster));
+        (ModelClockAnchor.Fresh(now, factor: 1) with { Model = now + offset }).Save(new FolderDocuments(FolderOf(cluster)));
+        return StartAsync(cluster, [], AllowMoves(settings), cleanup);
+    }
+
+    /// <summary>Starts a control plane on a fast clock. It makes no plan before <see cref="StartPlanningAsync"/>.</summary>
+    public static Task<PeakConsole> BalanceAsync(PeakCluster cluster, PeakSettings settings, Cleanup cleanup)
     {
         // These intervals are in real time. With their defaults, a fast clock would make the reactive policy an hour late.
         string[] options =
         [
             "Redis__PollMs=1000", "Intake__LiveSeconds=1", "Jobs__ForecastMinSeconds=5", "Approval__PlanAfterForecast=false",
-            .. useForecasts ? [] : new[] { "Scoring__MostVague=0.000001" },
         ];
         string[] arguments =
-        [
-            "--clock", $"{settings.Clock}", "--threshold", $"{settings.QuotaMillicores * 84 / 100}",
-            .. settings.Engine == "valkey" ? new[] { "--allow-moves" } : [],
-        ];
+            ["--clock", $"{settings.Clock}", "--threshold", $"{settings.QuotaMillicores * 84 / 100}", .. AllowMoves(settings)];
         return StartAsync(cluster, options, arguments, cleanup);
     }
 
-    /// <summary>Lets the control plane plan, and approve every plan itself.</summary>
-    public async Task EnablePolicyAsync()
+    /// <summary>Adds a policy that approves every plan.</summary>
+    public Task ApproveAllAsync() => client.PutAsync(
+        "/api/v1/policies/all", new { enabled = true, maxMoves = 1024, maxBytes = 1L << 40, minConfidence = 0, minGainMinutes = 0 });
+
+    /// <summary>Lets the control plane plan.</summary>
+    public Task StartPlanningAsync() => client.PutAsync("/api/v1/settings", new { planAfterForecast = true, reason = "the replay begins" });
+
+    /// <summary>Adds a one-time event to the calendar.</summary>
+    /// <param name="start">Model time, on a whole minute.</param>
+    public Task AnnounceAsync(DateTimeOffset start, int minutes, IEnumerable<int> segments, double factor)
     {
-        await client.PutAsync(
-            "/api/v1/policies/all", new { enabled = true, maxMoves = 32, maxBytes = 1 << 30, minConfidence = 0, minGainMinutes = 0 });
-        await client.PutAsync("/api/v1/settings", new { planAfterForecast = true, reason = "the replay begins" });
+        var rule = string.Create(CultureInfo.InvariantCulture, $"once {start.UtcDateTime:yyyy-MM-dd HH:mm}");
+        var scope = $"segments {string.Join(',', segments)}";
+        return client.PostAsync("/api/v1/events", new { name = "Peak", rule, minutes, scope, factor });
     }
 
     /// <summary>Imports a query log with its own timestamps, and waits for the first forecast from it.</summary>
@@ -76,12 +91,22 @@ internal sealed class PeakConsole(ConsoleClient client)
             {
                 var (moves, done) = (plan.GetProperty("moves").GetInt32(), plan.GetProperty("movesDone").GetInt32());
                 var state = $"{Text(plan, "state")} ({Text(log[^1], "reason")})";
-                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done));
-                Console.Error.WriteLine($"plan: {Text(plan, "reason")}");
+                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done, Text(plan, "reason")));
             }
         }
 
         return [.. plans.OrderBy(plan => plan.ApprovedAt)];
+    }
+
+    /// <summary>The predicted peak of the shard that a server leads, in millicores; null if the console shows none.</summary>
+    public async Task<double?> PredictedPeakAsync(int port)
+    {
+        var node = (await client.GetAsync("/api/v1/nodes")).EnumerateArray()
+            .Where(node => Text(node, "address").EndsWith($":{port}", StringComparison.Ordinal)).Select(node => Text(node, "id"))
+            .FirstOrDefault();
+        return (await client.GetAsync("/api/v1/shards")).EnumerateArray().Where(shard => Text(shard, "leader") == node)
+            .Select(shard => shard.GetProperty("peak")).Where(peak => peak.ValueKind == JsonValueKind.Number)
+            .Max(peak => (double?)peak.GetDouble());
     }
 
     /// <summary>The number of shards whose load the control plane knows.</summary>
@@ -89,7 +114,7 @@ internal sealed class PeakConsole(ConsoleClient client)
 
     private static async Task<PeakConsole> StartAsync(PeakCluster cluster, string[] options, string[] arguments, Cleanup cleanup)
     {
-        var folder = Path.Combine(Peer.Folder, $"console-{cluster.Ports[0]}");
+        var folder = FolderOf(cluster);
         string[] command =
         [
             "env", .. options.Select(option => $"SHARDCONSOLE_{option}"), "taskset", "-c", $"{PeakSettings.ControlCore}", "dotnet",
@@ -114,11 +139,23 @@ internal sealed class PeakConsole(ConsoleClient client)
         }
     }
 
-    // A plan for an unforeseen overload has the predictive kind too; only its reason tells.
-    private static string BasisOf(JsonElement plan) =>
-        Text(plan, "kind") == Planner.Predictive && !Text(plan, "reason").Contains("Not forecast:", StringComparison.Ordinal)
-            ? "a forecast"
-            : "measured load";
+    private static string FolderOf(PeakCluster cluster) => Path.Combine(Peer.Folder, $"console-{cluster.Ports[0]}");
+
+    private static string[] AllowMoves(PeakSettings settings) => settings.Engine == "valkey" ? ["--allow-moves"] : [];
+
+    // A plan for an unforeseen overload has the predictive kind too, so its findings take precedence.
+    private static string BasisOf(JsonElement plan)
+    {
+        List<bool> isForecast = plan.TryGetProperty("findings", out var findings) && findings.ValueKind == JsonValueKind.Array
+            ? [.. findings.EnumerateArray().Select(f => string.Equals(Text(f, "basis"), "forecast", StringComparison.OrdinalIgnoreCase))]
+            : [];
+        if (isForecast.Count == 0)
+        {
+            isForecast.Add(Text(plan, "kind") == Planner.Predictive);
+        }
+
+        return !isForecast.Contains(true) ? "measured load" : isForecast.Contains(false) ? "a forecast and measured load" : "a forecast";
+    }
 
     private static int MeasuredShards(JsonElement shards) =>
         shards.EnumerateArray().Count(shard => shard.GetProperty("now").ValueKind == JsonValueKind.Number);

@@ -18,7 +18,7 @@ internal sealed class PeakReport(PeakSettings settings, PeakSeries series, IRead
         Console.WriteLine($"A primary's capacity is {settings.QuotaMillicores} millicores, or {capacity:0} requests/s.");
         Console.WriteLine($"CPU quota by {string.Join(" and ", results.Select(result => result.Quota).Distinct())}");
         Console.WriteLine($"The peak exceeds that capacity from {ModelTime(PeakAt)}. A slow second has a p99 over {SlowMs:0.0} ms.");
-        if (results[0] is { Policy: PolicyRun.None } none && none.HourlyMillicores.Max(hour => hour[0]) < 0.97 * settings.QuotaMillicores)
+        if (results[0] is { Policy: PolicyRun.None } none && none.Millicores.Max(hour => hour[0]) < 0.97 * settings.QuotaMillicores)
         {
             Console.WriteLine("Warning: the peak did not saturate the first primary. Other work may have disturbed the calibration.");
         }
@@ -54,7 +54,7 @@ internal sealed class PeakReport(PeakSettings settings, PeakSeries series, IRead
         {
             var offered = series.Replay.Select(loads => 100 * loads.Chunk(3600 / PeakSeries.StepSeconds).ElementAt(hour).Average());
             var cells = results
-                .Select((r, i) => $"{Triple(r.HourlyMillicores[hour]),15}{PolicyResult.Quantile(hours[i][hour], 0.99),9:0.0}");
+                .Select((r, i) => $"{Triple(r.Millicores[hour]),15}{PolicyResult.Quantile(hours[i][hour], 0.99),9:0.0}");
             Console.WriteLine($"{hour:00}:00 {Triple(offered),14}{string.Concat(cells)}");
         }
     }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 
 namespace ShardConsole.Bench;
 
@@ -10,6 +11,17 @@ internal sealed record PeakSettings
 
     /// <summary>The core of the control plane, which in production runs on another machine.</summary>
     public const int ControlCore = 1;
+
+    /// <summary>"ramp" replays a recorded morning on a fast clock; "step" is a sudden jump in real time.</summary>
+    public string Shape { get; init; } = "ramp";
+
+    public bool IsStep => Shape == "step";
+
+    /// <summary>The length of the step's peak.</summary>
+    public int Seconds { get; init; } = 360;
+
+    /// <summary>The clients' connections to each primary.</summary>
+    public int Connections { get; init; } = 32;
 
     /// <summary>"valkey" or "agents".</summary>
     public string Engine { get; init; } = "valkey";
@@ -49,6 +61,9 @@ internal sealed record PeakSettings
     public static Command Command(Func<PeakSettings, Task<int>> run)
     {
         var usual = new PeakSettings();
+        var shape = Given.Text("--shape", usual.Shape, "ramp: a recorded morning on a fast clock; step: a sudden jump in real time")
+            .AcceptOnlyFromAmong("ramp", "step");
+        var seconds = Given.Whole("--seconds", usual.Seconds, "The length of the peak, for --shape step", least: StepRun.WindowSeconds);
         var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "agents");
         var data = Given.Data($"The folder of series, with {PeakSeries.FileName}");
         var series = Given.Text("--series", usual.Series, "Three series ids, one per primary; the first has the peak");
@@ -59,13 +74,39 @@ internal sealed record PeakSettings
         var peak = Given.Number("--peak", usual.PeakRatio, "The first primary's busiest hour, as a ratio of its capacity", 1.01, 3);
         var others = Given.Number("--others", usual.OthersRatio, "The same for each of the other primaries", 0.01, 1);
         var cgroup = new Option<string?>("--cgroup") { Description = "The cgroup folder in which to create the quotas; default: our own" };
-        var only = Given.Only("Run one part only", [.. PolicyRun.Policies, "poll"]);
+        string[] rampParts = [.. PolicyRun.Policies, "poll"];
+        var only = Given.Only("Run one part only", [.. rampParts.Union(StepRun.Policies)]);
         var command = new Command("peak", "A daily peak saturates one of three primaries: what clients see under each balancing policy.")
         {
-            engine, data, series, day, hours, clock, quota, peak, others, cgroup, only,
+            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, cgroup, only,
         };
+        bool NamesStep(SymbolResult given) => given.GetResult(shape)?.Tokens is [{ Value: "step" }];
+
+        // The step needs no data files, so only the ramp requires the folder.
+        var requireFolder = data.Validators[0];
+        data.Validators[0] = given =>
+        {
+            if (!NamesStep(given))
+            {
+                requireFolder(given);
+            }
+        };
+        command.Validators.Add(given =>
+        {
+            var isStep = NamesStep(given);
+            Option[] foreign = isStep ? [data, series, day, hours, clock, peak, others] : [seconds];
+            var misplaced = foreign.Where(option => given.GetResult(option) is { Implicit: false }).Select(option => option.Name).ToList();
+            if (given.GetResult(only)?.Tokens is [var part] && !(isStep ? StepRun.Policies : rampParts).Contains(part.Value))
+            {
+                misplaced.Add($"--only {part.Value}");
+            }
+
+            misplaced.ForEach(name => given.AddError($"{name} does not apply to --shape {(isStep ? "step" : "ramp")}."));
+        });
         command.SetAction((given, _) => run(new PeakSettings
         {
+            Shape = given.GetValue(shape)!,
+            Seconds = given.GetValue(seconds),
             Engine = given.GetValue(engine)!,
             Data = given.GetValue(data)!.FullName,
             Series = given.GetValue(series)!,

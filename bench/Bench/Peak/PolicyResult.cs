@@ -1,10 +1,10 @@
 namespace ShardConsole.Bench;
 
 /// <summary>What one replay measured. Times are real seconds from its start.</summary>
-/// <param name="HourlyMillicores">Per model hour, the CPU use of each primary.</param>
+/// <param name="Millicores">The CPU use of each primary per window: a model hour of the ramp, or a few seconds of the step.</param>
 /// <param name="Writes">Acknowledged writes, including warm-up and lead-in.</param>
 internal sealed record PolicyResult(
-    string Policy, IReadOnlyList<Sample> Samples, IReadOnlyList<Relocation> Moves, IReadOnlyList<double[]> HourlyMillicores,
+    string Policy, IReadOnlyList<Sample> Samples, IReadOnlyList<Relocation> Moves, IReadOnlyList<double[]> Millicores,
     IReadOnlyDictionary<string, int> Errors, long Writes, long Lost)
 {
     /// <summary>The mechanism that limited the CPU.</summary>
@@ -28,8 +28,9 @@ internal sealed record PolicyResult(
         return sorted.Length == 0 ? double.NaN : sorted[(int)Math.Ceiling(sorted.Length * quantile) - 1];
     }
 
-    /// <summary>The seconds whose requests have a p99 over the limit.</summary>
-    public int SlowSeconds(double limitMs) => Samples.GroupBy(sample => (int)sample.Due).Count(second => Quantile(second, 0.99) > limitMs);
+    /// <summary>The seconds whose requests have a latency quantile over the limit.</summary>
+    public int SlowSeconds(double limitMs, double quantile = 0.99) =>
+        Samples.GroupBy(sample => (int)sample.Due).Count(second => Quantile(second, quantile) > limitMs);
 
     /// <summary>The highest load offered to any primary in the replay, given only the moves up to a time; 1 is its capacity.</summary>
     public double HighestLoad(PeakSeries series, double movesUntil)

@@ -18,13 +18,10 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
     private const double UnwatchedLeadInSeconds = 3;
 
     private readonly TimeProvider time = TimeProvider.System;
-    private DateTimeOffset start;
 
     public static IReadOnlyList<string> Policies { get; } = [None, Rebalance, Reactive, Ahead];
 
     private double StepSeconds => (double)PeakSeries.StepSeconds / settings.Clock;
-
-    private double Now => (time.GetUtcNow() - start).TotalSeconds;
 
     public async Task<PolicyResult> RunAsync(string policy)
     {
@@ -32,34 +29,36 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
         var watched = policy is Reactive or Ahead;
         var cluster = PeakCluster.Start(settings, watched, cleanup);
         var tenants = await Tenants.CreateAsync(cluster);
-        var load = cleanup.Add(new PooledLoad(cluster, tenants));
+        var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections));
         var warmUp = Calibration.WarmUpAsync(settings, load);
-        var console = watched ? await PeakConsole.BalanceAsync(cluster, settings, useForecasts: policy == Ahead, cleanup) : null;
+        var console = watched ? await PeakConsole.BalanceAsync(cluster, settings, cleanup) : null;
         await warmUp;
 
-        start = console is null ? time.GetUtcNow().AddSeconds(UnwatchedLeadInSeconds) : AlignedStart(console);
-        var (from, zero) = (-Now, time.GetTimestamp());
-        zero += (long)(from * time.TimestampFrequency);
+        var timeline = new Timeline(console is null ? time.GetUtcNow().AddSeconds(UnwatchedLeadInSeconds) : AlignedStart(console));
 
         // The lead-in repeats the history's last step, so that the control plane sees nothing of the replayed day early.
-        var leadIn = Schedule.Steady([.. series.History.Select(loads => loads[^1])], capacity, -from, 0);
-        var replay = load.RunAsync(leadIn.Concat(Schedule.Replay(series, capacity, settings.Clock)), zero);
-        var acting = console is not null ? BalanceAsync(console, policy == Ahead ? tenants : null)
-            : policy == Rebalance ? RebalanceAsync(cluster)
+        var leadIn = Schedule.Steady([.. series.History.Select(loads => loads[^1])], capacity, timeline.Now, 0);
+        var replay = load.RunAsync(leadIn.Concat(Schedule.Replay(series, capacity, settings.Clock)), timeline.Zero);
+        var acting = console is not null ? BalanceAsync(console, timeline, policy == Ahead ? tenants : null)
+            : policy == Rebalance ? RebalanceAsync(cluster, timeline)
             : Task.FromResult<string[]>([]);
-        await UntilAsync(-2);
-        var processIds = cluster.Servers.Select(server => server.Id).ToList();
-        var quota = cleanup.Add(CpuQuota.Apply(processIds, settings.QuotaMillicores, settings.Cgroup));
-        var millicores = await HourlyMillicoresAsync(cluster);
+        await timeline.UntilAsync(-2);
+        var quota = cleanup.Add(cluster.Limit(settings));
+        var millicores = await timeline.MillicoresAsync(cluster, 0, settings.Hours, 3600.0 / settings.Clock);
         var (samples, notes) = (await replay, await acting);
 
         var plans = console is null ? [] : await console.PlansAsync();
+        foreach (var plan in plans)
+        {
+            Console.Error.WriteLine($"plan: {plan.Reason}");
+        }
+
         var lost = await tenants.CountLostAsync(cluster, load.Acknowledged);
         return new PolicyResult(policy, samples, load.Relocations, millicores, load.Errors, load.Acknowledged.Cast<long>().Sum(), lost)
         {
             Quota = quota.Description,
             Plans = plans,
-            ModelStart = console?.Clock.ToModel(start) ?? default,
+            ModelStart = console?.Clock.ToModel(timeline.Start) ?? default,
             Notes = notes,
         };
     }
@@ -72,48 +71,32 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
         return earliest.AddSeconds((PeakSeries.StepSeconds + 0.1 - intoBucket) / settings.Clock);
     }
 
-    private async Task<string[]> BalanceAsync(PeakConsole console, Tenants? withHistory)
+    private async Task<string[]> BalanceAsync(PeakConsole console, Timeline timeline, Tenants? withHistory)
     {
         string[] notes = [];
         if (withHistory is not null)
         {
             var path = Path.Combine(Peer.Folder, "history.csv");
-            var end = console.Clock.ToModel(start);
+            var end = console.Clock.ToModel(timeline.Start);
             var amplify = await Task.Run(() => HistoryLog.Write(path, series.History, withHistory, capacity * StepSeconds, end));
-            await UntilAsync(PricingSeconds - LeadInSeconds);
+            await timeline.UntilAsync(PricingSeconds - LeadInSeconds);
             await console.ImportAsync(path, amplify);
-            notes = [$"first forecast from the history: {Math.Abs(Now):0} s {(Now < 0 ? "before" : "after")} the replay began"];
+            var now = timeline.Now;
+            notes = [$"first forecast from the history: {Math.Abs(now):0} s {(now < 0 ? "before" : "after")} the replay began"];
         }
 
-        await UntilAsync(0);
-        await console.EnablePolicyAsync();
+        await timeline.UntilAsync(0);
+        await console.ApproveAllAsync();
+        await console.StartPlanningAsync();
         return notes;
     }
 
     // Once ahead of the peak and once in it, as an operator would.
-    private async Task<string[]> RebalanceAsync(PeakCluster cluster)
+    private async Task<string[]> RebalanceAsync(PeakCluster cluster, Timeline timeline)
     {
-        await UntilAsync(0);
+        await timeline.UntilAsync(0);
         var early = cluster.Rebalance();
-        await UntilAsync(series.PeakStart * StepSeconds);
+        await timeline.UntilAsync(series.PeakStart * StepSeconds);
         return [$"at the start: {early}", $"at the peak: {cluster.Rebalance()}"];
     }
-
-    private async Task<List<double[]>> HourlyMillicoresAsync(PeakCluster cluster)
-    {
-        var hours = new List<double[]>();
-        await UntilAsync(0);
-        var (at, used) = (Now, cluster.CpuSeconds());
-        for (var hour = 1; hour <= settings.Hours; hour++)
-        {
-            await UntilAsync(hour * 3600.0 / settings.Clock);
-            var (earlier, before) = (at, used);
-            (at, used) = (Now, cluster.CpuSeconds());
-            hours.Add([.. used.Zip(before, (now, then) => 1000 * (now - then) / (at - earlier))]);
-        }
-
-        return hours;
-    }
-
-    private Task UntilAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(Math.Max(0, seconds - Now)));
 }

@@ -12,7 +12,7 @@ internal static class PollCost
         using var cleanup = new Cleanup();
         var clusters = await Task.WhenAll(
             new[] { false, true }.Select(watched => Task.Run(() => PeakCluster.Start(settings, watched, cleanup))));
-        await Task.WhenAll(clusters.Select(Tenants.CreateAsync));
+        await Task.WhenAll(clusters.Select(cluster => Tenants.CreateAsync(cluster)));
         await PeakConsole.WatchAsync(clusters[1], cleanup);
 
         // Our nodes recompile a method after 30 calls, and they report once a second.

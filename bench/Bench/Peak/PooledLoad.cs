@@ -16,12 +16,14 @@ internal readonly record struct Relocation(double At, int Tenant, int Primary);
 /// </summary>
 internal sealed class PooledLoad : IDisposable
 {
-    private const int PoolSize = 32;
+    /// <summary>The key in <see cref="Errors"/> of the requests that the clients gave up.</summary>
+    public const string TimedOut = "timed out";
 
     /// <summary>Requests that are unanswered this long after the last one was due count as errors.</summary>
     private const double DrainSeconds = 30;
 
     private readonly TimeProvider time = TimeProvider.System;
+    private readonly double timeoutSeconds;
     private readonly List<int> ports;
     private readonly byte[][][] reads;
     private readonly byte[][][] writes;
@@ -35,17 +37,20 @@ internal sealed class PooledLoad : IDisposable
     private List<Sample> samples = [];
     private long origin;
 
-    public PooledLoad(PeakCluster cluster, Tenants tenants)
+    /// <param name="poolSize">Connections per primary.</param>
+    /// <param name="timeoutSeconds">A request is given up this long after it was due.</param>
+    public PooledLoad(PeakCluster cluster, Tenants tenants, int poolSize, double timeoutSeconds = double.PositiveInfinity)
     {
         byte[][][] Commands(string command, int keys, Func<int, int, string> name) => [.. Enumerable.Range(0, Tenants.Count)
             .Select(tenant => Enumerable.Range(0, keys).Select(key => PoolConnection.Encode(command, name(tenant, key))).ToArray())];
+        this.timeoutSeconds = timeoutSeconds;
         ports = [.. cluster.Ports];
         reads = Commands("GET", Tenants.Values, tenants.Value);
         writes = Commands("INCR", Tenants.Counters, tenants.Counter);
         idle = [.. ports.Select((port, primary) =>
-            new Stack<PoolConnection>(Enumerable.Range(0, PoolSize).Select(_ => new PoolConnection(primary, port))))];
+            new Stack<PoolConnection>(Enumerable.Range(0, poolSize).Select(_ => new PoolConnection(primary, port))))];
         waiting = [.. ports.Select(_ => new Queue<Request>())];
-        polled = new Native.PollEntry[PoolSize * ports.Count];
+        polled = new Native.PollEntry[poolSize * ports.Count];
     }
 
     /// <summary>Acknowledged increments per tenant and counter, over all runs.</summary>
@@ -105,7 +110,7 @@ internal sealed class PooledLoad : IDisposable
 
         foreach (var request in busy.Select(connection => connection.Request).Concat(waiting.SelectMany(queue => queue)))
         {
-            Complete(request, "no reply");
+            Complete(request, IsOverdue(request) ? TimedOut : "no reply");
         }
 
         return samples;
@@ -117,6 +122,12 @@ internal sealed class PooledLoad : IDisposable
         {
             while (idle[primary].Count > 0 && waiting[primary].TryDequeue(out var request))
             {
+                if (IsOverdue(request))
+                {
+                    Complete(request, TimedOut);
+                    continue;
+                }
+
                 var connection = idle[primary].Pop();
                 connection.Send(request, (request.IsWrite ? writes : reads)[request.Tenant][request.Key]);
                 busy.Add(connection);
@@ -159,6 +170,13 @@ internal sealed class PooledLoad : IDisposable
             return;
         }
 
+        // The late reply is read so that the connection can be reused. The client has given up, so a write is not acknowledged.
+        if (IsOverdue(request))
+        {
+            Complete(request, TimedOut);
+            return;
+        }
+
         var succeeded = request.IsWrite ? reply[0] == ':' : reply[0] == '$' && reply[1] != '-';
         if (succeeded && request.IsWrite)
         {
@@ -187,6 +205,8 @@ internal sealed class PooledLoad : IDisposable
             waiting[primaryOf[queued.Tenant]].Enqueue(queued);
         }
     }
+
+    private bool IsOverdue(Request request) => Now - request.Due > timeoutSeconds;
 
     private void Complete(Request request, string? error)
     {

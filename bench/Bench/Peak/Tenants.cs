@@ -18,13 +18,20 @@ internal sealed class Tenants
 
     private const int SlotsPerSegment = 16;
     private const int ValueBytes = 100;
+    private const int ColdValueBytes = 1000;
+    private const int ColdBatch = 250;
 
     private readonly string[] tags;
+    private readonly int coldValues;
 
-    private Tenants(string[] tags) => this.tags = tags;
+    private Tenants(string[] tags, int coldValues) => (this.tags, this.coldValues) = (tags, coldValues);
+
+    /// <summary>The segments of the tenants that start on the first primary.</summary>
+    public IEnumerable<int> HotSegments => tags.Take(PerPrimary).Select(SegmentOf);
 
     /// <summary>Chooses hash tags that fit the cluster's slot map, and writes the values.</summary>
-    public static async Task<Tenants> CreateAsync(PeakCluster cluster)
+    /// <param name="coldBytes">Further data for the first primary's tenants, in all. No request reads it, but a move has to copy it.</param>
+    public static async Task<Tenants> CreateAsync(PeakCluster cluster, int coldBytes = 0)
     {
         await using var client = await cluster.ConnectAsync();
         var map = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!;
@@ -37,12 +44,25 @@ internal sealed class Tenants
             throw new InvalidOperationException($"A primary owns fewer than {PerPrimary} segments.");
         }
 
-        var (tenants, value) = (new Tenants(tags), new string('v', ValueBytes));
+        var (tenants, value) = (new Tenants(tags, coldBytes / PerPrimary / ColdValueBytes), new string('v', ValueBytes));
         for (var tenant = 0; tenant < Count; tenant++)
         {
             var pairs = Enumerable.Range(0, Values)
                 .Select(key => new KeyValuePair<RedisKey, RedisValue>(tenants.Value(tenant, key), value));
             await client.GetDatabase().StringSetAsync([.. pairs]);
+        }
+
+        // Random text, so that compression cannot make a move cheaper than it is with real data.
+        var (random, bytes) = (new Random(3), new byte[ColdValueBytes * 3 / 4]);
+        KeyValuePair<RedisKey, RedisValue> ColdPair(RedisKey key)
+        {
+            random.NextBytes(bytes);
+            return new(key, Convert.ToBase64String(bytes));
+        }
+
+        foreach (var keys in tenants.ColdBatches())
+        {
+            await client.GetDatabase().StringSetAsync(Array.ConvertAll(keys, ColdPair));
         }
 
         return tenants;
@@ -70,8 +90,17 @@ internal sealed class Tenants
             lost += (await ReadAsync(Values, Value)).Count(stored => stored.Length() != ValueBytes);
         }
 
+        foreach (var keys in ColdBatches())
+        {
+            lost += (await client.GetDatabase().StringGetAsync(keys)).Count(stored => stored.Length() != ColdValueBytes);
+        }
+
         return lost;
     }
+
+    // Each batch lies in one slot.
+    private IEnumerable<RedisKey[]> ColdBatches() => tags.Take(PerPrimary)
+        .SelectMany(tag => Enumerable.Range(0, coldValues).Select(key => (RedisKey)$"{tag}x{key}").Chunk(ColdBatch));
 
     private static int SegmentOf(string tag) => Slot.Of(Encoding.ASCII.GetBytes(tag)) / SlotsPerSegment;
 }

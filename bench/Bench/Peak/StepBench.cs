@@ -1,0 +1,31 @@
+namespace ShardConsole.Bench;
+
+/// <summary>
+/// The load of one of three primaries jumps over its capacity, in real time and with the product's default settings. Compares what
+/// clients see without moves, and when the peak is a surprise, learned or announced. The method is described in docs/benchmarks.md.
+/// </summary>
+internal static class StepBench
+{
+    /// <summary>Returns the exit code.</summary>
+    public static async Task<int> RunAsync(PeakSettings given)
+    {
+        if (PeakCluster.ReportMissing(given.Engine))
+        {
+            return 1;
+        }
+
+        var settings = given with { PeakRatio = 1.4, OthersRatio = 0.25, Connections = 16 };
+        var report = new StepReport(settings);
+        var lost = 0L;
+        foreach (var policy in StepRun.Policies.Where(policy => settings.Only is null || settings.Only == policy))
+        {
+            Console.Error.WriteLine($"running policy {policy}");
+            var result = await new StepRun(settings, policy).RunAsync();
+            report.Print(result);
+            lost += result.Lost;
+        }
+
+        report.PrintResult(lost);
+        return lost == 0 ? 0 : 1;
+    }
+}
