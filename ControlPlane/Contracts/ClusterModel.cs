@@ -26,6 +26,13 @@ internal sealed record ClusterSummary(
     /// <summary>Why the status is not "ok", in sentences; otherwise empty.</summary>
     public string StatusReason { get; init; } = "";
 
+    /// <summary>The days of history that the latest forecast rests on; null if unknown. Under one day, it shows no daily pattern.</summary>
+    public double? ForecastHistoryDays { get; init; }
+
+    /// <summary>What to tell an operator while the forecast has less than a day of history; otherwise null.</summary>
+    internal string? YoungForecast => ForecastHistoryDays is < 1 and var days
+        ? $"The forecast rests on {Show.Duration(TimeSpan.FromMinutes(Math.Max(1, Math.Round(days * 1440))))} of history, so it cannot show daily peaks yet." : null;
+
     /// <summary>Members that do not respond.</summary>
     public int NodesDown { get; init; }
 
@@ -71,6 +78,12 @@ internal sealed record DimensionUse(string Name, double Now, double Peak, DateTi
 {
     /// <summary>The peak of each step of the planning horizon, at the times in the node's cpuStarts; empty without a forecast.</summary>
     public IReadOnlyList<double> PerStep { get; init; } = [];
+
+    /// <summary>When memory is predicted to be full at its current growth; null if not within the horizon, and for other resources.</summary>
+    public DateTimeOffset? FullAt { get; init; }
+
+    /// <summary>The server evicts keys at its memory limit, so being full is no overload.</summary>
+    public bool Evicts { get; init; }
 }
 
 /// <summary>A node.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -30,7 +31,7 @@ internal sealed record PlanLogEntry(DateTimeOffset At, PlanState State, string B
 
 /// <summary>A plan's summary. Its id is the plan's hash, whose first four digits are its short name.</summary>
 /// <param name="Seconds">Estimated copy time under the current limits, in real seconds.</param>
-/// <param name="MinutesOverBefore">Predicted shard-minutes over the threshold within the planning horizon without the plan.</param>
+/// <param name="MinutesOverBefore">Predicted minutes in which any shard or node exceeds its limit without the plan, until PlannedUntil.</param>
 /// <param name="BalanceBefore">Imbalance without the plan: the peak utilisation of any node ÷ the peak of the average.</param>
 /// <param name="Confidence">0..1.</param>
 /// <param name="StartAt">When it starts (scheduled) or should start (suggested); model time.</param>
@@ -44,6 +45,18 @@ internal sealed record PlanSummary(
 {
     /// <summary>The end of the period that the plan's figures cover; null: the whole horizon.</summary>
     public DateTimeOffset? PlannedUntil { get; init; }
+
+    /// <summary>What the planner found, the main one first, one for each cause. The reason is written from them.</summary>
+    public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
+
+    /// <summary>The first sentence of the reason, or all of it.</summary>
+    public string Headline { get => field ?? Reason; init; }
+
+    /// <summary>The plan that replaced this one while it was proposed; otherwise null.</summary>
+    public string? ReplacedBy { get; init; }
+
+    /// <summary>The reason after its headline.</summary>
+    internal string AfterHeadline => Reason[Math.Min(Headline.Length, Reason.Length)..].TrimStart();
 
     /// <summary>Number of leader transfers. They copy no data and run before the moves.</summary>
     public int Transfers { get; init; }
@@ -113,7 +126,14 @@ internal sealed record PlanSummary(
 }
 
 /// <summary>Predicted CPU peak of a node without and with the plan, ratio of capacity.</summary>
-internal sealed record NodeEffect(NodeId Node, string Name, double Before, double After);
+internal sealed record NodeEffect(NodeId Node, string Name, double Before, double After)
+{
+    /// <summary>Its predicted memory peak without the plan, ratio of its limit; null unless some node is running short of memory.</summary>
+    public double? MemoryBefore { get; init; }
+
+    /// <summary>The same with the plan.</summary>
+    public double? MemoryAfter { get; init; }
+}
 
 /// <summary>A plan's move, with its migration once that has started.</summary>
 internal sealed record PlanMove(Move Move, NodeId FromNode, NodeId ToNode, ulong MigrationId, MigrationPhase? Phase, string? Outcome)

@@ -18,7 +18,7 @@ internal sealed record ScorePart(double PerSecond, double PriceMicros, double Mi
 /// <param name="PeakBytes">Peak forecast client traffic in both directions, in bytes per second.</param>
 /// <param name="PeakDiskBytes">Peak disk I/O on each replica's node, in bytes per second, at the current write amplification; NaN without a forecast.</param>
 /// <param name="PeakNetworkBytes">Peak network traffic of the leader with clients and followers, in bytes per second.</param>
-/// <param name="Surprised">Whether its shard's load is outside the forecast's 95 % interval, so that the score follows the measured load.</param>
+/// <param name="Surprised">Whether its shard's measured load exceeds the forecast, and has raised the score.</param>
 /// <param name="Reactive">Whether the score uses the recent measured peak and its trend instead of a forecast.</param>
 /// <param name="ReactiveReason">Why the score is reactive; otherwise null.</param>
 internal sealed record ScoreBreakdown(

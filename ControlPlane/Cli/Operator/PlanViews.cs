@@ -17,7 +17,7 @@ internal static class PlanViews
         plans.Select(plan => new Cell[]
         {
             ShortId(plan.Id), State(plan.State), plan.MadeAt, $"{plan.MovesDone}/{plan.ActionCount}", Show.Bytes(plan.Bytes),
-            Labels.Headline(plan.Reason),
+            plan.Headline,
         }));
 
     public static void Detail(Printer print, PlanDetail detail)

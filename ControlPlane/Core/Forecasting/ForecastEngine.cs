@@ -35,7 +35,10 @@ internal static class ForecastEngine
         };
         return new ForecastResult(
             frame, new ForecastRisk(sd, [SharedLoadings(correlations, sd)]) { Upper = [.. Enumerable.Range(0, sd.Length).Select(k => upper[SegmentForecast.GroupOf(k)])] }, new ForecastSkill(JudgedErrors.Skill(segments.Select(s => s.Judged[0])), JudgedErrors.Skill(segments.Select(s => s.Judged[1]))),
-            [.. segments.Select(s => s.Coverage)], fleet.HistoryDays);
+            [.. segments.Select(s => s.Coverage)], fleet.HistoryDays)
+        {
+            Path = [.. Enumerable.Range(0, ForecastSteps.BucketsPerDay).Select(b => Array.ConvertAll(segments, s => s.Path[b]))],
+        };
     }
 
     /// <summary>

@@ -37,8 +37,7 @@ internal enum TransferCause
 internal sealed record PastTransfer(ShardId Shard, NodeId From, NodeId To, DateTimeOffset EndedAt, TransferCause Cause = TransferCause.Measured);
 
 /// <summary>A time in which nothing may begin; <paramref name="End"/> is exclusive.</summary>
-internal readonly record struct FrozenTime(DateTimeOffset Start, DateTimeOffset End)
-}
+internal readonly record struct FrozenTime(DateTimeOffset Start, DateTimeOffset End);
 
 /// <summary>A key that most of a segment's requests ask for.</summary>
 /// <param name="Share">Of the requests that were sampled, ratio.</param>

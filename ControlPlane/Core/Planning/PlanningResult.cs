@@ -38,7 +38,7 @@ internal enum NoPlan
 /// <param name="Target">The peak of the shard or node that takes the load.</param>
 /// <param name="MakesRoomFor">The number of the action that it makes room for; null if its own source needs it.</param>
 /// <param name="Constraint">The constraint that makes it move together with others; otherwise null.</param>
-internal sealed record ActionCause(Finding Source, double Share, Finding Target, int? MakesRoomFor, string? Constraint);
+internal sealed record ActionCause(PlanFinding Source, double Share, PlanFinding Target, int? MakesRoomFor, string? Constraint);
 
 /// <summary>What a planner found.</summary>
 /// <param name="Plan">Null if there is nothing to do. Its reasons are empty until they are written from the findings.</param>
@@ -50,7 +50,7 @@ internal sealed record PlanningResult(
     Plan? Plan, ForecastGap? Reactive, PlanFigures Figures, IReadOnlyList<ShardEffect> Shards, IReadOnlyList<NodeRatioEffect> Nodes)
 {
     /// <summary>The main one first. One cause is one finding, however many limits it exceeds.</summary>
-    public IReadOnlyList<Finding> Findings { get; init; } = [];
+    public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
 
     /// <summary>One for each action, in the order of their numbers.</summary>
     public IReadOnlyList<ActionCause> Causes { get; init; } = [];

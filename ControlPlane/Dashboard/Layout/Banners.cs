@@ -79,6 +79,10 @@ internal static class Banners
         {
             banners.Add(new Banner("warn", $"The forecast is {Show.Duration(summary.Now - summary.ForecastAt!.Value)} old.", $"It should be renewed every {Show.Duration(forecastEvery)}. Plans use it until then."));
         }
+        else if (summary.YoungForecast is { } young)
+        {
+            banners.Add(new Banner("accent", "Little history.", young));
+        }
 
         if (!summary.Capabilities.ServesClients)
         {

@@ -48,7 +48,7 @@ internal sealed record HotSpot(
     {
         var alive = nodes.Where(node => node.State == NodeHealth.Alive).ToList();
         var ranked = ByUrgency(alive
-            .SelectMany(node => ByUrgency(node.Dimensions.Select(use => Of(node, use))).Take(1))
+            .SelectMany(node => ByUrgency(node.Dimensions.Where(use => !use.Evicts).Select(use => Of(node, use))).Take(1))
             .Concat(shards.Select(Of))).ToList();
         if (ranked is [{ Shard: { } first, IsOverNow: false }, ..] && alive.Find(node => node.Leads.Contains(first)) is { } leader
             && ranked.Find(spot => spot is { Resource: "CPU", IsHot: true } && spot.Name == leader.Name) is { } overloaded)

@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 
 /// <summary>Words for the values of enumerations. <see cref="Shared.Plans.MigrationPhases.Label"/> has those of the phases.</summary>
-internal static partial class Labels
+internal static class Labels
 {
     /// <summary>Label of a plan's state.</summary>
     public static string Label(this PlanState state) => state == PlanState.NothingToDo ? "Nothing to do" : state.ToString();
@@ -58,28 +57,4 @@ internal static partial class Labels
 
     /// <summary>"7c1e94d0…5b2a".</summary>
     public static string HashExtract(string hash) => hash.Length > 13 ? string.Concat(hash.AsSpan(0, 8), "…", hash.AsSpan(hash.Length - 4)) : hash;
-
-    /// <summary>A text cut before and after the short name of a plan that took another one's place: every second part is a name.</summary>
-    public static string[] BySuccessor(string text) => Successor().Split(text);
-
-    /// <summary>The first statement of a reason, without its end: a headline. Where nothing is done because it would not help, that is the statement: "No move helps s-11, s-28".</summary>
-    public static string Headline(string reason) =>
-        reason.IndexOf(", but no move helps", StringComparison.Ordinal) is > 0 and var end
-            ? $"{(reason.StartsWith("No longer needed", StringComparison.Ordinal) ? "No longer needed: no" : "No")} move helps {string.Join(", ", Over().Matches(reason[..end]).Select(m => m.Value).Distinct())}".TrimEnd()
-        : reason[..Statement(reason)].TrimEnd('.', ' ');
-
-    /// <summary>What stands behind the headline; empty where there is no more.</summary>
-    public static string Rest(string reason) => Show.Sentence(reason[Statement(reason)..].TrimStart(';', '.', ' '));
-
-    [GeneratedRegex(@"\S+(?= is predicted to reach)")]
-    private static partial Regex Over();
-
-    [GeneratedRegex("(?<=[Pp]lan )([0-9a-f]{4})(?= took its place| replaced it)")]
-    private static partial Regex Successor();
-
-    private static int Statement(string text)
-    {
-        int[] ends = [text.IndexOf("; ", StringComparison.Ordinal), text.IndexOf(". ", StringComparison.Ordinal)];
-        return ends.Where(e => e > 0).DefaultIfEmpty(text.Length).Min();
-    }
 }

@@ -21,17 +21,17 @@ internal sealed class ScoreKeeper(
     IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, HistoryStore history, ModelClock clock,
     Func<PlanRow, Plan> planOf)
 {
-    /// <summary>However slow forecasts come, none is planned by that is older than this, model minutes.</summary>
+    /// <summary>However slow forecasts come, none is steered by that is older than this, model minutes.</summary>
     private const double MostMinutes = 360;
 
     /// <summary>Part that one look has in what nodes are taken to need of their resources: what they write in a moment says little.</summary>
     private const double PriceWeight = 0.02;
 
+    private readonly SizeHistory sizeHistory = new(history);
     private volatile ScoreBoard? newest;
     private volatile ScoreBoard? afterPlan;
-    private volatile ScoreBoard? outlook;
     private volatile MeasuredLoad recent = new([], []);
-    private volatile float[] dataDayAgo = [];
+    private volatile IReadOnlyList<IReadOnlyList<SizeSample>> sizes = [];
     private volatile ResourcePrices? prices;
     private DateTimeOffset recentUntil;
     private DateTimeOffset? seen;
@@ -53,19 +53,13 @@ internal sealed class ScoreKeeper(
         }
     }
 
-    /// <summary>
-    /// What the newest forecast says, as far as it reaches, even where it is too old or too poor to plan by: for showing, not for deciding. The same as
-    /// <see cref="Newest"/> where that is predicted, or where there is no forecast of the time ahead.
-    /// </summary>
-    public ScoreBoard? Outlook => outlook;
-
     /// <summary>The same after the newest plan that is proposed, approved, scheduled or running; null where there is none.</summary>
     public ScoreBoard? AfterPlan => afterPlan;
 
     /// <summary>What nodes take of their resources for the bytes that segments hold and exchange; null until a node has said what it uses.</summary>
     public ResourcePrices? Prices => prices;
 
-    /// <summary>Raised when load over a limit is measured that the forecast does not see. Handlers must not block.</summary>
+    /// <summary>Raised when a shard or node exceeds its limit unforeseen, and again when it saturates. Handlers must not block.</summary>
     public event Action? Surprised;
 
     /// <summary>Raised whenever the scores were made anew. Handlers must not block.</summary>
@@ -80,24 +74,29 @@ internal sealed class ScoreKeeper(
     /// <summary>The same under other limits, for asking what they would change.</summary>
     public ScoreBoard? Score(ScoringOptions limits) => Score(fleet.State.Map, limits: limits);
 
+    /// <summary>Scores made now; those of an idle cluster until it was measured.</summary>
+    public ScoreBoard ScoreOrIdle(FleetState state) => Score(state.Map) ?? Scorer.Run(
+        new ScoreInput(clock.GetUtcNow(), state.Map, [.. state.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, null))], new([], []), null, null),
+        Options);
+
     /// <summary>Makes the scores anew.</summary>
     public async Task RefreshAsync(CancellationToken cancellation)
     {
         var map = fleet.State.Map;
         ObservePace();
         await ReadRecentAsync(cancellation);
+        sizes = await sizeHistory.ReadAsync(clock.GetUtcNow(), cancellation);
         ObservePrices(map);
-        var before = newest?.Unforeseen;
+        var known = newest?.MeasuredOverloads ?? [];
         newest = Score(map);
-        if (before is null && newest?.Unforeseen is not null)
+        if (newest?.MeasuredOverloads.Except(known).Any(overload => overload.IsUnforeseen || overload.IsSaturated) == true)
         {
             Surprised?.Invoke();
         }
 
         Refreshed?.Invoke();
-        outlook = newest is { Reactive: not null } ? Score(map, show: true) ?? newest : newest;
         var plan = await NewestPlanAsync(cancellation);
-        afterPlan = plan is null || outlook is not { } now || InputOf(After(map, plan), show: true) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
+        afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
     }
 
     // What a segment's load is taken to be where no forecast speaks for it: the hour before now, read again when a bucket is over.
@@ -112,8 +111,6 @@ internal sealed class ScoreKeeper(
         var lead = await history.ReadAsync(LoadMetric.Cpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
         var follow = await history.ReadAsync(LoadMetric.FollowerCpu, until.AddHours(-1), until, ForecastInput.Bucket, cancellation);
         recent = new MeasuredLoad([], []) { RecentCpu = lead.Values, RecentFollowerCpu = follow.Values, BucketMinutes = ForecastInput.Bucket.TotalMinutes };
-        var (dayAgo, hour) = (until.AddDays(-1), TimeSpan.FromHours(1));
-        dataDayAgo = (await history.ReadAsync(LoadMetric.DataBytes, dayAgo, dayAgo + hour, hour, cancellation)).Values.FirstOrDefault() ?? [];
         recentUntil = until;
     }
 
@@ -127,7 +124,7 @@ internal sealed class ScoreKeeper(
 
     /// <summary>
     /// How old a forecast really gets before the next one comes. On a slow or busy machine that is more than the schedule says, and a limit that no
-    /// forecast can keep would make planning reactive for ever.
+    /// forecast can keep would leave steering without one for ever.
     /// </summary>
     private void ObservePace()
     {
@@ -171,16 +168,17 @@ internal sealed class ScoreKeeper(
         return map;
     }
 
-    private ScoreBoard? Score(ShardMap map, bool show = false, ScoringOptions? limits = null)
+    private ScoreBoard? Score(ShardMap map, ScoringOptions? limits = null)
     {
         var options = limits ?? settings.Now.Scoring;
-        return InputOf(map, show) is { } input ? Scorer.Run(input, options, show ? null : Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes)) : null;
+        options = options with { ForecastMaxAgeMinutes = Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes) };
+        return InputOf(map) is { } input ? Scorer.Run(input, options) : null;
     }
 
-    // After a restart the forecast that was kept is shown until the next one is there, here as on the heatmap.
-    private ForecastResult? Shown(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
+    // After a restart the forecast that was kept serves until the next one is there, here as on the heatmap.
+    private ForecastResult? ForecastOf(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
 
-    private ScoreInput? InputOf(ShardMap map, bool show = false)
+    private ScoreInput? InputOf(ShardMap map)
     {
         if (intake.Live is not { } live || map.SegmentCount != live.Segments)
         {
@@ -191,14 +189,13 @@ internal sealed class ScoreKeeper(
         {
             BaseMillicores = live.BaseOf(n.Id),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
+            IsSaturated = live.IsSaturated(n.Id),
+            Evicts = n.Evicts,
         }).ToList();
-        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu) };
-        Func<LoadMetric, ForecastResult?> forecastOf = show ? Shown : forecasts.LatestResult;
-        return new ScoreInput(clock.GetUtcNow(), map, members, measured, forecastOf(LoadMetric.Cpu), forecastOf(LoadMetric.FollowerCpu))
+        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), Saturated = live.Saturated() };
+        return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
         {
-            HasKeptForecast = forecasts.Latest(LoadMetric.Cpu) is not null,
-            MeasuredOver = clock.ToModel(TimeSpan.FromSeconds(live.Seconds)),
-            Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), dataDayAgo)
+            Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), sizes)
             {
                 Written = [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.Reads), live.Now(LoadMetric.Writes))
                     .Select(rates => MeasuredBytes.WrittenOf(rates.First, rates.Second, rates.Third))],

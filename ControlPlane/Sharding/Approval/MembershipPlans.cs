@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Goals;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -20,7 +23,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// scheduled, carried out and looked at as plans for load are; the cluster itself never moves a segment. The replicas of a member that is dead, or that somebody wants empty, get such a
 /// plan too.
 /// </summary>
-internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, ModelClock clock)
+internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock)
 {
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
@@ -59,17 +62,14 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
 
         var (name, empties) = (state.Find(node)?.Member.Name ?? node.ToString(), state.Draining.Contains(node));
-        IReadOnlyList<RingMove> Ring(MemoryLeft? left) => fleet.Capabilities.HasPrimaries ? ByLoad(state, node, empties, left)
-            : empties ? RingPlanner.Empty(state, node, left) : RingPlanner.Fill(state, node, left);
-        var ring = Ring(Memory());
-        var (moves, whyNot) = Allowed(state, ring, empties);
-        var full = Ring(null).Count - ring.Count is > 0 and var stay ? $"no node has enough memory for {stay} {(stay == 1 ? "segment" : "segments")}" : null;
+        var input = InputOf(state);
+        var (moves, whyNot) = await ComputeThreads.RunAsync(() => MembershipPlanner.Run(state, input, settings.Now.Planning, node), cancellation);
         if (moves.Count == 0)
         {
-            return new Outcome("nothing-to-do", $"No segment needs to move to or from {name}: {whyNot ?? full ?? "its shards already have their share, or none of them is being removed"}.", name);
+            return new Outcome("nothing-to-do", $"No segment needs to move to or from {name}: {whyNot ?? "its shards already have their share, or none of them is being removed"}.", name);
         }
 
-        var kept = (whyNot is null ? "" : $", as far as constraints allow ({whyNot})") + (full is null ? "" : $", but {full}");
+        var kept = whyNot is null ? "" : $", as far as the rules allow ({whyNot})";
         var plan = fleet.Capabilities.HasPrimaries
             ? PlanOf(state, moves, empties ? $"Empties {name}, which then becomes a replica unless cluster-allow-replica-migration is off{kept}" : $"Fills {name} by predicted load and memory{kept}", emptied: empties ? node : default)
             : empties ? PlanOf(state, moves, $"Empties the shards that are removed with {name}{kept}", emptied: node)
@@ -79,7 +79,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
-        await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], ""), by, cancellation);
+        await plans.ProposeAsync(plan, FindingsOf(plan), by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
@@ -143,26 +143,30 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         }
 
         var plan = PlanOf(state, back, $"Reverts plan {done.Id[..4]}", replicas, transfers: leaders);
-        await plans.ProposeAsync(plan, RevertFindings(plan, done.Id), by, cancellation);
+        await plans.ProposeAsync(plan, FindingsOf(plan) with { Reverts = done.Id, MadeFrom = done.Id }, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
     /// <summary>Proposes the moves that bring segments together in one shard. Id of the outcome is the plan's.</summary>
-    public async Task<Outcome> GatherAsync(Gathered found, IReadOnlyList<SegmentId> segments, Actor by, CancellationToken cancellation)
+    public async Task<Outcome> GatherAsync(PlanningInput input, IReadOnlyList<SegmentId> segments, Actor by, CancellationToken cancellation)
     {
-        if (found.Moves.Count == 0)
+        var search = new LocalSearch(Evaluation.Of(input), settings.Now.Planning);
+        var refusals = CoAccessGoal.Gather(search, [.. segments.Select(s => (int)s.Value).Distinct()]);
+        if (search.Current.Changes is not [var first, ..] moves)
         {
-            return new Outcome("nothing-to-do", found.Why);
+            return new Outcome("nothing-to-do", refusals.Count == 0 ? "These segments are already on one shard."
+                : $"No shard of these segments can take them all: {string.Join("; ", refusals)}.");
         }
 
-        var plan = PlanOf(fleet.State, [.. found.Moves.Select(m => new RingMove(m.Segment, m.From, found.To, $"Segments {string.Join(", ", segments.Order())} are to share one shard, {found.To}."))],
-            $"Brings segments {string.Join(", ", segments.Order())} together in {found.To}");
+        var (shards, to) = (search.Model.Map.Shards, search.Model.Map.Shards[first.To].Id);
+        var plan = PlanOf(fleet.State, [.. moves.Select(m => new RingMove(new SegmentId((ushort)m.Item), shards[m.From].Id, to, $"Segments {string.Join(", ", segments.Order())} are to share one shard, {to}."))],
+            $"Brings segments {string.Join(", ", segments.Order())} together in {to}");
         if ((await OpenAsync(cancellation)).FirstOrDefault(p => SameMoves(p.Plan, plan)) is { } same)
         {
             return new Outcome(null, $"Plan {same.Id[..4]} has the same moves and is {same.State}.", same.Id);
         }
 
-        await plans.ProposeAsync(plan, new PlanFindings(plan.Moves.Sum(m => m.Bytes), null, null, 0, 0, 1, null, null, [], [], "") { Only = [.. segments.Select(s => (int)s.Value)] }, by, cancellation);
+        await plans.ProposeAsync(plan, FindingsOf(plan) with { Only = [.. segments.Select(s => (int)s.Value)] }, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
@@ -172,8 +176,9 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         var plan = new Plan(
             PlanKinds.Membership, clock.GetUtcNow(), fleet.State.Map.Epoch, reason, [.. kept.Select((m, i) => m with { Number = i + 1 })], from.Plan.Preconditions,
             [.. transfers.Select((t, i) => t with { Number = kept.Count + i + 1 })], [.. replicas.Select((r, i) => r with { Number = kept.Count + transfers.Count + i + 1 })]);
-        var findings = from.Reverts is { } reverted ? RevertFindings(plan, reverted) : from.Findings with { Bytes = BytesOf(plan) };
-        await plans.ProposeAsync(plan, findings with { MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
+        var findings = plan.Moves.Length + plan.Transfers.Length > 0 ? FindingsOf(plan) with { Only = from.Findings.Only }
+            : from.Findings with { Bytes = BytesOf(plan) };
+        await plans.ProposeAsync(plan, findings with { Reverts = from.Reverts, MadeFrom = from.Id, CutFrom = from.Largest }, by, cancellation);
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
@@ -230,21 +235,6 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         return new Outcome(null, plan.Reason, plan.Hash);
     }
 
-    // What constraints forbid is left out; where the shards are to be empty it goes to another place that they allow.
-    private (IReadOnlyList<RingMove> Moves, string? WhyNot) Allowed(FleetState state, IReadOnlyList<RingMove> moves, bool empties)
-    {
-        if (replacements.Constraints is not { Count: > 0 } constraints)
-        {
-            return (moves, null);
-        }
-
-        var owned = state.Map.Owners.CountBy(o => o).ToDictionary();
-        IReadOnlyList<ShardId> others = !empties ? [] : [.. state.Map.Shards.Where(s => !state.Retiring.Contains(s.Id) && state.Find(s.PreferredLeader) is { IsServing: true } && !state.Draining.Contains(s.PreferredLeader))
-            .OrderBy(s => owned.GetValueOrDefault(s.Id)).ThenBy(s => s.Id).Select(s => s.Id)];
-        var (allowed, whyNot) = AllowedMoves.Of(state.Map, moves.ToDictionary(m => m.Segment, m => m.To), constraints, others);
-        return ([.. moves.Where(m => allowed.ContainsKey(m.Segment)).Select(m => m with { To = allowed[m.Segment] })], whyNot);
-    }
-
     private Plan PlanOf(FleetState state, IReadOnlyList<RingMove> moves, string reason, IReadOnlyList<ReplicaReplacement>? replicas = null, NodeId emptied = default, IReadOnlyList<LeaderTransfer>? transfers = null)
     {
         var (back, leaders) = (replicas ?? [], transfers ?? []);
@@ -264,26 +254,30 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             [.. leaders.Select((t, i) => t with { Number = moves.Count + i + 1 })], [.. back.Select((r, i) => r with { Number = moves.Count + leaders.Count + i + 1 })]);
     }
 
-    // A revert is not planned for load, but the operator has to see the hot spot that it brings back.
-    private PlanFindings RevertFindings(Plan plan, string reverted)
+    // Such a plan is not made for load, but the operator has to see what it does to each node.
+    private PlanFindings FindingsOf(Plan plan)
     {
         var findings = scores.Score() is { } board && plan.Moves.Length + plan.Transfers.Length > 0
-            ? PlanEffects.Of(plan, board, new PlanningOptions(), [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
+            ? PlanEffects.Of(plan, board, settings.Now.Planning, [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
             : new PlanFindings(0, null, null, 0, 0, 1, null, null, [], [], "");
-        return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null, Reverts = reverted, MadeFrom = reverted };
+        return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null, Sizing = null };
     }
 
     private static long BytesOf(Plan plan) => plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes);
 
-    private IReadOnlyList<RingMove> ByLoad(FleetState state, NodeId node, bool empties, MemoryLeft? left)
+    // No cooldown applies: a node that is to leave cannot wait for one.
+    private PlanningInput InputOf(FleetState state)
     {
-        var bytes = intake.Live?.Now(LoadMetric.DataBytes);
-        var planner = new LoadPlanner(state, scores.Newest!, segment => BytesOf(bytes, segment), left);
-        return empties ? planner.Empty(node) : planner.Fill(node);
+        var bytes = intake.Live?.Now(LoadMetric.DataBytes) is { } live && live.Length == state.Map.SegmentCount ? live : null;
+        return new PlanningInput(
+            clock.GetUtcNow(), scores.ScoreOrIdle(state),
+            [.. Enumerable.Range(0, state.Map.SegmentCount).Select(s => BytesOf(bytes, new SegmentId((ushort)s)))])
+        {
+            UnderWay = [.. ClusterMoves.UnderWay(state.Migrations, null)],
+            LeadersStay = fleet.Capabilities.HasPrimaries,
+            Constraints = replacements.Constraints,
+        };
     }
-
-    private MemoryLeft? Memory() => scores.Newest is { } board && intake.Live?.Now(LoadMetric.DataBytes) is { } bytes && bytes.Length == fleet.State.Map.SegmentCount
-        ? new MemoryLeft(board.Nodes.ToDictionary(n => n.Node, n => n.MemoryHeadroomBytes), s => BytesOf(bytes, s)) : null;
 
     // A plan by load needs a first report of every segment.
     private bool IsMeasured(FleetState state) =>

@@ -34,7 +34,7 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
 
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
-        var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? Planner.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
+        var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? PlanPreconditionCheck.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
         return
         [
@@ -56,8 +56,14 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
         var until = plan.Findings.PlannedUntil > now ? plan.Findings.PlannedUntil : null;
         var found = await ComputeThreads.RunAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
-        return plan.Findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, ReassessedAt = now };
+        return plan.Findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
     }
+
+    /// <summary>Whether the overload that a scheduled plan is for has already begun.</summary>
+    public async Task<bool> IsOvertakenAsync(StoredPlan plan, CancellationToken cancellation) =>
+        scores.Current is { IsOverNow: true } board && WaitingPlan.IsOvertaken(
+            plan.Plan,
+            new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount]) { UnderWay = await maker.UnderWayAsync(plan.Id, cancellation) });
 
     /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>
     public string? WhyForbidden(StoredPlan plan, int number) =>

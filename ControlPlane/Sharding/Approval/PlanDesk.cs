@@ -2,7 +2,6 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -32,7 +31,7 @@ internal sealed class PlanDesk(
         segments.Where(s => s.Value >= fleet.State.Map.SegmentCount).Select(s => (SegmentId?)s).FirstOrDefault() is { } unknown
             ? new Outcome("invalid", $"segments: {unknown} is outside 0..{fleet.State.Map.SegmentCount - 1}.")
             : await maker.InputAsync(settings.Now.Scoring, null, cancellation) is not { } input ? PlanMaker.NothingMeasured
-            : await membership.GatherAsync(Gathering.Find(input, settings.Now.Planning, segments), segments, by, cancellation);
+            : await membership.GatherAsync(input, segments, by, cancellation);
 
     /// <inheritdoc/>
     public async Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
@@ -143,7 +142,7 @@ internal sealed class PlanDesk(
         var left = Enumerable.Range(1, plan.Plan.ActionCount).Where(n => !Stays(n)).ToList();
         var why = $"Plan {plan.Id[..4]} without move {string.Join(", ", left)}{(reason.Length > 0 ? $": {reason}" : "")}";
         return left.Count == 0 ? new Outcome("invalid", "drop: name at least one move to remove.")
-            : plan.Plan.Kind != PlanKinds.Membership ? await maker.MakeFromAsync(by, plan, moves, transfers, why, cancellation)
+            : plan.Plan.Kind != PlanKinds.Membership ? await maker.MakeFromAsync(by, plan, moves, transfers, why.TrimEnd('.') + ".", cancellation)
             : moves.Count + transfers.Count + replacements.Count > 0 ? await membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation)
             : new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
     }

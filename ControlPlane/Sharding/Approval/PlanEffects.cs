@@ -12,8 +12,7 @@ internal static class PlanEffects
     public static PlanFindings Of(
         Plan plan, ScoreBoard board, PlanningOptions options, IReadOnlyList<MoveUnderWay> underWay, DateTimeOffset? until)
     {
-        var scores = until is { } end ? board with { Field = board.Field.Until(end) } : board;
-        var input = new PlanningInput(board.MadeAt, scores, new long[board.Map.SegmentCount]) { UnderWay = underWay };
-        return PlanFindings.Of(Planner.Evaluate(input, options, plan.Moves, plan.Transfers, plan.Reason), "");
+        var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount]) { UnderWay = underWay };
+        return PlanFindings.Of(Planner.Evaluate(input, options, plan.Moves, plan.Transfers, until), "", board.MadeAt);
     }
 }

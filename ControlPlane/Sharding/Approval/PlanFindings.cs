@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Replacement;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -38,7 +39,19 @@ internal sealed record PlanFindings(
     /// <summary>The slots of each move, in the moves' order; null where the slots of a segment never change.</summary>
     public IReadOnlyList<SlotSet>? Slots { get; init; }
 
-    /// <inheritdoc cref="PlanFigures.InheritedMinutes"/>
+    /// <summary>What the planner found, the main one first; empty in plans of versions that stored only sentences.</summary>
+    public IReadOnlyList<PlanFinding> Causes { get; init; } = [];
+
+    /// <summary>The first sentence of the reason; null if it was not written separately.</summary>
+    public string? Headline { get; init; }
+
+    /// <summary>Hash of the plan that replaced this one while it was proposed.</summary>
+    public string? ReplacedBy { get; init; }
+
+    /// <summary>The minutes of overload that the plan ends or eases; null in plans of versions that did not store them.</summary>
+    public double? GainMinutes { get; init; }
+
+    /// <summary>Only in plans without <see cref="GainMinutes"/>: the part of the minutes over a limit that does not count against them.</summary>
     public double InheritedMinutes { get; init; }
 
     /// <inheritdoc cref="PolicyFacts.CutFrom"/>
@@ -57,17 +70,19 @@ internal sealed record PlanFindings(
     public string? Reverts { get; init; }
 
     /// <summary>The findings of a planner's result.</summary>
-    public static PlanFindings Of(PlanningResult result, string policyVerdict)
+    public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)
     {
         var f = result.Figures;
         return new PlanFindings(
-            f.Bytes, Known(f.BalanceBefore), Known(f.BalanceAfter), f.MinutesOverBefore + f.NodeMinutesOverBefore,
-            f.MinutesOverAfter + f.NodeMinutesOverAfter, double.IsNaN(f.Confidence) ? 0 : f.Confidence, f.CrossesAt, f.SuggestedStart,
-            [.. result.Nodes.Select(n => new NodeFinding(n.Node.ToString(), Known(n.Before), Known(n.After)))], result.Refusals, policyVerdict)
+            f.Bytes, Known(f.BalanceBefore), Known(f.BalanceAfter), f.MinutesOverBefore,
+            f.MinutesOverAfter, double.IsNaN(f.Confidence) ? 0 : f.Confidence, f.CrossesAt, f.SuggestedStart,
+            [.. result.Nodes.Select(Of)], result.Refusals, policyVerdict)
         {
-            InheritedMinutes = f.InheritedMinutes,
-            Sizing = result.Sizing,
-            PlannedUntil = result is { PlannedFor: not null, Plan: { } plan } ? plan.MadeAt + result.Basis.Ahead : null,
+            Causes = result.Findings,
+            Headline = result.Headline,
+            GainMinutes = f.GainMinutes,
+            Sizing = result.Sizing is { } sizing ? FindingText.Of(sizing, now) : null,
+            PlannedUntil = result.PlannedUntil,
             Basis = result.Basis,
             RefusedTransfers = result.TransferRefusals,
             Shards = result.Plan is { } made ? PlanHotSpots.Shards(result.Shards, made.Preconditions.ThresholdMillicores) : [],
@@ -82,11 +97,17 @@ internal sealed record PlanFindings(
         double? Balance(Func<NodeRatioEffect, double> of) => known.Count > 0 && known.Average(of) > 0 ? known.Max(of) / known.Average(of) : null;
         return new PlanFindings(
             result.Replacements.Sum(r => r.Bytes), Balance(n => n.Before), Balance(n => n.After), 0, 0, 1, null, null,
-            [.. result.Nodes.Select(n => new NodeFinding(n.Node.ToString(), Known(n.Before), Known(n.After)))], [], "")
+            [.. result.Nodes.Select(Of)], [], "")
         {
             RefusedReplacements = result.Refusals,
         };
     }
+
+    private static NodeFinding Of(NodeRatioEffect effect) => new(effect.Node.ToString(), Known(effect.Before), Known(effect.After))
+    {
+        MemoryBefore = Known(effect.Memory?.Before ?? double.NaN),
+        MemoryAfter = Known(effect.Memory?.After ?? double.NaN),
+    };
 
     private static double? Known(double value) => double.IsFinite(value) ? value : null;
 }
@@ -95,4 +116,10 @@ internal sealed record PlanFindings(
 internal sealed record ShardFinding(ShardId Shard, double Before, double? After, double Threshold);
 
 /// <summary>Predicted CPU peak of a node, ratio of capacity; null where unknown.</summary>
-internal sealed record NodeFinding(string Node, double? Before, double? After);
+internal sealed record NodeFinding(string Node, double? Before, double? After)
+{
+    /// <summary>The same for its memory; null unless some node was running short of memory.</summary>
+    public double? MemoryBefore { get; init; }
+
+    public double? MemoryAfter { get; init; }
+}

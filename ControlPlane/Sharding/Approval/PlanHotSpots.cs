@@ -19,7 +19,7 @@ internal static class PlanHotSpots
     /// <summary>Those that the plan changes come first; among them nodes before shards, and the worst first.</summary>
     public static IReadOnlyList<PlanHotSpot> Of(StoredPlan plan, IEnumerable<NodeEffect> nodes, double comfortZone)
     {
-        if (plan.Plan.ActionCount == 0 || (plan.Plan.Kind == PlanKinds.Membership && plan.Reverts is null))
+        if (plan.Plan.ActionCount == 0 || (plan.Plan.Replacements.Length > 0 && plan.Reverts is null))
         {
             return [];
         }

@@ -1,8 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Explaining;
-using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
@@ -102,6 +100,8 @@ internal sealed partial class PlanJob(
                 }
             }
 
+            await ReleaseOvertakenAsync(stopping);
+
             // One that waits for a person since before may say that something is due by now; what policies go by is the newest look.
             var since = clock.GetUtcNow();
             var made = await maker.MakeAsync(By, null, stopping);
@@ -119,6 +119,22 @@ internal sealed partial class PlanJob(
             Failed(log, e);
         }
     }
+
+    // A scheduled plan counts as done, so no other would answer a peak that comes early. A time that a person chose is kept.
+    private async Task ReleaseOvertakenAsync(CancellationToken stopping)
+    {
+        foreach (var plan in await plans.InAsync([PlanState.Scheduled], stopping))
+        {
+            var isByPolicy = settings.Now.Values.Policies.Any(policy => plan.Log[^1].By == ActorOf(policy.Name));
+            if (isByPolicy && plan.Plan.Kind == Planner.Predictive && plan.StartAt > clock.GetUtcNow()
+                && await check.IsOvertakenAsync(plan, stopping))
+            {
+                await plans.ChangeAsync(plan, PlanState.Stale, clock.GetUtcNow(), By, "the overload began before its start", null, stopping);
+            }
+        }
+    }
+
+    private static string ActorOf(string? policy) => $"policy {policy}";
 
     // A plan that cannot be checked holds as little as one that fails the check, and must not keep newer ones from being made.
     private async Task<IReadOnlyList<string>> WhyStaleAsync(StoredPlan waiting, CancellationToken stopping)
@@ -140,7 +156,7 @@ internal sealed partial class PlanJob(
         if (await rebalancing.CheckAsync(stopping) is { } id && await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan
             && AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow()) is { Approves: true } verdict)
         {
-            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, $"policy {verdict.Policy}", verdict.Verdict, stopping);
+            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, ActorOf(verdict.Policy), verdict.Verdict, stopping);
         }
     }
 
@@ -156,7 +172,7 @@ internal sealed partial class PlanJob(
         var part = DuePart.Of(plan.Plan, clock.GetUtcNow(), TimeSpan.FromMinutes(settings.Now.Scoring.ForecastMaxAgeMinutes));
         if (part.Count < plan.Plan.Moves.Length + plan.Plan.Transfers.Length)
         {
-            var made = await maker.MakeFromAsync(By, plan, part.Moves, part.Transfers, $"The part of plan {plan.Id[..4]} that is due now. Deferred to later forecasts: {Words.Actions(plan.Plan.Moves.Length - part.Moves.Count, plan.Plan.Transfers.Length - part.Transfers.Count)}. Plan {plan.Id[..4]}: {plan.Plan.Reason.Split(". ")[0].TrimEnd('.')}.", stopping);
+            var made = await maker.MakeFromAsync(By, plan, part.Moves, part.Transfers, null, stopping);
             if (made.Id is null || await plans.FindAsync(made.Id, stopping) is not { State: PlanState.Proposed } due)
             {
                 return;
@@ -166,7 +182,7 @@ internal sealed partial class PlanJob(
         }
 
         // In its own time: what the policy was asked about is when each move begins.
-        await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, $"policy {verdict.Policy}", verdict.Verdict, stopping);
+        await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, ActorOf(verdict.Policy), verdict.Verdict, stopping);
     }
 
     private static bool IsOfDatabase(Exception e) => e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException;

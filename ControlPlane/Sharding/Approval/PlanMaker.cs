@@ -6,7 +6,6 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
-using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -59,8 +58,9 @@ internal sealed class PlanMaker(
     }
 
     /// <summary>Keeps the plan of the given moves and transfers, with what it would do now, in the place of the plan that it was made from. Id of the outcome is the new plan's.</summary>
+    /// <param name="headline">The first sentence of its reason; null for the problem that it solves.</param>
     public async Task<Outcome> MakeFromAsync(
-        Actor by, StoredPlan from, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers, string reason, CancellationToken cancellation)
+        Actor by, StoredPlan from, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers, string? headline, CancellationToken cancellation)
     {
         await one.WaitAsync(cancellation);
         try
@@ -71,11 +71,13 @@ internal sealed class PlanMaker(
                 return NothingMeasured;
             }
 
-            var result = (IsLowPriority(from) ? RebalancePlanner.Part(input, inForce.Planning, from.Plan, moves, transfers, reason) : null)
-                ?? Planner.Evaluate(input, inForce.Planning, moves, transfers, reason);
+            var until = from.Findings.PlannedUntil > input.Now ? from.Findings.PlannedUntil : null;
+            var part = (IsLowPriority(from) ? RebalancePlanner.Part(input, inForce.Planning, from.Plan, moves, transfers) : null)
+                ?? Planner.Evaluate(input, inForce.Planning, moves, transfers, until);
+            var result = PlanText.Write(part, input.Now, headline);
             if (result.Plan is not { } plan)
             {
-                return new Outcome("invalid", $"drop: {result.Reason} Reject the plan instead.");
+                return new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
             }
 
             if (Enumerable.Range(1, plan.ActionCount).SelectMany(n => PlanPreconditionCheck.Forbidden(plan, n, input.Scores.Map, new PlanConstraints(input.Constraints))).FirstOrDefault() is { } forbidden)
@@ -83,7 +85,7 @@ internal sealed class PlanMaker(
                 return new Outcome("invalid", $"drop: {PlanCheck.Named(forbidden, fleet.State)}.");
             }
 
-            await plans.ProposeAsync(plan, PlanFindings.Of(result, "") with { MadeFrom = from.Id, Only = from.Findings.Only, Basis = from.Findings.Basis, CutFrom = from.Largest, ForecastAt = input.Scores.ForecastAt }, by, cancellation);
+            await plans.ProposeAsync(plan, PlanFindings.Of(result, "", input.Now) with { MadeFrom = from.Id, Only = from.Findings.Only, Basis = from.Findings.Basis, CutFrom = from.Largest, ForecastAt = input.Scores.ForecastAt }, by, cancellation);
             return new Outcome(null, plan.Reason, plan.Hash);
         }
         finally
@@ -131,7 +133,7 @@ internal sealed class PlanMaker(
             Links = patterns.Links(),
             HotKeys =
             [
-                .. HotKeys(live, board, settings.Now.Planning.Hysteresis)
+                .. HotKeys(live, board)
                     .Concat((fleet.State.HotKeys ?? []).Where(k => k.ShareOfSegment > HotKeySketch.HotShare).Select(k => new HotKeyOf(new SegmentId((ushort)k.Segment), k.Key, k.ShareOfSegment)))
                     .DistinctBy(k => k.Segment),
             ],
@@ -188,7 +190,7 @@ internal sealed class PlanMaker(
         }
 
         var result = await ComputeThreads.RunAsync(
-            () => PlanVerifier.WithoutBrokenPlan(input, Planner.Run(input, inForce.Planning), inForce.Planning), cancellation);
+            () => PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(Planner.Run(input, inForce.Planning), input.Now), inForce.Planning), cancellation);
         var verdict = AutoApply.Decide(
             inForce.Values,
             result.Plan is { } made ? PolicyFacts.Of(made, result.Figures.Bytes, result.Figures.Confidence, result.Figures.GainMinutes) : PolicyFacts.Nothing, input.Now);
@@ -201,12 +203,12 @@ internal sealed class PlanMaker(
         // Nobody has to get used to a plan that a policy is about to begin: it takes the newest.
         var begins = verdict.Approves && result.Plan is { } due && IsDue(due, inForce.Scoring, input.Now);
         if (!begins && only is null && (await plans.InAsync([PlanState.Proposed], cancellation)).LastOrDefault(p => p.Plan.Kind != PlanKinds.Membership) is { } kept
-            && WaitingPlan.WhyItStays(kept.Plan, input, result, inForce.Planning) is { } stays)
+            && WaitingPlan.Stays(kept.Plan, input, result, inForce.Planning))
         {
-            return new Outcome(null, stays, kept.Id);
+            return new Outcome(null, $"Plan {kept.Id[..4]} is still awaiting approval, and a new plan would not be clearly better.", kept.Id);
         }
 
-        var findings = PlanFindings.Of(result, verdict.Verdict) with { Only = only is null ? null : [.. only.Select(s => (int)s.Value)], MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
+        var findings = PlanFindings.Of(result, verdict.Verdict, input.Now) with { Only = only is null ? null : [.. only.Select(s => (int)s.Value)], MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
         if (result.Plan is not { } plan)
         {
             return new Outcome(null, result.Reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation));
@@ -259,8 +261,8 @@ internal sealed class PlanMaker(
             return null;
         }
 
-        var result = PlanVerifier.WithoutBrokenPlan(input, found, inForce.Planning);
-        var findings = PlanFindings.Of(result, "") with { MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
+        var result = PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(found, input.Now), inForce.Planning);
+        var findings = PlanFindings.Of(result, "", input.Now) with { MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
         if (result.Plan is not { } plan)
         {
             await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation);
@@ -289,9 +291,9 @@ internal sealed class PlanMaker(
     }
 
     // Of segments that are too hot for any shard those that one key heats.
-    private static HotKeyOf[] HotKeys(LiveLoad live, ScoreBoard board, double hysteresis) =>
+    private static HotKeyOf[] HotKeys(LiveLoad live, ScoreBoard board) =>
     [
-        .. board.Segments.Where(s => s.Peak > (board.Field.Deviations > 0 ? 1 : 1 - hysteresis) * board.ThresholdMillicores)
+        .. board.Segments.Where(s => s.Peak > board.ThresholdMillicores)
             .SelectMany(s => live.HotKeys(s.Segment, 1).Where(k => k.Share > HotKeySketch.HotShare).Select(k => new HotKeyOf(s.Segment, k.Key, k.Share))),
     ];
 

@@ -37,6 +37,10 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         foreach (var row in older.Where(p => TakesPlaceOf(plan, findings, p)))
         {
             entries.Add(Change(db, row, PlanState.Expired, plan.MadeAt, PlanJob.By, $"plan {plan.Hash[..4]} replaced it"));
+            if (PlanRecord.Contents(row) is { Damage: null, Findings: var replaced })
+            {
+                row.Findings = JsonSerializer.Serialize(replaced with { ReplacedBy = plan.Hash }, PlanRecord.Json);
+            }
         }
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))

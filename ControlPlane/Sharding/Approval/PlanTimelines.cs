@@ -23,7 +23,7 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
     public async Task<PlanTimeline?> OfAsync(string planId, PlanHotSpot hotSpot, CancellationToken cancellation)
     {
         var all = await plans.ListAsync(cancellation);
-        var (state, board, now) = (fleet.State, scores.Outlook, clock.GetUtcNow());
+        var (state, board, now) = (fleet.State, scores.Newest, clock.GetUtcNow());
         if (all.FirstOrDefault(p => p.Id == planId) is not { } plan)
         {
             return null;

@@ -25,6 +25,9 @@ internal static class PlanViews
             plan.State is PlanState.Stale or PlanState.Expired or PlanState.Failed or PlanState.Halted ? last?.Reason : null)
         {
             PlannedUntil = f.PlannedUntil,
+            Findings = f.Causes,
+            Headline = f.Headline ?? plan.Plan.Reason,
+            ReplacedBy = f.ReplacedBy,
             Transfers = plan.Plan.Transfers.Length,
             Replacements = plan.Plan.Replacements.Length,
             Held = plan.Held,
@@ -72,6 +75,10 @@ internal static class PlanViews
     private static IEnumerable<NodeEffect> Nodes(IEnumerable<NodeFinding> nodes, FleetState fleet) => nodes.Select(n =>
     {
         _ = NodeId.TryParse(n.Node, out var id);
-        return new NodeEffect(id, fleet.Find(id)?.Member.Name ?? n.Node, n.Before ?? double.NaN, n.After ?? double.NaN);
+        return new NodeEffect(id, fleet.Find(id)?.Member.Name ?? n.Node, n.Before ?? double.NaN, n.After ?? double.NaN)
+            {
+                MemoryBefore = n.MemoryBefore,
+                MemoryAfter = n.MemoryAfter,
+            };
     });
 }

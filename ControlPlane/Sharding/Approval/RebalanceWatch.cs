@@ -1,6 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
@@ -42,7 +42,7 @@ internal sealed class RebalanceWatch(PlanMaker maker, PlanStore plans, SettingsS
         }
 
         var isWatched = neededSince is not null;
-        var isNeeded = await ComputeThreads.RunAsync(() => RebalancePlanner.IsNeeded(input, inForce.Planning, isWatched), cancellation);
+        var isNeeded = await ComputeThreads.RunAsync(() => RebalancePlanner.IsNeeded(input, isWatched), cancellation);
         neededSince = isNeeded ? neededSince ?? now : null;
         if (neededSince is not { } since || (now - since).TotalHours < inForce.Planning.RebalanceAfterHours
             || await IsPausedAsync(now, cancellation))

@@ -32,7 +32,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
         var (scoring, planning) = (settings.Start.ScoringWith(values), settings.Start.PlanningWith(values));
         if (await maker.TryAsync(now.Scoring, now.Planning, now.Values.Constraints, cancellation) is { } before && await maker.TryAsync(scoring, planning, values.Constraints, cancellation) is { } after)
         {
-            var (over, left) = (after.Figures.MinutesOverBefore + after.Figures.NodeMinutesOverBefore, after.Figures.MinutesOverAfter + after.Figures.NodeMinutesOverAfter);
+            var (over, left) = (after.Figures.MinutesOverBefore, after.Figures.MinutesOverAfter);
             effects.Add(string.Create(
                 CultureInfo.InvariantCulture,
                 $"A new plan would have {after.Figures.Moves} moves (currently {before.Figures.Moves}){(over > 0 ? $" and leave {left:0} of {over:0} minutes over the limits" : "; no limit is predicted to be exceeded")}."));

@@ -40,7 +40,7 @@ internal sealed class SteeringDesk(IFleet fleet, ScoreKeeper scores, PlanMaker m
         if (result?.Plan is { } plan
             && AutoApply.Decide(inForce.Values, PolicyFacts.Of(plan, 0, result.Figures.Confidence, result.Figures.GainMinutes), input.Now) is { Approves: true } verdict)
         {
-            await plans.SteerAsync(plan, PlanFindings.Of(result, verdict.Verdict) with { PlannedUntil = plan.MadeAt + result.Basis.Ahead }, cancellation);
+            await plans.SteerAsync(plan, PlanFindings.Of(result, verdict.Verdict, input.Now) with { PlannedUntil = plan.MadeAt + result.Basis.Ahead }, cancellation);
         }
     }
 }

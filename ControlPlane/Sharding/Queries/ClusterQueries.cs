@@ -3,7 +3,6 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -50,9 +49,10 @@ internal sealed class ClusterQueries(
         var beginning = Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
         return new ClusterSummary(
             state.ClusterId, options.Name, health.Status != ClusterStatus.Down, state.ActingMetaLeader?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
-            forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? board.Reactive : "no load has been measured yet",
+            forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? FindingText.Of(board.Reactive) : "no load has been measured yet",
             busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.CurrentFactor, options.Demo)
         {
+            ForecastHistoryDays = forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays,
             Status = health.Status,
             StatusReason = health.Reason,
 
@@ -81,14 +81,14 @@ internal sealed class ClusterQueries(
     /// <inheritdoc/>
     public IReadOnlyList<NodeRow> Nodes()
     {
-        var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
+        var (state, board, after, options) = (fleet.State, scores.Newest, scores.AfterPlan, scores.Options);
         return nodeRows.Get([state, board, after, options], () => NodeRows.Of(state, board, after, options.ComfortZone, fleet.Capabilities.HasPrimaries));
     }
 
     /// <inheritdoc/>
     public IReadOnlyList<ShardRow> Shards()
     {
-        var (state, board, after, options) = (fleet.State, scores.Outlook, scores.AfterPlan, scores.Options);
+        var (state, board, after, options) = (fleet.State, scores.Newest, scores.AfterPlan, scores.Options);
         var health = monitor.Current;
         return shardRows.Get(
             [state, intake.Live, board, after, options, health],
@@ -135,7 +135,7 @@ internal sealed class ClusterQueries(
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         var built = OverviewBuilder.Build(
-            fleet.State, intake.Live, scores.Outlook, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
+            fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
         return monitor.Current.IsTotalOutage
             ? built with { OpsPerSecond = 0, ReadRatio = double.NaN, BytesOutPerSecond = 0, ClientP99Ms = double.NaN } : built;
     }
@@ -151,7 +151,7 @@ internal sealed class ClusterQueries(
 
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
-        return SegmentDetails.Of(segment, state, intake.Live, scores.Outlook, forecasts.Latest(LoadMetric.Cpu), past, patterns.HotKeys(segment.Value, SegmentDetails.ShownKeys));
+        return SegmentDetails.Of(segment, state, intake.Live, scores.Newest, forecasts.Latest(LoadMetric.Cpu), past, patterns.HotKeys(segment.Value, SegmentDetails.ShownKeys));
     }
 
     /// <inheritdoc/>

@@ -82,6 +82,16 @@ internal static class Needs
                 "comfort", $"Node {member.Member.Name} {Exceeds(board, isOver)} its CPU comfort zone", NoPlan, Urls.Plans, "View plans", node.CrossesAt);
         }
 
+        foreach (var course in board.Resources.Where(r => r.FullAt is not null).OrderBy(r => r.FullAt).Take(3))
+        {
+            var name = state.Find(course.Node)?.Member.Name ?? course.Node.ToString();
+            yield return new NeedsYou(
+                "memory", $"Node {name} is running out of memory",
+                $"At its current growth, it is full at about {Words.Time(course.FullAt!.Value, board.MadeAt)} UTC. "
+                + (isPlanned ? "Check whether the open plan relieves it." : "Raise its memory limit, add a node, or stop the growth."),
+                Urls.Node(name), "View node", course.FullAt);
+        }
+
         foreach (var (member, resource, ratio) in OutsideComfort(board).Take(isPlanned ? 0 : 3))
         {
             yield return new NeedsYou(
@@ -112,8 +122,8 @@ internal static class Needs
     // Nodes that use more of their memory, disk or network than they should, the fullest first.
     private static IEnumerable<(MemberLoad Member, NodeResource Resource, double Ratio)> OutsideComfort(ScoreBoard board) => board.Members.Where(m => m.Alive && m.Use is not null).SelectMany(m => new (MemberLoad Member, NodeResource Resource, double Ratio)[]
     {
-        (m, NodeResource.Memory, m.Use!.MemoryBytes / (double)m.Member.Capacity.MemoryBytes),
-        (m, NodeResource.Disk, m.Use.DiskBytesPerSecond / m.Member.Capacity.DiskBytesPerSecond),
+        (m, NodeResource.Memory, m.Evicts ? 0 : m.Use!.MemoryBytes / (double)m.Member.Capacity.MemoryBytes),
+        (m, NodeResource.Disk, m.Use!.DiskBytesPerSecond / m.Member.Capacity.DiskBytesPerSecond),
         (m, NodeResource.Network, m.Use.NetworkBytesPerSecond / m.Member.Capacity.NetworkBytesPerSecond),
     }).Where(m => double.IsFinite(m.Ratio) && m.Ratio > board.ComfortZone).OrderByDescending(m => m.Ratio);
 }

@@ -64,7 +64,8 @@ internal static class NodeRows
         DimensionUse[] dimensions =
         [
             cpu with { PeakAfterPlan = after?.PeakRatio < score?.PeakRatio ? after.PeakRatio : Math.Max(cpu.Peak, after?.PeakRatio ?? cpu.Peak) },
-            Use("memory", use.MemoryBytes, capacity.MemoryBytes, Course(NodeResource.Memory)),
+            Use("memory", use.MemoryBytes, capacity.MemoryBytes, Course(NodeResource.Memory))
+                with { FullAt = courses.Min(course => course.FullAt), Evicts = node.Evicts },
             Use("disk", use.DiskBytesPerSecond, capacity.DiskBytesPerSecond, Course(NodeResource.Disk)),
             Use("network", use.NetworkBytesPerSecond, capacity.NetworkBytesPerSecond, Course(NodeResource.Network)),
         ];

@@ -89,7 +89,7 @@ internal sealed partial class RolloutDriver
             return false;
         }
 
-        await EndAsync(plan, row, objection.IsNeedless ? $"{MoveOutcome.NotNeeded}: {objection.Reason}" : $"refused: {objection.Reason}", cancellation);
+        await EndAsync(plan, row, $"{(objection.IsNeedless ? MoveOutcome.NotNeeded : MoveOutcome.Dropped)}: {objection.Reason}", cancellation);
         return true;
     }
 }

@@ -12,7 +12,7 @@ internal static class Diagnosis
     /// The overloads, one per cause: first those that the placement relieves, the earliest first, then those that it leaves or adds. Each
     /// is followed by its segment, if that is too hot by itself.
     /// </summary>
-    public static IReadOnlyList<Finding> Overloads(Evaluation after, int steps)
+    public static IReadOnlyList<PlanFinding> Overloads(Evaluation after, int steps)
     {
         var before = after.Baseline;
         double Severity(Subject subject) => Math.Max(before.Peak(subject, steps), after.Peak(subject, steps)) / subject.Limit;
@@ -25,15 +25,15 @@ internal static class Diagnosis
             .ThenBy(subject => (uint)before.FirstOver(subject)).ThenByDescending(Severity).ToList();
         var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit).OrderByDescending(s => after.Peak(s, steps) / s.Limit);
         var listed = causes.Take(MaxFindings / 2).Union(remaining.Take(MaxFindings / 2));
-        return [.. listed.SelectMany(subject => new[] { Of(after, subject, steps), HotSegment(after, subject, steps) }).OfType<Finding>().Distinct()];
+        return [.. listed.SelectMany(subject => new[] { Of(after, subject, steps), HotSegment(after, subject, steps) }).OfType<PlanFinding>().Distinct()];
     }
 
     /// <summary>The subject that comes closest to its limit; null in an empty cluster.</summary>
-    public static Finding? Busiest(Evaluation placement, int steps) =>
+    public static PlanFinding? Busiest(Evaluation placement, int steps) =>
         placement.Model.Subjects.Where(subject => subject.IsLimited && IsAsked(placement, subject))
             .MaxBy(subject => (placement.Peak(subject, steps) / subject.Limit, subject.IsNode)) is { } busiest ? Of(placement, busiest, steps) : null;
 
-    public static Finding Imbalance(Evaluation after)
+    public static PlanFinding Imbalance(Evaluation after)
     {
         var (model, steps) = (after.Model, after.Model.Field.StepCount);
         var busiest = model.Resources.Select(resources => resources[0]).MaxBy(cpu => after.Baseline.Peak(cpu, steps) / cpu.Limit)!;
@@ -41,12 +41,12 @@ internal static class Diagnosis
         return Of(after, busiest, steps) with { Kind = FindingKind.Imbalance, Limit = double.MaxNumber(0, mean), After = double.MaxNumber(0, peak) };
     }
 
-    public static Finding SplitGroups(Evaluation after) => new(
+    public static PlanFinding SplitGroups(Evaluation after) => new(
         FindingKind.SplitGroups, SubjectKind.Cluster, "", FindingResource.Network, after.Model.Input.Now, after.Model.Input.Now, 0,
         Benefit.CrossShardRate(after.Baseline), Benefit.CrossShardRate(after), FindingBasis.Measured);
 
     /// <summary>One subject's peak without and with the changes.</summary>
-    public static Finding Of(Evaluation after, Subject subject, int steps)
+    public static PlanFinding Of(Evaluation after, Subject subject, int steps)
     {
         var (before, model, board) = (after.Baseline, after.Model, after.Model.Input.Scores);
         var unit = subject.IsNode && subject.Capacity > 0 ? subject.Capacity : 1;
@@ -56,7 +56,7 @@ internal static class Diagnosis
         var kind = subject is { IsNode: true, Resource: null } && model.Members[subject.Owner].IsSaturated && first == 0 ? FindingKind.Saturation
             : first >= 0 || after.Peak(subject, steps) > subject.Limit ? FindingKind.Overload
             : FindingKind.Busiest;
-        return new Finding(
+        return new PlanFinding(
             kind, subject.IsNode ? SubjectKind.Node : SubjectKind.Shard, subject.Name, ResourceOf(subject.Resource),
             model.Field.Starts[first >= 0 ? first : peak], model.Field.Starts[peak], subject.IsNode ? board.ComfortZone : subject.Limit,
             before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit, isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
@@ -86,7 +86,7 @@ internal static class Diagnosis
             shard < 0 ? 0 : placement.SegmentsOf(shard).Sum(segment => subject.Field.Means(placement.RoleOf(subject, shard), segment)[step]));
     }
 
-    private static Finding? HotSegment(Evaluation after, Subject subject, int steps)
+    private static PlanFinding? HotSegment(Evaluation after, Subject subject, int steps)
     {
         var board = after.Model.Input.Scores;
         if (subject.Resource is not null || after.Peak(subject, steps) <= subject.Limit)
@@ -96,7 +96,7 @@ internal static class Diagnosis
 
         var limit = Math.Min(subject.Limit, board.ThresholdMillicores);
         var hottest = after.CarriedBy(subject).Where(c => c.Role == LoadRole.Lead).Select(c => board.Segments[c.Segment]).MaxBy(s => s.Peak);
-        return hottest is null || hottest.Peak <= limit ? null : new Finding(
+        return hottest is null || hottest.Peak <= limit ? null : new PlanFinding(
             FindingKind.HotSegment, SubjectKind.Segment, hottest.Segment.ToString(), FindingResource.Cpu, hottest.PeakAt, hottest.PeakAt,
             limit, hottest.Peak, hottest.Peak, Of(after, subject, steps).Basis);
     }

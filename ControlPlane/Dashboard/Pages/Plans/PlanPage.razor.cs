@@ -82,6 +82,8 @@ public sealed partial class PlanPage
     private List<NodeEffect> ShownNodes => [.. (allNodes || plan!.Nodes.Count <= MostNodes ? plan!.Nodes
         : plan.Nodes.OrderByDescending(n => Math.Max(n.Before, n.After) > Comfort).ThenByDescending(n => Math.Abs(n.After - n.Before)).Take(MostNodes)).OrderBy(n => n.Name, StringComparer.Ordinal)];
 
+    private bool ShowsMemory => plan!.Nodes.Any(n => n.MemoryBefore is not null);
+
     private int SlotCount => plan!.Moves.Sum(m => SlotSet.Parse(m.Slots).Count);
 
     private string SlotsFile => $"plan-{Labels.ShortId(plan!.Summary.Id)}-slots";

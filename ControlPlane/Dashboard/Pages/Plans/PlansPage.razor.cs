@@ -48,14 +48,18 @@ public sealed partial class PlansPage
         get
         {
             var all = Ended;
-            var rows = all.Where((row, i) => i == 0 || !row.IsNothing || !all[i - 1].IsNothing || Labels.Headline(row.Why) != Labels.Headline(all[i - 1].Why)).ToList();
+            var rows = all.Where((row, i) => i == 0 || !row.IsNothing || !all[i - 1].IsNothing || row.Headline != all[i - 1].Headline).ToList();
             return (rows, all.Count - rows.Count);
         }
     }
 
     private List<PastRow> Ended => [.. Shown.Where(p => !IsCard(p)).Select(p => new PastRow(
         Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.ActionCount, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
-        p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came))];
+        p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came)
+    {
+        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.MadeAt)).TrimEnd('.'),
+        ReplacedBy = p.ReplacedBy,
+    })];
 
     private List<NamedCall> Calls => !CanOperate ? [] :
     [
@@ -147,8 +151,7 @@ public sealed partial class PlansPage
         await ReloadAsync();
     }
 
-    // The state beside it says already that there is nothing to do.
-    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText((plan.Drift ?? plan.Reason).Replace("Nothing to do: ", "", StringComparison.Ordinal), plan.MadeAt));
+    private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText(plan.Drift ?? plan.Reason, plan.MadeAt));
 
     private string StateWords(PlanSummary plan) => plan.State == PlanState.Scheduled && plan.StartAt is { } at ? $"Scheduled {Zone.When(at, Queries.Summary().Now)}" : plan.State.Label();
 
@@ -172,6 +175,10 @@ public sealed partial class PlansPage
 
     private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string? Kind, string By, PlanAftermath? Came)
     {
+        public required string Headline { get; init; }
+
+        public string? ReplacedBy { get; init; }
+
         public bool IsNothing => State == PlanState.NothingToDo.Label();
     }
 }

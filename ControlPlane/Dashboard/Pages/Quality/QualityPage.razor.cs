@@ -4,7 +4,6 @@ using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Dashboard.Calls;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Live;
@@ -108,8 +107,6 @@ public sealed partial class QualityPage
 
     private string ScopeWord => Segment is { } segment ? $"Segment {segment}" : Scope ?? WholeCluster;
 
-    private int Reactive => frame is null ? 0 : asked.Count(s => s < frame.Errors.Length && Scorer.IsWeak(frame.Errors[s]));
-
     // Of the widest band, an hour ahead.
     private double Caught => whole?.Horizons.FirstOrDefault(h => h.LeadMinutes == 60)?.Coverage[^1] ?? double.NaN;
 
@@ -141,7 +138,7 @@ public sealed partial class QualityPage
                 return [];
             }
 
-            var rows = asked.Where(s => s < f.Errors.Length && float.IsFinite(f.Errors[s])).Select(s => new WeakRow(s, 1 - f.Errors[s], f.Q50.Max(q => (double)q[s]), Queries.Summary().PlanningReactive is not null || Scorer.IsWeak(f.Errors[s]))).ToList();
+            var rows = asked.Where(s => s < f.Errors.Length && float.IsFinite(f.Errors[s])).Select(s => new WeakRow(s, 1 - f.Errors[s], f.Q50.Max(q => (double)q[s]))).ToList();
             var floor = rows.Count == 0 ? 0 : rows.Average(r => r.Peak) / 2;
             return [.. rows.Where(r => r.Peak >= floor).OrderBy(r => r.Skill).ThenBy(r => r.Segment).Take(WeakRows)];
         }
@@ -239,5 +236,5 @@ public sealed partial class QualityPage
 
     private void Go(string name, string? value) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter(name, value), replace: true);
 
-    private sealed record WeakRow(int Segment, double Skill, double Peak, bool Reactive);
+    private sealed record WeakRow(int Segment, double Skill, double Peak);
 }

@@ -21,9 +21,13 @@ internal static class MoveOutcome
     /// <summary>Begins the words where newer scores show that nobody needs it; it was not begun.</summary>
     public const string NotNeeded = "not needed";
 
+    /// <summary>Begins the words where newer scores show that it would overload its target; it was not begun.</summary>
+    public const string Dropped = "dropped";
+
     /// <summary>Whether an action that has ended ended otherwise than it should.</summary>
     /// <param name="outcome">Null: it has not ended.</param>
-    public static bool IsFailure(string? outcome) => outcome is not (null or Done or RolledBack) && !outcome.StartsWith(NotNeeded, StringComparison.Ordinal);
+    public static bool IsFailure(string? outcome) => outcome is not (null or Done or RolledBack) && !outcome.StartsWith(NotNeeded, StringComparison.Ordinal)
+        && !outcome.StartsWith(Dropped, StringComparison.Ordinal);
 
     /// <summary>Whether an action has taken effect and was not undone.</summary>
     public static bool HasMoved(string? outcome) => outcome == Done || outcome?.StartsWith(Unconfirmed, StringComparison.Ordinal) == true;

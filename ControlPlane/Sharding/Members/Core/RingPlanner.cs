@@ -38,10 +38,9 @@ internal static class RingPlanner
 
     /// <summary>
     /// The segments that the ring gives to a member's shards that wait or were filled in part, each shard at most the mean. Those that stand where the ring put them without the new shards go first: what stands
-    /// elsewhere was put there for its load. A segment that moves already is left alone, and so is one for which a node has no memory left.
+    /// elsewhere was put there for its load. A segment that moves already is left alone.
     /// </summary>
-    /// <param name="left">Null: nobody is limited.</param>
-    public static IReadOnlyList<RingMove> Fill(FleetState state, NodeId node, MemoryLeft? left = null)
+    public static IReadOnlyList<RingMove> Fill(FleetState state, NodeId node)
     {
         var waiting = Unfilled(state, node);
         var shards = state.Map.Shards.Select(s => s.Id).Where(s => !state.Retiring.Contains(s)).ToList();
@@ -51,18 +50,18 @@ internal static class RingPlanner
         }
 
         var (before, after) = (PlacementRing.Assign(state.Map.SegmentCount, shards.Where(s => !waiting.ContainsKey(s))), PlacementRing.Assign(state.Map.SegmentCount, shards));
-        var (mean, moving, name, memory) = ((int)Math.Ceiling(state.Map.SegmentCount / (double)shards.Count), Moving(state), Name(state, node), new MemoryBook(state.Map, left));
+        var (mean, moving, name) = ((int)Math.Ceiling(state.Map.SegmentCount / (double)shards.Count), Moving(state), Name(state, node));
         var chosen = Segments(state).Where(s => waiting.ContainsKey(after[s.Value]) && after[s.Value] != state.Map.OwnerOf(s) && !moving.Contains(s) && !state.Retiring.Contains(state.Map.OwnerOf(s)))
             .OrderBy(s => before[s.Value] == state.Map.OwnerOf(s) ? 0 : 1).ThenBy(s => s)
-            .GroupBy(s => after[s.Value]).SelectMany(g => g.Where(s => memory.TryTake(s, g.Key)).Take(mean - waiting[g.Key]));
+            .GroupBy(s => after[s.Value]).SelectMany(g => g.Take(mean - waiting[g.Key]));
         var moves = chosen.Select(s => new RingMove(
             s, state.Map.OwnerOf(s), after[s.Value], $"{after[s.Value]} on the new node {name} {(waiting[after[s.Value]] == 0 ? "is empty" : "has less than its share")}; consistent hashing assigns the segment to it.")).ToList();
-        Relieve(state, shards, waiting, mean, moving, memory, moves);
+        Relieve(state, shards, waiting, mean, moving, moves);
         return Ordered(moves);
     }
 
     /// <summary>The ring would also move a little between the shards that were there before. That is left alone; who stands more than a tenth above the mean for it gives the rest to the new shards, which have room.</summary>
-    private static void Relieve(FleetState state, List<ShardId> shards, Dictionary<ShardId, int> filled, int mean, HashSet<SegmentId> moving, MemoryBook memory, List<RingMove> moves)
+    private static void Relieve(FleetState state, List<ShardId> shards, Dictionary<ShardId, int> filled, int mean, HashSet<SegmentId> moving, List<RingMove> moves)
     {
         var taken = moves.Select(m => m.Segment).ToHashSet();
         var counts = shards.ToDictionary(s => s, s => filled.GetValueOrDefault(s, state.Map.Owners.Count(o => o == s)) + moves.Count(m => m.To == s) - moves.Count(m => m.From == s));
@@ -71,7 +70,7 @@ internal static class RingPlanner
         {
             var from = state.Map.OwnerOf(segment);
             var to = filled.Keys.MinBy(s => (counts[s], s));
-            if (!filled.ContainsKey(from) && counts.GetValueOrDefault(from) > limit && counts[to] < mean && memory.TryTake(segment, to))
+            if (!filled.ContainsKey(from) && counts.GetValueOrDefault(from) > limit && counts[to] < mean)
             {
                 (counts[from], counts[to]) = (counts[from] - 1, counts[to] + 1);
                 moves.Add(new RingMove(segment, from, to, $"{from} would own over 10 % more segments than the average, and {to} has room."));
@@ -80,11 +79,10 @@ internal static class RingPlanner
     }
 
     /// <summary>
-    /// All segments of the shards that go with a member, each to where the ring puts it without them; one that would bring a shard above 1.1 times the mean, or a node out of its memory, goes to the
-    /// emptiest that has room. One that finds no memory anywhere stays.
+    /// All segments of the shards that go with a member, each to where the ring puts it without them; one that would bring a shard above 1.1 times the mean goes to the
+    /// emptiest.
     /// </summary>
-    /// <param name="left">Null: nobody is limited.</param>
-    public static IReadOnlyList<RingMove> Empty(FleetState state, NodeId node, MemoryLeft? left = null)
+    public static IReadOnlyList<RingMove> Empty(FleetState state, NodeId node)
     {
         var leaving = Leaving(state, node).ToHashSet();
         var staying = state.Map.Shards.Where(s => !state.Retiring.Contains(s.Id) && state.Find(s.PreferredLeader) is { IsServing: true } && !state.Draining.Contains(s.PreferredLeader)).Select(s => s.Id).ToList();
@@ -95,17 +93,15 @@ internal static class RingPlanner
 
         var after = PlacementRing.Assign(state.Map.SegmentCount, staying);
         var counts = staying.ToDictionary(s => s, s => state.Map.Owners.Count(o => o == s));
-        var (limit, moving, name, memory) = ((1 + PlacementRing.DefaultEpsilon) * state.Map.SegmentCount / staying.Count, Moving(state), Name(state, node), new MemoryBook(state.Map, left));
+        var (limit, moving, name) = ((1 + PlacementRing.DefaultEpsilon) * state.Map.SegmentCount / staying.Count, Moving(state), Name(state, node));
         var moves = new List<RingMove>();
         foreach (var segment in Segments(state).Where(s => leaving.Contains(state.Map.OwnerOf(s)) && !moving.Contains(s)))
         {
-            var (wanted, places) = (after[segment.Value], staying.OrderBy(s => counts[s]).ThenBy(s => s).Select(s => (ShardId?)s));
-            if ((counts[wanted] + 1 <= limit ? places.Prepend(wanted) : places).FirstOrDefault(s => memory.TryTake(segment, s!.Value)) is { } to)
-            {
-                counts[to]++;
-                var why = to == wanted ? $"consistent hashing assigns the segment to {to}" : $"{to} has room for the segment";
-                moves.Add(new RingMove(segment, state.Map.OwnerOf(segment), to, $"{state.Map.OwnerOf(segment)} is retired because {name} is draining; {why}."));
-            }
+            var wanted = after[segment.Value];
+            var to = counts[wanted] + 1 <= limit ? wanted : staying.MinBy(s => (counts[s], s));
+            counts[to]++;
+            var why = to == wanted ? $"consistent hashing assigns the segment to {to}" : $"{to} has room for the segment";
+            moves.Add(new RingMove(segment, state.Map.OwnerOf(segment), to, $"{state.Map.OwnerOf(segment)} is retired because {name} is draining; {why}."));
         }
 
         return Ordered(moves);

@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
-using ShardConsole.ControlPlane.Core.Planning.Rebalancing;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 

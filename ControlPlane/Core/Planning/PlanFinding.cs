@@ -90,7 +90,7 @@ internal enum FindingResource
 /// <param name="Limit">The comfort zone or the sharding threshold.</param>
 /// <param name="Before">The peak without the plan.</param>
 /// <param name="After">The peak with the plan.</param>
-internal sealed record Finding(
+internal sealed record PlanFinding(
     FindingKind Kind, SubjectKind SubjectKind, string Subject, FindingResource Resource, DateTimeOffset At, DateTimeOffset PeakAt,
     double Limit, double Before, double After, FindingBasis Basis)
 {

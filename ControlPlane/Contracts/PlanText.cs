@@ -1,0 +1,104 @@
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>Writes the reasons of a plan and its actions from its findings: the problem, then what the plan makes of it.</summary>
+internal static class PlanText
+{
+    /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
+    /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
+    public static PlanningResult Write(PlanningResult result, DateTimeOffset now, string? headline = null)
+    {
+        if (result.Plan is not { } plan)
+        {
+            var (verdict, detail) = WithoutPlan(result, now);
+            return result with { Headline = verdict, Reason = $"{verdict} {detail}".TrimEnd() };
+        }
+
+        var main = result.Findings is [var first, ..] && first.After < first.Before ? first : null;
+        var isProblem = headline is null && main is not null;
+        headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now);
+        var reason = $"{headline} {Effect(result, plan, main, isProblem ? "it" : main?.Subject)}";
+        var worded = new Plan(
+            plan.Kind, plan.MadeAt, plan.Epoch, reason, [.. plan.Moves.Select(m => m with { Reason = Cause(result.Causes[m.Number - 1]) })],
+            plan.Preconditions, [.. plan.Transfers.Select(t => t with { Reason = Cause(result.Causes[t.Number - 1]) })]);
+        return result with { Plan = worded, Headline = headline, Reason = reason };
+    }
+
+    private static string Effect(PlanningResult result, Plan plan, PlanFinding? main, string? subject)
+    {
+        var copied = plan.Moves.Length == 0 ? "no data copied" : Words.Bytes(result.Figures.Bytes);
+        var (work, s) = ($"{Words.Actions(plan)} ({copied})", plan.ActionCount == 1 ? "s" : "");
+        if (main is null)
+        {
+            return $"It has {work}{Remainder(result.Findings, null)}.";
+        }
+
+        var what = main.Kind switch
+        {
+            FindingKind.Imbalance => "the busiest node",
+            FindingKind.SplitGroups => "the cross-shard accesses",
+            _ when main.FullAt is not null => $"the peak memory use of {main.Subject}",
+            _ => subject,
+        };
+        var others = result.Findings.Count(f => f != main && IsOverload(f) && f.Before > f.Limit && f.After <= f.Limit);
+        var also = others == 0 ? "" : $", and resolve{s} {others} other hot {(others == 1 ? "spot" : "spots")}";
+        return $"{work} lower{s} {what} to {FindingText.Value(main, main.After)}{also}{Remainder(result.Findings, main)}.";
+    }
+
+    private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main)
+    {
+        if (findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
+        {
+            return $"; segment {hot.Subject} alone needs {Words.Millicores(hot.Before)}, and no move can split it";
+        }
+
+        return findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => f.After / f.Limit) is { } left
+            ? $"; {left.Subject} {(left.After > left.Before ? "rises to" : "stays at")} {FindingText.Load(left, left.After)}" : "";
+    }
+
+    // The verdict has no figures, so that repeated results are recognisably the same.
+    private static (string Verdict, string Detail) WithoutPlan(PlanningResult result, DateTimeOffset now)
+    {
+        var calm = result.Reactive is null ? "No overload is predicted." : "No limit is exceeded.";
+        if (result.Findings is not [var main, ..])
+        {
+            return (calm, "");
+        }
+
+        if (result.NoPlan is NoPlan.NoOverload or null)
+        {
+            var kind = main.SubjectKind == SubjectKind.Node ? "node" : "shard";
+            return (calm, $"The busiest {kind}, {main.Subject}, {FindingText.Reaches(main, now)}.");
+        }
+
+        var problem = FindingText.Problem(main, now);
+        if (result.NoPlan == NoPlan.Unlikely)
+        {
+            return ("An overload is too unlikely to justify a migration.", problem);
+        }
+
+        if (result.Findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
+        {
+            return ($"Segment {hot.Subject} is too hot, and no move can split it: spread its keys or cache them.", problem);
+        }
+
+        var remedy = result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}" : "";
+        return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {main.Subject}{remedy}."
+            : $"No plan lowers the peak of {main.Subject} enough to be worth it{remedy}.", problem);
+    }
+
+    private static string Cause(ActionCause cause)
+    {
+        var (source, target) = (cause.Source, cause.Target);
+        var use = source.Resource == FindingResource.Cpu ? "load" : $"{FindingText.Of(source.Resource)} use";
+        var why = cause.MakesRoomFor is { } other ? $"Makes room for action {other}"
+            : $"{Words.Percent(cause.Share)} of {source.Subject}'s peak {use}";
+        var bound = cause.Constraint is { } name ? $" Constraint “{name}” keeps it with other segments." : "";
+        return $"{why}; {target.Subject} then peaks at {FindingText.Value(target, target.After)}.{bound}";
+    }
+
+    private static bool IsOverload(PlanFinding finding) => finding.Kind is FindingKind.Overload or FindingKind.Saturation;
+}

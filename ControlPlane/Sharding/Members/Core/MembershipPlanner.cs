@@ -1,0 +1,61 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Goals;
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Members.Core;
+
+/// <summary>The moves that fill or drain a node.</summary>
+/// <param name="Refusal">Why the first segment that should move stays; null if there is none.</param>
+internal sealed record MembershipMoves(IReadOnlyList<RingMove> Moves, string? Refusal);
+
+/// <summary>
+/// Runs the search for a node that joins or leaves. Primaries are filled and drained by load. Node agents start from the moves that
+/// consistent hashing prescribes, and leave out or redirect those that break a rule or overload their target.
+/// </summary>
+internal static class MembershipPlanner
+{
+    /// <param name="input">Its map is that of <paramref name="state"/>. Its leaders stay if the cluster has primaries.</param>
+    public static MembershipMoves Run(FleetState state, PlanningInput input, PlanningOptions options, NodeId node)
+    {
+        var (drains, byLoad) = (state.Draining.Contains(node), input.LeadersStay);
+
+        // A Raft shard stays open to new segments while one of its followers drains.
+        var start = Evaluation.Of(byLoad ? input with { Excluded = state.Draining.ToHashSet() } : input);
+        var search = new LocalSearch(start, options with { MaxMoves = int.MaxValue, MaxBytes = long.MaxValue }, changesMembers: true);
+        var model = search.Model;
+        var goal = new MembershipGoal(
+            search, [.. Enumerable.Range(0, state.Map.SegmentCount).Select(s => state.Layout.SlotsOf(new SegmentId((ushort)s)).Count)]);
+        var open = state.Map.Shards.Where(shard => !state.Retiring.Contains(shard.Id) && !state.Draining.Contains(shard.PreferredLeader)
+            && state.Find(shard.PreferredLeader) is { IsServing: true }).ToList();
+
+        var ring = byLoad ? [] : drains ? RingPlanner.Empty(state, node) : RingPlanner.Fill(state, node);
+        goal.Follow([.. ring.Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)))]);
+        if (drains)
+        {
+            goal.Drain([.. RingPlanner.Leaving(state, node).Select(model.IndexOf)], [.. open.Select(shard => model.IndexOf(shard.Id))]);
+        }
+        else if (byLoad)
+        {
+            goal.Fill([.. open.Where(shard => shard.PreferredLeader == node).Select(shard => model.IndexOf(shard.Id))]);
+        }
+
+        var prescribed = ring.ToDictionary(move => (move.Segment, move.To));
+        RingMove Describe(Change move)
+        {
+            var (segment, to) = (new SegmentId((ushort)move.Item), model.Map.Shards[move.To].Id);
+            return prescribed.GetValueOrDefault((segment, to)) ?? new RingMove(
+                segment, model.Map.Shards[move.From].Id, to,
+                $"Peak load {Words.Millicores(input.Scores.Segments[move.Item].Peak)}, {Words.Bytes(input.SegmentBytes[move.Item])} of data; "
+                + $"{state.Find(state.LeaderOf(to))?.Member.Name ?? to.ToString()} has room for it.");
+        }
+
+        var isDrained = drains && RingPlanner.Leaving(state, node).All(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
+        return new MembershipMoves(
+            [.. search.Current.Changes.Select(Describe).OrderBy(move => (move.From, move.To, move.Segment))],
+            isDrained ? null : goal.FirstRefusal);
+    }
+}
