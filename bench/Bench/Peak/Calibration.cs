@@ -11,7 +11,8 @@ internal static class Calibration
     {
         using var cleanup = new Cleanup();
         var cluster = PeakCluster.Start(settings, watched: false, cleanup);
-        var load = cleanup.Add(new PooledLoad(cluster, await Tenants.CreateAsync(cluster), settings.Connections));
+        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength);
+        var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections));
         await WarmUpAsync(settings, load);
 
         // A throttled server batches its requests, which makes them cheaper. The step has to exceed that higher capacity.
@@ -22,13 +23,14 @@ internal static class Calibration
         }
 
         // The cost of a request falls as the rate rises, so the rate is found by iteration, not from one measurement.
-        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60 : 22) };
+        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60.0 : 22) / RelativeCost(settings) };
         for (var round = 0; round < Rounds; round++)
         {
-            var requests = Schedule.Steady([offered, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, seconds);
+            var requests = Schedule.Steady([offered, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, seconds).ToList();
             var before = cluster.CpuSeconds()[0];
             await load.RunAsync(requests, TimeProvider.System.GetTimestamp());
-            var millicores = 1000 * (cluster.CpuSeconds()[0] - before) / (offered * seconds);
+            var used = cluster.CpuSeconds()[0] - before;
+            var millicores = 1000 * estimates[^1] * used / requests.Count(request => Tenants.HomeOf(request.Tenant) == 0);
             Console.Error.WriteLine($"calibration: {estimates[^1]:0} requests/s take {millicores:0} millicores");
             estimates.Add(estimates[^1] * settings.QuotaMillicores / millicores);
         }
@@ -38,5 +40,9 @@ internal static class Calibration
 
     /// <summary>Loads every primary until its code is compiled. Under a quota, compiling would stall a young node for seconds.</summary>
     public static Task WarmUpAsync(PeakSettings settings, PooledLoad load) => load.RunAsync(
-        Schedule.Steady([1, 1, 1], WarmUpRate, 0, settings.Engine == "agents" ? 10 : 1), TimeProvider.System.GetTimestamp());
+        Schedule.Steady([1, 1, 1], WarmUpRate / RelativeCost(settings), 0, settings.Engine == "agents" ? 10 : 1),
+        TimeProvider.System.GetTimestamp());
+
+    // Roughly what a read costs compared with a GET. It sets only the warm-up rate and the first estimate.
+    private static double RelativeCost(PeakSettings settings) => 1 + (settings.ListLength / 1000.0);
 }

@@ -23,6 +23,12 @@ internal sealed record PeakSettings
     /// <summary>The clients' connections to each primary.</summary>
     public int Connections { get; init; } = 32;
 
+    /// <summary>Data on the first primary that no request reads, but that a move has to copy.</summary>
+    public int ColdBytes { get; init; }
+
+    /// <summary>If positive, a read searches a list of this length with LPOS; otherwise it is a GET.</summary>
+    public int ListLength { get; init; }
+
     /// <summary>"valkey" or "agents".</summary>
     public string Engine { get; init; } = "valkey";
 

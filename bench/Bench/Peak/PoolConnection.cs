@@ -30,8 +30,8 @@ internal sealed class PoolConnection : IDisposable
     /// <summary>The first line of the last reply.</summary>
     public ReadOnlySpan<byte> Reply => buffer.AsSpan(0, buffer.AsSpan().IndexOf("\r\n"u8));
 
-    public static byte[] Encode(string command, string key) =>
-        Encoding.ASCII.GetBytes($"*2\r\n${command.Length}\r\n{command}\r\n${key.Length}\r\n{key}\r\n");
+    public static byte[] Encode(string[] words) =>
+        Encoding.ASCII.GetBytes($"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}");
 
     public void Send(Request request, byte[] command)
     {

@@ -41,12 +41,12 @@ internal sealed class PooledLoad : IDisposable
     /// <param name="timeoutSeconds">A request is given up this long after it was due.</param>
     public PooledLoad(PeakCluster cluster, Tenants tenants, int poolSize, double timeoutSeconds = double.PositiveInfinity)
     {
-        byte[][][] Commands(string command, int keys, Func<int, int, string> name) => [.. Enumerable.Range(0, Tenants.Count)
-            .Select(tenant => Enumerable.Range(0, keys).Select(key => PoolConnection.Encode(command, name(tenant, key))).ToArray())];
+        byte[][][] Commands(int keys, Func<int, int, string[]> command) => [.. Enumerable.Range(0, Tenants.Count)
+            .Select(tenant => Enumerable.Range(0, keys).Select(key => PoolConnection.Encode(command(tenant, key))).ToArray())];
         this.timeoutSeconds = timeoutSeconds;
         ports = [.. cluster.Ports];
-        reads = Commands("GET", Tenants.Values, tenants.Value);
-        writes = Commands("INCR", Tenants.Counters, tenants.Counter);
+        reads = Commands(Tenants.Values, tenants.Read);
+        writes = Commands(Tenants.Counters, (tenant, key) => ["INCR", tenants.Counter(tenant, key)]);
         idle = [.. ports.Select((port, primary) =>
             new Stack<PoolConnection>(Enumerable.Range(0, poolSize).Select(_ => new PoolConnection(primary, port))))];
         waiting = [.. ports.Select(_ => new Queue<Request>())];
@@ -177,7 +177,7 @@ internal sealed class PooledLoad : IDisposable
             return;
         }
 
-        var succeeded = request.IsWrite ? reply[0] == ':' : reply[0] == '$' && reply[1] != '-';
+        var succeeded = reply[0] == ':' || (!request.IsWrite && reply[0] == '$' && reply[1] != '-');
         if (succeeded && request.IsWrite)
         {
             Acknowledged[request.Tenant, request.Key]++;

@@ -8,7 +8,6 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     /// <summary>The length of the windows in which CPU use is measured.</summary>
     public const int WindowSeconds = 5;
 
-    private const int HotBytes = 200_000_000;
     private const double TimeoutSeconds = 1;
     private const int HistoryDays = 8;
     private const int PeakMinutes = 30;
@@ -43,7 +42,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     {
         using var cleanup = new Cleanup();
         var cluster = PeakCluster.Start(settings, watched: policy != PolicyRun.None, cleanup);
-        var tenants = await Tenants.CreateAsync(cluster, HotBytes);
+        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, settings.ColdBytes);
         var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections, TimeoutSeconds));
         await Calibration.WarmUpAsync(settings, load);
         var capacity = await Calibration.CapacityAsync(settings);

@@ -22,16 +22,19 @@ internal sealed class Tenants
     private const int ColdBatch = 250;
 
     private readonly string[] tags;
+    private readonly int listLength;
     private readonly int coldValues;
 
-    private Tenants(string[] tags, int coldValues) => (this.tags, this.coldValues) = (tags, coldValues);
+    private Tenants(string[] tags, int listLength, int coldValues) =>
+        (this.tags, this.listLength, this.coldValues) = (tags, listLength, coldValues);
 
     /// <summary>The segments of the tenants that start on the first primary.</summary>
     public IEnumerable<int> HotSegments => tags.Take(PerPrimary).Select(SegmentOf);
 
     /// <summary>Chooses hash tags that fit the cluster's slot map, and writes the values.</summary>
-    /// <param name="coldBytes">Further data for the first primary's tenants, in all. No request reads it, but a move has to copy it.</param>
-    public static async Task<Tenants> CreateAsync(PeakCluster cluster, int coldBytes = 0)
+    /// <param name="listLength">See <see cref="PeakSettings.ListLength"/>.</param>
+    /// <param name="coldBytes">See <see cref="PeakSettings.ColdBytes"/>.</param>
+    public static async Task<Tenants> CreateAsync(PeakCluster cluster, int listLength = 0, int coldBytes = 0)
     {
         await using var client = await cluster.ConnectAsync();
         var map = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!;
@@ -44,12 +47,16 @@ internal sealed class Tenants
             throw new InvalidOperationException($"A primary owns fewer than {PerPrimary} segments.");
         }
 
-        var (tenants, value) = (new Tenants(tags, coldBytes / PerPrimary / ColdValueBytes), new string('v', ValueBytes));
+        var (tenants, value) = (new Tenants(tags, listLength, coldBytes / PerPrimary / ColdValueBytes), new string('v', ValueBytes));
         for (var tenant = 0; tenant < Count; tenant++)
         {
             var pairs = Enumerable.Range(0, Values)
                 .Select(key => new KeyValuePair<RedisKey, RedisValue>(tenants.Value(tenant, key), value));
             await client.GetDatabase().StringSetAsync([.. pairs]);
+            foreach (var elements in Enumerable.Range(0, listLength).Select(index => (RedisValue)Element(index)).Chunk(1000))
+            {
+                await client.GetDatabase().ListRightPushAsync(tenants.List(tenant), elements);
+            }
         }
 
         // Random text, so that compression cannot make a move cheaper than it is with real data.
@@ -75,6 +82,10 @@ internal sealed class Tenants
 
     public string Counter(int tenant, int key) => $"{tags[tenant]}c{key}";
 
+    /// <summary>The command of a read. A search is for the list's last element.</summary>
+    public string[] Read(int tenant, int key) =>
+        listLength > 0 ? ["LPOS", List(tenant), Element(listLength - 1)] : ["GET", Value(tenant, key)];
+
     /// <summary>Reads everything back. Returns the acknowledged increments that the counters lack, plus the missing values.</summary>
     /// <param name="acknowledged">Per tenant and counter, the increments that were acknowledged.</param>
     public async Task<long> CountLostAsync(PeakCluster cluster, long[,] acknowledged)
@@ -88,6 +99,7 @@ internal sealed class Tenants
             lost += (await ReadAsync(Counters, Counter))
                 .Select((stored, key) => Math.Max(0, acknowledged[tenant, key] - (long)stored)).Sum();
             lost += (await ReadAsync(Values, Value)).Count(stored => stored.Length() != ValueBytes);
+            lost += listLength - await client.GetDatabase().ListLengthAsync(List(tenant));
         }
 
         foreach (var keys in ColdBatches())
@@ -97,6 +109,10 @@ internal sealed class Tenants
 
         return lost;
     }
+
+    private static string Element(int index) => $"e{index:00000}";
+
+    private string List(int tenant) => $"{tags[tenant]}list";
 
     // Each batch lies in one slot.
     private IEnumerable<RedisKey[]> ColdBatches() => tags.Take(PerPrimary)
