@@ -20,6 +20,9 @@ internal sealed record PeakSettings
     /// <summary>The length of the step's peak.</summary>
     public int Seconds { get; init; } = 360;
 
+    /// <summary>Added to the step's lead-in, for a machine on which the control plane starts or imports slowly.</summary>
+    public int ExtraLeadIn { get; init; }
+
     /// <summary>The clients' connections to each primary.</summary>
     public int Connections { get; init; } = 32;
 
@@ -70,6 +73,7 @@ internal sealed record PeakSettings
         var shape = Given.Text("--shape", usual.Shape, "ramp: a recorded morning on a fast clock; step: a sudden jump in real time")
             .AcceptOnlyFromAmong("ramp", "step");
         var seconds = Given.Whole("--seconds", usual.Seconds, "The length of the peak, for --shape step", least: StepRun.WindowSeconds);
+        var extra = Given.Whole("--extra-lead-in", 0, "Seconds added before the jump on a slow machine, for --shape step", least: 0);
         var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "agents");
         var data = Given.Data($"The folder of series, with {PeakSeries.FileName}");
         var series = Given.Text("--series", usual.Series, "Three series ids, one per primary; the first has the peak");
@@ -84,7 +88,7 @@ internal sealed record PeakSettings
         var only = Given.Only("Run one part only", [.. rampParts.Union(StepRun.Policies)]);
         var command = new Command("peak", "A daily peak saturates one of three primaries: what clients see under each balancing policy.")
         {
-            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, cgroup, only,
+            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, extra, cgroup, only,
         };
         bool NamesStep(SymbolResult given) => given.GetResult(shape)?.Tokens is [{ Value: "step" }];
 
@@ -100,7 +104,7 @@ internal sealed record PeakSettings
         command.Validators.Add(given =>
         {
             var isStep = NamesStep(given);
-            Option[] foreign = isStep ? [data, series, day, hours, clock, peak, others] : [seconds];
+            Option[] foreign = isStep ? [data, series, day, hours, clock, peak, others] : [seconds, extra];
             var misplaced = foreign.Where(option => given.GetResult(option) is { Implicit: false }).Select(option => option.Name).ToList();
             if (given.GetResult(only)?.Tokens is [var part] && !(isStep ? StepRun.Policies : rampParts).Contains(part.Value))
             {
@@ -113,6 +117,7 @@ internal sealed record PeakSettings
         {
             Shape = given.GetValue(shape)!,
             Seconds = given.GetValue(seconds),
+            ExtraLeadIn = given.GetValue(extra),
             Engine = given.GetValue(engine)!,
             Data = given.GetValue(data)!.FullName,
             Series = given.GetValue(series)!,

@@ -34,8 +34,8 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     private double LeadInSeconds => policy switch
     {
         PolicyRun.None => 2 * WindowSeconds,
-        PolicyRun.Reactive => StartSeconds + WatchSeconds,
-        _ => StartSeconds + PricingSeconds + ImportSeconds + NoticeSeconds,
+        PolicyRun.Reactive => settings.ExtraLeadIn + StartSeconds + WatchSeconds,
+        _ => settings.ExtraLeadIn + StartSeconds + PricingSeconds + ImportSeconds + NoticeSeconds,
     };
 
     public async Task<PolicyResult> RunAsync()
@@ -58,7 +58,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         var console = policy == PolicyRun.None ? null : await LeadInAsync(cluster, tenants, capacity, timeline, cleanup);
         var (samples, millicores) = (await replay, await measuring);
         var plans = console is null ? [] : await console.PlansAsync();
-        notes.Add($"CPU before the jump: {string.Join('/', millicores[0].Select(used => $"{used:0}"))} millicores");
+        NoteBaseLoad(millicores[0]);
 
         // Reading everything back is slow under the quota.
         quota.Dispose();
@@ -111,9 +111,14 @@ internal sealed class StepRun(PeakSettings settings, string policy)
             .Select(step => primary == 0 && IsPeak(step) ? settings.PeakRatio : settings.OthersRatio).ToArray())];
     }
 
+    // The cost of a request changes with the machine's other work. This shows how far it has drifted since the calibration.
+    private void NoteBaseLoad(double[] millicores) => notes.Add(
+        $"CPU just before the jump: {string.Join('/', millicores.Select(used => $"{used:0}"))} millicores, "
+        + $"{millicores.Sum():0} in all (calibrated: {millicores.Length * settings.OthersRatio * settings.QuotaMillicores:0})");
+
     private void NoteLead(string what, double seconds, double needed) => notes.Add(
         $"{what} {Math.Abs(seconds):0} s {(seconds > 0 ? "before" : "after")} the jump"
-        + (seconds < needed ? $". Warning: too late; a fair trial needs {needed:0} s" : ""));
+        + (seconds < needed ? $". Warning: too late; a fair trial needs {needed:0} s (see --extra-lead-in)" : ""));
 
     // Moves lower the prediction, so its highest value is the one that the planner acted on.
     private async Task NotePredictionAsync(PeakConsole console, int port, Timeline timeline)
