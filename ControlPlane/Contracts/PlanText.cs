@@ -48,15 +48,17 @@ internal static class PlanText
         return $"{work} lower{s} {what} to {FindingText.Value(main, main.After)}{also}{Remainder(result.Findings, main)}.";
     }
 
+    // What the plan makes worse comes before what it cannot mend.
     private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main)
     {
-        if (findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
+        var left = findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => (f.After > f.Before, f.After / f.Limit));
+        if (!(left?.After > left?.Before) && findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
         {
             return $"; segment {hot.Subject} alone needs {Words.Millicores(hot.Before)}, and no move can split it";
         }
 
-        return findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => f.After / f.Limit) is { } left
-            ? $"; {left.Subject} {(left.After > left.Before ? "rises to" : "stays at")} {FindingText.Load(left, left.After)}" : "";
+        return left is null ? ""
+            : $"; {left.Subject} {(left.After > left.Before ? "rises to" : "stays at")} {FindingText.Load(left, left.After)}";
     }
 
     // The verdict has no figures, so that repeated results are recognisably the same.

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
@@ -51,14 +52,24 @@ internal static class PlanBench
 
             var ms = times.Skip(1).Order().ElementAt(Runs / 2);
             var cpuMs = cpu.Skip(1).Order().ElementAt(Runs / 2);
-            var over = result!.Figures.MinutesOverBefore + result.Figures.NodeMinutesOverBefore;
-            var after = result.Figures.MinutesOverAfter + result.Figures.NodeMinutesOverAfter;
+            var placement = Evaluation.Of(input).With(result!.Plan?.Moves ?? [], result.Plan?.Transfers ?? []);
+            var steps = placement.Model.Field.StepsBefore(result.PlannedUntil ?? DateTimeOffset.MaxValue);
+            var (over, after, bound) = (Excess(placement.Baseline, steps), Excess(placement, steps), Bound(placement.Baseline, steps));
             Console.WriteLine(string.Create(
-                c, $"{nodes,5}{Segments,10}{ms,8:0}{times[0],11:0}{cpuMs,9:0}{result.Evaluations,14}{result.Figures.Moves,8}{over,14:0}{after,13:0}{result.ExcessBound,10:0.0}"));
+                c, $"{nodes,5}{Segments,10}{ms,8:0}{times[0],11:0}{cpuMs,9:0}{result.Evaluations,14}{result.Figures.Moves,8}{over,14:0.0}{after,13:0.0}{bound,10:0.0}"));
             Console.WriteLine(string.Create(
-                c, $"RESULT plan nodes={nodes} segments={Segments} ms={ms:0} first_ms={times[0]:0} cpu_ms={cpuMs:0} overload_left={result.ExcessLeft:0.0} bound={result.ExcessBound:0.0}"));
+                c, $"RESULT plan nodes={nodes} segments={Segments} ms={ms:0} first_ms={times[0]:0} cpu_ms={cpuMs:0} overload_left={after:0.0} bound={bound:0.0}"));
         }
     }
+
+    // Minutes × relative excess, over the shards and nodes that needed a plan.
+    private static double Excess(Evaluation placement, int steps) => placement.Baseline.HotSpots(steps).Sum(subject => Enumerable.Range(0, steps)
+        .Sum(k => subject.Field.SpanMinutes[k] * Math.Max(0, (placement.Scores(subject)[k] / subject.Limit) - 1)));
+
+    // No plan leaves less: the mean load in excess of all shards' limits together, and of all nodes' limits.
+    private static double Bound(Evaluation placement, int steps) => placement.Model.Subjects.GroupBy(subject => subject.IsNode).Sum(kind =>
+        Enumerable.Range(0, steps).Sum(k =>
+            placement.Model.Field.SpanMinutes[k] * Math.Max(0, kind.Sum(subject => (placement.SumOf(subject).Mean(k) / subject.Limit) - 1))));
 
     // Levels are log-normal, every segment has its own hour of peak; the threshold leaves one shard in twenty too full.
     private static PlanningInput Input(int nodes, double used, Random random)

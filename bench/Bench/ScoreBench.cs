@@ -3,6 +3,7 @@ using System.Globalization;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Bench;
 
@@ -61,6 +62,8 @@ internal static class ScoreBench
     {
         var shortest = series.Min(v => v.Length);
         (long Sums, long Held, long Naive, double Score, double Quantiles) tally = default;
+        ShardId[] owners = [.. series.Select((_, s) => new ShardId((ushort)(1 + (s / Together))))];
+        var map = new ShardMap { Owners = [.. owners], Shards = [.. owners.Distinct().Select(id => new ShardInfo(id, [new NodeId(1)], new NodeId(1)))] };
         for (var origin = 0; origin < Origins; origin++)
         {
             var end = shortest - Day - (origin * (Day + 36));
@@ -73,7 +76,7 @@ internal static class ScoreBench
             var now = new DateTimeOffset(2026, 3, 2, 0, 0, 0, TimeSpan.Zero).AddMinutes(5 * end);
             var fleet = FleetForecaster.Fit(new ForecastInput(LoadMetric.Cpu, now, history, []), new StreamOptions(), CancellationToken.None);
             var result = ForecastEngine.Run(fleet, LoadMetric.Cpu, [], CancellationToken.None);
-            var field = LoadField.FromForecast(now, result, null, new MeasuredLoad([], []), new HashSet<int>(), new ScoringOptions());
+            var field = ForecastField.Of(new ScoreInput(now, map, [], new MeasuredLoad([], []), result, null), OwnedSegments.Of(map), new ScoringOptions());
             for (var first = 0; first + Together <= series.Count; first += Together)
             {
                 Compare(series, shortest, end, field, result, first, ref tally);

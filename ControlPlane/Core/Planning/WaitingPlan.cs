@@ -27,7 +27,8 @@ internal static class WaitingPlan
         var objective = Objective.ForOverload(steps, options);
         var bytes = new CopyPrice(before.Model, options).Bytes(before, [.. kept.Changes.Where(change => !change.IsTransfer)]);
         var splits = newer.Plan is null ? 0 : options.BytesPerCoAccess * (Benefit.CrossShardRate(kept) - Benefit.CrossShardRate(other));
-        return objective.CostOf(kept) - objective.CostOf(other) <= options.ReplaceGain * (objective.CostOf(before) - objective.CostOf(kept))
+        return kept.HotSpots(steps).Count <= other.HotSpots(steps).Count
+            && objective.CostOf(kept) - objective.CostOf(other) <= options.ReplaceGain * (objective.CostOf(before) - objective.CostOf(kept))
             && splits <= options.ReplaceGain * Math.Abs(bytes);
     }
 

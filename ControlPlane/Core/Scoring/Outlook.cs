@@ -36,7 +36,7 @@ internal sealed record Outlook(
     /// <summary>The share of values that the 10 to 90 % interval should cover.</summary>
     private const double NominalCoverage = 0.8;
 
-    /// <summary>A measurement that exceeds the forecast by less than this share of the sharding threshold is noise.</summary>
+    /// <summary>A measurement that exceeds the forecast by less than this share of the lowest CPU limit is noise.</summary>
     private const double Noise = 0.05;
 
     public static Outlook Of(ScoreInput input, ScoringOptions options)
@@ -57,7 +57,8 @@ internal sealed record Outlook(
                 CapSpread(field, [.. led.SelectMany(shard => owned.Of(shard.Id))], options.MostVague, input.Now, trust);
             }
 
-            var noise = Noise * options.ThresholdMillicores;
+            var comfortZones = input.Members.Select(m => options.ComfortZone * m.Member.Capacity.CpuMillicores).Where(limit => limit > 0);
+            var noise = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
             raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(field, owned.Of(id), input, input.Now + lasts, noise)));
         }
 

@@ -1,7 +1,7 @@
 namespace ShardConsole.ControlPlane.Core.Scoring;
 
 /// <summary>The limits that load scores are compared with.</summary>
-internal sealed class ScoringOptions
+internal sealed record ScoringOptions
 {
     /// <summary>
     /// The sharding threshold: the highest load score that a shard should reach. Unless it is set, it is 84 % of a node's CPU

@@ -60,8 +60,8 @@ internal static class SecondLook
     }
 
     /// <summary>
-    /// The first subject that a placement likely takes over its limit, or further over it. That is no harm if it stays below the source
-    /// that it relieves, and, for a node, below <see cref="Objective.MaxOverflow"/>.
+    /// The first subject that a placement likely takes over its limit, or further over it. That is no harm if it stays below what the
+    /// source would carry without its help, and, for a node, below <see cref="Objective.MaxOverflow"/>.
     /// </summary>
     public static Harm? FirstHarm(Evaluation after, int steps)
     {
@@ -81,9 +81,13 @@ internal static class SecondLook
 
         return null;
 
-        bool IsOverflow(Subject target, double utilisation) => (!target.IsNode || utilisation <= Objective.MaxOverflow + 1e-6)
-            && Array.Exists(sources, source => (!target.IsNode || (source.IsNode && source.Resource == target.Resource))
-                && before.Peak(source, steps) is var peak && after.Peak(source, steps) < peak && utilisation < peak / source.Capacity);
+        bool IsOverflow(Subject target, double utilisation)
+        {
+            var without = after.With(after.Changes.Select(c => c.Reversed).Where(back => after.Model.SourcesOf(back).Contains(target)));
+            return (!target.IsNode || utilisation <= Objective.MaxOverflow + 1e-6)
+                && Array.Exists(sources, source => (!target.IsNode || (source.IsNode && source.Resource == target.Resource))
+                    && without.Peak(source, steps) is var peak && after.Peak(source, steps) < peak && utilisation < peak / source.Capacity);
+        }
     }
 
     // A plan starts only while a source is at or near its limit. Once it has started, it continues until the sources have their headroom.

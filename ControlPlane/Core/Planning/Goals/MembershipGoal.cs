@@ -13,6 +13,9 @@ internal sealed class MembershipGoal
     /// <summary>A segment with more than this share of an average shard's load or bytes is hot.</summary>
     private const double HotShare = 0.02;
 
+    /// <summary>Even bytes count less than even load. A node that is short of memory has its own cost in the objective.</summary>
+    private const double ByteWeight = 0.25;
+
     /// <summary>Slots count a little, because future keys hash evenly, and an idle cluster has nothing else to go by.</summary>
     private const double SlotWeight = 0.1;
 
@@ -42,7 +45,7 @@ internal sealed class MembershipGoal
         var load = Math.Max(total / shards, MinLoadShare * input.Scores.ThresholdMillicores);
         var (bytes, slotCount) = (Math.Max(input.SegmentBytes.Sum() / (double)shards, MinBytes), slots.Sum() / (double)shards);
         loadUnit = model.Subjects is [var any, ..] ? unlimited.CostOf(any, [.. Enumerable.Repeat(load, steps)]).Planned : 1;
-        segmentShares = [.. slots.Select((count, s) => (input.SegmentBytes[s] / bytes, Math.Sqrt(SlotWeight) * count / slotCount))];
+        segmentShares = [.. slots.Select((count, s) => (input.SegmentBytes[s] / bytes, count / slotCount))];
         shardShares =
         [
             .. Enumerable.Range(0, model.ShardCount).Select(search.Current.SegmentsOf)
@@ -179,6 +182,6 @@ internal sealed class MembershipGoal
     {
         var ((bytes, slots), from, to) = (segmentShares[move.Item], shardShares[move.From], shardShares[move.To]);
         (shardShares[move.From], shardShares[move.To]) = ((from.Bytes - bytes, from.Slots - slots), (to.Bytes + bytes, to.Slots + slots));
-        return 2 * ((bytes * (from.Bytes - to.Bytes - bytes)) + (slots * (from.Slots - to.Slots - slots)));
+        return 2 * ((ByteWeight * bytes * (from.Bytes - to.Bytes - bytes)) + (SlotWeight * slots * (from.Slots - to.Slots - slots)));
     }
 }

@@ -84,8 +84,9 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
                 continue;
             }
 
-            var without = Current.With(back);
-            Current = -effect.Gain < Price.Of(without, Array.ConvertAll(back, one => one.Reversed)) / 2 ? without : Current;
+            // A move that saves more co-accesses than it copies needs no other gain.
+            var (without, moves) = (Current.With(back), Array.ConvertAll(back, one => one.Reversed));
+            Current = Price.Bytes(without, moves) > 0 && -effect.Gain < Price.Of(without, moves) / 2 ? without : Current;
         }
     }
 
@@ -105,5 +106,5 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
             Math.Min(count, Model.ShardCount));
     }
 
-    private long BytesOf(Change change) => change.IsTransfer ? 0 : start.Model.Input.SegmentBytes[change.Item];
+    private long BytesOf(Change change) => change.IsTransfer ? 0 : Model.Input.SegmentBytes[change.Item];
 }

@@ -89,13 +89,4 @@ public sealed class ShowTests
         Assert.DoesNotContain(' ', shown);
         return shown.Replace('\u00A0', '.').Replace('\u202F', '_');
     }
-
-    [Fact]
-    public void A_reason_has_a_headline_and_a_rest()
-    {
-        const string Reason = "s-07 is predicted to reach 134 mcore at 08:55; with the plan 87 mcore. 12 moves, 2.1 GB.";
-        Assert.Equal(("s-07 is predicted to reach 134 mcore at 08:55", "With the plan 87 mcore. 12 moves, 2.1 GB."), (Labels.Headline(Reason), Labels.Rest(Reason)));
-        Assert.Equal("No move helps s-11, s-28", Labels.Headline("s-11 is predicted to reach 1195 mcore at 00:50, threshold 840 passed from 23:50 for 120 minutes; s-28 is predicted to reach 1684 mcore at 12:50, threshold 840 passed from 11:50 for 180 minutes, but no move helps (segment 164: moving it would not help: alone it is predicted to reach 1159 mcore)."));
-        Assert.Equal(("Drains n3", ""), (Labels.Headline("Drains n3."), Labels.Rest("Drains n3.")));
-    }
 }

@@ -63,7 +63,7 @@ internal sealed class ControlLoop : IDisposable
         var plans = new PlanStore(database, start.Approval, audit, fleet);
         var maker = new PlanMaker(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
         var check = new PlanCheck(fleet, scores, maker, settings);
-        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, maker, start.Approval), plans, clock);
+        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, maker, start.Approval), plans, settings, clock);
         var steering = new SteeringDesk(fleet, scores, maker, plans, settings, clock);
         desk = new PlanDesk(plans, maker, membership, check, settings, fleet, clock);
         planner = new PlanJob(forecasts, scores, plans, maker, desk, check, steering, settings, clock, time, NullLogger<PlanJob>.Instance);

@@ -16,6 +16,9 @@ internal sealed record Scenario(string Name, TenantLoad Load, int HistoryDays, i
 
     public Topology Cluster { get; init; } = Topology.Primaries;
 
+    /// <summary>Whether five-minute means vary. If not, no model can beat the previous day, which has to be good enough.</summary>
+    public bool HasSlowNoise { get; init; } = true;
+
     /// <summary>An entry in the operator's calendar.</summary>
     public EventInput? Event { get; init; }
 

@@ -28,7 +28,7 @@ internal sealed class ScenarioRunner : IDisposable
     {
         this.scenario = scenario;
         time = new FakeTimeProvider(Scenario.Zero.AddMinutes(scenario.From));
-        workload = new Workload(scenario.Load);
+        workload = new Workload(scenario.Load, scenario.HasSlowNoise);
         fleet = scenario.Cluster.CreateFleet(time);
         loop = new ControlLoop(fleet, time);
     }

@@ -19,48 +19,49 @@ internal static class Scenarios
 
         // Peaks that the history or the calendar foretells.
         new("daily step", Primaries.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan),
-        new("weekly step", Primaries.Peaking(Every(Week)), 28, -45, 35, NeverSaturated),
-        new("weekly step, the day after", Primaries.Peaking(Every(Week, at: -Day)), 28, -45, 10, NeverSaturated, NoPlan),
-        new("ten-minute peak", Primaries.Peaking(Every(Day, minutes: 10)), 8, -45, 15, NeverSaturated),
-        new("ten-minute peak, five hours ahead", Primaries.Peaking(Every(Day, minutes: 10)), 8, -305, -300, PredictsAbove(1.2)),
-        new("announced event", Primaries.Peaking(Once()), 8, -45, 35, NeverSaturated, OnePlan) { Event = Announcement(Primaries) },
+        new("daily step, identical days", Primaries.Peaking(Every(Day)), 4, -45, 10, NeverSaturated, OnePlan) { HasSlowNoise = false },
+        new("weekly step", Primaries.Peaking(Every(Week)), 21, -45, 35, NeverSaturated),
+        new("weekly step, the day after", Primaries.Peaking(Every(Week, at: -Day)), 21, -45, 10, NeverSaturated, NoPlan),
+        new("ten-minute peak", Primaries.Peaking(Every(Day, minutes: 10)), 4, -45, 15, NeverSaturated),
+        new("ten-minute peak, five hours ahead", Primaries.Peaking(Every(Day, minutes: 10)), 4, -305, -300, PredictsAbove(1.2)),
+        new("announced event", Primaries.Peaking(Once()), 2, -45, 35, NeverSaturated, OnePlan) { Event = Announcement(Primaries) },
 
         // Peaks that differ from the forecast.
-        new("surprise", Primaries.Peaking(Once()), 3, -10, 15, SaturatedAtMost(60), PlansAtMost(2)),
-        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 3, -5, 65, NeverSaturated, PlansAtMost(3)),
-        new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 8, -45, 55, NeverSaturated, OnePlan),
-        new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 8, -45, 10, SaturatedAtMost(60)),
-        new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 8, -45, 35, PlansAtMost(1)),
+        new("surprise", Primaries.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(2)),
+        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(3)),
+        new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 4, -45, 55, NeverSaturated, OnePlan),
+        new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 4, -45, 10, SaturatedAtMost(60)),
+        new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 4, -45, 35, PlansAtMost(1)),
 
         // Three replicas, and four shards per node.
-        new("replicated daily step", Replicated.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },
-        new("replicated announced event", Replicated.Peaking(Once()), 8, -45, 35, NeverSaturated, OnePlan)
+        new("replicated daily step", Replicated.Peaking(Every(Day)), 4, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },
+        new("replicated announced event", Replicated.Peaking(Once()), 2, -45, 35, NeverSaturated, OnePlan)
         {
             Cluster = Replicated, Event = Announcement(Replicated),
         },
-        new("replicated surprise", Replicated.Peaking(Once()), 3, -10, 15, SaturatedAtMost(60), PlansAtMost(2)) { Cluster = Replicated },
+        new("replicated surprise", Replicated.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(2)) { Cluster = Replicated },
 
         // No placement keeps every node in its comfort zone.
-        new("one slot hotter than a server", HotSlot(1.2), 3, -5, 15, PlansAtMost(2), NeverMoves(0), OthersNeverSaturated),
-        new("cluster too small", Flat(0.95, 0.92, 0.9), 3, 0, 15, NoPlan, SizingAdvice),
-        new("hot node beside two at 68 %", Flat(1, 0.68, 0.68), 3, 0, 15, WorstFallsBy(0.05), EndsAtMost(0.9)),
+        new("one slot hotter than a server", HotSlot(1.2), 2, -5, 15, PlansAtMost(2), NeverMoves(0), OthersNeverSaturated),
+        new("cluster too small", Flat(0.95, 0.92, 0.9), 2, 0, 15, NoPlan, SizingAdvice),
+        new("hot node beside two at 68 %", Flat(1, 0.68, 0.68), 2, 0, 15, WorstFallsBy(0.05), EndsAtMost(0.9)),
 
         // Memory.
-        new("growing memory", Flat(0.25), 3, -15, 15, MemoryWarning("n001", from: 0, by: 12))
+        new("growing memory", Flat(0.25), 2, -15, 15, MemoryWarning("n001", from: 0, by: 12))
         {
             Growth = minute => Math.Max(0, minute) * MegabytesPerMinute,
         },
-        new("bulk load to half the memory", Flat(0.25), 3, -15, 20, NoPlan, NoAlert)
+        new("bulk load to half the memory", Flat(0.25), 2, -15, 20, NoPlan, NoAlert)
         {
             Growth = minute => 300 * Math.Clamp(minute / 2, 0, 1),
         },
 
         // Nothing is due.
         new("25 minutes of history", Flat(0.4), 0, -25, 6, NoPlan, NoAlert, PredictsBelow(1.3 * 0.4)),
-        new("noise at 69 % on all nodes", Flat(0.69), 3, 0, 30, NoPlan),
-        new("noise at 69 % beside idle nodes", Flat(0.69, 0.05, 0.05), 3, 0, 30, NoPlan),
-        new("reporting gap", Flat(0.55), 3, -10, 25, NoPlan) { IsSilent = (_, minute) => minute is >= 0 and < 10 },
-        new("restarted node", Flat(0.55), 3, -10, 25, NoPlan)
+        new("noise at 69 % on all nodes", Flat(0.69), 2, 0, 30, NoPlan),
+        new("noise at 69 % beside idle nodes", Flat(0.69, 0.05, 0.05), 2, 0, 30, NoPlan),
+        new("reporting gap", Flat(0.55), 2, -10, 25, NoPlan) { IsSilent = (_, minute) => minute is >= 0 and < 10 },
+        new("restarted node", Flat(0.55), 2, -10, 25, NoPlan)
         {
             IsSilent = (node, minute) => node == 0 && minute is >= 0 and < 10, Restarts = true,
         },

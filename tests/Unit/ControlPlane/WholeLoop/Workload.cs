@@ -7,7 +7,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
 /// <summary>A scenario's load as requests per second of each segment. The noise depends only on the time, so runs repeat exactly.</summary>
-internal sealed class Workload(TenantLoad load)
+internal sealed class Workload(TenantLoad load, bool hasSlowNoise)
 {
     private const int FrameSeconds = 300;
     private const int RequestBytes = 40;
@@ -74,6 +74,11 @@ internal sealed class Workload(TenantLoad load)
     // Each tenant's five-minute mean varies by 4 %. A tick of its own makes that independent of the other tenants.
     private double[] FrameMean(DateTimeOffset at)
     {
+        if (!hasSlowNoise)
+        {
+            return Expected(at);
+        }
+
         var frame = at.ToUnixTimeSeconds() / FrameSeconds;
         return [.. Expected(at).Select((rate, segment) => rate * Noise.NoiseOf(segment, (frame * Topology.Segments) + segment))];
     }

@@ -8,7 +8,7 @@ namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 /// <summary>Segments that are asked for together move together where that costs less than tearing them apart.</summary>
 public sealed class ClumpTests
 {
-    private static readonly PlanningOptions Options = new() { ExactAssignments = 0 };
+    private static readonly PlanningOptions Options = new();
 
     // s-01 is over its threshold of 100 by one of its segments of 30; the last one may not move.
     private static PlanningInput Case(double perSecond) => new ClusterCase { Nodes = 2, Bytes = [1_000_000, 2_000_000, 3_000_000, 1, 1] }.With(1, 30, 30, 30, 20).With(2, 5).Plan() with
@@ -18,12 +18,11 @@ public sealed class ClumpTests
     };
 
     [Fact]
-    public void A_clump_moves_as_one_and_says_so()
+    public void A_clump_moves_as_one()
     {
         var moves = Run(Case(50)).Plan!.Moves;
 
         Assert.Equal([(0, 1), (1, 1)], moves.Select(m => ((int)m.Segment.Value, m.Clump ?? 0)).Order());
-        Assert.Contains("co-accessed segment 1", moves.Single(m => m.Segment.Value == 0).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -62,7 +61,7 @@ public sealed class ClumpTests
 
     private static PlanningResult Run(PlanningInput input)
     {
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
         return result;
     }

@@ -40,7 +40,7 @@ internal sealed class ClusterCase
     /// <summary>A follower's cost as a ratio of the leader's.</summary>
     public double FollowerRatio { get; init; }
 
-    public double Skill { get; init; } = 0.4;
+    public bool HasForecast { get; init; } = true;
 
     public HashSet<int> Dead { get; init; } = [];
 
@@ -88,7 +88,7 @@ internal sealed class ClusterCase
             !Dead.Contains(n), Use(n)) { BaseMillicores = Base(n) }).ToArray();
         var measured = new MeasuredLoad(
             [.. segments.Select(s => (float)(MeasuredRatio * s.Millicores))], [.. segments.Select(s => (float)(MeasuredRatio * FollowerRatio * s.Millicores))]);
-        return new ScoreInput(Now, Map(), members, measured, Forecast(1), FollowerRatio > 0 ? Forecast(FollowerRatio) : null);
+        return new ScoreInput(Now, Map(), members, measured, HasForecast ? Forecast(1) : null, FollowerRatio > 0 ? Forecast(FollowerRatio) : null);
     }
 
     public PlanningInput Plan() => new(Now, Board(), Bytes ?? [.. segments.Select(_ => 1_000_000L)]);
@@ -102,6 +102,6 @@ internal sealed class ClusterCase
             Now, LoadMetric.Cpu, ForecastSteps.Starts(Now), ForecastSteps.Spans(), Columns(1), Columns(1 - (LoadSum.Quantile90 * Spread)), Columns(1), q90,
             [.. segments.Select(_ => "day profile")], [.. segments.Select(_ => 0.6f)]);
         return new ForecastResult(
-            frame, new ForecastRisk(Columns(Spread), [Columns(Spread * Correlation)]), new ForecastSkill(Skill, Skill), [.. segments.Select(_ => 0.8f)], 14);
+            frame, new ForecastRisk(Columns(Spread), [Columns(Spread * Correlation)]), new ForecastSkill(0.4, 0.4), [.. segments.Select(_ => 0.8f)], 14);
     }
 }

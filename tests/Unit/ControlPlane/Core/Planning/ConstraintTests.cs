@@ -24,12 +24,12 @@ public sealed class ConstraintTests
     }
 
     [Fact]
-    public void Where_everything_is_pinned_the_reason_of_no_plan_names_the_constraint()
+    public void Where_everything_is_pinned_the_refusals_name_the_constraint()
     {
         var result = Run(new ClusterCase().With(1, 60, 60).With(2, 10).Plan() with { Constraints = [Pin("audit week", 0, 1)] });
 
         Assert.Null(result.Plan);
-        Assert.Contains("pinned by the constraint “audit week”", result.Reason, StringComparison.Ordinal);
+        Assert.Equal(["pinned by the constraint “audit week”"], result.Refusals.Select(r => r.Reason).Distinct());
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class ConstraintTests
         var plan = Run(input).Plan!;
         var moved = plan.Moves.Single().Segment.Value;
         IReadOnlyList<string> Failures(params PlanConstraint[] constraints) => PlanPreconditionCheck.Failures(
-            plan, cluster.Map(), new HashSet<NodeId> { ClusterCase.Node(1), ClusterCase.Node(2) }, Planner.ShardPeaks(input), [], null, constraints);
+            plan, cluster.Map(), new HashSet<NodeId> { ClusterCase.Node(1), ClusterCase.Node(2) }, input.ShardPeaks(), [], null, constraints);
 
         Assert.Empty(Failures(Pin("other", 2), Exclude("source", 1)));
         Assert.Equal([$"segment {moved} is pinned by the constraint “billing”"], Failures(Pin("billing", moved)));
@@ -108,7 +108,7 @@ public sealed class ConstraintTests
         Assert.Equal([(new SegmentId(0), ClusterCase.Shard(2)), (new SegmentId(1), ClusterCase.Shard(2))], result.Plan!.Moves.Select(m => (m.Segment, m.To)));
         Assert.Single(result.Plan.Moves.Select(m => (m.StartAt, m.Clump)).Distinct());
         Assert.NotNull(result.Plan.Moves[0].Clump);
-        Assert.Matches("segment 1.*“basket”", result.Plan.Moves[0].Reason);
+        Assert.Matches("“basket”", result.Plan.Moves[0].Reason);
     }
 
     [Fact]
@@ -176,7 +176,7 @@ public sealed class ConstraintTests
 
     private static PlanningResult Run(PlanningInput input)
     {
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
         return result;
     }

@@ -11,10 +11,10 @@ public sealed class EvaluateTests
     [Fact]
     public void A_plan_without_one_of_its_moves_keeps_the_others_and_tells_what_is_left_over_the_limit()
     {
-        var whole = Planner.Run(Input, new PlanningOptions());
+        var whole = Worded.Run(Input, new PlanningOptions());
         Assert.Equal(2, whole.Plan!.Moves.Length);
 
-        var edited = Planner.Evaluate(Input, new PlanningOptions(), whole.Plan.Moves.Skip(1), [], "without move 1");
+        var edited = Planner.Evaluate(Input, new PlanningOptions(), whole.Plan.Moves.Skip(1), []);
 
         var (kept, move) = (whole.Plan.Moves[1], Assert.Single(edited.Plan!.Moves));
         Assert.Equal((1, kept.Segment, kept.From, kept.To), (move.Number, move.Segment, move.From, move.To));
@@ -28,6 +28,6 @@ public sealed class EvaluateTests
     {
         var there = new Move(1, new(0), ClusterCase.Shard(3), ClusterCase.Shard(1), 60, 1, "");
 
-        Assert.Null(Planner.Evaluate(Input, new PlanningOptions(), [there], [], "").Plan);
+        Assert.Null(Planner.Evaluate(Input, new PlanningOptions(), [there], []).Plan);
     }
 }

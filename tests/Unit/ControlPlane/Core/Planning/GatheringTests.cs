@@ -1,4 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Goals;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.Shared.Cluster;
 
@@ -23,7 +25,7 @@ public sealed class GatheringTests
     public void They_go_where_all_of_them_fit()
     {
         // Shard 3 has room for none; in shard 1 everything is at 70.
-        var found = Gathering.Find(input with { Constraints = [new PlanConstraint("stay", ConstraintKind.Pin, new HashSet<SegmentId> { new(0) }, new HashSet<NodeId>())] }, new PlanningOptions(), Ids(0, 1, 2));
+        var found = Gather(input with { Constraints = [new PlanConstraint("stay", ConstraintKind.Pin, new HashSet<SegmentId> { new(0) }, new HashSet<NodeId>())] }, Ids(0, 1, 2));
 
         Assert.Equal(ClusterCase.Shard(1), found.To);
         Assert.Equal([1, 2], found.Moves.Select(m => (int)m.Segment.Value));
@@ -35,7 +37,7 @@ public sealed class GatheringTests
         var found = Find(0, 1, 3);
 
         Assert.Empty(found.Moves);
-        Assert.Matches("s-02 .* 1[0-9]+ millicores .*threshold 100.*; s-01 .*; s-03 ", found.Why);
+        Assert.Matches("^s-02: .* 150 millicores .*threshold 100.*; s-01: .*; s-03: ", found.Why);
     }
 
     [Fact]
@@ -43,7 +45,7 @@ public sealed class GatheringTests
     {
         var kept = input with { Constraints = [new PlanConstraint("pair", ConstraintKind.Together, new HashSet<SegmentId> { new(1), new(2) }, new HashSet<NodeId>())] };
 
-        var found = Gathering.Find(kept with { SegmentBytes = [100, .. kept.SegmentBytes.Skip(1)] }, new PlanningOptions(), Ids(0, 2));
+        var found = Gather(kept with { SegmentBytes = [100, .. kept.SegmentBytes.Skip(1)] }, Ids(0, 2));
 
         Assert.Equal(ClusterCase.Shard(1), found.To);
         Assert.Equal([1, 2], found.Moves.Select(m => (int)m.Segment.Value));
@@ -54,5 +56,17 @@ public sealed class GatheringTests
 
     private static IEnumerable<SegmentId> Ids(params int[] segments) => segments.Select(s => new SegmentId((ushort)s));
 
-    private Gathered Find(params int[] segments) => Gathering.Find(input, new PlanningOptions(), Ids(segments));
+    private Gathered Find(params int[] segments) => Gather(input, Ids(segments));
+
+    private static Gathered Gather(PlanningInput input, IEnumerable<SegmentId> segments)
+    {
+        var search = new LocalSearch(Evaluation.Of(input), new PlanningOptions());
+        var refusals = CoAccessGoal.Gather(search, [.. segments.Select(s => (int)s.Value)]);
+        var moves = search.Current.Changes.OrderBy(m => m.Item).ToList();
+        return new Gathered(
+            [.. moves.Select(m => (new SegmentId((ushort)m.Item), ClusterCase.Shard(m.From + 1)))],
+            ClusterCase.Shard(moves.FirstOrDefault().To + 1), string.Join("; ", refusals));
+    }
+
+    private sealed record Gathered(IReadOnlyList<(SegmentId Segment, ShardId From)> Moves, ShardId To, string Why);
 }

@@ -18,7 +18,7 @@ public sealed class PlanCourseTests
     {
         var options = new PlanningOptions { SoonFirst = false };
         var input = RandomPlanTests.DrawMore(seed);
-        var plan = Planner.Run(input, options).Plan;
+        var plan = Worded.Run(input, options).Plan;
         var recount = new Recount(input, options, plan);
         var (field, done, late) = (input.Scores.Field, recount.Of(recount.After), new List<string>());
         for (var k = 0; plan is not null && k < field.StepCount; k++)
@@ -33,7 +33,7 @@ public sealed class PlanCourseTests
         ShardId[] At(DateTimeOffset at, Plan made)
         {
             ShardId[] owners = [.. recount.Before];
-            foreach (var move in made.Moves.Where(m => m.StartAt + PlanTimetable.DurationOf(input, options, m.Segment.Value) <= at))
+            foreach (var move in made.Moves.Where(m => m.StartAt + TimeSpan.FromSeconds(options.SecondsPerMove + (m.Bytes / options.CopyBytesPerSecond)) <= at))
             {
                 owners[move.Segment.Value] = move.To;
             }

@@ -9,16 +9,16 @@ public sealed class PlanPreconditionCheckTests
 {
     private static readonly ClusterCase Cluster = new ClusterCase().With(1, 60, 60).With(2, 10);
     private static readonly PlanningInput Input = Cluster.Plan();
-    private static readonly Plan Plan = Planner.Run(Input, new PlanningOptions()).Plan!;
+    private static readonly Plan Plan = Worded.Run(Input, new PlanningOptions()).Plan!;
     private static readonly HashSet<NodeId> BothAlive = [ClusterCase.Node(1), ClusterCase.Node(2)];
 
     [Fact]
     public void A_plan_that_still_holds_has_no_failures() =>
-        Assert.Equal([], PlanPreconditionCheck.Failures(Plan, Cluster.Map(), BothAlive, Planner.ShardPeaks(Input), []));
+        Assert.Equal([], PlanPreconditionCheck.Failures(Plan, Cluster.Map(), BothAlive, Input.ShardPeaks(), []));
 
     [Fact]
     public void Another_epoch_alone_is_information_only() =>
-        Assert.Equal([], PlanPreconditionCheck.Failures(Plan, Cluster.Map() with { Epoch = 99 }, BothAlive, Planner.ShardPeaks(Input), []));
+        Assert.Equal([], PlanPreconditionCheck.Failures(Plan, Cluster.Map() with { Epoch = 99 }, BothAlive, Input.ShardPeaks(), []));
 
     [Fact]
     public void Each_failed_precondition_is_said_in_words()
@@ -57,7 +57,7 @@ public sealed class PlanPreconditionCheckTests
     public void A_target_that_has_no_memory_left_for_what_comes_is_named()
     {
         var input = new ClusterCase { Bytes = [4_000_000, 4_000_000, 1] }.With(1, 60, 60).With(2, 10).Plan();
-        var plan = Planner.Run(input, new PlanningOptions()).Plan!;
+        var plan = Worded.Run(input, new PlanningOptions()).Plan!;
         IEnumerable<string> With(double room, params int[] begun) => PlanPreconditionCheck.WithoutRoom(
             plan, input.Scores with { Nodes = [.. input.Scores.Nodes.Select(n => n with { MemoryHeadroomBytes = room })] }, begun.ToHashSet());
 
@@ -81,7 +81,7 @@ public sealed class PlanPreconditionCheckTests
     public void A_shard_that_is_gone_fails() =>
         Assert.Contains(
             "shard s-02 is no longer in the map (epoch 7)",
-            PlanPreconditionCheck.Failures(Plan, Cluster.Map() with { Shards = [Cluster.Map().Shards[0]] }, BothAlive, Planner.ShardPeaks(Input), []));
+            PlanPreconditionCheck.Failures(Plan, Cluster.Map() with { Shards = [Cluster.Map().Shards[0]] }, BothAlive, Input.ShardPeaks(), []));
 
     [Fact]
     public void Moves_that_have_landed_do_not_make_their_own_plan_stale()

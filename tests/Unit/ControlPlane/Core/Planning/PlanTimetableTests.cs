@@ -18,30 +18,16 @@ public sealed class PlanTimetableTests
     private static DateTimeOffset At(int step) => ClusterCase.Now.AddHours(step - 11);
 
     [Fact]
-    public void Moves_begin_in_the_trough_one_after_the_other_where_they_share_a_node()
-    {
-        var plan = Planner.Run(Case(bytes: 120_000_000).Plan(), Options).Plan!;
-
-        // Twelve seconds each at 12 MB/s with two beside; s-01's node takes part in all of them.
-        Assert.Equal(2, plan.Moves.Length);
-        Assert.Equal([At(16), At(16).AddSeconds(12)], plan.Moves.Select(m => m.StartAt!.Value));
-    }
-
-    [Fact]
-    public void More_places_let_them_begin_together()
-    {
-        var plan = Planner.Run(Case().Plan() with { MovesPerNode = 2 }, Options).Plan!;
-
-        Assert.Equal([At(16), At(16)], plan.Moves.Select(m => m.StartAt!.Value));
-    }
+    public void The_moves_for_one_deadline_begin_together_in_the_trough() => Assert.Equal(
+        [At(16), At(16), At(16)], Worded.Run(Case(bytes: 120_000_000).Plan(), Options).Plan!.Moves.Select(m => m.StartAt!.Value));
 
     [Fact]
     public void What_takes_long_begins_early_enough_to_be_done_before_the_limit_is_passed()
     {
         // 2 h 47 min each at 12 MB/s, with half as much in reserve: the trough, four hours before, is too late.
-        var plan = Planner.Run(Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(120_000_000_000L, 8)] }, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
+        var plan = Worded.Run(Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(120_000_000_000L, 8)] }, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
 
-        Assert.Equal([ClusterCase.Now, ClusterCase.Now.AddSeconds(10_002)], plan.Moves.Select(m => m.StartAt!.Value));
+        Assert.Equal([ClusterCase.Now], plan.Moves.Select(m => m.StartAt!.Value).Distinct());
     }
 
     [Fact]
@@ -49,9 +35,9 @@ public sealed class PlanTimetableTests
     {
         // 2 h 47 min each at 12 MB/s, as it is above.
         var slow = Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(60_000_000_000L, 8)], NodeBytesPerSecond = 6_000_000 };
-        var plan = Planner.Run(slow, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
+        var plan = Worded.Run(slow, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
 
-        Assert.Equal([ClusterCase.Now, ClusterCase.Now.AddSeconds(10_002)], plan.Moves.Select(m => m.StartAt!.Value));
+        Assert.Equal([ClusterCase.Now], plan.Moves.Select(m => m.StartAt!.Value).Distinct());
     }
 
     [Fact]
@@ -60,11 +46,11 @@ public sealed class PlanTimetableTests
         // Two troughs as good as each other; in the first n1 carries 30 of 147 mcore, in the second 29.7, and copying costs 117.2.
         var input = new ClusterCase
         {
-            Nodes = 3, Shards = 3, CpuMillicores = 210, MeasuredRatio = 0.6, Shape = k => k == 5 ? 0.2 : k == 16 ? 0.198 : k < Passed ? 0.6 : 0.95,
+            Nodes = 3, Shards = 3, CpuMillicores = 210, MeasuredRatio = 0.6, Shape = k => k == 13 ? 0.2 : k == 16 ? 0.198 : k < Passed ? 0.6 : 0.95,
         }.With(1, 30, 30, 30, 30, 30).With(2, 10).With(3, 10, 5).Plan();
-        DateTimeOffset First(double copying) => Planner.Run(input, Options with { CopyMillisecondsPerMegabyte = copying / 12 }).Plan!.Moves[0].StartAt!.Value;
+        DateTimeOffset First(double copying) => Worded.Run(input, Options with { CopyMillisecondsPerMegabyte = copying / 12 }).Plan!.Moves[0].StartAt!.Value;
 
-        Assert.Equal(ClusterCase.Now.AddMinutes(25), First(0));
+        Assert.Equal(At(13), First(0));
         Assert.Equal(At(16), First(117.2));
     }
 
@@ -76,7 +62,7 @@ public sealed class PlanTimetableTests
         {
             Nodes = 3, Shards = 3, CpuMillicores = 210, MeasuredRatio = 0.6, Shape = k => k == 5 ? 0.2 : k < 12 ? 0.6 : k == 12 ? 0.64 : 0.95,
         }.With(1, 30, 30, 30, 30, 30).With(2, 10).With(3, 10, 5).Plan();
-        DateTimeOffset First(double copying) => Planner.Run(input, Options with { CopyMillisecondsPerMegabyte = copying / 12 }).Plan!.Moves[0].StartAt!.Value;
+        DateTimeOffset First(double copying) => Worded.Run(input, Options with { CopyMillisecondsPerMegabyte = copying / 12 }).Plan!.Moves[0].StartAt!.Value;
 
         Assert.Equal(At(12), First(0));
         Assert.Equal(ClusterCase.Now.AddMinutes(55), First(55));
@@ -87,7 +73,7 @@ public sealed class PlanTimetableTests
     {
         var frozen = new FrozenTime(At(12), At(19));
 
-        var plan = Planner.Run(Case().Plan() with { Frozen = [frozen] }, Options).Plan!;
+        var plan = Worded.Run(Case().Plan() with { Frozen = [frozen] }, Options).Plan!;
 
         Assert.All(plan.Moves, m => Assert.True(m.StartAt < frozen.Start || (m.StartAt >= frozen.End && m.StartAt < At(Passed)), $"{m.StartAt:u}"));
     }
@@ -96,16 +82,16 @@ public sealed class PlanTimetableTests
     public void What_is_passed_already_begins_now_and_reactive_moves_have_no_start_of_their_own()
     {
         var over = new ClusterCase { Nodes = 2 }.With(1, 60, 60, 20).With(2, 10).Plan();
-        var measured = new ClusterCase { Nodes = 2, Skill = -1 }.With(1, 60, 60, 20).With(2, 10).Plan();
+        var measured = new ClusterCase { Nodes = 2, HasForecast = false }.With(1, 60, 60, 20).With(2, 10).Plan();
 
-        Assert.All(Planner.Run(over, Options).Plan!.Moves, m => Assert.Equal(ClusterCase.Now, m.StartAt));
-        Assert.All(Planner.Run(measured, Options).Plan!.Moves, m => Assert.Null(m.StartAt));
+        Assert.All(Worded.Run(over, Options).Plan!.Moves, m => Assert.Equal(ClusterCase.Now, m.StartAt));
+        Assert.All(Worded.Run(measured, Options).Plan!.Moves, m => Assert.Null(m.StartAt));
     }
 
     [Fact]
     public void The_hash_covers_the_start_and_a_plan_without_starts_keeps_its_hash()
     {
-        var plan = Planner.Run(Case().Plan(), Options).Plan!;
+        var plan = Worded.Run(Case().Plan(), Options).Plan!;
         Plan With(DateTimeOffset? start) => new(plan.Kind, plan.MadeAt, plan.Epoch, plan.Reason, [.. plan.Moves.Select(m => m with { StartAt = start })], plan.Preconditions);
 
         Assert.NotEqual(With(null).Hash, With(At(3)).Hash);

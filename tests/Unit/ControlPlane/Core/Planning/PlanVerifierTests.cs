@@ -30,7 +30,7 @@ public sealed class PlanVerifierTests
     [MemberData(nameof(Faults))]
     public void A_fault_is_found(string fault, string expected)
     {
-        var sound = Planner.Run(Input, Options);
+        var sound = Worded.Run(Input, Options);
         var move = Assert.Single(sound.Plan!.Moves);
         ImmutableArray<Move> moves = fault switch
         {
@@ -55,7 +55,7 @@ public sealed class PlanVerifierTests
     [Fact]
     public void Pinned_running_resting_and_excluded_are_found()
     {
-        var sound = Planner.Run(Input, Options);
+        var sound = Worded.Run(Input, Options);
         var segment = sound.Plan!.Moves[0].Segment;
         string Found(PlanningInput input) => string.Join('\n', PlanVerifier.Violations(input, sound, Options));
 
@@ -68,7 +68,7 @@ public sealed class PlanVerifierTests
     [Fact]
     public void A_plan_that_breaks_a_rule_is_not_offered_and_the_reason_says_so()
     {
-        var sound = Planner.Run(Input, Options);
+        var sound = Worded.Run(Input, Options);
         var pinned = Input with { Pinned = new HashSet<SegmentId> { sound.Plan!.Moves[0].Segment } };
 
         Assert.Same(sound, PlanVerifier.WithoutBrokenPlan(Input, sound, Options));
@@ -82,7 +82,7 @@ public sealed class PlanVerifierTests
     [Fact]
     public void Figures_that_do_not_add_up_are_found()
     {
-        var sound = Planner.Run(Input, Options);
+        var sound = Worded.Run(Input, Options);
 
         Assert.Contains(
             PlanVerifier.Violations(Input, sound with { Figures = sound.Figures with { MinutesOverAfter = 33 } }, Options),

@@ -14,12 +14,12 @@ public sealed class PlannerTests
     public void Of_a_swap_each_move_says_what_it_is_for()
     {
         // The first shard has 110 mcore and the second 85: neither has room for a segment of the other before it gives one away.
-        var plan = Planner.Run(new ClusterCase().With(1, 60, 50).With(2, 45, 40).Plan(), Options).Plan!;
+        var plan = Worded.Run(new ClusterCase().With(1, 60, 50).With(2, 45, 40).Plan(), Options).Plan!;
 
         Assert.Equal(2, plan.Moves.Length);
         var maker = Assert.Single(plan.Moves, m => m.From == ClusterCase.Shard(2));
         var other = Assert.Single(plan.Moves, m => m.From == ClusterCase.Shard(1));
-        Assert.Contains($"room for segment {other.Segment}.", maker.Reason, StringComparison.Ordinal);
+        Assert.Contains($"room for action {other.Number};", maker.Reason, StringComparison.Ordinal);
         Assert.DoesNotContain("room for", other.Reason, StringComparison.Ordinal);
     }
 
@@ -34,7 +34,7 @@ public sealed class PlannerTests
             input with { Map = input.Map with { Shards = [Shard(1, 1, 2, 3), Shard(2, 4, 5, 6)] }, Members = [.. input.Members.Select((m, i) => m with { Member = m.Member with { Zone = zones[i] } })] },
             new ScoringOptions { ThresholdMillicores = 100 });
 
-        var result = Planner.Run(new PlanningInput(ClusterCase.Now, board, [1, 1, 1]), new PlanningOptions());
+        var result = Worded.Run(new PlanningInput(ClusterCase.Now, board, [1, 1, 1]), new PlanningOptions());
 
         Assert.Null(result.Plan);
         Assert.Contains(result.Refusals, r => r.Reason.Names("s-02", "1 failure zone", "3"));
@@ -46,7 +46,7 @@ public sealed class PlannerTests
         var result = Run(new ClusterCase().With(1, 30, 20).With(2, 40).Plan());
 
         Assert.Null(result.Plan);
-        Assert.Matches("s-01, 50 millicores at 03:00 .*100.*n1, 5 %.*70 %", result.Reason);
+        Assert.Matches("^No overload is predicted. The busiest shard, s-01, .* 50 millicores at 03:00 .*100", result.Reason);
         Assert.Empty(result.Refusals);
         Assert.Equal(0, result.Figures.MinutesOverBefore);
         Assert.Null(result.Figures.CrossesAt);
@@ -66,8 +66,8 @@ public sealed class PlannerTests
         Assert.InRange(result.Figures.LatestStart!.Value, ClusterCase.Now.AddHours(4.9), ClusterCase.Now.AddHours(5));
         Assert.Equal(19 * 60, result.Figures.MinutesOverBefore);
         Assert.Equal(0, result.Figures.MinutesOverAfter);
-        Assert.Matches("^s-01 .*08:00.*125 millicores.*100.*19 h", result.Plan.Reason);
-        Assert.Matches($"^[0-9]+ % of s-01.*Segment {move.Segment} .*s-02 on n2", move.Reason);
+        Assert.Matches(@"^s-01 is predicted to reach 125 millicores at 08:00 \(threshold 100\)\. 1 move", result.Plan.Reason);
+        Assert.Matches("^[0-9]+ % of s-01.*s-02 then peaks at", move.Reason);
         Assert.Equal("load", result.Plan.Kind);
     }
 
@@ -77,16 +77,16 @@ public sealed class PlannerTests
         // s-03 is over its threshold at once, s-01 and s-02 an hour later.
         var result = Run(new ClusterCase { Shards = 5, Nodes = 5, Shape = k => k < 12 ? 0.9 : 1.2 }.With(1, 45, 45).With(2, 45, 45).With(3, 60, 60).With(4, 10).With(5, 10).Plan());
 
-        Assert.Matches("^s-03 [^.]*03:00.*144 millicores at 04:00", result.Plan!.Reason);
+        Assert.Matches("^s-03 [^.]*144 millicores at 04:00", result.Plan!.Reason);
         Assert.Equal(ClusterCase.Now, result.Figures.CrossesAt);
     }
 
     [Theory]
     [InlineData(0.15, false)]
-    [InlineData(0.2, true)]
+    [InlineData(0.24, true)]
     public void Data_are_copied_only_for_load_that_is_likely_to_pass_the_limit(double spread, bool moves)
     {
-        // Expected are 90; one time in ten there are 107, or 113.
+        // Expected are 90; one time in ten there are 107, or 118.
         var result = Run(new ClusterCase { Spread = spread, Correlation = 1 }.With(1, 45, 45).With(2, 10).Plan());
 
         Assert.Equal(moves, result.Plan is not null);
@@ -113,19 +113,18 @@ public sealed class PlannerTests
         var move = Assert.Single(Run(input).Plan!.Moves);
 
         Assert.Equal(ClusterCase.Shard(3), move.To);
-        Assert.Contains("0.2 ms", move.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void A_segment_too_hot_for_any_shard_is_named_and_nothing_moves()
+    public void A_segment_too_hot_for_any_shard_is_named_and_only_its_neighbours_leave()
     {
         var result = Run(new ClusterCase().With(1, 150, 20).With(2, 10).Plan());
+        var alone = Run(new ClusterCase().With(1, 150).With(2, 30).Plan());
 
-        Assert.Null(result.Plan);
-        var hot = Assert.Single(result.Refusals, r => r.Segment == new SegmentId(0));
-        Assert.Matches("too hot.*150 millicores at 03:00", hot.Reason);
-        Assert.Contains("no benefit", Assert.Single(result.Refusals, r => r.Segment == new SegmentId(1)).Reason);
-        Assert.Contains(hot.Reason, result.Reason);
+        Assert.Equal(new SegmentId(1), Assert.Single(result.Plan!.Moves).Segment);
+        Assert.Matches("too hot.*150 millicores at 03:00", Assert.Single(result.Refusals).Reason);
+        Assert.Null(alone.Plan);
+        Assert.StartsWith("Segment 0 is too hot", alone.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -138,28 +137,28 @@ public sealed class PlannerTests
     }
 
     [Theory]
-    [InlineData(0.4, 10, 100)]
-    [InlineData(-1, 11, 95)]
-    public void A_shard_of_many_segments_is_relieved_by_as_few_as_needed(double skill, int moves, double left)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_shard_of_many_segments_is_relieved_by_as_few_as_needed(bool hasForecast)
     {
-        var result = Run(new ClusterCase { Nodes = 3, Shards = 3, Skill = skill }.With(1, [.. Enumerable.Repeat(5.0, 30)]).With(2, 20).With(3, 20).Plan());
+        var result = Run(new ClusterCase { Nodes = 3, Shards = 3, HasForecast = hasForecast }.With(1, [.. Enumerable.Repeat(5.0, 30)]).With(2, 20).With(3, 20).Plan());
 
-        // Segments of 5 leave 150. Measured load is relieved to 5 % below the threshold, a forecast to the threshold.
-        Assert.Equal(moves, result.Plan!.Moves.Length);
-        Assert.Equal(left, result.Shards[0].AfterMillicores, 1e-3);
+        // Segments of 5 leave 150. A plan aims at 85 % of the threshold.
+        Assert.Equal(13, result.Plan!.Moves.Length);
+        Assert.Equal(85, result.Shards[0].AfterMillicores, 1e-3);
     }
 
     [Theory]
-    [InlineData(0.4, "(threshold 100)")]
-    [InlineData(-1, "5 % margin")]
-    public void With_all_shards_full_nothing_moves_and_the_nearest_target_is_named(double skill, string limit)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void With_all_shards_full_nothing_moves_and_the_nearest_target_is_named(bool hasForecast)
     {
-        var result = Run(new ClusterCase { Skill = skill }.With(1, 60, 60).With(2, 50, 45).Plan());
+        var result = Run(new ClusterCase { HasForecast = hasForecast }.With(1, 60, 60).With(2, 95).Plan());
 
         Assert.Null(result.Plan);
         var refusal = result.Refusals.First(r => r.Segment == new SegmentId(0));
         Assert.Equal(ClusterCase.Shard(2), refusal.To);
-        Assert.True(refusal.Reason.Names("s-02", "155 millicores", limit));
+        Assert.True(refusal.Reason.Names("s-02", "155 millicores", "(threshold 100)"));
     }
 
     [Fact]
@@ -272,7 +271,7 @@ public sealed class PlannerTests
         var map = plan.Moves.Aggregate(before.Map(), (m, move) => m.Apply(new SegmentMoved(move.Segment, move.To, move.Reason)));
 
         var board = Scorer.Run(before.Input() with { Map = map }, new() { ThresholdMillicores = before.Threshold });
-        var again = Planner.Run(new PlanningInput(ClusterCase.Now, board, [.. Enumerable.Repeat(1000L, map.SegmentCount)]), Options);
+        var again = Worded.Run(new PlanningInput(ClusterCase.Now, board, [.. Enumerable.Repeat(1000L, map.SegmentCount)]), Options);
 
         Assert.Null(again.Plan);
     }
@@ -282,12 +281,12 @@ public sealed class PlannerTests
     {
         var input = new ClusterCase { MeasuredRatio = 0.5, Shape = k => k == 3 ? 1 : 0.5 }.With(1, 60, 60).With(2, 10).Plan();
 
-        var result = Planner.Run(input, new PlanningOptions { MinGainMinutes = 6 });
+        var result = Worded.Run(input, new PlanningOptions { MinGainMinutes = 6 });
 
         Assert.Null(result.Plan);
-        Assert.Matches("1 move .*5 min.*6 min", result.Reason);
+        Assert.Equal(NoPlan.BenefitTooSmall, result.NoPlan);
         Assert.Equal(0, result.Figures.GainMinutes);
-        Assert.NotNull(Planner.Run(input, Options).Plan);
+        Assert.NotNull(Worded.Run(input, Options).Plan);
     }
 
     [Fact]
@@ -296,13 +295,12 @@ public sealed class PlannerTests
         // A fifth over the limit for five minutes: one minute × ratio, where two are the least for a segment of average size.
         ClusterCase Case(long bytes) => new() { MeasuredRatio = 0.5, Shape = k => k == 3 ? 1 : 0.5, Bytes = [bytes, bytes, bytes] };
 
-        // So small a cluster would be searched completely, for the least overload at any price.
-        var options = new PlanningOptions { ExactAssignments = 0 };
-        var result = Planner.Run(Case(10_000_000_000).With(1, 60, 60).With(2, 10).Plan(), options);
+        var options = new PlanningOptions();
+        var result = Worded.Run(Case(10_000_000_000).With(1, 60, 60).With(2, 10).Plan(), options);
 
         Assert.Null(result.Plan);
         Assert.Contains(result.Refusals, r => r.Reason.Names("too small", "10.0 GB"));
-        Assert.NotNull(Planner.Run(Case(10_000_000).With(1, 60, 60).With(2, 10).Plan(), options).Plan);
+        Assert.NotNull(Worded.Run(Case(10_000_000).With(1, 60, 60).With(2, 10).Plan(), options).Plan);
     }
 
     [Fact]
@@ -327,13 +325,13 @@ public sealed class PlannerTests
     {
         var input = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, [.. Enumerable.Repeat(5.0, 30)]).With(2, 20).With(3, 20).Plan();
 
-        var few = Planner.Run(input, new PlanningOptions { MaxMoves = 4, MinGainMinutes = 0 });
-        var small = Planner.Run(input, new PlanningOptions { MaxBytes = 3_500_000, MinGainMinutes = 0 });
+        var few = Worded.Run(input, new PlanningOptions { MaxMoves = 4, MinGainMinutes = 0 });
+        var small = Worded.Run(input, new PlanningOptions { MaxBytes = 3_500_000, MinGainMinutes = 0 });
 
         Assert.Equal(4, few.Plan!.Moves.Length);
-        Assert.Matches("^[^.]*s-01 at 130 %.*limit of 4 moves", few.Reason);
+        Assert.Contains(few.Refusals, r => r.Reason.Names("limit of 4 moves"));
         Assert.Equal(3, small.Plan!.Moves.Length);
-        Assert.Contains("3.5 MB", small.Reason);
+        Assert.Contains(small.Refusals, r => r.Reason.Names("3.5 MB"));
     }
 
     [Fact]
@@ -352,20 +350,19 @@ public sealed class PlannerTests
 
         var result = Run(input);
 
-        Assert.Matches("segment 3.*s-02, 10 millicores.*n2, 1 %", result.Reason);
+        Assert.Matches("s-02, .* 10 millicores", result.Reason);
         Assert.Empty(result.Refusals);
     }
 
     [Fact]
-    public void A_forecast_without_skill_is_not_used_and_the_plan_says_so()
+    public void Without_a_forecast_the_plan_rests_on_measured_load()
     {
-        // The forecast would see no trouble, the measured load does.
-        var input = new ClusterCase { Skill = -0.1, Shape = _ => 0.1 }.With(1, 60, 60).With(2, 10).Plan();
+        var input = new ClusterCase { HasForecast = false }.With(1, 60, 60).With(2, 10).Plan();
 
         var result = Run(input);
 
         Assert.Equal("reactive", result.Plan!.Kind);
-        Assert.Contains(input.Scores.Reactive!, result.Plan.Reason, StringComparison.Ordinal);
+        Assert.Equal(FindingBasis.Measured, result.Findings[0].Basis);
         Assert.Equal(60, result.Figures.MinutesOverBefore);
         Assert.Equal(ClusterCase.Now, result.Figures.SuggestedStart);
         Assert.Equal(0.3, result.Figures.Confidence, 1e-6);
@@ -389,7 +386,7 @@ public sealed class PlannerTests
 
     private static PlanningResult Run(PlanningInput input)
     {
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
         return result;
     }

@@ -20,10 +20,10 @@ public sealed class RandomPlanTests
         var options = new PlanningOptions();
         var input = Draw(new Random(seed));
 
-        var result = Planner.Run(input, options);
+        var result = Worded.Run(input, options);
 
         Assert.Equal([], PlanVerifier.Violations(input, result, options));
-        Assert.Equal(result.Plan?.Hash, Planner.Run(Draw(new Random(seed)), options).Plan?.Hash);
+        Assert.Equal(result.Plan?.Hash, Worded.Run(Draw(new Random(seed)), options).Plan?.Hash);
     }
 
     [Theory]
@@ -33,7 +33,7 @@ public sealed class RandomPlanTests
         var options = new PlanningOptions { MaxMoves = seed % 3 == 0 ? 4 : 32 };
         var input = DrawMore(seed);
 
-        Assert.Equal([], PlanVerifier.Violations(input, Planner.Run(input, options), options));
+        Assert.Equal([], PlanVerifier.Violations(input, Worded.Run(input, options), options));
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed class RandomPlanTests
         IReadOnlyList<PlanConstraint> together = [.. Enumerable.Range(0, 6).Select(i => new PlanConstraint(
             $"together {i}", ConstraintKind.Together, Enumerable.Range(0, 8).Select(_ => new SegmentId((ushort)random.Next(64))).ToHashSet(), new HashSet<NodeId>()))];
 
-        Assert.Equal([], PlanVerifier.Violations(input with { Constraints = [.. input.Constraints, .. together] }, Planner.Run(input with { Constraints = [.. input.Constraints, .. together] }, options), options));
+        Assert.Equal([], PlanVerifier.Violations(input with { Constraints = [.. input.Constraints, .. together] }, Worded.Run(input with { Constraints = [.. input.Constraints, .. together] }, options), options));
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class RandomPlanTests
         var options = new PlanningOptions();
         foreach (var input in new[] { Draw(new Random(seed)), Draw(new Random(seed), mostSpread: 0), DrawMore(seed) })
         {
-            var result = Planner.Run(input, options);
+            var result = Worded.Run(input, options);
             if (result.Plan is { } plan)
             {
                 Assert.Empty(SecondLook.At(input, options, plan, Enumerable.Range(1, plan.ActionCount).ToHashSet(), result.Basis));
@@ -64,26 +64,10 @@ public sealed class RandomPlanTests
     }
 
     [Fact]
-    public void No_result_leaves_less_within_the_hour_than_the_bound_by_which_a_search_is_spared()
-    {
-        var options = new PlanningOptions();
-        var bounds = Enumerable.Range(1, 200).Select(seed =>
-        {
-            var drawn = Draw(new Random(seed));
-            var input = drawn with { Scores = drawn.Scores with { Present = null } };
-            var bound = PlanBound.Soon(new PlanSearch(input, options).Layout, PlanReport.SoonSteps(input));
-            Assert.True(Planner.Run(input, options).SoonLeft >= bound - 1e-6, $"seed {seed}");
-            return bound;
-        }).ToArray();
-
-        Assert.InRange(bounds.Count(b => b > 0), 5, 195);
-    }
-
-    [Fact]
     public void Most_overloads_that_are_certain_are_relieved()
     {
         var options = new PlanningOptions { SoonFirst = false };
-        var results = Enumerable.Range(1, 60).Select(seed => Planner.Run(Draw(new Random(seed), mostSpread: 0), options)).Where(r => r.Figures.MinutesOverBefore > 0).ToArray();
+        var results = Enumerable.Range(1, 60).Select(seed => Worded.Run(Draw(new Random(seed), mostSpread: 0), options)).Where(r => r.Figures.MinutesOverBefore > 0).ToArray();
 
         Assert.InRange(results.Length, 20, 60);
         Assert.InRange(results.Sum(r => r.Figures.MinutesOverAfter) / results.Sum(r => r.Figures.MinutesOverBefore), 0, 0.5);

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.Shared.Cluster;
@@ -16,7 +17,7 @@ public sealed class RebalancePlannerTests
     {
         var result = Run(Uneven())!;
 
-        Assert.Null(Planner.Run(Uneven(), Options).Plan);
+        Assert.Null(Worded.Run(Uneven(), Options).Plan);
         Assert.Equal(RebalancePlanner.Kind, result.Plan!.Kind);
         Assert.Equal([Trough, Trough], result.Plan.Moves.Select(m => m.StartAt));
         Assert.Equal((1.67, 1.0), (Math.Round(result.Figures.BalanceBefore, 2), Math.Round(result.Figures.BalanceAfter, 2)));
@@ -51,8 +52,8 @@ public sealed class RebalancePlannerTests
     {
         var input = Cluster().Loaded(n1, n2).Plan();
 
-        Assert.Equal(begins, RebalancePlanner.IsNeeded(input, Options, isWatched: false));
-        Assert.Equal(continues, RebalancePlanner.IsNeeded(input, Options, isWatched: true));
+        Assert.Equal(begins, RebalancePlanner.IsNeeded(input, isWatched: false));
+        Assert.Equal(continues, RebalancePlanner.IsNeeded(input, isWatched: true));
     }
 
     [Fact]
@@ -64,7 +65,7 @@ public sealed class RebalancePlannerTests
         Assert.Null(Run(Uneven() with { Excluded = new HashSet<NodeId> { ClusterCase.Node(1) } }));
         Assert.Null(Run(Uneven() with { UnderWay = [new MoveUnderWay(new SegmentId(0), ClusterCase.Shard(1), ClusterCase.Shard(2))] }));
         Assert.Null(Run(new ClusterCase { Nodes = 3, Dead = [3], Threshold = 600 }.With(1, 200, 200).Plan()));
-        Assert.Null(Run(new ClusterCase { Skill = -1, Threshold = 600 }.With(1, 200, 200).Plan()));
+        Assert.Null(Run(new ClusterCase { HasForecast = false, Threshold = 600 }.With(1, 200, 200).Plan()));
     }
 
     [Fact]
@@ -137,7 +138,7 @@ public sealed class RebalancePlannerTests
     public void Plans_for_random_clusters_are_sound_and_never_cause_a_hot_spot()
     {
         var results = Enumerable.Range(1, 30).Select(RandomPlanTests.DrawMore)
-            .Select(input => input with { UnderWay = [], Scores = input.Scores with { ThresholdMillicores = 400, Present = null } })
+            .Select(input => input with { UnderWay = [], Scores = input.Scores with { ThresholdMillicores = 400 } })
             .Select(Run).OfType<PlanningResult>().ToArray();
 
         Assert.NotEmpty(results);
@@ -159,7 +160,7 @@ public sealed class RebalancePlannerTests
 
     private static PlanningResult? Run(PlanningInput input)
     {
-        if (RebalancePlanner.Run(input, Options) is not { Plan: { } plan } result)
+        if (RebalancePlanner.Run(input, Options) is not { } found || PlanText.Write(found, input.Now) is not { Plan: { } plan } result)
         {
             return null;
         }

@@ -17,7 +17,7 @@ public sealed partial class RefusalTruthTests
     {
         var options = new PlanningOptions { SoonFirst = false, MaxMoves = seed % 3 == 0 ? 4 : 32, MaxBytes = seed % 5 == 0 ? 40_000_000 : long.MaxValue / 2 };
         var input = RandomPlanTests.DrawMore(seed);
-        var result = Planner.Run(input, options);
+        var result = Worded.Run(input, options);
         var recount = new Recount(input, options, result.Plan);
         var left = recount.Judge(recount.After).Excess;
 

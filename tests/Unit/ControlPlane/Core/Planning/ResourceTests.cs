@@ -13,20 +13,20 @@ public sealed class ResourceTests
     private static readonly PlanningOptions Options = new();
 
     [Theory]
-    [InlineData(nameof(NodeResource.Memory), "^n1 .*80 % of its memory.*70 %.*60 %", "^25 % of n1.*memory.*200.0 MB of 800.0 MB")]
-    [InlineData(nameof(NodeResource.Disk), "^n1 .*80 % of its disk I/O", "^25 % of n1.*200.0 MB/s of 800.0 MB/s")]
-    [InlineData(nameof(NodeResource.Network), "^n1 .*80 % of its network", "^25 % of n1.*200.0 MB/s of 800.0 MB/s")]
+    [InlineData(nameof(NodeResource.Memory), "^n1 .*80 % of its memory.*70 %.*60 %", "^25 % of n1.*memory use; n2 then peaks at 30 %")]
+    [InlineData(nameof(NodeResource.Disk), "^n1 .*80 % of its disk I/O", "^25 % of n1.*use; n2 then peaks at 30 %")]
+    [InlineData(nameof(NodeResource.Network), "^n1 .*80 % of its network", "^25 % of n1.*use; n2 then peaks at 30 %")]
     public void A_node_that_will_run_short_of_any_resource_is_relieved_and_the_plan_says_so(string resource, string reason, string move)
     {
         var input = Input(Enum.Parse<NodeResource>(resource), [200, 200, 200, 200], [50, 50], [50, 50], [50, 50]);
 
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
 
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
         Assert.Matches(reason, result.Reason);
         Assert.Matches(move, Assert.Single(result.Plan!.Moves).Reason);
         // Two hours are planned first.
-        Assert.Equal((120.0, 0.0), (result.Figures.NodeMinutesOverBefore, result.Figures.NodeMinutesOverAfter));
+        Assert.Equal((120.0, 0.0), (result.Figures.MinutesOverBefore, result.Figures.MinutesOverAfter));
     }
 
     [Fact]
@@ -35,18 +35,18 @@ public sealed class ResourceTests
         // Wherever a segment of 200 went, a node would pass 70 %.
         var input = Input(NodeResource.Disk, [200, 200, 200, 200], [600], [600], [600]);
 
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
 
         Assert.Null(result.Plan);
-        Assert.Contains("n2 would reach 80 % of its disk I/O at 03:00", result.Reason, StringComparison.Ordinal);
+        Assert.Contains("n2 would reach 80 % of its disk I/O at 03:00", result.Refusals[0].Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_cluster_without_the_memory_that_it_will_need_is_told_how_many_nodes_it_lacks()
     {
-        var result = Planner.Run(Input(NodeResource.Memory, [400, 400], [800], [800], [800]), Options);
+        var result = Worded.Run(Input(NodeResource.Memory, [400, 400], [800], [800], [800]), Options);
 
-        Assert.Matches("^Too small: .*5 nodes.* 4 .*Add 1.*3.2 GB of memory.*700.0 MB", result.Sizing);
+        Assert.Matches("^Too small: .*5 nodes.* 4 .*Add 1.*3.2 GB of memory.*700.0 MB", result.Advice());
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class ResourceTests
     {
         var input = Input(NodeResource.Memory, [150, 150, 150, 150], [50, 50], [50, 50], [50, 50], dayAgo: 0.7);
 
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
 
         Assert.Contains("78 % of its memory at 3 Mar 02:00", result.Reason, StringComparison.Ordinal);
         Assert.NotNull(result.Plan);
@@ -108,6 +108,8 @@ public sealed class ResourceTests
         var cluster = Case([first, second, third, fourth]);
         float[] taken = [.. first.Concat(second).Concat(third).Concat(fourth).Select(m => (float)(m * 1e6))];
         var none = new float[taken.Length];
+        SizeSample SizesAt(int third) =>
+            new(ClusterCase.Now.AddHours(8 * (third - 3)), [.. taken.Select(t => (float)(t * (dayAgo + ((1 - dayAgo) * third / 3))))]);
         var capacity = resource switch
         {
             NodeResource.Memory => new NodeCapacity(1000, Capacity, 0, 0), NodeResource.Disk => new NodeCapacity(1000, 0, Capacity, 0), _ => new NodeCapacity(1000, 0, 0, Capacity),
@@ -116,7 +118,7 @@ public sealed class ResourceTests
         input = input with
         {
             Members = [.. input.Members.Select(m => m with { Member = m.Member with { Capacity = capacity } })],
-            Bytes = resource == NodeResource.Memory ? new MeasuredBytes(none, none, taken, [.. taken.Select(t => (float)(dayAgo * t))]) : new MeasuredBytes(taken, none, none, []),
+            Bytes = resource == NodeResource.Memory ? new MeasuredBytes(none, none, taken, [[.. Enumerable.Range(0, 3).Select(SizesAt)]]) : new MeasuredBytes(taken, none, none, []),
             Prices = new ResourcePrices(1, 0, 1, 1),
         };
         return new PlanningInput(ClusterCase.Now, Scorer.Run(input, new ScoringOptions { ThresholdMillicores = 1000 }), [.. taken.Select(t => (long)t)]);

@@ -19,7 +19,7 @@ public sealed class SecondLookTests
     [Fact]
     public void Where_the_load_does_not_come_what_is_left_is_needless()
     {
-        var plan = Planner.Run(made, Options).Plan!;
+        var plan = Worded.Run(made, Options).Plan!;
 
         var objections = Look(Cluster(20, 15, 25, 20).Plan());
 
@@ -42,12 +42,12 @@ public sealed class SecondLookTests
     }
 
     [Fact]
-    public void Without_a_forecast_nothing_is_needless_because_what_is_relieved_may_still_come() => Assert.Empty(Look(new ClusterCase { Nodes = 3, Shards = 3, Skill = -1 }.With(1, 20, 15, 25, 20).With(2, 10).With(3, 10).Plan()));
+    public void Without_a_forecast_nothing_is_needless_because_what_is_relieved_may_still_come() => Assert.Empty(Look(new ClusterCase { Nodes = 3, Shards = 3, HasForecast = false }.With(1, 20, 15, 25, 20).With(2, 10).With(3, 10).Plan()));
 
     [Fact]
     public void A_move_whose_target_has_become_hot_does_harm_and_the_others_go_on()
     {
-        var plan = Planner.Run(made, Options).Plan!;
+        var plan = Worded.Run(made, Options).Plan!;
         var to = plan.Moves[^1].To;
         var hot = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, 30, 25, 45, 35).With(2, to == ClusterCase.Shard(2) ? 90 : 10).With(3, to == ClusterCase.Shard(3) ? 90 : 10).Plan();
 
@@ -64,7 +64,7 @@ public sealed class SecondLookTests
         // n1 is too full, n2 has room for none of its shards, n3 is idle: leadership goes from n2 to n3 and from n1 to n2.
         ClusterCase Led(double load) => new ClusterCase { Nodes = 3, Shards = 6, Replication = 2, FollowerRatio = 0.01, CpuMillicores = 200, Threshold = 150 }
             .With(1, load).With(4, 60).With(2, 60).With(5, 70).With(3, 1).With(6, 1);
-        var plan = Planner.Run(Led(90).Plan(), Options).Plan!;
+        var plan = Worded.Run(Led(90).Plan(), Options).Plan!;
         Assert.Equal(2, plan.Transfers.Length);
 
         Assert.Empty(SecondLook.At(Led(90).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
@@ -78,7 +78,7 @@ public sealed class SecondLookTests
     public void A_transfer_is_looked_at_like_a_move()
     {
         ClusterCase Led(double load) => new ClusterCase { Nodes = 2, Shards = 3, Replication = 2, CpuMillicores = 200, FollowerRatio = 0.1 }.With(1, load).With(3, load).With(2, 10);
-        var plan = Planner.Run(Led(80).Plan(), Options).Plan!;
+        var plan = Worded.Run(Led(80).Plan(), Options).Plan!;
         Assert.NotEmpty(plan.Transfers);
 
         Assert.Empty(SecondLook.At(Led(80).Plan(), Options, plan, All(plan), PlanBasis.Forecast));
@@ -93,7 +93,7 @@ public sealed class SecondLookTests
             Pinned = new HashSet<SegmentId> { new(2) },
             Constraints = together ? [new PlanConstraint("basket", ConstraintKind.Together, new HashSet<SegmentId> { new(0), new(1) }, new HashSet<NodeId>())] : [],
         };
-        var plan = Planner.Run(With(20, true), Options).Plan!;
+        var plan = Worded.Run(With(20, true), Options).Plan!;
         Assert.Equal(2, plan.Moves.Length);
 
         Assert.Single(SecondLook.At(With(50, false), Options, plan, All(plan), PlanBasis.Forecast));
@@ -107,7 +107,7 @@ public sealed class SecondLookTests
 
     private IReadOnlyDictionary<int, Objection> Look(PlanningInput newest)
     {
-        var plan = Planner.Run(made, Options).Plan!;
+        var plan = Worded.Run(made, Options).Plan!;
         return SecondLook.At(newest, Options, plan, All(plan), PlanBasis.Forecast);
     }
 }

@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
-using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -12,35 +11,29 @@ public sealed class SeparationTests
     private static readonly PlanningOptions Options = new();
 
     [Theory]
-    [InlineData(0.4)]
-    [InlineData(-1)]
-    public void Two_that_overload_their_node_are_separated_with_and_without_a_forecast(double skill)
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Two_that_overload_their_node_are_separated_with_and_without_a_forecast(bool hasForecast)
     {
-        var result = Run(new ClusterCase { Skill = skill }.With(1, 400, 400).With(2, 10).Plan());
+        var result = Run(new ClusterCase { HasForecast = hasForecast }.With(1, 400, 400).With(2, 10).Plan());
 
         Assert.Equal(ClusterCase.Shard(2), Assert.Single(result.Plan!.Moves).To);
         Assert.Equal([400.0, 410.0], After(result));
-        Assert.Equal(0, result.Figures.NodeMinutesOverAfter);
-        Assert.Equal(result.Figures.NodeMinutesOverBefore, result.Figures.GainMinutes);
+        Assert.Equal([0.4, 0.41], result.Nodes.Select(n => Math.Round(n.After, 3)));
+        Assert.Equal(result.Figures.MinutesOverBefore, result.Figures.GainMinutes);
     }
 
     [Fact]
-    public void The_headline_names_the_shard_that_stays_over_its_threshold()
-    {
-        var result = Run(new ClusterCase().With(1, 400, 400).With(2, 10).Plan());
-
-        Assert.Matches("s-02.* 410 %", Labels.Headline(result.Reason));
-        Assert.Equal(2 * result.Figures.MinutesOverBefore, result.Figures.MinutesOverAfter);
-    }
+    public void The_reason_names_the_segment_that_stays_too_hot() => Assert.EndsWith(
+        "alone needs 400 millicores, and no move can split it.", Run(new ClusterCase().With(1, 400, 400).With(2, 10).Plan()).Reason);
 
     [Fact]
     public void Three_get_a_shard_each_even_on_a_node_with_headroom() => Assert.Equal(
         [150.0, 155.0, 160.0], After(Run(new ClusterCase { Nodes = 3, Shards = 3 }.With(1, 150, 150, 150).With(2, 5).With(3, 10).Plan())));
 
     [Fact]
-    public void The_target_is_on_another_node_although_one_on_the_same_node_is_emptier() => Assert.Equal(
-        ClusterCase.Shard(2),
-        Assert.Single(Run(new ClusterCase { Shards = 3 }.With(1, 400, 400).With(2, 50).With(3, 0).Plan()).Plan!.Moves).To);
+    public void They_end_on_different_nodes_although_a_shard_on_the_same_node_is_emptier() => Assert.All(
+        Run(new ClusterCase { Shards = 3 }.With(1, 400, 400).With(2, 50).With(3, 0).Plan()).Nodes, n => Assert.InRange(n.After, 0.39, 0.46));
 
     [Fact]
     public void The_smaller_one_moves_unless_it_is_pinned()
@@ -53,7 +46,7 @@ public sealed class SeparationTests
 
     [Fact]
     public void Other_hot_spots_are_removed_by_the_same_plan() => Assert.Equal(
-        [400.0, 400.0, 60.0, 90.0],
+        [400.0, 60.0, 60.0, 430.0],
         After(Run(new ClusterCase { Nodes = 4, Shards = 4 }.With(1, 400, 400).With(3, 60, 60).With(4, 30).Plan())));
 
     [Fact]
@@ -70,7 +63,7 @@ public sealed class SeparationTests
 
     [Fact]
     public void A_target_that_would_get_nearly_as_hot_is_spared() =>
-        Assert.Null(Run(new ClusterCase().With(1, 110, 110).With(2, 90).Plan()).Plan);
+        Assert.Null(Run(new ClusterCase().With(1, 110, 110).With(2, 105).Plan()).Plan);
 
     [Fact]
     public void Segments_that_are_hot_at_different_times_stay_together() =>
@@ -90,7 +83,7 @@ public sealed class SeparationTests
         var input = new ClusterCase().With(1, 400, 400).With(2, 10).Plan();
         var result = Run(input);
 
-        Assert.NotNull(WaitingPlan.WhyItStays(result.Plan!, input, result, Options));
+        Assert.True(WaitingPlan.Stays(result.Plan!, input, result, Options));
     }
 
     [Fact]
@@ -108,12 +101,12 @@ public sealed class SeparationTests
     public void Random_clusters_with_a_low_threshold_get_sound_plans_that_run_in_full()
     {
         var options = new PlanningOptions { MaxEvaluations = 5000 };
-        var inherited = Enumerable.Range(1, 40).Select(RandomPlanTests.DrawMore).Select(input => input with
+        var gains = Enumerable.Range(1, 40).Select(RandomPlanTests.DrawMore).Select(input => input with
         {
             Scores = input.Scores with { ThresholdMillicores = input.Scores.Segments.Select(s => s.Peak).OrderDescending().ElementAt(8) },
-        }).Select(input => Run(input, options).Figures.InheritedMinutes).ToArray();
+        }).Select(input => Run(input, options).Figures.GainMinutes).ToArray();
 
-        Assert.Contains(inherited, minutes => minutes > 0);
+        Assert.Contains(gains, minutes => minutes > 0);
     }
 
     private static IEnumerable<double> After(PlanningResult result) => result.Shards.Select(s => Math.Round(s.AfterMillicores, 2));
@@ -122,7 +115,7 @@ public sealed class SeparationTests
 
     private static PlanningResult Run(PlanningInput input, PlanningOptions? options = null)
     {
-        var result = Planner.Run(input, options ??= Options);
+        var result = Worded.Run(input, options ??= Options);
         Assert.Equal([], PlanVerifier.Violations(input, result, options));
         if (result.Plan is { } plan)
         {

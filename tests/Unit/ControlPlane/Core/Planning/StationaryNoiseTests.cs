@@ -30,7 +30,7 @@ public sealed class StationaryNoiseTests
         {
             var now = ClusterCase.Now.AddMinutes(5 * turn);
             var noisy = levels.Select(l => l * (1 + (noise * ((2 * random.NextDouble()) - 1)))).ToArray();
-            var plan = Planner.Run(Input(noisy, owners, threshold) with { Past = [.. past.Select(p => p with { EndedAt = ClusterCase.Now - (now - p.EndedAt) })] }, options).Plan;
+            var plan = Worded.Run(Input(noisy, owners, threshold) with { Past = [.. past.Select(p => p with { EndedAt = ClusterCase.Now - (now - p.EndedAt) })] }, options).Plan;
             foreach (var move in plan?.Moves ?? [])
             {
                 reversed += past.Count(p => p.Segment == move.Segment && p.From == move.To);

@@ -11,8 +11,8 @@ public sealed class TransferTests
     private static readonly PlanningOptions Options = new();
 
     // n1 leads s-01 and s-03, together 86 % of its 200 mcore; n2 follows both and is nearly idle. No shard is near the threshold of 150.
-    private static ClusterCase Busy(double measured = 1, double skill = 0.4) =>
-        new ClusterCase { Nodes = 2, Shards = 4, Replication = 2, FollowerRatio = 0.1, CpuMillicores = 200, Threshold = 150, MeasuredRatio = measured, Skill = skill }
+    private static ClusterCase Busy(double measured = 1, bool hasForecast = true) =>
+        new ClusterCase { Nodes = 2, Shards = 4, Replication = 2, FollowerRatio = 0.1, CpuMillicores = 200, Threshold = 150, MeasuredRatio = measured, HasForecast = hasForecast }
             .With(1, 60, 30).With(3, 82).With(2, 5).With(4, 5);
 
     [Fact]
@@ -23,10 +23,10 @@ public sealed class TransferTests
         Assert.Empty(result.Plan!.Moves);
         var transfer = Assert.Single(result.Plan.Transfers);
         Assert.Equal((1, ClusterCase.Node(1), ClusterCase.Node(2)), (transfer.Number, transfer.From, transfer.To));
-        Assert.Equal((0L, 0.0), (result.Figures.Bytes, result.Figures.NodeMinutesOverAfter));
-        Assert.True(result.Figures.NodeMinutesOverBefore > 0);
-        Assert.Matches("n1.* 87 %.* 03:00.* 70 %", transfer.Reason);
-        Assert.Contains("n2 already has a replica", transfer.Reason, StringComparison.Ordinal);
+        Assert.Equal((0L, 0.0), (result.Figures.Bytes, result.Figures.MinutesOverAfter));
+        Assert.True(result.Figures.MinutesOverBefore > 0);
+        Assert.Matches("n1.* 87 %.* 03:00.* 70 %", result.Reason);
+        Assert.Equal("47 % of n1's peak load; n2 then peaks at 51 %.", transfer.Reason);
         Assert.Contains("1 leader transfer", result.Plan.Reason, StringComparison.Ordinal);
         Assert.Equal([transfer.Shard], result.Plan.Preconditions.ShardsUsed);
     }
@@ -40,9 +40,9 @@ public sealed class TransferTests
 
         Assert.Empty(result.Plan!.Moves);
         Assert.Equal([(ClusterCase.Node(2), ClusterCase.Node(3)), (ClusterCase.Node(1), ClusterCase.Node(2))], result.Plan.Transfers.Select(t => (t.From, t.To)));
-        Assert.Contains("n2 to lead s-0", result.Plan.Transfers[0].Reason, StringComparison.Ordinal);
-        Assert.Contains("from n1", result.Plan.Transfers[1].Reason, StringComparison.Ordinal);
-        Assert.Equal(0, result.Figures.NodeMinutesOverAfter);
+        Assert.Contains("room for action 2", result.Plan.Transfers[0].Reason, StringComparison.Ordinal);
+        Assert.Contains("of n1's peak load", result.Plan.Transfers[1].Reason, StringComparison.Ordinal);
+        Assert.Equal(0, result.Figures.MinutesOverAfter);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class TransferTests
         Assert.Empty(result.Plan!.Moves);
         Assert.Equal([3, 2, 1], result.Plan.Transfers.Select(t => (int)t.From.Value));
         Assert.Equal([4, 3, 2], result.Plan.Transfers.Select(t => (int)t.To.Value));
-        Assert.Equal(0, result.Figures.NodeMinutesOverAfter);
+        Assert.Equal(0, result.Figures.MinutesOverAfter);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class TransferTests
         Assert.NotEmpty(result.Plan!.Moves);
         Assert.NotEmpty(result.Plan.Transfers);
         Assert.All(result.Plan.Transfers, t => Assert.True(t.Number > result.Plan.Moves.Length));
-        Assert.Equal(0, result.Figures.MinutesOverAfter + result.Figures.NodeMinutesOverAfter);
+        Assert.Equal(0, result.Figures.MinutesOverAfter);
     }
 
     [Fact]
@@ -97,16 +97,16 @@ public sealed class TransferTests
     }
 
     [Theory]
-    [InlineData(true, 1, 0.4, 1)]
-    [InlineData(true, 1, -1, 1)]
-    [InlineData(true, 0.5, 0.4, 0)]
-    [InlineData(false, 1, 0.4, 0)]
-    [InlineData(false, 1, -1, 0)]
-    public void Only_measured_overload_ends_the_rest_and_only_after_a_transfer_on_a_forecast(bool wasAhead, double measured, double skill, int transfers)
+    [InlineData(true, 1, true, 1)]
+    [InlineData(true, 1, false, 1)]
+    [InlineData(true, 0.5, true, 0)]
+    [InlineData(false, 1, true, 0)]
+    [InlineData(false, 1, false, 0)]
+    public void Only_measured_overload_ends_the_rest_and_only_after_a_transfer_on_a_forecast(bool wasAhead, double measured, bool hasForecast, int transfers)
     {
         PastTransfer Before(int shard) => new(ClusterCase.Shard(shard), ClusterCase.Node(2), ClusterCase.Node(1), ClusterCase.Now.AddMinutes(-10), wasAhead ? TransferCause.Forecast : TransferCause.Measured);
 
-        var result = Run(Busy(measured, skill).Plan() with { PastTransfers = [Before(1), Before(3)], Pinned = All() });
+        var result = Run(Busy(measured, hasForecast).Plan() with { PastTransfers = [Before(1), Before(3)], Pinned = All() });
 
         Assert.Equal(transfers, result.Plan?.Transfers.Length ?? 0);
     }
@@ -117,7 +117,7 @@ public sealed class TransferTests
         var input = new ClusterCase { Nodes = 3, Shards = 4, Replication = 3, FollowerRatio = 0.05, CpuMillicores = 200, Threshold = 300 }.With(1, 80).With(4, 81).With(2, 10).With(3, 60).Plan();
         PastTransfer Past(int shard, int from, int to, int minutes) => new(ClusterCase.Shard(shard), ClusterCase.Node(from), ClusterCase.Node(to), ClusterCase.Now.AddMinutes(-minutes));
 
-        var result = Planner.Run(input with { PastTransfers = [Past(1, 2, 3, 62), Past(1, 3, 1, 31), Past(4, 3, 1, 5)], Pinned = Enumerable.Range(0, 4).Select(s => new SegmentId((ushort)s)).ToHashSet() }, Options);
+        var result = Worded.Run(input with { PastTransfers = [Past(1, 2, 3, 62), Past(1, 3, 1, 31), Past(4, 3, 1, 5)], Pinned = Enumerable.Range(0, 4).Select(s => new SegmentId((ushort)s)).ToHashSet() }, Options);
 
         Assert.Null(result.Plan);
         Assert.Contains(result.TransferRefusals, r => r.Reason.Names("n2", "62 min", "2 h"));
@@ -152,7 +152,7 @@ public sealed class TransferTests
         var (input, plan) = (Busy().Plan(), Run(Busy().Plan()).Plan!);
         var map = input.Scores.Map;
         HashSet<NodeId> alive = [ClusterCase.Node(1), ClusterCase.Node(2)];
-        IReadOnlyList<string> Failures(ShardMap now) => PlanPreconditionCheck.Failures(plan, now, alive, Planner.ShardPeaks(input), []);
+        IReadOnlyList<string> Failures(ShardMap now) => PlanPreconditionCheck.Failures(plan, now, alive, input.ShardPeaks(), []);
         var shard = map.Find(plan.Transfers[0].Shard)!;
 
         Assert.NotEqual(plan.Hash, new Plan(plan.Kind, plan.MadeAt, plan.Epoch, plan.Reason, plan.Moves, plan.Preconditions).Hash);
@@ -192,7 +192,7 @@ public sealed class TransferTests
 
     private static PlanningResult Run(PlanningInput input)
     {
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
         Assert.Equal([], PlanVerifier.Violations(input, result, Options));
         return result;
     }

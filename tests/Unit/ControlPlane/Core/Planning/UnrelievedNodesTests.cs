@@ -9,7 +9,7 @@ public sealed class UnrelievedNodesTests
     [Fact]
     public void Leadership_does_not_go_to_a_node_whose_relief_is_still_being_copied()
     {
-        var result = Planner.Run(Input(hasArrived: false), new PlanningOptions());
+        var result = Worded.Run(Input(hasArrived: false), new PlanningOptions());
 
         Assert.Null(result.Plan);
         Assert.Contains(result.TransferRefusals, r => r.Shard == ClusterCase.Shard(4) && r.Reason.Names("n2", "running migrations"));
@@ -18,7 +18,7 @@ public sealed class UnrelievedNodesTests
     [Fact]
     public void It_goes_there_when_the_copy_has_arrived()
     {
-        var transfer = Assert.Single(Planner.Run(Input(hasArrived: true), new PlanningOptions()).Plan!.Transfers);
+        var transfer = Assert.Single(Worded.Run(Input(hasArrived: true), new PlanningOptions()).Plan!.Transfers);
 
         Assert.Equal((ClusterCase.Shard(4), ClusterCase.Node(2)), (transfer.Shard, transfer.To));
     }

@@ -10,21 +10,21 @@ public sealed class WaitingPlanTests
     [Fact]
     public void A_waiting_plan_stays_when_the_newest_forecast_would_choose_another_of_equal_worth()
     {
-        var waiting = Planner.Run(Case(40, 41).Plan(), Options).Plan!;
+        var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case([3_000_000, 1_000_000, 2_000_000, 1], 41, 40).Plan();
-        var newer = Planner.Run(input, Options);
+        var newer = Worded.Run(input, Options);
 
         Assert.NotEqual(waiting.Moves[0].Segment, newer.Plan!.Moves[0].Segment);
-        Assert.Contains(waiting.Hash[..4], WaitingPlan.WhyItStays(waiting, input, newer, Options)!, StringComparison.Ordinal);
+        Assert.True(WaitingPlan.Stays(waiting, input, newer, Options));
     }
 
     [Fact]
     public void It_gives_way_when_the_newer_one_leaves_clearly_less_overload()
     {
-        var waiting = Planner.Run(Case(40, 41).Plan(), Options).Plan!;
+        var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case(90, 80).Plan();
 
-        Assert.Null(WaitingPlan.WhyItStays(waiting, input, Planner.Run(input, Options), Options));
+        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Theory]
@@ -32,43 +32,43 @@ public sealed class WaitingPlanTests
     [InlineData(0.01, true)]
     public void It_gives_way_when_it_takes_apart_what_is_known_to_be_used_together_by_now(double perSecond, bool stays)
     {
-        var waiting = Planner.Run(Case(40, 41).Plan(), Options).Plan!;
+        var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var moved = Assert.Single(waiting.Moves).Segment;
         var input = Case(40, 41).Plan() with { Links = [new SegmentLink(moved, new SegmentId(2), perSecond)] };
-        var newer = Planner.Run(input, Options);
+        var newer = Worded.Run(input, Options);
 
         Assert.Equal(stays, newer.Plan!.Moves.Select(m => m.Segment).SequenceEqual([moved]));
-        Assert.Equal(stays, WaitingPlan.WhyItStays(waiting, input, newer, Options) is not null);
+        Assert.Equal(stays, WaitingPlan.Stays(waiting, input, newer, Options));
     }
 
     [Fact]
     public void It_gives_way_when_what_it_was_for_is_gone()
     {
-        var waiting = Planner.Run(Case(40, 41).Plan(), Options).Plan!;
+        var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case(10, 11).Plan();
 
-        Assert.Null(WaitingPlan.WhyItStays(waiting, input, Planner.Run(input, Options), Options));
+        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Fact]
     public void It_gives_way_when_its_target_can_no_longer_take_the_segment()
     {
-        var waiting = Planner.Run(Case(40, 41).Plan(), Options).Plan!;
+        var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;
         var input = Case(40, 41).Plan() with { Excluded = new HashSet<NodeId> { ClusterCase.Node(2), ClusterCase.Node(3) } };
 
-        Assert.Null(WaitingPlan.WhyItStays(waiting, input, Planner.Run(input, Options), Options));
+        Assert.False(WaitingPlan.Stays(waiting, input, Worded.Run(input, Options), Options));
     }
 
     [Fact]
     public void Sizing_advice_says_how_many_nodes_are_missing()
     {
-        var small = Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 90).With(2, 90).Plan(), Options);
-        var fits = Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
-        var large = Planner.Run(new ClusterCase { Nodes = 4, Shards = 4, CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
+        var small = Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 90).With(2, 90).Plan(), Options);
+        var fits = Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
+        var large = Worded.Run(new ClusterCase { Nodes = 4, Shards = 4, CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
 
-        Assert.Matches("^Too small: .*3 nodes.* 2 .*Add 1.*180 millicores at 03:00", small.Sizing);
-        Assert.Null(fits.Sizing);
-        Assert.Matches("^Too large: .*2 nodes.* 4 ", large.Sizing);
+        Assert.Matches("^Too small: .*3 nodes.* 2 .*Add 1.*180 millicores at 03:00", small.Advice());
+        Assert.Null(fits.Advice());
+        Assert.Matches("^Too large: .*2 nodes.* 4 ", large.Advice());
     }
 
     [Theory]
@@ -79,10 +79,10 @@ public sealed class WaitingPlanTests
         var input = new ClusterCase { Nodes = 6, Shards = 3, CpuMillicores = 100 }.With(1, load).With(2, load).With(3, load).Plan();
         var members = input.Scores.Members.Select((member, i) => member with { IsPrimary = i < 3 }).ToList();
 
-        var result = Planner.Run(input with { Scores = input.Scores with { Members = members } }, Options);
+        var result = Worded.Run(input with { Scores = input.Scores with { Members = members } }, Options);
 
         Assert.Equal(1, result.Figures.BalanceBefore, 3);
-        Assert.Equal(advice, result.Sizing?.Split("needs ")[^1].Split('.')[0]);
+        Assert.Equal(advice, result.Advice()?.Split("needs ")[^1].Split('.')[0]);
     }
 
     [Fact]
@@ -95,18 +95,18 @@ public sealed class WaitingPlanTests
             ten.With(shard, 62);
         }
 
-        Assert.Null(Planner.Run(ten.Plan(), Options).Sizing);
+        Assert.Null(Worded.Run(ten.Plan(), Options).Advice());
     }
 
     [Fact]
     public void Sizing_advice_counts_a_single_node_as_one() => Assert.Contains(
-        " 1 node ", Planner.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 10).With(2, 10).Plan(), Options).Sizing, StringComparison.Ordinal);
+        " 1 node ", Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 10).With(2, 10).Plan(), Options).Advice(), StringComparison.Ordinal);
 
     [Fact]
     public void A_swap_is_found_where_no_single_move_fits()
     {
         // 60 + 55 against a limit of 95: only 60 with 30 and 55 with 40 fit.
-        var result = Planner.Run(new ClusterCase { Spread = 0 }.With(1, 60, 55).With(2, 30, 40).Plan(), new PlanningOptions { ExactAssignments = 0 });
+        var result = Worded.Run(new ClusterCase { Spread = 0 }.With(1, 60, 55).With(2, 30, 40).Plan(), Options);
 
         Assert.Equal(2, result.Plan!.Moves.Length);
         Assert.Equal(0, result.Figures.MinutesOverAfter);

@@ -26,8 +26,8 @@ public sealed class QuantileAndHorizonTests
     [Fact]
     public void A_plan_is_made_for_the_quantile_and_the_verifier_judges_by_the_same()
     {
-        var even = new ClusterCase { Spread = 0.3 }.With(1, 40, 50).With(2, 5);
-        PlanningResult Plan(double quantile) => Planner.Run(Of(quantile), new PlanningOptions());
+        var even = new ClusterCase { Spread = 0.3 }.With(1, 42, 52).With(2, 5);
+        PlanningResult Plan(double quantile) => Worded.Run(Of(quantile), new PlanningOptions());
         PlanningInput Of(double quantile) => even.Plan() with { Scores = even.Board(new ScoringOptions { ThresholdMillicores = 100, Quantile = quantile }) };
 
         Assert.Null(Plan(0.5).Plan);

@@ -82,10 +82,6 @@ public sealed class ReactiveEstimateTests
         var reactive = Scorer.Run(input with { Cpu = null, Measured = measured }, new ScoringOptions());
         Assert.Equal(60, reactive.Segments[0].Peak, 1e-3);
         Assert.InRange(reactive.Segments[1].Peak, 24, 27);
-
-        var weak = Scorer.Run(input with { Measured = measured, Cpu = input.Cpu! with { Frame = input.Cpu.Frame with { Errors = [1.5f, 0.8f] } } }, new ScoringOptions());
-        Assert.Equal([new SegmentId(0)], weak.ReactiveSegments);
-        Assert.Equal([60, 20], weak.Segments.Select(s => Math.Round(s.Peak, 3)));
     }
 
     public static TheoryData<int> Seeds() => [.. Enumerable.Range(1, 40)];

@@ -73,42 +73,6 @@ public sealed class ScorerTests
     }
 
     [Fact]
-    public void A_segment_that_is_forecast_worse_than_by_yesterday_goes_on_as_measured_and_says_so()
-    {
-        var input = new ClusterCase().With(1, 30, 20).Input();
-        var weak = input with { Measured = new MeasuredLoad([70, 20], []), Cpu = input.Cpu! with { Frame = input.Cpu.Frame with { Errors = [1, 0.99f] } } };
-
-        var board = Scorer.Run(weak, new ScoringOptions());
-
-        Assert.Null(board.Reactive);
-        Assert.Equal([new SegmentId(0)], board.ReactiveSegments);
-        Assert.Equal([70, 20], board.Segments.Select(s => Math.Round(s.Peak, 3)));
-        Assert.True(board.Segments[0].Confidence < board.Segments[1].Confidence);
-        Assert.Empty(Scorer.Run(weak, new ScoringOptions(), null).ReactiveSegments);
-    }
-
-    [Fact]
-    public void Without_a_usable_forecast_the_measured_load_counts_and_the_reason_is_given()
-    {
-        var input = new ClusterCase { Shape = _ => 9 }.With(1, 30, 20).Input();
-        string? Why(ScoreInput changed) => Scorer.Run(changed, new ScoringOptions()).Reactive;
-
-        Assert.Null(Why(input));
-        Assert.Equal("there is no forecast yet", Why(input with { Cpu = null }));
-        Assert.Equal("the first forecast since the restart is still being computed", Why(input with { Cpu = null, HasKeptForecast = true }));
-        Assert.Equal("the forecast is 20 minutes old (limit 15)", Why(input with { Now = input.Now.AddMinutes(20) }));
-        Assert.Equal("the forecast has 2 segments, but the shard map has 3", Why(new ClusterCase().With(1, 1, 1, 1).Input() with { Cpu = input.Cpu }));
-        Assert.Equal(
-            "the forecast is worse than the previous-day baseline (skill -0.06)", Why(input with { Cpu = input.Cpu! with { Skill = new(-0.06, 0.3) } }));
-        Assert.Null(Why(input with { Cpu = input.Cpu! with { Skill = new(-0.04, 0.3) } }));
-        Assert.Null(Why(input with { Cpu = input.Cpu! with { Skill = new(double.NaN, double.NaN) } }));
-
-        var board = Scorer.Run(input with { Cpu = null }, new ScoringOptions());
-        Assert.Equal((1, 50.0), (board.Field.StepCount, board.Shards[0].Peak));
-        Assert.Equal(TimeSpan.FromHours(1), board.Field.Spans[0]);
-    }
-
-    [Fact]
     public void Steps_that_have_passed_are_left_out()
     {
         var input = new ClusterCase { Shape = k => k == 0 ? 5 : 1 }.With(1, 30).Input();

@@ -16,12 +16,12 @@ public sealed class SurpriseTests
     public void A_spike_that_nobody_foresaw_is_named_and_planned_for()
     {
         var board = Case.Board();
-        var result = Planner.Run(Case.Plan(), new PlanningOptions());
+        var result = Worded.Run(Case.Plan(), new PlanningOptions());
 
-        Assert.Equal("s-01 is at 120 millicores (threshold 100)", board.Unforeseen);
+        Assert.Equal([new MeasuredOverload("s-01", IsUnforeseen: true, IsSaturated: false)], board.MeasuredOverloads);
         Assert.Equal(120, board.Shards[0].PerStep[0], 1e-3);
         Assert.Equal(42, board.Shards[0].PerStep[12], 1e-3);
-        Assert.Contains(board.Unforeseen!, result.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("s-01 is at 120 millicores (threshold 100).", result.Reason, StringComparison.Ordinal);
         Assert.Equal(ClusterCase.Now, Assert.Single(result.Plan!.Moves).StartAt);
     }
 
@@ -54,8 +54,8 @@ public sealed class SurpriseTests
     [Fact]
     public void What_the_forecast_sees_too_is_no_surprise_and_neither_is_load_inside_the_limits()
     {
-        Assert.Null(new ClusterCase().With(1, 60, 60).With(2, 5).Board().Unforeseen);
-        Assert.Null(Scorer.Run(Case.Input(), new ScoringOptions { ThresholdMillicores = 130 }).Unforeseen);
+        Assert.False(Assert.Single(new ClusterCase().With(1, 60, 60).With(2, 5).Board().MeasuredOverloads).IsUnforeseen);
+        Assert.Empty(Scorer.Run(Case.Input(), new ScoringOptions { ThresholdMillicores = 130 }).MeasuredOverloads);
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class SurpriseTests
     {
         var board = Scorer.Run(new ClusterCase { Shape = _ => 0.35, CpuMillicores = 150 }.With(1, 60, 60).With(2, 5).Input(), new ScoringOptions { ThresholdMillicores = 1e6 });
 
-        Assert.Equal("n1 is at 120 millicores (comfort zone 105)", board.Unforeseen);
+        Assert.Equal([new MeasuredOverload("n1", IsUnforeseen: true, IsSaturated: false)], board.MeasuredOverloads);
     }
 
     [Fact]
@@ -71,7 +71,7 @@ public sealed class SurpriseTests
     {
         var input = Case.Input();
 
-        Assert.Null(Scorer.Run(input with { Measured = new MeasuredLoad([float.NaN, 60, 5], []) }, Limits).Unforeseen);
+        Assert.Empty(Scorer.Run(input with { Measured = new MeasuredLoad([float.NaN, 60, 5], []) }, Limits).MeasuredOverloads);
     }
 
     [Fact]

@@ -10,7 +10,7 @@ public sealed class UnderAnotherMapTests
     private static readonly ClusterCase Case = new ClusterCase { Spread = 0.1, Correlation = 0 }.With(1, 30, 20).With(2, 10);
 
     // Shard 1 has left its forecast's interval and follows what is measured.
-    private static readonly ScoreInput Input = Case.Input() with { Measured = new MeasuredLoad([60, 40, 10], []), MeasuredOver = TimeSpan.FromSeconds(20) };
+    private static readonly ScoreInput Input = Case.Input() with { Measured = new MeasuredLoad([60, 40, 10], []) };
 
     private static readonly ScoringOptions Options = new();
 
@@ -18,13 +18,12 @@ public sealed class UnderAnotherMapTests
     public void The_same_map_gives_the_same_scores_also_where_a_shard_follows_what_is_measured()
     {
         var board = Scorer.Run(Input, Options);
-        Assert.NotEmpty(board.SurprisedShards);
+        Assert.NotEmpty(board.Outlook.Raised);
 
         var again = Scorer.Under(board, Input, Options);
 
         Assert.Equal(board.Nodes.SelectMany(n => n.PerStep), again.Nodes.SelectMany(n => n.PerStep));
         Assert.Equal(board.Shards.Select(s => s.Peak), again.Shards.Select(s => s.Peak));
-        Assert.NotEqual(board.Nodes[0].PerStep[0], Scorer.Run(Input, Options, maxAgeMinutes: null).Nodes[0].PerStep[0]);
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace ShardConsole.Unit.ControlPlane.Prediction.Scores;
 public sealed class ScoreKeeperTests
 {
     [Fact]
-    public async Task After_a_restart_the_kept_forecast_is_shown_and_nothing_is_planned_by_it()
+    public async Task After_a_restart_the_kept_forecast_is_shown_and_planned_on()
     {
         using var world = new PlanWorld();
         float[][] Loads(float each) => [.. ForecastSteps.Starts(TestClock.Start).Select(_ => Enumerable.Repeat(each, 64).ToArray())];
@@ -22,10 +22,9 @@ public sealed class ScoreKeeperTests
 
         await world.Scores.RefreshAsync(default);
 
-        Assert.Equal("the first forecast since the restart is still being computed", world.Scores.Newest!.Reactive);
-        Assert.Null(world.Scores.Outlook!.Reactive);
+        Assert.Null(world.Scores.Newest!.Reactive);
 
         // 32 segments of 4 mcore, and some for the errors that they share.
-        Assert.InRange(world.Scores.Outlook.Shards[0].Peak, 138, 150);
+        Assert.InRange(world.Scores.Newest.Shards[0].Peak, 138, 150);
     }
 }

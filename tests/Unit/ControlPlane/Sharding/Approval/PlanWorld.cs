@@ -51,7 +51,7 @@ internal sealed class PlanWorld : IDisposable
         Plans = new PlanStore(Database, new ApprovalOptions { KeptNothingToDo = 3 }, Audit);
         Maker = new PlanMaker(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
         Check = new PlanCheck(fleet, scores, Maker, Settings);
-        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Maker, new ApprovalOptions()), Plans, Clock);
+        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Maker, new ApprovalOptions()), Plans, Settings, Clock);
         Desk = new PlanDesk(Plans, Maker, Membership, Check, Settings, fleet, Clock);
         Steering = new SteeringDesk(fleet, scores, Maker, Plans, Settings, Clock);
         SettingsDesk = new SettingsDesk(Settings, Maker, Plans, Clock);

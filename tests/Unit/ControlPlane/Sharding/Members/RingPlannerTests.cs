@@ -1,4 +1,6 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Cluster;
 using static ShardConsole.Unit.ControlPlane.Sharding.Members.MemberWorld;
@@ -94,13 +96,21 @@ public sealed class RingPlannerTests
     }
 
     [Fact]
+    public void A_newcomer_gets_no_more_than_its_memory_holds()
+    {
+        var moves = Planned(Joined(), N(4), node => node == N(4) ? 10 : double.NaN);
+
+        Assert.Equal(10, moves.Count);
+    }
+
+    [Fact]
     public void A_node_without_memory_for_a_segment_gives_way_to_the_next_one()
     {
         // One replica each: n1 has memory for ten segments, n3 for none, n2 for all.
         var state = Of(["", "", "", ""], founders: 4, shards: 8, replicas: 1);
         state = state with { Draining = [N(4)], Retiring = [S(4), S(8)] };
-        MemoryLeft Left(double two) => new(new Dictionary<NodeId, double> { [N(1)] = 10, [N(2)] = two, [N(3)] = 0 }, _ => 1);
-        Dictionary<NodeId, int> Taken(double two) => RingPlanner.Empty(state, N(4), Left(two)).GroupBy(m => state.Map.Find(m.To)!.PreferredLeader).ToDictionary(g => g.Key, g => g.Count());
+        Dictionary<NodeId, int> Taken(double two) => Planned(state, N(4), node => node == N(1) ? 10 : node == N(2) ? two : 0)
+            .GroupBy(m => state.Map.Find(m.To)!.PreferredLeader).ToDictionary(g => g.Key, g => g.Count());
 
         var some = Taken(double.NaN);
         Assert.Equal((16, false), (some.Values.Sum(), some.ContainsKey(N(3))));
@@ -110,12 +120,14 @@ public sealed class RingPlannerTests
         Assert.Equal(new Dictionary<NodeId, int> { [N(1)] = 10, [N(2)] = 2 }, Taken(2));
     }
 
-    [Fact]
-    public void A_newcomer_gets_no_more_than_its_memory_holds()
+    // Each segment holds one byte.
+    private static IReadOnlyList<RingMove> Planned(FleetState state, NodeId node, Func<NodeId, double> freeBytes)
     {
-        var left = new MemoryLeft(new Dictionary<NodeId, double> { [N(4)] = 100 }, _ => 10);
-
-        Assert.Equal(10, RingPlanner.Fill(Joined(), N(4), left).Count);
+        MemberLoad[] members = [.. state.Nodes.Select(n => new MemberLoad(n.Member, true, null))];
+        var board = Scorer.Run(new ScoreInput(default, state.Map, members, new([], []), null, null), new ScoringOptions());
+        board = board with { Nodes = [.. board.Nodes.Select(n => n with { MemoryHeadroomBytes = freeBytes(n.Node) })] };
+        var input = new PlanningInput(default, board, [.. state.Map.Owners.Select(_ => 1L)]);
+        return MembershipPlanner.Run(state, input, new PlanningOptions(), node).Moves;
     }
 
     private static FleetState Joined()

@@ -27,7 +27,7 @@ public sealed class OverviewBuilderTests
         var (board, state) = Case(use: 10);
 
         var predicted = NodeRows.Of(state, board, null, 0.7)[0];
-        var measured = NodeRows.Of(state, board with { Reactive = "there is no forecast yet" }, null, 0.7)[0];
+        var measured = NodeRows.Of(state, board with { Outlook = board.Outlook with { Gap = ForecastGap.NotYetMade } }, null, 0.7)[0];
 
         Assert.Equal((board.Nodes[0].PeakRatio, board.Nodes[0].PeakAt), (predicted.Dimensions[0].Peak, predicted.Dimensions[0].PeakAt));
         Assert.Equal((double.NaN, null), (measured.Dimensions[0].Peak, measured.Dimensions[0].PeakAt));
@@ -53,7 +53,7 @@ public sealed class OverviewBuilderTests
         var (board, state) = Case(use: 10);
         var course = new ResourceCourse(state.Nodes[0].Id, NodeResource.Memory, [.. board.Field.Starts.Select((_, k) => k == 3 ? 0.5 : 0.3)]);
 
-        var row = NodeRows.Of(state, board with { Resources = [course] }, null, 0.7)[0];
+        var row = NodeRows.Of(state, board with { Outlook = board.Outlook with { Resources = [course] } }, null, 0.7)[0];
 
         Assert.Equal((0.5, board.Field.Starts[3], 0.3), (row.Dimensions[1].Peak, row.Dimensions[1].PeakAt, row.Dimensions[1].PerStep[0]));
         Assert.Equal(double.NaN, row.Dimensions[2].Peak);

@@ -19,7 +19,7 @@ public sealed class SteeringPlannerTests
 
         var result = SteeringPlanner.Run(input, Options)!;
 
-        Assert.Null(Planner.Run(input, Options).Plan);
+        Assert.Null(Worded.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
         Assert.Matches("^n1 .*67 %.*74 %.*70 %.*56 %.*1 leader transfer", result.Reason);
         Assert.Matches("s-04 .*110 millicores.*n2 .*21 %", result.Plan!.Transfers[0].Reason);
@@ -40,11 +40,10 @@ public sealed class SteeringPlannerTests
     }
 
     [Fact]
-    public void A_forecast_that_is_too_vague_to_plan_on_still_says_who_has_to_keep_a_distance()
+    public void A_vague_forecast_still_says_who_has_to_keep_a_distance()
     {
         var input = Case(spread: 0.6).Loaded(540, 100, 100, 110, 0, 0).Plan();
 
-        Assert.StartsWith("the forecast is too uncertain", input.Scores.Reactive, StringComparison.Ordinal);
         Assert.Equal([(4, 2)], Led(SteeringPlanner.Run(input, Options)!));
     }
 
@@ -55,7 +54,7 @@ public sealed class SteeringPlannerTests
 
         var result = SteeringPlanner.Run(input, Options)!;
 
-        Assert.Null(Planner.Run(input, Options).Plan);
+        Assert.Null(Worded.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
         Assert.Equal(5, result.Figures.GainMinutes);
     }
@@ -98,7 +97,7 @@ public sealed class SteeringPlannerTests
     {
         var input = Case().Loaded(680, 100, 680, 70, 0, 0).Plan() with { PastTransfers = [new PastTransfer(Shard(4), ClusterCase.Node(2), ClusterCase.Node(1), Now.AddMinutes(-3), Enum.Parse<TransferCause>(cause))] };
 
-        var result = Planner.Run(input, Options);
+        var result = Worded.Run(input, Options);
 
         Assert.Equal((transfers, moves), (result.Plan!.Transfers.Length, result.Plan.Moves.Length));
         Assert.Empty(PlanVerifier.Violations(input, result, Options));

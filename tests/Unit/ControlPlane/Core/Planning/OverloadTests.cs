@@ -1,0 +1,100 @@
+using System.Text.Json;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.Unit.ControlPlane.Core.Planning;
+
+/// <summary>Three primaries of 100 millicores with the default threshold. Each has 20 equal segments.</summary>
+public sealed class OverloadTests
+{
+    [Fact]
+    public void A_plan_leaves_headroom_below_the_comfort_zone() => Assert.InRange(Run(Primaries(76, 25, 25)).Nodes[0].After, 0.5, 0.62);
+
+    [Fact]
+    public void A_trifle_gets_no_plan()
+    {
+        var result = Run(Primaries(72, 69, 69));
+
+        Assert.Null(result.Plan);
+        Assert.Equal("No plan lowers the peak of n1 enough to be worth it: add a node.", result.Headline);
+    }
+
+    [Fact]
+    public void The_worst_node_is_helped_although_its_targets_leave_their_comfort_zone()
+    {
+        var after = Run(Primaries(100, 68, 68)).Nodes.Select(node => node.After).ToList();
+
+        Assert.All(after, utilisation => Assert.InRange(utilisation, 0.7, 0.85));
+    }
+
+    [Fact]
+    public void No_target_is_filled_above_ninety_per_cent() =>
+        Assert.All(Run(Primaries(160, 75, 75)).Nodes.Skip(1), node => Assert.InRange(node.After, 0.8, 0.9));
+
+    [Fact]
+    public void A_cluster_that_is_too_small_is_told_so() => Assert.Equal("No move helps n1: add a node.", Run(Primaries(95, 92, 90)).Headline);
+
+    [Fact]
+    public void One_plan_relieves_a_saturated_node_of_more_than_it_shows()
+    {
+        var input = Primaries(100, 25, 25).Input();
+        var saturated = input with
+        {
+            Members = [input.Members[0] with { IsSaturated = true }, .. input.Members.Skip(1)],
+            Measured = input.Measured with { Saturated = [.. Enumerable.Range(0, 60).Select(segment => segment < 20)] },
+        };
+
+        var result = Run(Primaries(100, 25, 25).Plan() with { Scores = Scorer.Run(saturated, new() { ThresholdMillicores = 84 }) });
+
+        Assert.Equal(
+            "n1 is saturated: its estimated demand is 150 % of its CPU. 11 moves (11.0 MB) lower it to 68 %.", result.Reason);
+    }
+
+    [Fact]
+    public void A_hot_shard_its_leader_and_its_follower_are_one_finding()
+    {
+        var cluster = new ClusterCase
+        {
+            Nodes = 6, Shards = 6, Replication = 2, FollowerRatio = 0.6, CpuMillicores = 100, Threshold = 84, MeasuredRatio = 0.2,
+            Shape = k => k < 6 ? 0.2 : 1,
+        };
+
+        var result = Run(cluster.With(1, Segments(140)).Plan() with { LeadersStay = true });
+
+        var finding = Assert.Single(result.Findings);
+        var peak = ClusterCase.Now.AddMinutes(30);
+        Assert.Equal(
+            new PlanFinding(FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, peak, peak, 0.7, 0, 0, FindingBasis.Forecast),
+            finding with { Before = 0, After = 0 });
+        Assert.Matches(
+            @"^n1 is predicted to reach 140 % of its CPU at 03:30 \(comfort zone 70 %\)\. \d+ moves \(.* MB\) lower it to \d+ %\.$", result.Reason);
+        Assert.Equal(90, result.Figures.MinutesOverBefore);
+        Assert.Equal(finding, JsonSerializer.Deserialize<PlanFinding>(JsonSerializer.Serialize(finding)));
+    }
+
+    [Theory]
+    [InlineData(0.2, false)]
+    [InlineData(1, true)]
+    public void A_scheduled_plan_is_overtaken_by_a_peak_that_comes_early(double measured, bool isOvertaken)
+    {
+        PlanningInput Input(double ratio) => new ClusterCase { MeasuredRatio = ratio, Shape = k => k < 8 ? 0.2 : 1 }.With(1, 60, 60).Plan();
+
+        Assert.Equal(isOvertaken, WaitingPlan.IsOvertaken(Run(Input(0.2)).Plan!, Input(measured)));
+    }
+
+    private static double[] Segments(double total) => [.. Enumerable.Repeat(total / 20, 20)];
+
+    private static ClusterCase Primaries(double first, double second, double third) =>
+        new ClusterCase { Nodes = 3, Shards = 3, CpuMillicores = 100, Threshold = 84 }
+            .With(1, Segments(first)).With(2, Segments(second)).With(3, Segments(third));
+
+    private static PlanningResult Run(ClusterCase cluster) => Run(cluster.Plan());
+
+    private static PlanningResult Run(PlanningInput input)
+    {
+        var result = Worded.Run(input, new PlanningOptions());
+        Assert.Equal([], PlanVerifier.Violations(input, result, new PlanningOptions()));
+        return result;
+    }
+}
