@@ -64,6 +64,7 @@ internal sealed class SegmentForecast
     {
         var forecast = new SegmentForecast();
         core.Forecast(state, path, fleet);
+        RecurringPeaks.Restore(state, path);
         if (fleet is not { HasProfile: true })
         {
             YoungForecast.Limit(state, path);

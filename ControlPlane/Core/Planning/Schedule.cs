@@ -59,8 +59,8 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
 
         var latest = deadline - (Reserve * Duration(after, [.. starts.Keys], options));
 
-        // The moves were planned for the new leaders, so the transfers come first.
-        var leadAt = earliest == now ? now : starts.Values.Append(StartOf(after, [], first, earliest, null, options)).Min();
+        // The moves were planned for the new leaders, so the transfers start with the first of them.
+        var leadAt = starts.Count > 0 ? starts.Values.Min() : earliest == now ? now : StartOf(after, [], first, earliest, null, options);
         after.Changes.FindAll(change => change.IsTransfer).ForEach(transfer => starts[transfer] = leadAt);
         return new Schedule(starts, deadline, latest > now ? latest : now);
     }

@@ -1,7 +1,9 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -69,13 +71,14 @@ internal static class Needs
             yield break;
         }
 
-        foreach (var shard in board.Shards.Where(s => s.CrossesAt is not null && !isPlanned).OrderBy(s => s.CrossesAt).ThenByDescending(s => s.Peak).Take(3))
+        var hot = isPlanned ? [] : HotSpots(board);
+        foreach (var shard in board.Shards.Where(s => s.CrossesAt is not null && hot.Contains(s.Shard.ToString())).OrderBy(s => s.CrossesAt).ThenByDescending(s => s.Peak).Take(3))
         {
             yield return new NeedsYou(
                 "threshold", $"Shard {shard.Shard} {Exceeds(board, shard.Now > board.ThresholdMillicores)} its sharding threshold", NoPlan, Urls.Plans, "View plans", shard.CrossesAt);
         }
 
-        foreach (var (node, member) in board.Nodes.Zip(board.Members).Where(n => n.First.CrossesAt is not null && n.Second.Alive && !isPlanned).OrderBy(n => n.First.CrossesAt).Take(3))
+        foreach (var (node, member) in board.Nodes.Zip(board.Members).Where(n => n.First.CrossesAt is not null && hot.Contains(n.Second.Member.Name)).OrderBy(n => n.First.CrossesAt).Take(3))
         {
             var isOver = node.Now > board.ComfortZone * member.Member.Capacity.CpuMillicores;
             yield return new NeedsYou(
@@ -116,6 +119,13 @@ internal static class Needs
             }
         }
     }
+
+    // An overload that is too unlikely for a plan is no reason for an alert either.
+    private static HashSet<string> HotSpots(ScoreBoard board) =>
+        board.Shards.Any(shard => shard.CrossesAt is not null) || board.Nodes.Any(node => node.CrossesAt is not null)
+            ? [.. Evaluation.Of(new PlanningInput(board.MadeAt, board, [])).HotSpots(board.Field.StepCount)
+                .Where(subject => subject.Resource is null).Select(subject => subject.Name)]
+            : [];
 
     private static string Exceeds(ScoreBoard board, bool isOverNow) => isOverNow || board.Reactive is not null ? "exceeds" : "is predicted to exceed";
 

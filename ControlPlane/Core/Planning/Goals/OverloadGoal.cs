@@ -37,7 +37,9 @@ internal static class OverloadGoal
 
         if (Ceiling(source) > 1)
         {
-            new Offloading(search, objective with { Ceiling = Ceiling }).Move([source], _ => 1);
+            var offloading = new Offloading(search, objective with { Ceiling = Ceiling });
+            offloading.Transfer([source]);
+            offloading.Move([source], _ => 1);
             var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - Objective.MinRelief;
             search.Current = isWorthIt ? search.Current : start;
         }

@@ -42,7 +42,7 @@ internal static class Benefit
     public static bool IsSplit(Evaluation placement, SegmentLink link) =>
         (placement.OwnerOf(link.One.Value), placement.OwnerOf(link.Other.Value)) is ( >= 0 and var one, >= 0 and var other) && one != other;
 
-    // Far above its capacity, a subject needs more than five points for the relief to be felt.
+    // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
     private static bool Falls(Subject subject, double before, double after) =>
-        before - after >= (Objective.MinRelief * Math.Max(subject.Capacity, before)) - 1e-6;
+        before - after >= (Objective.MinRelief * Math.Max(subject.Capacity, subject.IsNode ? 0 : before)) - 1e-6;
 }

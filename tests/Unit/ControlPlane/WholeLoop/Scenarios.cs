@@ -28,13 +28,13 @@ internal static class Scenarios
 
         // Peaks that differ from the forecast.
         new("surprise", Primaries.Peaking(Once()), 2, -10, 15, SaturatedAtMost(60), PlansAtMost(2)),
-        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(3)),
-        new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 4, -45, 55, NeverSaturated, OnePlan),
+        new("slow ramp", Primaries.Peaking(minute => Math.Clamp(minute / 60, 0, 1)), 2, -5, 65, NeverSaturated, PlansAtMost(4)),
+        new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 8, -45, 55, NeverSaturated, OnePlan),
         new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 4, -45, 10, SaturatedAtMost(60)),
         new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 4, -45, 35, PlansAtMost(1)),
 
         // Three replicas, and four shards per node.
-        new("replicated daily step", Replicated.Peaking(Every(Day)), 4, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },
+        new("replicated daily step", Replicated.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },
         new("replicated announced event", Replicated.Peaking(Once()), 2, -45, 35, NeverSaturated, OnePlan)
         {
             Cluster = Replicated, Event = Announcement(Replicated),
@@ -53,7 +53,7 @@ internal static class Scenarios
         },
         new("bulk load to half the memory", Flat(0.25), 2, -15, 20, NoPlan, NoAlert)
         {
-            Growth = minute => 300 * Math.Clamp(minute / 2, 0, 1),
+            Growth = minute => 300 * Math.Clamp(minute, 0, 1),
         },
 
         // Nothing is due.

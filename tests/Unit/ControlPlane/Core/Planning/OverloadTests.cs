@@ -17,7 +17,7 @@ public sealed class OverloadTests
         var result = Run(Primaries(72, 69, 69));
 
         Assert.Null(result.Plan);
-        Assert.Equal("No plan lowers the peak of n1 enough to be worth it: add a node.", result.Headline);
+        Assert.Equal("No plan lowers the peak of n1 enough to be worth it.", result.Headline);
     }
 
     [Fact]

@@ -168,8 +168,8 @@ public sealed class PlannerTests
         var result = Run(new ClusterCase { Nodes = 3, Shards = 3, CpuMillicores = 200, Threshold = 500, Course = (s, k) => s == 2 ? (k < 10 ? 0.9 : 1) : k < 10 ? 1 : 0.1 }
             .With(1, 100, 70).With(2, 130).With(3, 50).Plan());
 
-        Assert.Equal(170 / 112.333, result.Figures.BalanceBefore, 1e-2);
-        Assert.Equal(130 / 112.333, result.Figures.BalanceAfter, 1e-2);
+        Assert.Equal(170 / 116.667, result.Figures.BalanceBefore, 1e-2);
+        Assert.Equal(130 / 116.667, result.Figures.BalanceAfter, 1e-2);
     }
 
     [Fact]

@@ -24,8 +24,8 @@ public sealed class SeparationTests
     }
 
     [Fact]
-    public void The_reason_names_the_segment_that_stays_too_hot() => Assert.EndsWith(
-        "alone needs 400 millicores, and no move can split it.", Run(new ClusterCase().With(1, 400, 400).With(2, 10).Plan()).Reason);
+    public void The_reason_names_the_shard_that_the_plan_takes_over_its_threshold() =>
+        Assert.EndsWith("; s-02 rises to 410 millicores.", Run(new ClusterCase().With(1, 400, 400).With(2, 10).Plan()).Reason);
 
     [Fact]
     public void Three_get_a_shard_each_even_on_a_node_with_headroom() => Assert.Equal(

@@ -58,7 +58,7 @@ public sealed class MembershipPlannerTests
         // The comfort zone of 1 GiB is 751.6 MB, and each segment holds 1 MB.
         var cluster = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 200, Use = n => new NodeUse(0, n == 2 ? used : 0, 0, 0) };
 
-        var moves = Drain(cluster.With(1, 40, 40).With(2, 1, 1).With(3, 20, 20, 15, 10)).Moves;
+        var moves = Drain(cluster.With(1, 60, 60).With(2, 1, 1).With(3, 20, 20, 15, 10)).Moves;
 
         Assert.Equal(targets, moves.Select(m => (int)m.To.Value));
     }

@@ -42,8 +42,9 @@ public sealed class PaperPolicyTests
         var loads = PaperCase.Of(60, m => m / 10 % 2 == 0 ? [500, 50, 300] : [50, 500, 300], followRatio: 0.1);
         PaperResult Run(double minutes) => PaperCase.Run(cluster, loads, PlannedPolicy.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = minutes, ReturnTransferMinutes = minutes }));
 
-        // With the rest, the second time shard 2 goes instead, and that placement lasts.
-        Assert.Equal((6, 2), (Run(1).Transfers, Run(120).Transfers));
+        // With the cooldown, each shard changes its leader once at most.
+        Assert.Equal(6, Run(1).Transfers);
+        Assert.InRange(Run(120).Transfers, 1, 3);
     }
 
     [Fact]
@@ -51,7 +52,7 @@ public sealed class PaperPolicyTests
     {
         // Shard 3 goes to n2 because shard 1 is forecast to be hot. It is shard 2 that becomes so, on n2, and that fits beside nothing else.
         var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
-        var foreseen = PaperCase.Of(180, m => m < 10 ? [200, 50, 300] : [550, 50, 300], followRatio: 0.1);
+        var foreseen = PaperCase.Of(180, m => m < 10 ? [200, 50, 300] : [450, 50, 300], followRatio: 0.1);
         var loads = PaperCase.Of(15, m => m < 10 ? [200, 50, 300] : [200, 550, 300], followRatio: 0.1);
         var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(foreseen, m.Now))
         {

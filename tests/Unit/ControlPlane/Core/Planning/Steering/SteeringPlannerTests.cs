@@ -21,7 +21,7 @@ public sealed class SteeringPlannerTests
 
         Assert.Null(Worded.Run(input, Options).Plan);
         Assert.Equal([(4, 2)], Led(result));
-        Assert.Matches("^n1 .*67 %.*74 %.*70 %.*56 %.*1 leader transfer", result.Reason);
+        Assert.Matches("^n1 .*67 %.*74 %.*70 %.*1 leader transfer.*56 %", result.Reason);
         Assert.Matches("s-04 .*110 millicores.*n2 .*21 %", result.Plan!.Transfers[0].Reason);
         Assert.Equal(0, result.Figures.GainMinutes);
     }
