@@ -16,9 +16,9 @@ internal static class FindingText
             { Kind: FindingKind.Saturation } => $"{name} is saturated: its estimated demand is {before}.",
             { Kind: FindingKind.HotSegment } => $"Segment {name} alone needs {before}, and no move can split it.",
             { Kind: FindingKind.Imbalance } =>
-                $"Node load is uneven: {name} peaks at {before}, and the average node at {Words.Percent(finding.Limit)}.",
+                $"Low priority: load is uneven; {name} peaks at {before}, and the average node at {Words.Percent(finding.Limit)}.",
             { Kind: FindingKind.SplitGroups } =>
-                $"Co-accessed segments are on different shards, which causes {Words.Number(finding.Before)} cross-shard accesses a second.",
+                $"Low priority: split co-access groups cause {Words.Number(finding.Before)} cross-shard accesses a second.",
             { FullAt: { } full } => $"The memory of {name} is predicted to be full at about {Words.Time(full, now)}.",
             _ => $"{name} {Reaches(finding, now)}.",
         };
@@ -30,7 +30,9 @@ internal static class FindingText
         var (load, limit) = (Load(finding, finding.Before), Value(finding, finding.Limit));
         var peak = finding.Basis == FindingBasis.Measured && finding.PeakAt <= now ? $"is at {load}"
             : $"is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
-        return $"{peak} ({(finding.SubjectKind == SubjectKind.Node ? $"comfort zone {limit}" : $"threshold {Words.Number(finding.Limit)}")})";
+        return finding.SubjectKind == SubjectKind.Node
+            ? $"{peak} (comfort zone {limit})"
+            : $"{peak} (threshold {Words.Number(finding.Limit)})";
     }
 
     /// <summary>"83 %", "137 millicores".</summary>

@@ -41,7 +41,9 @@ internal static class StatusCommand
                 : cluster.AdviceOnly is { } why ? $"advice only. {why}" : "enabled"),
             ("Migrations", $"{cluster.MovesRunning} running, {cluster.MovesWaiting} queued"),
             ("Plans to approve", cluster.PlansWaiting),
-            ("Planning", cluster.PlanningReactive is { } cause ? $"from current load: {cause}" : $"from the forecast{(cluster.YoungForecast is { } young ? $". {young}" : "")}"),
+            ("Planning", cluster.PlanningReactive is { } cause
+                ? $"from current load: {cause}"
+                : $"from the forecast{(cluster.YoungForecast is { } young ? $". {young}" : "")}"),
             ("Time", cluster.Now),
             .. cluster.Alerts.Select(alert => ("Alert", new Cell($"{alert.Title}. {alert.Detail}", Color.Yellow))),
         ]));

@@ -24,7 +24,9 @@ internal static class RecurringPeaks
         var weeks = Math.Min(MaxWeeks, state.Length / week);
 
         // A peak of the last days has to have come a week ago too, or weekdays would predict one for the weekend.
-        int[] daily = state.Length < Days * day ? [] : [.. Enumerable.Range(1, Days).Select(n => n * day), .. weeks > 0 ? [week] : (int[])[]];
+        int[] daily = state.Length < Days * day
+            ? []
+            : [.. Enumerable.Range(1, Days).Select(n => n * day), .. weeks > 0 ? [week] : (int[])[]];
         int[] weekly = weeks < MinWeeks ? [] : [.. Enumerable.Range(1, weeks).Select(n => n * week)];
         Restore(state, path, daily);
         Restore(state, path, weekly);
@@ -59,7 +61,8 @@ internal static class RecurringPeaks
     private static double Level(SeriesState state, int[] lags)
     {
         double LastHour(int lag) =>
-            Enumerable.Range(1, Math.Max(1, state.Cadence.Day / 24)).Sum(back => Math.Abs(state.Values[Math.Max(0, state.Length - lag - back)]));
+            Enumerable.Range(1, Math.Max(1, state.Cadence.Day / 24))
+                .Sum(back => Math.Abs(state.Values[Math.Max(0, state.Length - lag - back)]));
 
         var (now, usual) = (LastHour(0), lags.Min(LastHour));
         return now < usual / 2 ? now / usual : 1;

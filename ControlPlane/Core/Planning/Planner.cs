@@ -32,15 +32,18 @@ internal static class Planner
         var before = Evaluation.Of(input.AnswersMeasuredLoad ? input.ForMeasuredLoad() : input);
         var search = new LocalSearch(before, options);
         var (near, whole) = (before.Model.Field.StepsBefore(input.Now + Near), before.Model.Field.StepCount);
+        var from = 0;
         foreach (var steps in options.SoonFirst && near < whole ? new[] { near, whole } : [whole])
         {
             search.Current = before;
             OverloadGoal.Pursue(search, steps);
             if (IsWorthIt(search.Current, steps, options))
             {
-                var schedule = Schedule.Of(search.Current, steps, options);
+                var schedule = Schedule.Of(search.Current, steps, options, from);
                 return Explain(new PlanReport(search.Current, steps, options).WithPlan(KindOf(input), schedule), search, steps);
             }
+
+            from = steps;
         }
 
         return Explain(new PlanReport(before, whole, options).WithoutPlan(search.Current), search, whole);
@@ -49,7 +52,8 @@ internal static class Planner
     /// <summary>The plan of exactly these actions, with what they would do under the newest outlook.</summary>
     /// <param name="until">The end of the time that is judged; null for the whole horizon.</param>
     public static PlanningResult Evaluate(
-        PlanningInput input, PlanningOptions options, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers, DateTimeOffset? until = null)
+        PlanningInput input, PlanningOptions options, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers,
+        DateTimeOffset? until = null)
     {
         var after = Evaluation.Of(input).With(moves, transfers);
         var steps = after.Model.Field.StepsBefore(until ?? DateTimeOffset.MaxValue);
@@ -64,5 +68,6 @@ internal static class Planner
     private static string KindOf(PlanningInput input) => input.Scores.Reactive is null ? Predictive : Reactive;
 
     private static PlanningResult Explain(PlanningResult result, LocalSearch search, int steps) =>
-        Refusals.AddTo(result with { Sizing = SizingAdvice.Of(search.Model.Input.Scores), Evaluations = search.Evaluations }, search, steps);
+        Refusals.AddTo(
+            result with { Sizing = SizingAdvice.Of(search.Model.Input.Scores), Evaluations = search.Evaluations }, search, steps);
 }

@@ -13,10 +13,10 @@ internal sealed record PlanningOptions
     public double MinGainMinutes { get; init; } = 5;
 
     /// <summary>
-    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more. Without a forecast an
-    /// eighth is enough.
+    /// Minimum benefit of moving an average segment, in minutes × relative excess. Larger segments need more. Without a forecast a
+    /// fiftieth is enough.
     /// </summary>
-    public double MinReliefPerCopy { get; init; } = 4;
+    public double MinReliefPerCopy { get; init; } = 10;
 
     /// <summary>
     /// A plan aims below a limit by this share of it plus a tenth, 0..0.5. It still starts while the load is within this share.

@@ -89,7 +89,9 @@ internal static class RebalancePlanner
         var isChanging = input.UnderWay.Any(move => !move.HasArrived) || input.TransfersUnderWay.Count > 0
             || input.ReplicasChanging.Count > 0 || input.Excluded.Count > 0
             || input.Scores.Members.Any(member => member is { TakesLoad: true, Alive: false });
-        return !isChanging && input.Scores.Reactive is null && Evaluation.Of(input) is var placement && !HasHotSpot(placement) ? placement : null;
+        return !isChanging && input.Scores.Reactive is null && Evaluation.Of(input) is var placement && !HasHotSpot(placement)
+            ? placement
+            : null;
     }
 
     private static DateTimeOffset StartOf(Plan plan) =>

@@ -29,15 +29,17 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
     private static readonly TimeSpan Soon = TimeSpan.FromHours(3);
 
     /// <summary>Starts everything at one time.</summary>
-    public static Schedule At(Evaluation after, DateTimeOffset start) => new(after.Changes.ToDictionary(change => change, _ => start), null, null);
+    public static Schedule At(Evaluation after, DateTimeOffset start) =>
+        new(after.Changes.ToDictionary(change => change, _ => start), null, null);
 
     /// <param name="steps">The steps that are planned for.</param>
-    public static Schedule Of(Evaluation after, int steps, PlanningOptions options)
+    /// <param name="from">The first step that sets a deadline. Overload before it was not worth a plan.</param>
+    public static Schedule Of(Evaluation after, int steps, PlanningOptions options, int from = 0)
     {
         var (before, model, now) = (after.Baseline, after.Model, after.Model.Input.Now);
         int? FirstOver(Change change) => model.SourcesOf(change)
             .Where(source => after.Peak(source, steps) < before.Peak(source, steps) && before.Peak(source, steps) > source.Limit)
-            .Min(source => (int?)before.FirstOver(source));
+            .Min(source => (int?)Math.Max(from, before.FirstOver(source, from)));
 
         if (after.Changes.Min(FirstOver) is not { } first)
         {
@@ -45,10 +47,11 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
         }
 
         // A move that makes room for another starts with it.
-        int StepOf(Change move) => after.Changes.Where(other => other == move || (!other.IsTransfer && other.To == move.From)).Min(FirstOver) ?? first;
+        int StepOf(Change move) =>
+            after.Changes.Where(other => other == move || (!other.IsTransfer && other.To == move.From)).Min(FirstOver) ?? first;
 
         var deadline = model.Field.Starts[first];
-        var earliest = deadline > now + Planner.Near ? now + Notice : now;
+        var earliest = from > 0 || deadline > now + Planner.Near ? now + Notice : now;
         var starts = new Dictionary<Change, DateTimeOffset>();
         foreach (var wave in after.Changes.Where(change => !change.IsTransfer).GroupBy(StepOf).OrderBy(wave => wave.Key))
         {
@@ -65,11 +68,14 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
         return new Schedule(starts, deadline, latest > now ? latest : now);
     }
 
-    /// <summary>The start of the step with the lowest load, at least <see cref="Notice"/> ahead and outside freezes; null if there is none.</summary>
+    /// <summary>
+    /// The start of the step with the lowest load, at least <see cref="Notice"/> ahead and outside freezes; null if there is none.
+    /// </summary>
     public static DateTimeOffset? Trough(Evaluation placement)
     {
         var (input, starts) = (placement.Model.Input, placement.Model.Field.Starts);
-        List<int> steps = [.. Enumerable.Range(0, starts.Length).Where(k => starts[k] >= input.Now + Notice && IsOpen(input, starts[k], default))];
+        List<int> steps =
+            [.. Enumerable.Range(0, starts.Length).Where(k => starts[k] >= input.Now + Notice && IsOpen(input, starts[k], default))];
         return steps.Count == 0 ? null : starts[Lowest(placement, steps)];
     }
 
@@ -79,7 +85,8 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
         var input = placement.Model.Input;
         double Seconds(Change move) => options.SecondsPerMove + (input.SegmentBytes[move.Item] / RateOf(input, options));
 
-        var busiest = moves.SelectMany(move => new[] { placement.LeaderOf(move.From), placement.LeaderOf(move.To) }.Distinct().Select(n => (n, move)))
+        var busiest =
+            moves.SelectMany(move => new[] { placement.LeaderOf(move.From), placement.LeaderOf(move.To) }.Distinct().Select(n => (n, move)))
             .GroupBy(end => end.n).Select(node => node.Sum(end => Seconds(end.move)) / input.MovesPerNode).DefaultIfEmpty().Max();
         return TimeSpan.FromSeconds(input.ClockFactor * Math.Max(busiest, moves.Sum(Seconds) / input.MovesAtOnce));
     }

@@ -46,7 +46,8 @@ internal static class WaitingPlan
         var (model, rules, after) = (before.Model, new PlacementRules(before.Model, options), before.With(plan.Moves, plan.Transfers));
         Change[] moves = [.. after.Changes.Where(change => !change.IsTransfer)];
         var isAllowed = after.Changes.Count == plan.Moves.Length + plan.Transfers.Length
-            && plan.Moves.All(move => before.OwnerOf(move.Segment.Value) == model.IndexOf(move.From) && rules.WhyStays(move.Segment.Value) is null)
+            && plan.Moves.All(
+                move => before.OwnerOf(move.Segment.Value) == model.IndexOf(move.From) && rules.WhyStays(move.Segment.Value) is null)
             && after.Changes.TrueForAll(change => !change.IsTransfer || rules.WhyNotLead(before, change.Item, change.To) is null)
             && rules.WhyNot(before, moves) is null;
         return isAllowed && SecondLook.FirstHarm(after, steps) is null ? after : null;

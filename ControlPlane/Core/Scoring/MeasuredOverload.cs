@@ -8,7 +8,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSaturated)
 {
     public static IReadOnlyList<MeasuredOverload> Of(
-        ScoreInput input, ScoringOptions options, Outlook outlook, OwnedSegments owned, ILookup<NodeId, (int Segment, LoadRole Role)> hosted)
+        ScoreInput input, ScoringOptions options, Outlook outlook, OwnedSegments owned,
+        ILookup<NodeId, (int Segment, LoadRole Role)> hosted)
     {
         double Demand(int segment, LoadRole role) => input.Measured.Demand(role, segment) ?? 0;
 

@@ -22,7 +22,8 @@ internal sealed class MemoryGrowth
 
     /// <param name="history">For each of the <see cref="Intervals"/>, its samples, oldest first. May be empty.</param>
     public MemoryGrowth(IReadOnlyList<IReadOnlyList<SizeSample>> history, SizeSample now, OwnedSegments owned) =>
-        trends = [.. history.Select(samples => TrendOf([.. samples, now], history[^1][0], owned)).Where(t => t.Rates.Any(rate => rate > 0))];
+        trends = [.. history.Select(samples => TrendOf([.. samples, now], history[^1][0], owned))
+            .Where(t => t.Rates.Any(rate => rate > 0))];
 
     public bool IsGrowing => trends.Length > 0;
 

@@ -47,7 +47,8 @@ internal sealed record Outlook(
         var lasts = TimeSpan.FromMinutes(options.ReactiveHorizonMinutes);
         var field = gap is null
             ? ForecastField.Of(input, owned, options)
-            : LoadField.Certain([input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
+            : LoadField.Certain(
+                [input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
         float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(s => gap is null ? TrustOf(input, s) : TrustWithoutForecast)];
         var raised = new List<ShardId>();
         if (gap is null)
@@ -59,7 +60,8 @@ internal sealed record Outlook(
 
             var comfortZones = input.Members.Select(m => options.ComfortZone * m.Member.Capacity.CpuMillicores).Where(limit => limit > 0);
             var noise = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
-            raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(field, owned.Of(id), input, input.Now + lasts, noise)));
+            raised.AddRange(
+                input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(field, owned.Of(id), input, input.Now + lasts, noise)));
         }
 
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);

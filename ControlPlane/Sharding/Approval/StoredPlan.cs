@@ -15,7 +15,8 @@ internal sealed record StoredPlan(
     public PolicyFacts Facts =>
         PolicyFacts.Of(Plan, Findings.Bytes, Findings.Confidence, GainMinutes) with { CutFrom = Findings.CutFrom };
 
-    private double GainMinutes => Findings.GainMinutes ?? Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes;
+    private double GainMinutes =>
+        Findings.GainMinutes ?? Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes;
 
     /// <summary>Its size, or that of the largest plan that it was cut out of: what an edit of it is a part of.</summary>
     public PlanSize Largest =>

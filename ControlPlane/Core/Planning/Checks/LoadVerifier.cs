@@ -21,11 +21,13 @@ internal static class LoadVerifier
             var allowed = Math.Max(before.Limit, before.Capacity * Math.Min(hottest - 0.05, before.IsNode ? 0.9 : double.MaxValue));
             foreach (var k in steps.Where(k => after.Scores[k] > (Math.Max(allowed, before.Scores[k]) * (1 + 1e-5)) + 1e-3))
             {
-                yield return $"the plan pushes {before.Name} from {before.Scores[k]:0.###} to {after.Scores[k]:0.###} in step {k}, limit {before.Limit:0.###}";
+                yield return $"the plan pushes {before.Name} from {before.Scores[k]:0.###} to {after.Scores[k]:0.###} "
+                    + $"in step {k}, limit {before.Limit:0.###}";
             }
         }
 
-        double MinutesOver(IEnumerable<Load> all) => steps.Where(k => all.Any(load => load.Scores[k] > load.Limit)).Sum(k => board.Field.SpanMinutes[k]);
+        double MinutesOver(IEnumerable<Load> all) =>
+            steps.Where(k => all.Any(load => load.Scores[k] > load.Limit)).Sum(k => board.Field.SpanMinutes[k]);
 
         var (without, with) = (MinutesOver(loads.Select(l => l.Before)), MinutesOver(loads.Select(l => l.After)));
         if (Math.Abs(result.Figures.MinutesOverBefore - without) > 0.01 || Math.Abs(result.Figures.MinutesOverAfter - with) > 0.01)
@@ -33,7 +35,8 @@ internal static class LoadVerifier
             yield return $"minutes over the limits are {without:0} and {with:0}, but the figures differ";
         }
 
-        if (!loads.Exists(l => l.Before.Scores.Max() - l.After.Scores.Max() >= 0.0499 * l.Before.Capacity) && plan.Kind != RebalancePlanner.Kind)
+        if (!loads.Exists(l => l.Before.Scores.Max() - l.After.Scores.Max() >= 0.0499 * l.Before.Capacity)
+            && plan.Kind != RebalancePlanner.Kind)
         {
             yield return "the plan lowers no peak by five points";
         }
@@ -44,7 +47,8 @@ internal static class LoadVerifier
         var board = input.Scores;
         var alive = board.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
         var owners = board.Map.Owners.ToArray();
-        foreach (var (segment, to) in input.UnderWay.Select(m => (m.Segment, m.To)).Concat((plan?.Moves ?? []).Select(m => (m.Segment, m.To))))
+        foreach (var (segment, to) in input.UnderWay.Select(m => (m.Segment, m.To))
+            .Concat((plan?.Moves ?? []).Select(m => (m.Segment, m.To))))
         {
             owners[segment.Value] = to;
         }
@@ -61,12 +65,15 @@ internal static class LoadVerifier
         foreach (var (i, node) in board.Members.Index().Where(member => member.Item.Alive))
         {
             var roles = board.Map.Shards.Where(shard => shard.Replicas.Contains(node.Member.Id))
-                .ToDictionary(shard => shard.Id, shard => (LoadRole?)(LeaderOf(shard, input, plan, alive) == node.Member.Id ? LoadRole.Lead : LoadRole.Follow));
-            var resources = board.Field.Beside.Select(other => ((NodeResource?)other.Resource, other.Field, other.Base, Capacity: other.Capacities[i]))
+                .ToDictionary(shard => shard.Id,
+                    shard => (LoadRole?)(LeaderOf(shard, input, plan, alive) == node.Member.Id ? LoadRole.Lead : LoadRole.Follow));
+            var resources =
+                board.Field.Beside.Select(other => ((NodeResource?)other.Resource, other.Field, other.Base, Capacity: other.Capacities[i]))
                 .Prepend((null, board.Field, board.Nodes[i].BaseMillicores, node.Member.Capacity.CpuMillicores));
             foreach (var (resource, field, basis, capacity) in resources.Where(resource => resource.Capacity > 0))
             {
-                yield return new Load(node.Member.Name, true, resource, board.ComfortZone * capacity, capacity, Scores(field, basis, roles.GetValueOrDefault));
+                yield return new Load(node.Member.Name, true, resource, board.ComfortZone * capacity, capacity,
+                    Scores(field, basis, roles.GetValueOrDefault));
             }
         }
     }

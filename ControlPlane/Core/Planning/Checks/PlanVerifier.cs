@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;

@@ -41,7 +41,8 @@ internal static class SecondLook
             var steps = before.Model.Field.StepCount;
             var source = before.Model.SourcesOf(change).MaxBy(subject => before.Peak(subject, steps) / subject.Limit)!;
             objections[numbers[change]] = new Objection(
-                true, $"{source.Name} is now predicted to reach only {Words.Figure(source, before.Peak(source, steps))} ({Words.Limit(source)})");
+                true, $"{source.Name} is now predicted to reach only {Words.Figure(source, before.Peak(source, steps))} "
+                    + $"({Words.Limit(source)})");
         }
 
         // The last action that adds to an overloaded target goes first, since those before it may fit.
@@ -72,7 +73,8 @@ internal static class SecondLook
             for (var step = 0; step < steps; step++)
             {
                 var (score, likely) = (after.Scores(subject)[step], after.Likely(subject, step));
-                if (likely > subject.Limit && score > before.Scores(subject)[step] + 1e-6 && !IsOverflow(subject, likely / subject.Capacity))
+                if (likely > subject.Limit && score > before.Scores(subject)[step] + 1e-6
+                    && !IsOverflow(subject, likely / subject.Capacity))
                 {
                     return new Harm(subject, step, score);
                 }
@@ -114,7 +116,9 @@ internal static class SecondLook
         foreach (var bundle in Bundles.Of(constraints, segment => plan.Moves.FirstOrDefault(move => move.Segment == segment)?.From))
         {
             var numbers = plan.Moves.Where(move => bundle.Segments.Contains(move.Segment.Value)).Select(move => move.Number).ToList();
-            var objection = numbers.TrueForAll(left.Contains) ? numbers.Select(objections.GetValueOrDefault).FirstOrDefault(o => o is not null) : null;
+            var objection = numbers.TrueForAll(left.Contains)
+                ? numbers.Select(objections.GetValueOrDefault).FirstOrDefault(o => o is not null)
+                : null;
             foreach (var number in numbers)
             {
                 objections.Remove(number);

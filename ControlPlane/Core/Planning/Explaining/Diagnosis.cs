@@ -21,24 +21,34 @@ internal static class Diagnosis
         var causes = after.Model.Subjects.Where(subject => Severity(subject) > 1 && IsAsked(before, subject))
             .GroupBy(s => (s.Resource, Shard: MainShard(before.Peak(s, steps) > s.Limit ? before : after, s, steps)))
             .Select(cause => cause.MaxBy(subject => (subject.IsNode, Severity(subject)))!)
-            .OrderByDescending(subject => Benefit.IsRelieved(after, subject, steps)).ThenByDescending(subject => before.IsHot(subject, steps))
+            .OrderByDescending(subject => Benefit.IsRelieved(after, subject, steps))
+            .ThenByDescending(subject => before.IsHot(subject, steps))
             .ThenBy(subject => (uint)before.FirstOver(subject)).ThenByDescending(Severity).ToList();
-        var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit).OrderByDescending(s => after.Peak(s, steps) / s.Limit);
+        var remaining = causes.Where(subject => after.Peak(subject, steps) > subject.Limit)
+            .OrderByDescending(s => after.Peak(s, steps) / s.Limit);
         var listed = causes.Take(MaxFindings / 2).Union(remaining.Take(MaxFindings / 2));
-        return [.. listed.SelectMany(subject => new[] { Of(after, subject, steps), HotSegment(after, subject, steps) }).OfType<PlanFinding>().Distinct()];
+        return [.. listed.SelectMany(subject => new[] { Of(after, subject, steps), HotSegment(after, subject, steps) })
+            .OfType<PlanFinding>().Distinct()];
     }
 
     /// <summary>The subject that comes closest to its limit; null in an empty cluster.</summary>
     public static PlanFinding? Busiest(Evaluation placement, int steps) =>
         placement.Model.Subjects.Where(subject => subject.IsLimited && IsAsked(placement, subject))
-            .MaxBy(subject => (placement.Peak(subject, steps) / subject.Limit, subject.IsNode)) is { } busiest ? Of(placement, busiest, steps) : null;
+            .MaxBy(subject => (placement.Peak(subject, steps) / subject.Limit, subject.IsNode)) is { } busiest
+                ? Of(placement, busiest, steps)
+                : null;
 
     public static PlanFinding Imbalance(Evaluation after)
     {
         var (model, steps) = (after.Model, after.Model.Field.StepCount);
         var busiest = model.Resources.Select(resources => resources[0]).MaxBy(cpu => after.Baseline.Peak(cpu, steps) / cpu.Limit)!;
         var (mean, peak) = (Benefit.Utilisation(after.Baseline, steps).Mean, Benefit.Utilisation(after, steps).Peak);
-        return Of(after, busiest, steps) with { Kind = FindingKind.Imbalance, Limit = double.MaxNumber(0, mean), After = double.MaxNumber(0, peak) };
+        return Of(after, busiest, steps) with
+        {
+            Kind = FindingKind.Imbalance,
+            Limit = double.MaxNumber(0, mean),
+            After = double.MaxNumber(0, peak),
+        };
     }
 
     public static PlanFinding SplitGroups(Evaluation after) => new(
@@ -53,16 +63,19 @@ internal static class Diagnosis
         var (peak, first) = (before.PeakStep(subject, steps), before.FirstOver(subject) is >= 0 and var over && over < steps ? over : -1);
         var isMeasured = board.Reactive is not null || (first == 0 && subject.Resource is null
             && board.MeasuredOverloads.Any(overload => overload.Subject == subject.Name && overload.IsUnforeseen));
-        var kind = subject is { IsNode: true, Resource: null } && model.Members[subject.Owner].IsSaturated && first == 0 ? FindingKind.Saturation
+        var kind = subject is { IsNode: true, Resource: null } && model.Members[subject.Owner].IsSaturated && first == 0
+            ? FindingKind.Saturation
             : first >= 0 || after.Peak(subject, steps) > subject.Limit ? FindingKind.Overload
             : FindingKind.Busiest;
         return new PlanFinding(
             kind, subject.IsNode ? SubjectKind.Node : SubjectKind.Shard, subject.Name, ResourceOf(subject.Resource),
             model.Field.Starts[first >= 0 ? first : peak], model.Field.Starts[peak], subject.IsNode ? board.ComfortZone : subject.Limit,
-            before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit, isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
+            before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit,
+            isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
         {
             FullAt = subject.Resource != NodeResource.Memory ? null
-                : board.Resources.FirstOrDefault(course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,
+                : board.Resources.FirstOrDefault(
+                    course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,
         };
     }
 
@@ -83,7 +96,8 @@ internal static class Diagnosis
     {
         var step = placement.PeakStep(subject, steps);
         return placement.Model.ShardsOf(subject).DefaultIfEmpty(-1 - subject.Index).MaxBy(shard =>
-            shard < 0 ? 0 : placement.SegmentsOf(shard).Sum(segment => subject.Field.Means(placement.RoleOf(subject, shard), segment)[step]));
+            shard < 0 ? 0
+                : placement.SegmentsOf(shard).Sum(segment => subject.Field.Means(placement.RoleOf(subject, shard), segment)[step]));
     }
 
     private static PlanFinding? HotSegment(Evaluation after, Subject subject, int steps)
@@ -95,7 +109,8 @@ internal static class Diagnosis
         }
 
         var limit = Math.Min(subject.Limit, board.ThresholdMillicores);
-        var hottest = after.CarriedBy(subject).Where(c => c.Role == LoadRole.Lead).Select(c => board.Segments[c.Segment]).MaxBy(s => s.Peak);
+        var hottest = after.CarriedBy(subject).Where(c => c.Role == LoadRole.Lead).Select(c => board.Segments[c.Segment])
+            .MaxBy(s => s.Peak);
         return hottest is null || hottest.Peak <= limit ? null : new PlanFinding(
             FindingKind.HotSegment, SubjectKind.Segment, hottest.Segment.ToString(), FindingResource.Cpu, hottest.PeakAt, hottest.PeakAt,
             limit, hottest.Peak, hottest.Peak, Of(after, subject, steps).Basis);

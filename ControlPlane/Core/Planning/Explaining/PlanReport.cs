@@ -28,14 +28,17 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
             kind, input.Now, model.Map.Epoch, "",
             [
                 .. moves.Select((move, i) => new Move(
-                    i + 1, new SegmentId((ushort)move.Item), ShardIdOf(move.From), ShardIdOf(move.To), input.Scores.Segments[move.Item].Peak,
-                    input.SegmentBytes[move.Item], "", input.Scores.Reactive is null ? schedule.Starts[move] : null, groups[i] > 0 ? groups[i] : null)),
+                    i + 1, new SegmentId((ushort)move.Item), ShardIdOf(move.From), ShardIdOf(move.To),
+                    input.Scores.Segments[move.Item].Peak,
+                    input.SegmentBytes[move.Item], "", input.Scores.Reactive is null ? schedule.Starts[move] : null,
+                    groups[i] > 0 ? groups[i] : null)),
             ],
             Preconditions(moves, transfers),
             [
                 .. transfers.Select((transfer, i) => new LeaderTransfer(
                     moves.Count + i + 1, ShardIdOf(transfer.Item), NodeIdOf(transfer.From), NodeIdOf(transfer.To),
-                    after.Peak(model.Subjects[transfer.Item], steps), "", schedule.Starts[transfer] > input.Now ? schedule.Starts[transfer] : null)),
+                    after.Peak(model.Subjects[transfer.Item], steps), "",
+                    schedule.Starts[transfer] > input.Now ? schedule.Starts[transfer] : null)),
             ]);
         List<Change> actions = [.. moves, .. transfers];
         return Result(plan, schedule) with { Causes = [.. actions.Select(action => CauseOf(action, actions, rules))] };
@@ -59,11 +62,13 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         var findings = Diagnosis.Overloads(after, steps);
         var end = steps < model.Field.StepCount ? model.Field.Starts[steps] : (DateTimeOffset?)null;
         var figures = new PlanFigures(
-            plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(before, steps), Benefit.Imbalance(after, steps),
+            plan?.Moves.Length ?? 0, plan?.Moves.Sum(move => move.Bytes) ?? 0, Benefit.Imbalance(before, steps),
+            Benefit.Imbalance(after, steps),
             Benefit.MinutesOver(before, steps), Benefit.MinutesOver(after, steps), Benefit.Minutes(after, steps), Confidence(),
             schedule is null ? findings.Min(finding => (DateTimeOffset?)finding.At) : schedule.Deadline, schedule?.LatestStart,
             schedule?.Starts.Values.Min());
-        var shards = model.Subjects.Take(model.ShardCount).Select(s => new ShardEffect(ShardIdOf(s.Owner), before.Peak(s, steps), after.Peak(s, steps)));
+        var shards = model.Subjects.Take(model.ShardCount)
+            .Select(s => new ShardEffect(ShardIdOf(s.Owner), before.Peak(s, steps), after.Peak(s, steps)));
         var ahead = end ?? (input.Scores.Reactive is null ? input.Now + Planner.Near : input.Now + model.Field.Spans[0]);
         return new PlanningResult(plan, input.Scores.Reactive, figures, [.. shards], [.. model.Resources.Select(EffectOn)])
         {
@@ -93,24 +98,33 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
             .MaxBy(s => (after.Peak(s, steps) < before.Peak(s, steps), before.Peak(s, steps) / s.Limit, s.IsNode))!;
         var step = before.PeakStep(source, steps);
         var role = action.IsTransfer ? LoadRole.Lead : after.RoleOf(source, action.From);
-        var load = (action.IsTransfer ? after.SegmentsOf(action.Item) : [action.Item]).Sum(segment => source.Field.Means(role, segment)[step]);
+        var load = (action.IsTransfer ? after.SegmentsOf(action.Item) : [action.Item])
+            .Sum(segment => source.Field.Means(role, segment)[step]);
         var leader = action.IsTransfer ? action.To : after.LeaderOf(action.To);
-        var target = source.IsNode && leader >= 0 ? Array.Find(model.Resources[leader], s => s.Resource == source.Resource)! : model.Subjects[action.To];
-        var other = before.Peak(source, steps) > source.Limit ? -1 : actions.FindIndex(a => a.IsTransfer == action.IsTransfer && a.To == action.From);
+        var target = source.IsNode && leader >= 0
+            ? Array.Find(model.Resources[leader], s => s.Resource == source.Resource)!
+            : model.Subjects[action.To];
+        var other = before.Peak(source, steps) > source.Limit
+            ? -1
+            : actions.FindIndex(a => a.IsTransfer == action.IsTransfer && a.To == action.From);
         return new ActionCause(
             Diagnosis.Of(after, source, steps), before.SumOf(source).Mean(step) is > 0 and var total ? load / total : 0,
-            Diagnosis.Of(after, target, steps), other >= 0 ? other + 1 : null, action.IsTransfer ? null : rules.BundleOf(action.Item)?.Constraint);
+            Diagnosis.Of(after, target, steps), other >= 0 ? other + 1 : null,
+            action.IsTransfer ? null : rules.BundleOf(action.Item)?.Constraint);
     }
 
     // The peaks are those of the whole horizon, because later checks compare them with the newest ones.
     private PlanPreconditions Preconditions(List<Change> moves, List<Change> transfers)
     {
-        int[] shards = [.. moves.SelectMany(m => new[] { m.From, m.To }).Concat(transfers.Select(t => t.Item)).Distinct().OrderBy(ShardIdOf)];
+        int[] shards =
+            [.. moves.SelectMany(m => new[] { m.From, m.To }).Concat(transfers.Select(t => t.Item)).Distinct().OrderBy(ShardIdOf)];
         var nodes = moves.SelectMany(move => model.Holders[move.To].Append(before.LeaderOf(move.From)))
             .Concat(transfers.SelectMany(transfer => new[] { transfer.From, transfer.To }));
         return new PlanPreconditions(
-            [.. shards.Select(ShardIdOf)], [.. nodes.Where(node => node >= 0).Select(NodeIdOf).Where(model.Alive.Contains).Distinct().Order()],
-            options.ForecastTolerance, [.. shards.Select(shard => before.Scores(model.Subjects[shard]).Max())], input.Scores.ThresholdMillicores);
+            [.. shards.Select(ShardIdOf)],
+            [.. nodes.Where(node => node >= 0).Select(NodeIdOf).Where(model.Alive.Contains).Distinct().Order()],
+            options.ForecastTolerance, [.. shards.Select(shard => before.Scores(model.Subjects[shard]).Max())],
+            input.Scores.ThresholdMillicores);
     }
 
     // Of the shards that the plan offloads, weighted by their peaks; of all shards without a plan.

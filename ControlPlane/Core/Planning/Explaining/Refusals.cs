@@ -22,7 +22,9 @@ internal sealed class Refusals(LocalSearch search, int steps)
     {
         search.Current = result.Plan is null ? search.Current.Baseline : search.Current;
         var (refusals, limit) = (new Refusals(search, steps), search.Options.MaxRefusals);
-        var hot = limit > 0 ? search.Current.Baseline.HotSpots(steps).Where(s => Diagnosis.IsAsked(search.Current.Baseline, s)).ToList() : [];
+        var hot = limit > 0
+            ? search.Current.Baseline.HotSpots(steps).Where(s => Diagnosis.IsAsked(search.Current.Baseline, s)).ToList()
+            : [];
         var heaviest = hot.SelectMany(source => refusals.Heaviest(source).Select(segment => (source, segment))).DistinctBy(h => h.segment);
         return result with
         {
@@ -57,7 +59,8 @@ internal sealed class Refusals(LocalSearch search, int steps)
             ? $". Hot key {found.Key} gets {Words.Percent(found.Share)} of its requests: cache it in the clients, or split it"
             : "";
         return sum.Score(step) <= threshold ? null
-            : $"too hot for any shard: alone it reaches {Words.Millicores(sum.Score(step))} at {Words.Time(model.Field.Starts[step], input.Now)} "
+            : $"too hot for any shard: alone it reaches {Words.Millicores(sum.Score(step))} "
+                + $"at {Words.Time(model.Field.Starts[step], input.Now)} "
                 + $"(threshold {Words.Number(threshold)}), so spread its keys or cache them{key}";
     }
 
@@ -73,7 +76,8 @@ internal sealed class Refusals(LocalSearch search, int steps)
                 nearest.Reason ??= rule;
             }
             else if (search.Try(moves, objective) is var effect
-                && (effect.Harm is { } harm ? harm.Score / harm.Subject.Limit : effect.Gain > 1e-6 ? 0 : 1) is var distance && distance < nearest.Distance)
+                && (effect.Harm is { } harm ? harm.Score / harm.Subject.Limit : effect.Gain > 1e-6 ? 0 : 1) is var distance
+                && distance < nearest.Distance)
             {
                 nearest = (model.Map.Shards[to].Id, WhyNotTaken(source, moves, effect), distance);
             }
@@ -99,7 +103,8 @@ internal sealed class Refusals(LocalSearch search, int steps)
                 var reason = search.WhyNot(transfer) ?? (unrelieved?.HasNoRoomYet(shard, to) == true
                     ? $"{model.Members[to].Member.Name} has no headroom until the running migrations finish"
                     : WhyNotTaken(source, transfer, search.Try(transfer, objective)));
-                yield return new TransferRefusal(model.Map.Shards[shard].Id, model.Members[source.Owner].Member.Id, model.Members[to].Member.Id, reason);
+                yield return new TransferRefusal(
+                    model.Map.Shards[shard].Id, model.Members[source.Owner].Member.Id, model.Members[to].Member.Id, reason);
             }
         }
     }

@@ -25,7 +25,9 @@ internal static class BalanceGoal
         return peak >= Idle * placement.Model.Input.Scores.ComfortZone && peak >= (isWatched ? Settled : Noticed) * mean;
     }
 
-    /// <summary>The fall of the busiest node's peak, as a multiple of the minimum: five points, and a tenth. NaN without a capacity.</summary>
+    /// <summary>
+    /// The fall of the busiest node's peak, as a multiple of the minimum: five points, and a tenth. NaN without a capacity.
+    /// </summary>
     public static double Gain(Evaluation after)
     {
         var steps = after.Model.Field.StepCount;

@@ -16,7 +16,8 @@ internal static class CoAccessGoal
     private const int MaxGroups = 256;
 
     /// <param name="isWatched">The previous check found a problem, so the lower mark applies.</param>
-    public static bool IsNeeded(Evaluation placement, bool isWatched) => Benefit.CrossShardRate(placement) >= (isWatched ? Noticed / 2 : Noticed);
+    public static bool IsNeeded(Evaluation placement, bool isWatched) =>
+        Benefit.CrossShardRate(placement) >= (isWatched ? Noticed / 2 : Noticed);
 
     /// <summary>The fall of the cross-shard co-accesses, as a multiple of the minimum.</summary>
     public static double Gain(Evaluation after) => (Benefit.CrossShardRate(after.Baseline) - Benefit.CrossShardRate(after)) / (Noticed / 2);
@@ -35,7 +36,8 @@ internal static class CoAccessGoal
         {
             var group = search.Groups.Around(link.One.Value, segment => !seen.Contains(segment) && search.Current.OwnerOf(segment) >= 0);
             seen.UnionWith(group);
-            var candidates = group.Select(search.Current.OwnerOf).Distinct().Order().Select(home => search.Moves(group.Where(search.MayMove), home))
+            var candidates = group.Select(search.Current.OwnerOf).Distinct().Order()
+                .Select(home => search.Moves(group.Where(search.MayMove), home))
                 .Where(moves => search.Price.Bytes(search.Current, moves) < -1 && WhyNot(search, moves, objective) is null);
             search.Take(candidates.MinBy(moves => search.Price.Bytes(search.Current, moves)) ?? []);
         }

@@ -89,7 +89,8 @@ internal sealed class MembershipGoal
             return segments.Take(1);
         }
 
-        while (TakeBest(Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), withinLimits, 1e-9))
+        while (TakeBest(
+            Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), withinLimits, 1e-9))
         {
         }
     }

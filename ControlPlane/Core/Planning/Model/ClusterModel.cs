@@ -34,7 +34,8 @@ internal sealed class ClusterModel
 
         var threshold = board.ThresholdMillicores;
         List<Subject> subjects =
-            [.. Map.Shards.Select((s, i) => new Subject(i, s.Id.ToString(), false, i, null, Field, 0, threshold, threshold / ThresholdShare))];
+            [.. Map.Shards.Select(
+                (s, i) => new Subject(i, s.Id.ToString(), false, i, null, Field, 0, threshold, threshold / ThresholdShare))];
         Subject Add(int node, NodeResource? resource, LoadField field, double basis, double capacity)
         {
             var limit = Members[node].Alive && capacity > 0 ? board.ComfortZone * capacity : double.PositiveInfinity;

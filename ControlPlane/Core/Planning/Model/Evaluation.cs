@@ -88,7 +88,8 @@ internal sealed class Evaluation
     public int[] SegmentsOf(int shard) => segments[shard];
 
     /// <summary>The role in which a subject carries one of its shards.</summary>
-    public LoadRole RoleOf(Subject subject, int shard) => !subject.IsNode || leaders[shard] == subject.Owner ? LoadRole.Lead : LoadRole.Follow;
+    public LoadRole RoleOf(Subject subject, int shard) =>
+        !subject.IsNode || leaders[shard] == subject.Owner ? LoadRole.Lead : LoadRole.Follow;
 
     /// <summary>The segments whose load counts for a subject.</summary>
     public IEnumerable<(int Segment, LoadRole Role)> CarriedBy(Subject subject) =>
@@ -115,12 +116,14 @@ internal sealed class Evaluation
     public double Peak(Subject subject, int steps) => Scores(subject)[PeakStep(subject, steps)];
 
     /// <summary>The first step with a score over the limit; -1 if there is none.</summary>
-    public int FirstOver(Subject subject) => Array.FindIndex(Scores(subject), score => score > subject.Limit);
+    public int FirstOver(Subject subject, int from = 0) => Array.FindIndex(Scores(subject), from, score => score > subject.Limit);
 
     /// <summary>Halfway from the mean to the score. Data that are copied for less likely load are mostly copied for nothing.</summary>
     public double Likely(Subject subject, int step) => (sums[subject.Index].Mean(step) + Scores(subject)[step]) / 2;
 
-    /// <summary>Whether a subject needs a plan: its likely load clearly exceeds the limit, or its mean over the next hour does at all.</summary>
+    /// <summary>
+    /// Whether a subject needs a plan: its likely load clearly exceeds the limit, or its mean over the next hour does at all.
+    /// </summary>
     public bool IsHot(Subject subject, int steps)
     {
         if (Peak(subject, steps) <= subject.Limit)

@@ -35,7 +35,8 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
     public static double AimOf(PlanningOptions options) => 1 - options.Hysteresis - Headroom;
 
     /// <summary>The cost of a whole placement in the planned steps.</summary>
-    public double CostOf(Evaluation placement) => placement.Model.Subjects.Sum(subject => CostOf(subject, placement.Scores(subject)).Planned);
+    public double CostOf(Evaluation placement) =>
+        placement.Model.Subjects.Sum(subject => CostOf(subject, placement.Scores(subject)).Planned);
 
     /// <returns>The cost in the planned steps, and the cost that ranks candidates, which includes the later steps and evenness.</returns>
     public (double Planned, double Rank) CostOf(Subject subject, double[] scores)

@@ -9,10 +9,13 @@ internal sealed class CopyPrice
     private const double TransferPrice = 0.1;
 
     /// <summary>The highest price of a minute of copying. It makes small segments cheap, whatever the average size is.</summary>
-    private const double PricePerCopyMinute = 1;
+    private const double PricePerCopyMinute = 6;
 
-    /// <summary>Measured overload is certain and assumed to last only an hour, so it has to gain this share of the price.</summary>
-    private const double MeasuredShare = 0.125;
+    /// <summary>The price of a minute that a move takes apart from copying. It loads neither server.</summary>
+    private const double PricePerOverheadMinute = 1;
+
+    /// <summary>The share of the price without a forecast: measured overload is certain, and assumed to last only an hour.</summary>
+    private const double MeasuredShare = 0.02;
 
     private readonly ClusterModel model;
     private readonly PlanningOptions options;
@@ -23,7 +26,8 @@ internal sealed class CopyPrice
     public CopyPrice(ClusterModel model, PlanningOptions options)
     {
         var input = model.Input;
-        (this.model, this.options, overheadBytes) = (model, options, options.SecondsPerMove * options.CopyBytesPerSecond);
+        (this.model, this.options) = (model, options);
+        overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * PricePerOverheadMinute / PricePerCopyMinute;
         links = input.Links.SelectMany(link => new[] { link, new SegmentLink(link.Other, link.One, link.PerSecond) })
             .ToLookup(link => (int)link.One.Value, link => ((int)link.Other.Value, link.PerSecond));
         var average = Math.Max(1, input.SegmentBytes.DefaultIfEmpty().Average() + overheadBytes);
@@ -64,7 +68,9 @@ internal sealed class CopyPrice
         }
 
         var (one, other) = (model.Members[source].Member, model.Members[target].Member);
-        return model.Input.RoundTripMicros.GetValueOrDefault((one.Id, other.Id)) is > 0 and var micros ? micros : one.Zone == other.Zone ? 500 : 2000;
+        return model.Input.RoundTripMicros.GetValueOrDefault((one.Id, other.Id)) is > 0 and var micros
+            ? micros
+            : one.Zone == other.Zone ? 500 : 2000;
     }
 
     private static int OwnerAfter(Evaluation placement, ReadOnlySpan<Change> moves, int segment)

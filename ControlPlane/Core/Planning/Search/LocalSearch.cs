@@ -44,7 +44,8 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
 
     /// <summary>The moves that take segments to a shard, together with those that constraints bind to them.</summary>
     public Change[] Moves(IEnumerable<int> segments, int to) =>
-        [.. segments.SelectMany(Rules.UnitOf).Distinct().Where(s => Current.OwnerOf(s) != to).Select(s => Change.Move(s, Current.OwnerOf(s), to))];
+        [.. segments.SelectMany(Rules.UnitOf).Distinct().Where(s => Current.OwnerOf(s) != to)
+            .Select(s => Change.Move(s, Current.OwnerOf(s), to))];
 
     /// <summary>Why the rules, or the limits on a plan's size, refuse changes; null if they allow them.</summary>
     public string? WhyNot(ReadOnlySpan<Change> changes)
@@ -56,8 +57,10 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
         }
 
         return IsFull ? $"the plan has reached its limit of {options.MaxMoves} moves"
-            : Current.Changes.Count + changes.Length > options.MaxMoves ? $"its {changes.Length} moves would exceed the plan's limit of {options.MaxMoves}"
-            : added > options.MaxBytes - bytes ? $"copying {Words.Bytes(added)} would exceed the plan's limit of {Words.Bytes(options.MaxBytes)}"
+            : Current.Changes.Count + changes.Length > options.MaxMoves
+                ? $"its {changes.Length} moves would exceed the plan's limit of {options.MaxMoves}"
+            : added > options.MaxBytes - bytes
+                ? $"copying {Words.Bytes(added)} would exceed the plan's limit of {Words.Bytes(options.MaxBytes)}"
             : changes is [.., { IsTransfer: true } last] ? Rules.WhyNotLead(Current, last.Item, last.To)
             : Rules.WhyNot(Current, changes);
     }

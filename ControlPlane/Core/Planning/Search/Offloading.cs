@@ -16,7 +16,9 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     private const int LongestTransferChain = 4;
     private const int TransferChainBudget = 1500;
 
-    /// <summary>A chain is found where all targets are nearly full, and leaves them fuller. So it has to gain several times its price.</summary>
+    /// <summary>
+    /// A chain is found where all targets are nearly full, and leaves them fuller. So it has to gain several times its price.
+    /// </summary>
     private const int ChainSurcharge = 3;
 
     /// <summary>The round trip that doubles a candidate's price. It is so long that distance only breaks ties.</summary>
@@ -184,13 +186,15 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
 
         var weighed = Current.CarriedBy(source).Select(c => (c.Segment, Weight: Weight(source.Field.Means(c.Role, c.Segment))))
             .Where(c => c.Weight > 0 && search.MayMove(c.Segment)).OrderByDescending(c => c.Weight).ThenBy(c => c.Segment).ToArray();
-        var cheapest = weighed.OrderByDescending(c => c.Weight / search.Price.Of(Current, [Change.Move(c.Segment, Current.OwnerOf(c.Segment), -2)]));
+        var cheapest =
+            weighed.OrderByDescending(c => c.Weight / search.Price.Of(Current, [Change.Move(c.Segment, Current.OwnerOf(c.Segment), -2)]));
         int[] segments =
         [
             .. weighed.Take(SegmentsPerKind).Concat(cheapest.Take(SegmentsPerKind)).Concat(Spread(weighed, SegmentsPerKind))
                 .Select(c => c.Segment).DistinctBy(segment => search.Rules.UnitOf(segment)[0]),
         ];
-        var groups = segments.Select(s => search.Groups.Around(s, other => Current.OwnerOf(other) == Current.OwnerOf(s) && search.MayMove(other)));
+        var groups =
+            segments.Select(s => search.Groups.Around(s, other => Current.OwnerOf(other) == Current.OwnerOf(s) && search.MayMove(other)));
         return [.. segments.Select(segment => new[] { segment }), .. groups.Where(group => group.Count > 1).DistinctBy(group => group[0])];
     }
 

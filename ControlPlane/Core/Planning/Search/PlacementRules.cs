@@ -25,7 +25,8 @@ internal sealed class PlacementRules
         (this.model, input, this.options, constraints) = (model, model.Input, options, new PlanConstraints(model.Input.Constraints));
         underWay = input.UnderWay.ToLookup(move => (int)move.Segment.Value);
         pastMoves = input.Past.OrderByDescending(move => move.EndedAt).ToLookup(move => (int)move.Segment.Value);
-        pastTransfers = input.PastTransfers.Where(t => t.Cause != TransferCause.Steering).OrderByDescending(t => t.EndedAt).ToLookup(t => t.Shard);
+        pastTransfers = input.PastTransfers.Where(t => t.Cause != TransferCause.Steering).OrderByDescending(t => t.EndedAt)
+            .ToLookup(t => t.Shard);
         bundles = Bundles.Of(input.Constraints, PlaceOf)
             .SelectMany(bundle => bundle.Segments.Select(segment => (segment, bundle))).ToDictionary();
         zones = Placement.Zones(model.Map, model.Members);
@@ -73,7 +74,8 @@ internal sealed class PlacementRules
         return past.FirstOrDefault() is { } last && Age(last.EndedAt) < options.CoolDownMinutes
             ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: the leader changed {Words.Minutes(Age(last.EndedAt))} ago"
             : past.FirstOrDefault(transfer => transfer.From == member.Id) is { } led && Age(led.EndedAt) < options.ReturnTransferMinutes
-            ? $"{member.Name} was its leader {Words.Minutes(Age(led.EndedAt))} ago (return cooldown {Words.Minutes(options.ReturnTransferMinutes)})"
+            ? $"{member.Name} was its leader {Words.Minutes(Age(led.EndedAt))} ago "
+                + $"(return cooldown {Words.Minutes(options.ReturnTransferMinutes)})"
             : null;
     }
 
@@ -88,7 +90,8 @@ internal sealed class PlacementRules
 
         var moved = moves.ToArray().ToDictionary(other => other.Item, other => other.To);
         return constraints.WhyApart(
-            id, other => other.Value < model.Owners.Length && moved.GetValueOrDefault(other.Value, placement.OwnerOf(other.Value)) == move.To);
+            id, other =>
+                other.Value < model.Owners.Length && moved.GetValueOrDefault(other.Value, placement.OwnerOf(other.Value)) == move.To);
     }
 
     private double Age(DateTimeOffset at) => (input.Now - at).TotalMinutes;
@@ -112,7 +115,8 @@ internal sealed class PlacementRules
             : input.Only?.Contains(id) == false ? "not among the selected segments"
             : pastMoves[segment].FirstOrDefault() is { } last && Age(last.EndedAt) < options.CoolDownMinutes
             ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: "
-                + $"{(last.WasCancelled ? $"a move to {last.To} was cancelled" : $"moved to {last.To}")} {Words.Minutes(Age(last.EndedAt))} ago"
+                + $"{(last.WasCancelled ? $"a move to {last.To} was cancelled" : $"moved to {last.To}")} "
+                + $"{Words.Minutes(Age(last.EndedAt))} ago"
             : null;
     }
 
@@ -147,7 +151,8 @@ internal sealed class PlacementRules
             return $"{id} spans {spanned} failure {(spanned == 1 ? "zone" : "zones")}, the current shard {zones[move.From]}";
         }
 
-        return pastMoves.Contains(move.Item) && pastMoves[move.Item].FirstOrDefault(past => past.From == id && !past.WasCancelled) is { } left
+        return pastMoves.Contains(move.Item)
+            && pastMoves[move.Item].FirstOrDefault(past => past.From == id && !past.WasCancelled) is { } left
             && Age(left.EndedAt) < options.ReturnCoolDownMinutes
             ? $"left {id} {Words.Minutes(Age(left.EndedAt))} ago (return cooldown {Words.Minutes(options.ReturnCoolDownMinutes)})"
             : null;
@@ -202,7 +207,8 @@ internal sealed class PlacementRules
         {
             incoming = (placement, new long[model.Members.Count]);
             var running = input.UnderWay.Where(move => !move.HasArrived && move.Segment.Value < input.SegmentBytes.Count)
-                .DistinctBy(move => move.Segment).Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)));
+                .DistinctBy(move => move.Segment)
+                .Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)));
             foreach (var move in placement.Changes.Concat(running).Where(change => change is { IsTransfer: false, To: >= 0 }))
             {
                 foreach (var node in model.Holders[move.To])

@@ -49,11 +49,13 @@ internal static class MembershipPlanner
             var (segment, to) = (new SegmentId((ushort)move.Item), model.Map.Shards[move.To].Id);
             return prescribed.GetValueOrDefault((segment, to)) ?? new RingMove(
                 segment, model.Map.Shards[move.From].Id, to,
-                $"Peak load {Words.Millicores(input.Scores.Segments[move.Item].Peak)}, {Words.Bytes(input.SegmentBytes[move.Item])} of data; "
+                $"Peak load {Words.Millicores(input.Scores.Segments[move.Item].Peak)}, "
+                + $"{Words.Bytes(input.SegmentBytes[move.Item])} of data; "
                 + $"{state.Find(state.LeaderOf(to))?.Member.Name ?? to.ToString()} has room for it.");
         }
 
-        var isDrained = drains && RingPlanner.Leaving(state, node).All(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
+        var isDrained = drains
+            && RingPlanner.Leaving(state, node).All(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
         return new MembershipMoves(
             [.. search.Current.Changes.Select(Describe).OrderBy(move => (move.From, move.To, move.Segment))],
             isDrained ? null : goal.FirstRefusal);

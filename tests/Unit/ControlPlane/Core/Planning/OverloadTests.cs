@@ -33,7 +33,8 @@ public sealed class OverloadTests
         Assert.All(Run(Primaries(160, 75, 75)).Nodes.Skip(1), node => Assert.InRange(node.After, 0.8, 0.9));
 
     [Fact]
-    public void A_cluster_that_is_too_small_is_told_so() => Assert.Equal("No move helps n1: add a node.", Run(Primaries(95, 92, 90)).Headline);
+    public void A_cluster_that_is_too_small_is_told_so() =>
+        Assert.Equal("No move helps n1: add a node.", Run(Primaries(95, 92, 90)).Headline);
 
     [Fact]
     public void One_plan_relieves_a_saturated_node_of_more_than_it_shows()
@@ -65,10 +66,12 @@ public sealed class OverloadTests
         var finding = Assert.Single(result.Findings);
         var peak = ClusterCase.Now.AddMinutes(30);
         Assert.Equal(
-            new PlanFinding(FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, peak, peak, 0.7, 0, 0, FindingBasis.Forecast),
+            new PlanFinding(
+                FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, peak, peak, 0.7, 0, 0, FindingBasis.Forecast),
             finding with { Before = 0, After = 0 });
         Assert.Matches(
-            @"^n1 is predicted to reach 140 % of its CPU at 03:30 \(comfort zone 70 %\)\. \d+ moves \(.* MB\) lower it to \d+ %\.$", result.Reason);
+            @"^n1 is predicted to reach 140 % of its CPU at 03:30 \(comfort zone 70 %\)\. \d+ moves \(.* MB\) lower it to \d+ %\.$",
+            result.Reason);
         Assert.Equal(90, result.Figures.MinutesOverBefore);
         Assert.Equal(finding, JsonSerializer.Deserialize<PlanFinding>(JsonSerializer.Serialize(finding)));
     }

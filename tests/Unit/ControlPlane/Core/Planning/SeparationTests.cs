@@ -33,7 +33,8 @@ public sealed class SeparationTests
 
     [Fact]
     public void They_end_on_different_nodes_although_a_shard_on_the_same_node_is_emptier() => Assert.All(
-        Run(new ClusterCase { Shards = 3 }.With(1, 400, 400).With(2, 50).With(3, 0).Plan()).Nodes, n => Assert.InRange(n.After, 0.39, 0.46));
+        Run(new ClusterCase { Shards = 3 }.With(1, 400, 400).With(2, 50).With(3, 0).Plan()).Nodes,
+        n => Assert.InRange(n.After, 0.39, 0.46));
 
     [Fact]
     public void The_smaller_one_moves_unless_it_is_pinned()

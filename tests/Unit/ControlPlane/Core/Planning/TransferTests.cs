@@ -128,7 +128,7 @@ public sealed class TransferTests
     {
         var excluded = Run(Busy().Plan() with { Excluded = new HashSet<NodeId> { ClusterCase.Node(2) } });
         var full = Run(new ClusterCase { Nodes = 2, Shards = 4, Replication = 2, FollowerRatio = 0.1, CpuMillicores = 200, Threshold = 150 }
-            .With(1, 60, 30).With(3, 80).With(2, 60).With(4, 60).Plan() with { Pinned = All() });
+            .With(1, 60, 30).With(3, 60).With(2, 65).With(4, 60).Plan() with { Pinned = All() });
         var changing = Run(Busy().Plan() with { ReplicasChanging = new HashSet<ShardId> { ClusterCase.Shard(1), ClusterCase.Shard(3) } });
 
         Assert.Empty(excluded.Plan?.Transfers ?? []);

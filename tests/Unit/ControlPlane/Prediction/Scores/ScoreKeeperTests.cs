@@ -18,7 +18,7 @@ public sealed class ScoreKeeperTests
         await new ForecastStore(world.Database, new HistoryOptions()).SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(1), []), new ForecastSkill(0.4, 0.4), new float[64], 14)], default);
         await world.Forecasts.LoadAsync(default);
         await world.Intake.StartAsync(64, default);
-        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Reports.Load(2, 1000, 0, 200_000)), default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Reports.Load(2, 1000, 0, 4_000)), default);
 
         await world.Scores.RefreshAsync(default);
 

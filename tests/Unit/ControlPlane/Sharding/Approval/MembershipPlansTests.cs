@@ -48,7 +48,7 @@ public sealed class MembershipPlansTests : IDisposable
 
         var plan = (await world.Plans.FindAsync(made.Id!, default))!;
         Assert.Equal(free.Moves.Select(m => m.Segment).Skip(2), plan.Plan.Moves.Select(m => m.Segment));
-        Assert.Contains("as far as constraints allow (segment ", plan.Plan.Reason, StringComparison.Ordinal);
+        Assert.Contains("as far as the rules allow (segment ", plan.Plan.Reason, StringComparison.Ordinal);
         Assert.True((await world.Desk.ApproveAsync(plan.Id, plan.Etag, null, "ann", "", default)).Done);
     }
 

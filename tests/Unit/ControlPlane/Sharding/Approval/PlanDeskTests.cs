@@ -110,7 +110,7 @@ public sealed class PlanDeskTests : IDisposable
 
         var outcome = await world.Desk.MakeAsync("ann", [new SegmentId(5)], default);
 
-        Assert.Contains("Nothing to do", outcome.Detail, StringComparison.Ordinal);
+        Assert.Contains("No limit is exceeded", outcome.Detail, StringComparison.Ordinal);
         Assert.Equal(PlanState.Proposed, (await world.FindAsync(plan.Plan)).State);
     }
 

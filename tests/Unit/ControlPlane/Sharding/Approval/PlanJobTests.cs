@@ -3,12 +3,13 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
-/// <summary>What becomes of a forecast: s-01 has four segments of 70 mcore, half as much more from an hour ahead on, and its threshold is 250. One has to go now and one in an hour.</summary>
+/// <summary>What becomes of a forecast: s-01 has four segments of 70 mcore, and its threshold is 250. So has s-02 from an hour ahead on. One has to go to s-03 now and one in an hour.</summary>
 public sealed class PlanJobTests : IDisposable
 {
     private readonly PlanWorld world = new();
@@ -90,9 +91,12 @@ public sealed class PlanJobTests : IDisposable
 
     private async Task TurnAsync()
     {
+        var spare = new ShardInfo(new ShardId(3), [Reports.N1, Reports.N2], Reports.N2);
+        var map = Reports.Map with { Owners = Reports.Map.Owners.SetItem(63, spare.Id), Shards = Reports.Map.Shards.Add(spare) };
+        world.Fleet.State = world.Fleet.State with { Map = map };
         await MeasureAsync();
         float[][] Loads(float ratio) => [.. Enumerable.Range(0, ForecastSteps.Count)
-            .Select(k => Enumerable.Range(0, 64).Select(s => hot.Contains(s) ? ratio * (k < 12 ? 70 : 105) : 0).ToArray())];
+            .Select(k => Enumerable.Range(0, 64).Select(s => hot.Contains(s) ? ratio * 70 : hot.Contains(s - 1) && k >= 12 ? ratio * 68 : 0).ToArray())];
         var frame = new ForecastFrame(
             TestClock.Start, LoadMetric.Cpu, ForecastSteps.Starts(TestClock.Start), ForecastSteps.Spans(), Loads(1), Loads(1), Loads(1), Loads(1),
             [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -56,7 +57,7 @@ public sealed class PlanReportingTests : HotShardCase
     {
         var plan = await ProposeAsync();
         var made = (await DetailAsync(plan.Id)).Summary;
-        Assert.Equal((false, 120, 0), (made.Overdue, made.MinutesOverBefore, made.MinutesOverAfter));
+        Assert.Equal((false, 60, 0), (made.Overdue, made.MinutesOverBefore, made.MinutesOverAfter));
 
         World.Real.Advance(TimeSpan.FromMinutes(90));
         await ForecastAsync(step => step is 3 or 4 or 5 ? 90 : 10);
@@ -85,12 +86,12 @@ public sealed class PlanReportingTests : HotShardCase
     [Theory]
     [InlineData(20, true)]
     [InlineData(25 * 60, false)]
-    public async Task Without_a_usable_forecast_a_waiting_plan_stays_until_its_time_has_passed(int minutes, bool stays)
+    public async Task Without_a_newer_forecast_a_waiting_plan_stays_until_its_time_has_passed(int minutes, bool stays)
     {
         var plan = await ProposeAsync();
         World.Real.Advance(TimeSpan.FromMinutes(minutes));
         await World.Scores.RefreshAsync(default);
-        Assert.NotNull(World.Scores.Current!.Reactive);
+        Assert.Equal(stays ? null : ForecastGap.Expired, World.Scores.Current!.Reactive);
 
         await World.Desk.MakeAsync("ann", null, default);
 
@@ -124,7 +125,7 @@ public sealed class PlanReportingTests : HotShardCase
         foreach (var revert in new[] { (await DetailAsync(first)).Summary, (await DetailAsync(second)).Summary })
         {
             Assert.Equal((PlanKinds.Revert, plan.Id), (revert.Purpose, revert.Reverts));
-            Assert.Equal((0, 120), (revert.MinutesOverBefore, revert.MinutesOverAfter));
+            Assert.Equal((0, 60), (revert.MinutesOverBefore, revert.MinutesOverAfter));
             Assert.Equal(["n1", "s-01"], revert.HotSpots.Where(s => s.Remains && s.Before < s.Limit).Select(s => s.Name));
         }
     }

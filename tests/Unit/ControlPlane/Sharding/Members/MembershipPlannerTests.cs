@@ -71,7 +71,8 @@ public sealed class MembershipPlannerTests
             new(name, kind, segments.Select(s => new SegmentId(s)).ToHashSet(), new HashSet<NodeId>());
 
         var result = Drain(
-            cluster, On("pair", ConstraintKind.Together, 2, 3), On("far", ConstraintKind.Apart, 0, 2), On("billing", ConstraintKind.Pin, 5));
+            cluster, On("pair", ConstraintKind.Together, 2, 3), On("far", ConstraintKind.Apart, 0, 2),
+            On("billing", ConstraintKind.Pin, 5));
 
         Assert.Equal([(2, 2), (3, 2), (4, 1)], result.Moves.Select(m => ((int)m.Segment.Value, (int)m.To.Value)).Order());
         Assert.Equal("segment 5 stays: pinned by the constraint “billing”", result.Refusal);
