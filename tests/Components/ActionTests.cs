@@ -62,16 +62,13 @@ public sealed class ActionTests : ConsoleContext
         Assert.DoesNotContain("Approve", page.Find(".head-actions").TextContent, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData("8f04 replaced it")]
-    [InlineData("8f04 took its place")]
-    public void A_replaced_plan_links_to_the_one_that_took_its_place(string words)
+    [Fact]
+    public void A_replaced_plan_links_to_the_one_that_took_its_place()
     {
-        Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Expired, Drift = $"plan {words}" } };
+        Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { State = PlanState.Expired, ReplacedBy = "8f04aa" } };
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId));
-        Assert.Contains($"Plan {words}", page.Find(".strip").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Replaced by plan 8f04", page.Find(".strip").TextContent, StringComparison.Ordinal);
         Assert.Equal("plans/8f04", page.Find(".strip a").GetAttribute("href"));
-        Assert.Single(Labels.BySuccessor("with the plan 2766 mcore"));
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed class PlanListTests : ConsoleContext
         Desks.Plans.Remove(nothing);
         Desks.Plans.AddRange(Enumerable.Range(1, 3).Select(i => nothing with
         {
-            Id = $"aaa{i}" + new string('0', 60), MadeAt = Cluster.Now.AddMinutes(-5 * i),
+            Id = $"aaa{i}" + new string('0', 60), MadeAt = Cluster.Now.AddMinutes(-5 * i), Headline = "No move helps s-11.",
             Reason = $"Nothing to do: s-11 is predicted to reach {1190 + i} mcore at 09:20, threshold 840 passed from 08:55 for 120 minutes, but no move helps (segment 164: it is too hot for any shard).",
         }));
 

@@ -319,7 +319,7 @@ public sealed class SettingsTests : ConsoleContext
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=4");
         var scored = RenderAs<SegmentDrawer>("viewer");
         Assert.Equal(["Reads", "Writes", "KiB transferred", "Other", "Total"], scored.FindAll("#score-parts tbody tr td:first-child").Select(c => c.TextContent));
-        Assert.Contains("outside its prediction interval", TextOf(scored), StringComparison.Ordinal);
+        Assert.Contains("the forecast, raised to the shard's current load", TextOf(scored), StringComparison.Ordinal);
 
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=2");
         var linked = RenderAs<SegmentDrawer>("viewer");

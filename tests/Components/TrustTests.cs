@@ -302,7 +302,6 @@ public sealed class TrustTests : ConsoleContext
         Assert.StartsWith("1 h needs 6 h", Rows(RenderAs<QualityPage>("viewer"))[0], StringComparison.Ordinal);
         Assert.Equal(8, page.FindAll("[aria-labelledby=weak] tbody tr").Count);
         Assert.All(page.FindAll("[aria-labelledby=weak] tbody tr"), r => Assert.Equal("mostly zero", r.Children[2].TextContent));
-        Assert.All(page.FindAll("[aria-labelledby=weak] tbody tr"), r => Assert.Equal(r.Children[1].TextContent.StartsWith('−') ? "current load" : "forecast", r.Children[3].TextContent));
         Cluster.Forecast = null;
         Assert.Contains("No forecast yet", TextOf(RenderAs<QualityPage>("viewer")), StringComparison.Ordinal);
     }

@@ -21,7 +21,7 @@ public sealed class SeparationCostsTests
     public void Of_two_equally_co_accessed_pairs_the_planner_splits_the_one_that_is_no_chain(int first, int second, int moved)
     {
         var costs = SeparationCosts.Of([Link(0, 1, 5), Link(2, 3, 5)], [Chain(5, first, second)]);
-        var input = new ClusterCase().With(1, 27, 27, 27, 27).With(2, 5).Plan() with
+        var input = new ClusterCase().With(1, 27, 27, 27, 27).With(2, 45).Plan() with
         {
             Links = [.. costs.Select(c => new SegmentLink(new SegmentId((ushort)c.One), new SegmentId((ushort)c.Other), c.Weight))],
         };

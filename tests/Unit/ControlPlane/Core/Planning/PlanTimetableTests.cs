@@ -24,10 +24,10 @@ public sealed class PlanTimetableTests
     [Fact]
     public void What_takes_long_begins_early_enough_to_be_done_before_the_limit_is_passed()
     {
-        // 2 h 47 min each at 12 MB/s, with half as much in reserve: the trough, four hours before, is too late.
+        // Two moves of 2 h 47 min at 12 MB/s, with half as much in reserve: the trough, four hours before, is too late.
         var plan = Worded.Run(Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(120_000_000_000L, 8)] }, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
 
-        Assert.Equal([ClusterCase.Now], plan.Moves.Select(m => m.StartAt!.Value).Distinct());
+        Assert.Equal([ClusterCase.Now.AddMinutes(20), ClusterCase.Now.AddMinutes(20)], plan.Moves.Select(m => m.StartAt!.Value));
     }
 
     [Fact]
@@ -37,7 +37,7 @@ public sealed class PlanTimetableTests
         var slow = Case().Plan() with { SegmentBytes = [.. Enumerable.Repeat(60_000_000_000L, 8)], NodeBytesPerSecond = 6_000_000 };
         var plan = Worded.Run(slow, Options with { MaxBytes = long.MaxValue / 2 }).Plan!;
 
-        Assert.Equal([ClusterCase.Now], plan.Moves.Select(m => m.StartAt!.Value).Distinct());
+        Assert.Equal([ClusterCase.Now.AddMinutes(20), ClusterCase.Now.AddMinutes(20)], plan.Moves.Select(m => m.StartAt!.Value));
     }
 
     [Fact]

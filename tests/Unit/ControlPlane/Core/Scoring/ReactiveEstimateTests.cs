@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Core.Scoring;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.Unit.ControlPlane.Core.Planning;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Scoring;

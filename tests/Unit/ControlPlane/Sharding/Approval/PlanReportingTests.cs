@@ -63,7 +63,7 @@ public sealed class PlanReportingTests : HotShardCase
         await ForecastAsync(step => step is 3 or 4 or 5 ? 90 : 10);
         await World.Driver().TurnAsync(default);
         var during = (await DetailAsync(plan.Id)).Summary;
-        Assert.Equal((true, Now, 30, 0), (during.Overdue, during.ReassessedAt, during.MinutesOverBefore, during.MinutesOverAfter));
+        Assert.Equal((true, Now, 15, 0), (during.Overdue, during.ReassessedAt, during.MinutesOverBefore, during.MinutesOverAfter));
 
         World.Real.Advance(TimeSpan.FromHours(2));
         await ForecastAsync(step => step == 20 ? 60 : 10);

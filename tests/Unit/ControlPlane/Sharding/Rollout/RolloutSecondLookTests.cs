@@ -26,11 +26,14 @@ public sealed class RolloutSecondLookTests : RolloutCase
     [Fact]
     public async Task Moves_to_a_shard_that_has_become_hot_are_dropped_and_the_others_go()
     {
-        var (_, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100);
+        var (plan, ended) = await RunAsync(Planner.Predictive, first: 300, second: 100);
 
         Assert.Equal([1], World.Fleet.Started.Select(s => s.MoveNumber));
         Assert.Equal([null, "dropped: s-02 would reach 300 millicores at 12:00 (threshold 250)", "dropped: s-02 would reach 300 millicores at 12:00 (threshold 250)"], ended.Moves.Select(m => m.Outcome));
-        Assert.Equal(PlanState.Done, ended.State);
+
+        World.Fleet.Show(plan, 1, MigrationPhase.Done);
+        await World.Driver().TurnAsync(default);
+        Assert.Equal(PlanState.Done, (await World.FindAsync(plan)).State);
     }
 
     [Fact]
