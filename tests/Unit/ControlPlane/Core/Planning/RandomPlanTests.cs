@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
-using ShardConsole.ControlPlane.Core.Planning.Search;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
