@@ -159,6 +159,16 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'shardconsole_cluster_time_to_memory_full_seconds{node="n1",instance="bad"}', values: '1200-60x10'}
+      - {series: 'shardconsole_cluster_time_to_memory_full_seconds{node="n1",instance="good"}', values: '36000-60x10'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsoleMemoryRunsOut", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
       - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="bad"}', values: '1800x60'}
       - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="good"}', values: '7200x60'}
     promql_expr_test:

@@ -141,6 +141,15 @@ groups:
           summary: "Shard {{ $labels.shard }} exceeds its sharding threshold, or will within an hour."
           runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
 
+      - alert: ShardConsoleMemoryRunsOut
+        expr: shardconsole_cluster_time_to_memory_full_seconds < 4 * 3600
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The memory of {{ $labels.node }} is predicted to be full within four hours."
+          runbook: docs/operations/troubleshooting.md#memory-runs-out
+
       - alert: ShardConsoleForecastStale
         expr: shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120
         for: 5m

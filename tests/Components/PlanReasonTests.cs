@@ -33,6 +33,14 @@ public sealed class PlanReasonTests : ConsoleContext
         Assert.Empty(page.FindAll("[data-tour=outcome], #remaining, #overdue, #policy"));
     }
 
+    [Fact]
+    public void The_figures_follow_the_chart_when_the_forecast_has_changed_since_the_proposal()
+    {
+        Timelines["n3"] = new PlanTimeline([], [At(30, 0.6, 1.2)], null);
+
+        Assert.Equal(["120 %", "60 %", "91 %", "69 %", "70 %"], Figures(Open(s => s with { HotSpots = [Node] })));
+    }
+
     [Theory]
     [InlineData(0.66, true, "0")]
     [InlineData(0.75, false, "5 min")]

@@ -19,6 +19,9 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         gauges.Add("shardconsole_cluster_shards_unavailable", "Shards whose keys cannot be written.", cluster.ShardsUnavailable);
         gauges.Add("shardconsole_cluster_shards_under_replicated", "Shards that serve but lack a replica.", cluster.ShardsUnderReplicated);
         gauges.Add("shardconsole_cluster_alerts", "Alerts that the console shows.", cluster.Alerts.Count);
+        gauges.Add(
+            "shardconsole_cluster_time_to_memory_full_seconds", "Time until a node's memory is predicted to be full.", "node",
+            nodes.Select(node => (node.Name, RealSeconds(node.Dimensions.Min(use => use.FullAt) - cluster.Now))));
     }
 
     /// <param name="interval">Model time between two forecasts.</param>

@@ -37,6 +37,10 @@ internal static class ChartModels
     /// <summary>Unix milliseconds.</summary>
     public static IReadOnlyList<long> Millis(IReadOnlyList<DateTimeOffset> times) => [.. times.Select(t => t.ToUnixTimeMilliseconds())];
 
+    /// <summary>The midpoint of each step, where its value is drawn. The last step is as long as the one before it.</summary>
+    public static IReadOnlyList<DateTimeOffset> Midpoints(IReadOnlyList<DateTimeOffset> starts) => starts.Count < 2 ? starts
+        : [.. starts.Select((start, k) => start + ((k + 1 < starts.Count ? starts[k + 1] - start : start - starts[k - 1]) / 2))];
+
     /// <summary>The value, null where it is not a number: JSON has no NaN.</summary>
     public static double? Known(double value) => double.IsFinite(value) ? value : null;
 }

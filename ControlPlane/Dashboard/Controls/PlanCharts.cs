@@ -33,7 +33,7 @@ internal static class PlanCharts
 
     private static ChartModel Busiest(string plan, IReadOnlyList<DateTimeOffset> starts, double comfort, (string Name, string Colour, double?[] Values)[] courses)
     {
-        var times = ChartModels.Millis(starts);
+        var times = ChartModels.Millis(ChartModels.Midpoints(starts));
         var peaks = courses.Select(c => (c.Name, Peak: c.Values.Max())).ToList();
         return new ChartModel(
             $"busiest|{plan}|{starts.FirstOrDefault().ToUnixTimeSeconds()}|{string.Join('|', peaks.Select(p => $"{p.Peak:0.000}"))}",

@@ -25,7 +25,7 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
         {
             DemoStage.Preparing => new(1, "Learning the load", "The first forecast follows in under a minute.", ""),
             DemoStage.PlanWaiting when !onPlan => new(
-                1, "An overload is predicted", $"Load will peak at {peak}. The clock is slowed until you decide.", "hot-spot plan",
+                1, "An overload is predicted", $"Load will peak in the hour from {peak}. The clock is slowed until you decide.", "hot-spot plan",
                 ToPlan("Review the plan")),
             DemoStage.PlanWaiting => new(
                 2, "Approve the plan", "The chart shows the predicted load without and with it.", "reason approve"),
@@ -35,7 +35,7 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
                 3, "Data is moving", "Clients keep reading and writing." + rollback, "migrations",
                 path == Urls.Migrations ? null : ("Watch the migrations", Urls.Migrations)),
             DemoStage.AwaitingPeak => new(
-                4, "The peak is coming", $"The clock is at full speed, and load peaks at {peak}.", "reason outcome",
+                4, "The peak is coming", $"The clock is at full speed, and load peaks in the hour from {peak}.", "reason outcome",
                 ToPlan("Watch the peak")),
             DemoStage.PeakPassed => new(
                 5, "The peak has passed", "Compare the measured load with what it would have been without the plan.", "outcome",

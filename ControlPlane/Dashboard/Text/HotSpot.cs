@@ -42,7 +42,7 @@ internal sealed record HotSpot(
     /// <summary>
     /// Every shard and live node, most urgent first: over the limit now, then by when the limit is exceeded, then by how close it comes.
     /// A node comes before a shard at the same time, and before a predicted hot spot that it leads, because its overload affects all
-    /// its shards.
+    /// its shards. A hot node that leads only one shard stands for that shard too.
     /// </summary>
     public static IReadOnlyList<HotSpot> Rank(IReadOnlyList<NodeRow> nodes, IEnumerable<ShardRow> shards)
     {
@@ -50,6 +50,10 @@ internal sealed record HotSpot(
         var ranked = ByUrgency(alive
             .SelectMany(node => ByUrgency(node.Dimensions.Where(use => !use.Evicts).Select(use => Of(node, use))).Take(1))
             .Concat(shards.Select(Of))).ToList();
+        var hotNodes = ranked.Where(spot => spot is { Resource: "CPU", IsHot: true }).ToLookup(spot => spot.Name);
+        var soleLeaders = alive.Where(node => node.Leads.Count == 1)
+            .SelectMany(node => hotNodes[node.Name], (node, spot) => (Shard: node.Leads[0], Spot: spot)).ToLookup(p => p.Shard, p => p.Spot);
+        ranked.RemoveAll(spot => spot.Shard is { } id && soleLeaders[id].Any(leader => leader.IsOverNow || !spot.IsOverNow));
         if (ranked is [{ Shard: { } first, IsOverNow: false }, ..] && alive.Find(node => node.Leads.Contains(first)) is { } leader
             && ranked.Find(spot => spot is { Resource: "CPU", IsHot: true } && spot.Name == leader.Name) is { } overloaded)
         {

@@ -41,7 +41,7 @@ internal sealed partial class DemoDriver(
 
         // The story begins here, however long the cluster took to come up.
         var origin = director.Begin();
-        var (workload, costs) = (new DemoWorkload(fleet.State.Map, origin, options), new RequestCosts());
+        var (workload, costs) = (new DemoWorkload(fleet.State.Map, DemoStory.WorkloadOrigin(origin), options), new RequestCosts());
         double[] Rates(DateTimeOffset at)
         {
             var map = fleet.State.Map;

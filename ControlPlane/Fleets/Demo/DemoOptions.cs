@@ -13,10 +13,10 @@ internal sealed class DemoOptions
     public const double ValkeyThresholdMillicores = 40;
 
     /// <summary>CPU capacity of a demo primary.</summary>
-    public const int ValkeyNodeMillicores = 85;
+    public const int ValkeyNodeMillicores = 64;
 
     /// <summary>CPU capacity of a demo node. It is small, so that a laptop can overload one.</summary>
-    public const int NodeMillicores = 150;
+    public const int NodeMillicores = 115;
 
     /// <summary>Fewer segments than usual make the first forecast quick.</summary>
     public const int Segments = 256;

@@ -13,10 +13,17 @@ internal static class DemoStory
     private static readonly TimeSpan ResultShown = TimeSpan.FromHours(1.5);
     private static readonly TimeSpan Length = TimeSpan.FromHours(16);
 
+    /// <summary>The start of the hour in which the load first peaks.</summary>
+    public static DateTimeOffset PeakHour(DateTimeOffset origin) =>
+        (origin + DemoProfile.FirstPeak).AddTicks(-(origin + DemoProfile.FirstPeak).UtcTicks % TimeSpan.TicksPerHour);
+
+    /// <summary>The origin of a workload that peaks in the middle of that hour, so that one forecast step holds the peak.</summary>
+    public static DateTimeOffset WorkloadOrigin(DateTimeOffset origin) => PeakHour(origin).AddMinutes(30) - DemoProfile.FirstPeak;
+
     /// <param name="origin">The model time at which the story began. Older plans belong to an earlier run.</param>
     public static DemoProgress Of(IEnumerable<PlanSummary> plans, DateTimeOffset origin, DateTimeOffset now)
     {
-        var peak = origin + DemoProfile.FirstPeak;
+        var peak = PeakHour(origin);
         var own = plans.Where(p => p.IsForLoad && p.MadeAt >= origin).OrderBy(p => p.MadeAt).ToList();
         var waiting = own.FindLast(p => p.State == PlanState.Proposed);
         if (now >= origin + Length)

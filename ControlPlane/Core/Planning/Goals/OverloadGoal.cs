@@ -13,6 +13,9 @@ internal static class OverloadGoal
         var hot = search.Current.HotSpots(steps);
         var objective = Objective.ForOverload(steps, search.Options);
         var offloading = new Offloading(search, objective);
+
+        // Only moves help a shard. They relieve its node too, which may then need no leader transfer.
+        offloading.Move([.. hot.Where(source => !source.IsNode)], _ => 1);
         offloading.Transfer(hot);
         offloading.Move(hot, _ => 1);
         offloading.Move(hot, objective.Aim);

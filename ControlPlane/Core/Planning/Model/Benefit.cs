@@ -3,12 +3,19 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// <summary>Measures of a placement, over the first steps of the outlook.</summary>
 internal static class Benefit
 {
+    /// <summary>The utilisation from which <see cref="Objective.MinRelief"/> is always worth a plan.</summary>
+    private const double Critical = 0.85;
+
+    /// <summary>A target above this share of its limit has no headroom.</summary>
+    private const double NearLimit = 0.95;
+
     /// <summary>Whether a subject was over its limit, and its peak falls by at least <see cref="Objective.MinRelief"/>.</summary>
     public static bool IsRelieved(Evaluation after, Subject subject, int steps) =>
         after.Baseline.Peak(subject, steps) is var peak && peak > subject.Limit && Falls(subject, peak, after.Peak(subject, steps));
 
     /// <summary>The minutes of overload that a placement ends or clearly eases, for the relieved subject that gains most.</summary>
-    public static double Minutes(Evaluation after, int steps) => after.Model.Subjects.Where(subject => IsRelieved(after, subject, steps))
+    public static double Minutes(Evaluation after, int steps) => after.Model.Subjects
+        .Where(subject => IsRelieved(after, subject, steps) && !OnlyShifts(after, subject, steps))
         .Select(subject => Enumerable.Range(0, steps)
             .Where(k => after.Baseline.Scores(subject)[k] is var before && before > subject.Limit
                 && (after.Scores(subject)[k] <= subject.Limit || Falls(subject, before, after.Scores(subject)[k])))
@@ -41,6 +48,13 @@ internal static class Benefit
 
     public static bool IsSplit(Evaluation placement, SegmentLink link) =>
         (placement.OwnerOf(link.One.Value), placement.OwnerOf(link.Other.Value)) is ( >= 0 and var one, >= 0 and var other) && one != other;
+
+    // A mild overload is not worth passing on to another node, which noise would make the source of the next plan.
+    private static bool OnlyShifts(Evaluation after, Subject source, int steps) =>
+        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is < Critical and var before
+        && Array.Exists(after.Model.Subjects, target => target is { IsNode: true, IsLimited: true } && target.Resource == source.Resource
+            && after.Peak(target, steps) is var peak && peak > Math.Max(after.Baseline.Peak(target, steps), NearLimit * target.Limit)
+            && before - (peak / target.Capacity) < 2 * Objective.MinRelief);
 
     // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
     private static bool Falls(Subject subject, double before, double after) =>

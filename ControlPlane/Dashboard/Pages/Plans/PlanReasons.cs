@@ -25,9 +25,7 @@ internal static class PlanReasons
             rows.Add(new PlanReasonRow("Time over limit", TimeOver(spot, since, p => p.Without), TimeOver(spot, since, p => p.With)));
         }
 
-        // The peak of an overdue plan may have passed.
-        rows.Add(plan.Overdue && since.Count == 0 && ahead.Count > 0 ? Peaks("Peak still ahead", spot, ahead)
-            : new PlanReasonRow("Predicted peak", PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After)));
+        rows.AddRange(Predictions(plan, spot, since.Count == 0 ? ahead : []));
         var words = $"{title}. {rows[0].Label}: {rows[0].Without} without the plan, {rows[0].With} with it.";
         var chart = timeline is null || (ahead.Count == 0 && !timeline.Measured.Any(p => double.IsFinite(p.With))) ? null
             : Chart(plan, spot, timeline, since.Count > 0, now, words);
@@ -37,6 +35,17 @@ internal static class PlanReasons
             IsOutcome = since.Count > 0,
             IsPrevented = since.Exists(p => p.Without > spot.Limit) && !since.Exists(p => p.With > spot.Limit),
         };
+    }
+
+    // The chart shows the latest forecast, which can differ from the one that the plan was made on.
+    private static PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
+    {
+        var proposed = new PlanReasonRow("Predicted peak", PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
+        var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
+        return planned.Count == 0 ? [proposed]
+            : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]
+            : Peaks(proposed.Label, spot, planned) is var latest && latest == proposed ? [proposed]
+            : [latest, proposed with { Label = "When proposed" }];
     }
 
     private static string Prediction(PlanSummary plan, PlanHotSpot spot, string limit)

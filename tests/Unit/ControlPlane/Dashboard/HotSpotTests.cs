@@ -32,7 +32,15 @@ public sealed class HotSpotTests
         ShardRow[] shards = [Shard(1, now: 50, peak: 400, 1)];
 
         Assert.Equal(["s-01", "n1"], HotSpot.Rank([node], shards).Select(spot => spot.Name));
-        Assert.Equal(["n1", "s-01"], HotSpot.Rank([node with { Leads = [new ShardId(1)] }], shards).Select(spot => spot.Name));
+        Assert.Equal(["n1", "s-01"], HotSpot.Rank([node with { Leads = [new(1), new(2)] }], shards).Select(spot => spot.Name));
+    }
+
+    [Fact]
+    public void A_primary_and_its_only_shard_are_one_hot_spot()
+    {
+        var primary = Node("n1", 0.1, 0.2, 0.9) with { Leads = [new(1)] };
+
+        Assert.Equal("n1", Assert.Single(HotSpot.Rank([primary], [Shard(1, now: 50, peak: 400, 1)])).Name);
     }
 
     [Fact]

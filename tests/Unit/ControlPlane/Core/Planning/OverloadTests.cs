@@ -21,6 +21,9 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_mild_overload_is_not_passed_on_to_nodes_that_it_takes_to_their_limit() => Assert.Null(Run(Primaries(76, 65, 65)).Plan);
+
+    [Fact]
     public void The_worst_node_is_helped_although_its_targets_leave_their_comfort_zone()
     {
         var after = Run(Primaries(100, 68, 68)).Nodes.Select(node => node.After).ToList();

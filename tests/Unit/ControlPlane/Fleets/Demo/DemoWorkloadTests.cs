@@ -17,7 +17,7 @@ public sealed class DemoWorkloadTests
     };
 
     [Fact]
-    public void On_any_day_one_node_leaves_its_comfort_zone_at_the_first_peak_and_every_segment_fits_a_shard()
+    public void On_any_day_one_node_exceeds_its_capacity_at_the_first_peak_and_every_segment_fits_a_shard()
     {
         var comfort = new ScoringOptions().ComfortZone * DemoOptions.NodeMillicores;
         foreach (var origin in Enumerable.Range(0, 14).Select(i => TestClock.Start.AddHours(12 * i)))
@@ -27,8 +27,8 @@ public sealed class DemoWorkloadTests
             // At 1000 µs a request, one request a second is one millicore.
             var peak = workload.Rates(origin + DemoProfile.FirstPeak, _ => 1000);
 
-            Assert.Single(ByNode(peak), load => load > 1.1 * comfort);
-            Assert.All(ByNode(workload.Rates(origin, _ => 1000)), load => Assert.InRange(load, 1, comfort / 3));
+            Assert.Single(ByNode(peak), load => load > 1.15 * DemoOptions.NodeMillicores);
+            Assert.All(ByNode(workload.Rates(origin, _ => 1000)), load => Assert.InRange(load, 1, comfort / 2));
             Assert.InRange(peak.Max(), 1, 0.8 * DemoOptions.DefaultThresholdMillicores);
         }
     }
