@@ -162,7 +162,7 @@ internal sealed record HostSettings(
             derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.ValkeyThresholdMillicores);
             derived["Redis:NodeCpuMillicores"] = Text(DemoOptions.ValkeyNodeMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
-            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("24", "70");
+            (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("20", "150");
         }
     }
 

@@ -43,7 +43,7 @@ internal sealed record PlanningOptions
     /// </summary>
     public double MinReliefPerSteering { get; init; } = 0.008;
 
-    /// <summary>Adverse change in a shard's predicted peak that makes a plan stale, as a ratio of the sharding threshold.</summary>
+    /// <summary>Adverse change in a shard's predicted peak that makes a plan stale, as a ratio of that peak or of the sharding threshold, whichever is higher.</summary>
     public double ForecastTolerance { get; init; } = 0.35;
 
     /// <summary>Assumed copy rate of a node, also for new replicas, per real second.</summary>

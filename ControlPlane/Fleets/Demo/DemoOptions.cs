@@ -10,10 +10,10 @@ internal sealed class DemoOptions
     public const double DefaultThresholdMillicores = 25;
 
     /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
-    public const double ValkeyThresholdMillicores = 40;
+    public const double ValkeyThresholdMillicores = 70;
 
     /// <summary>CPU capacity of a demo primary.</summary>
-    public const int ValkeyNodeMillicores = 64;
+    public const int ValkeyNodeMillicores = 125;
 
     /// <summary>CPU capacity of a demo node. It is small, so that a laptop can overload one.</summary>
     public const int NodeMillicores = 115;

@@ -196,7 +196,7 @@ internal static class PlanPreconditionCheck
     }
 
     // What would make the plan wrong: that those it relieves need it no more, or that those who take on, or are handed over, get more by themselves. How much is
-    // measured by the threshold: a shard far below it may double without any harm.
+    // measured by the threshold, or by a peak above it: a shard far below it may double without any harm.
     private static void CheckPeaks(Plan plan, IReadOnlyDictionary<ShardId, double> shardPeaks, List<string> failures)
     {
         var preconditions = plan.Preconditions;
@@ -211,7 +211,7 @@ internal static class PlanPreconditionCheck
             }
 
             var byThreshold = preconditions.ThresholdMillicores > 0;
-            var allowed = Math.Max(NegligibleMillicores, preconditions.ForecastTolerance * (byThreshold ? preconditions.ThresholdMillicores : planned));
+            var allowed = Math.Max(NegligibleMillicores, preconditions.ForecastTolerance * Math.Max(preconditions.ThresholdMillicores, planned));
             var wrong = byThreshold ? (takes.Contains(shard) && newest - planned > allowed) || (gives.Contains(shard) && planned - newest > allowed) : Math.Abs(newest - planned) > allowed;
             if (wrong)
             {

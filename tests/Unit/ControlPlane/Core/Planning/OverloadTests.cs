@@ -32,6 +32,16 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_node_that_the_moves_off_its_hot_shard_relieve_does_not_give_up_its_other_shards()
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 12, Replication = 3, CpuMillicores = 115, Threshold = 25 }
+            .With(1, [.. Enumerable.Repeat(10.5, 12)]);
+        var after = Run(Enumerable.Range(2, 11).Aggregate(cluster, (all, shard) => all.With(shard, 4))).Nodes.Select(node => node.After);
+
+        Assert.All(after, utilisation => Assert.InRange(utilisation, 0.35, 0.62));
+    }
+
+    [Fact]
     public void No_target_is_filled_above_ninety_per_cent() =>
         Assert.All(Run(Primaries(160, 75, 75)).Nodes.Skip(1), node => Assert.InRange(node.After, 0.8, 0.9));
 

@@ -31,7 +31,7 @@ public sealed class PlanPreconditionCheckTests
                 "epoch 8: segment 0 belongs to s-02, the plan moves it from s-01",
                 "segment 0 is already moving from s-01 to s-02",
                 $"node {ClusterCase.Node(2)} is down",
-                "the predicted peak of s-01 changed from 120 to 40 millicores (tolerance 35)",
+                "the predicted peak of s-01 changed from 120 to 40 millicores (tolerance 42)",
             ],
             PlanPreconditionCheck.Failures(
                 Plan, map, new HashSet<NodeId> { ClusterCase.Node(1) }, peaks, [new MoveUnderWay(new SegmentId(0), ClusterCase.Shard(1), ClusterCase.Shard(2))]));
@@ -39,15 +39,15 @@ public sealed class PlanPreconditionCheckTests
 
     [Theory]
     [InlineData(120, 40, true)]
-    [InlineData(86, 10, true)]
-    [InlineData(84, 10, false)]
+    [InlineData(79, 10, true)]
+    [InlineData(77, 10, false)]
     [InlineData(200, 10, true)]
     [InlineData(120, 44, true)]
     [InlineData(120, 46, false)]
     [InlineData(120, 1, true)]
     public void The_forecast_is_judged_by_the_threshold_and_only_where_it_makes_the_plan_wrong(double relieved, double filled, bool holds)
     {
-        // Planned with 120 and 10, threshold 100: the tolerance of 35 % is 35 mcore. More load at who is relieved, and less at who takes on, do no harm.
+        // Planned with 120 and 10, threshold 100: the tolerance of 35 % is 42 and 35 mcore. More load at who is relieved, and less at who takes on, do no harm.
         var peaks = new Dictionary<ShardId, double> { [ClusterCase.Shard(1)] = relieved, [ClusterCase.Shard(2)] = filled };
 
         Assert.Equal(holds, PlanPreconditionCheck.Failures(Plan, Cluster.Map(), BothAlive, peaks, []).Count == 0);
