@@ -10,7 +10,7 @@ internal sealed class DemoOptions
     public const double DefaultThresholdMillicores = 25;
 
     /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
-    public const double ValkeyThresholdMillicores = 70;
+    public const double ValkeyThresholdMillicores = 76;
 
     /// <summary>CPU capacity of a demo primary.</summary>
     public const int ValkeyNodeMillicores = 125;

@@ -37,7 +37,9 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
             return null;
         }
 
-        var (to, step) = (end < now ? end : now, TimeSpan.FromMinutes(end - from > TimeSpan.FromHours(12) ? 15 : 5));
+        // On a fast clock five minutes hold only seconds of measurement, and one pause of a server would show as a peak.
+        var isCoarse = end - from > TimeSpan.FromHours(12) || clock.Factor > 60;
+        var (to, step) = (end < now ? end : now, TimeSpan.FromMinutes(isCoarse ? 15 : 5));
         var lead = await history.ReadAsync(LoadMetric.Cpu, from, to, step, cancellation);
         var follow = hotSpot.IsNode ? await history.ReadAsync(LoadMetric.FollowerCpu, from, to, step, cancellation) : lead;
 
