@@ -18,6 +18,9 @@ internal static class YoungForecast
     /// <summary>The standard deviation of a normal variable over its median absolute deviation.</summary>
     private const double DeviationsPerMedian = 1.4826;
 
+    /// <summary>The standard deviation, as a share of the level, until there are enough steps to measure it.</summary>
+    private const double AssumedNoise = 0.05;
+
     public static void Limit(SeriesState state, ForecastPath path)
     {
         if (!FleetShape.IsYoung(state) || path.Cycles.Count > 0)
@@ -30,8 +33,8 @@ internal static class YoungForecast
         double[] changes = [.. values.Skip(1).Zip(values, (next, value) => next - value)];
         var isKnown = changes.Length >= HistoryPerStep;
         var rise = isKnown ? Math.Max(0, changes.TakeLast(RecentSteps).Median()) : 0;
-        var noise = isKnown ? DeviationsPerMedian * changes.Select(Math.Abs).Median() : 0;
         var highest = values.TakeLast(RecentSteps).Max();
+        var noise = isKnown ? DeviationsPerMedian * changes.Select(Math.Abs).Median() : AssumedNoise * highest;
         var supported = Math.Clamp(state.Length / HistoryPerStep, 1, ForecastSteps.Fine);
 
         for (var step = path.Horizon; step >= 1; step--)

@@ -98,30 +98,27 @@ internal sealed record Outlook(
     }
 
     // Holds a shard at its measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus may
-    // be the predicted peak arriving early. A predicted fall still applies, so that only the surplus outlasts a peak.
+    // be the predicted peak arriving early.
     private static bool MaybeRaise(LoadField field, int[] segments, ScoreInput input, DateTimeOffset until, double noise)
     {
         double Demand(LoadRole role, int segment, int step) => input.Measured.Demand(role, segment) ?? field.Means(role, segment)[step];
 
         var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
-        var (measured, expected) = (segments.Sum(segment => Demand(LoadRole.Lead, segment, 0)), forecast.Mean(0));
-        if (measured <= expected + noise)
+        if (segments.Sum(segment => Demand(LoadRole.Lead, segment, 0)) <= forecast.Mean(0) + noise)
         {
             return false;
         }
 
         foreach (var step in Enumerable.Range(0, field.StepsBefore(until)))
         {
-            var (mean, score) = (forecast.Mean(step), forecast.Score(step));
-            var kept = 1 - (Math.Max(0, expected - mean) / measured);
-            var demand = kept * segments.Sum(segment => Demand(LoadRole.Lead, segment, step));
+            var (demand, mean, score) = (segments.Sum(s => Demand(LoadRole.Lead, s, step)), forecast.Mean(step), forecast.Score(step));
 
             // The margin shrinks as the mean rises, so that the score is the larger of the demand and the forecast's score.
             var margin = score > demand ? (float)((score - demand) / (score - mean)) : 0;
             foreach (var segment in demand > mean ? segments : [])
             {
-                field.SetMean(LoadRole.Lead, segment, step, kept * Demand(LoadRole.Lead, segment, step));
-                field.SetMean(LoadRole.Follow, segment, step, kept * Demand(LoadRole.Follow, segment, step));
+                field.SetMean(LoadRole.Lead, segment, step, Demand(LoadRole.Lead, segment, step));
+                field.SetMean(LoadRole.Follow, segment, step, Demand(LoadRole.Follow, segment, step));
                 field.ScaleSpread(segment, step, margin);
             }
         }

@@ -52,7 +52,8 @@ internal sealed record HotSpot(
             .Concat(shards.Select(Of))).ToList();
         var hotNodes = ranked.Where(spot => spot is { Resource: "CPU", IsHot: true }).ToLookup(spot => spot.Name);
         var soleLeaders = alive.Where(node => node.Leads.Count == 1)
-            .SelectMany(node => hotNodes[node.Name], (node, spot) => (Shard: node.Leads[0], Spot: spot)).ToLookup(p => p.Shard, p => p.Spot);
+            .SelectMany(node => hotNodes[node.Name], (node, spot) => (Shard: node.Leads[0], Spot: spot))
+            .ToLookup(p => p.Shard, p => p.Spot);
         ranked.RemoveAll(spot => spot.Shard is { } id && soleLeaders[id].Any(leader => leader.IsOverNow || !spot.IsOverNow));
         if (ranked is [{ Shard: { } first, IsOverNow: false }, ..] && alive.Find(node => node.Leads.Contains(first)) is { } leader
             && ranked.Find(spot => spot is { Resource: "CPU", IsHot: true } && spot.Name == leader.Name) is { } overloaded)

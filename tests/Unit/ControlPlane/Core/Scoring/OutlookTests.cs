@@ -39,14 +39,6 @@ public sealed class OutlookTests
     }
 
     [Fact]
-    public void Only_the_surplus_of_a_higher_measurement_outlasts_a_predicted_peak()
-    {
-        var board = new ClusterCase { Shape = k => k < 3 ? 1 : 0.2, MeasuredRatio = 1.2 }.With(1, 60, 40).With(2, 10).Board();
-
-        Assert.Equal([120, 40, 20], new[] { 2, 3, 12 }.Select(step => Math.Round(board.Shards[0].PerStep[step], 3)));
-    }
-
-    [Fact]
     public void A_saturated_node_is_assumed_to_be_asked_for_more_than_it_serves()
     {
         var board = Score(Flat with { Measured = new MeasuredLoad([60, 40, 10], []) { Saturated = [true, true, false] } });
