@@ -114,7 +114,8 @@ public sealed class ClusterPlanTests
         await cluster.SettleAsync();
         Assert.InRange((await Task.WhenAll(Skewed.Keys.Select(cluster.OwnerOfAsync))).Count(owner => owner == added), 1, 16);
 
-        var gathered = (await rest.PostAsync("/api/v1/plans", new { segments = new[] { 600, 1000 }, together = true })).Text("id");
+        // The fill took each primary's last segments, so these first ones are still apart.
+        var gathered = (await rest.PostAsync("/api/v1/plans", new { segments = new[] { 350, 690 }, together = true })).Text("id");
         var before = (await rest.GetAsync("/api/v1/map")).GetProperty("owners").ToString();
         Assert.True(await rest.ApproveAsync(gathered));
         await DoneAsync(rest, gathered, console);

@@ -70,7 +70,13 @@ public sealed class OverloadTests
     {
         var cluster = new ClusterCase
         {
-            Nodes = 6, Shards = 6, Replication = 2, FollowerRatio = 0.6, CpuMillicores = 100, Threshold = 84, MeasuredRatio = 0.2,
+            Nodes = 6,
+            Shards = 6,
+            Replication = 2,
+            FollowerRatio = 0.6,
+            CpuMillicores = 100,
+            Threshold = 84,
+            MeasuredRatio = 0.2,
             Shape = k => k < 6 ? 0.2 : 1,
         };
 
