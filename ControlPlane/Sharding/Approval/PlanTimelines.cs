@@ -37,7 +37,7 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
             return null;
         }
 
-        // On a fast clock five minutes hold only seconds of measurement, and one pause of a server would show as a peak.
+        // On a fast clock five minutes hold only seconds of measurement, which is too noisy to chart.
         var isCoarse = end - from > TimeSpan.FromHours(12) || clock.Factor > 60;
         var (to, step) = (end < now ? end : now, TimeSpan.FromMinutes(isCoarse ? 15 : 5));
         var lead = await history.ReadAsync(LoadMetric.Cpu, from, to, step, cancellation);
