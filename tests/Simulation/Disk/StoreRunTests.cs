@@ -5,6 +5,7 @@ namespace ShardConsole.Simulation.Disk;
 public sealed class StoreRunTests
 {
     private const int FreshSeeds = 24;
+    private const int MostSeeds = 1000;
     private const int Lives = 12;
 
     /// <summary>Other seeds in every run; SIM_SEED repeats one that failed, SIM_COUNT runs more.</summary>
@@ -14,8 +15,10 @@ public sealed class StoreRunTests
         var first = int.TryParse(Environment.GetEnvironmentVariable("SIM_SEED"), out var given) ? given : System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, 1_000_000_000);
         var count = int.TryParse(Environment.GetEnvironmentVariable("SIM_COUNT"), out var wanted) ? wanted : FreshSeeds;
         TestContext.Current.TestOutputHelper?.WriteLine($"SIM_SEED={first} SIM_COUNT={count}");
-        var (acknowledged, whole, full) = (0, 0, 0);
-        for (var seed = first; seed < first + count; seed++)
+        var (acknowledged, whole, full, seed) = (0, 0, 0, first);
+
+        // Only about one seed in five has a transaction that survives the crash which interrupts it, so run until one does.
+        for (; seed < first + count || (whole == 0 && seed < first + MostSeeds); seed++)
         {
             using var run = new StoreRun(seed);
             var failure = Record.Exception(() => run.Live(Lives));
@@ -24,7 +27,7 @@ public sealed class StoreRunTests
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{count * Lives} deaths, {acknowledged} transactions acknowledged, {whole} under way and whole, {full} that found the disk full"));
+            CultureInfo.InvariantCulture, $"{(seed - first) * Lives} deaths, {acknowledged} transactions acknowledged, {whole} under way and whole, {full} that found the disk full"));
         Assert.True(acknowledged > count && whole > 0, "Too little happened to mean anything.");
     }
 }
