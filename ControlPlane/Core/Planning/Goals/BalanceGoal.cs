@@ -52,7 +52,7 @@ internal static class BalanceGoal
         var objective = ObjectiveOf(search.Model, Aim * mean, (peak + mean) / 2);
         Subject[] nodes = [.. search.Model.Resources.Select(resources => resources[0]).Where(cpu => cpu.IsLimited)];
         var offloading = new Offloading(search, objective);
-        offloading.Transfer(nodes);
+        offloading.Transfer(nodes, objective.Aim);
         offloading.Move(nodes, objective.Aim);
         search.Prune(objective);
     }

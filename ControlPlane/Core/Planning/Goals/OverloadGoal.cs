@@ -16,9 +16,13 @@ internal static class OverloadGoal
 
         // Only moves help a shard. They relieve its node too, which may then need no leader transfer.
         offloading.Move([.. hot.Where(source => !source.IsNode)], _ => 1);
-        offloading.Transfer(hot);
+        offloading.Transfer(hot, _ => 1);
         offloading.Move(hot, _ => 1);
-        offloading.Move(hot, objective.Aim);
+
+        // Headroom comes last, so that it takes no room which an overloaded source needs.
+        Subject[] relieved = [.. hot.Where(source => search.Current.Peak(source, steps) <= source.Limit + 1e-6)];
+        offloading.Transfer(relieved, objective.Aim);
+        offloading.Move(relieved, objective.Aim);
         foreach (var source in hot.Where(source => source.Resource != NodeResource.Memory && search.Current.IsHot(source, steps)))
         {
             Overflow(search, objective, source);
@@ -41,7 +45,7 @@ internal static class OverloadGoal
         if (Ceiling(source) > 1)
         {
             var offloading = new Offloading(search, objective with { Ceiling = Ceiling });
-            offloading.Transfer([source]);
+            offloading.Transfer([source], _ => 1);
             offloading.Move([source], _ => 1);
             var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - Objective.MinRelief;
             search.Current = isWorthIt ? search.Current : start;

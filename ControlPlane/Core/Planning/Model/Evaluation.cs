@@ -17,7 +17,7 @@ internal sealed class Evaluation
     private readonly int[] leaders;
     private readonly int[][] segments;
     private readonly LoadSum[] sums;
-    private readonly double[]?[] scores;
+    private readonly StepScores?[] scores;
 
     // Per shard: the load on its leader and on a follower, for each resource.
     private readonly (LoadSum Lead, LoadSum Follow)[]?[] shardLoads;
@@ -28,13 +28,13 @@ internal sealed class Evaluation
         var owned = Enumerable.Range(0, owners.Length).ToLookup(segment => owners[segment]);
         segments = [.. Enumerable.Range(0, model.ShardCount).Select(shard => owned[shard].ToArray())];
         shardLoads = new (LoadSum, LoadSum)[]?[model.ShardCount];
-        scores = new double[]?[model.Subjects.Length];
+        scores = new StepScores?[model.Subjects.Length];
         sums = [.. model.Subjects.Select(subject => subject.IsNode ? NodeSum(subject) : LoadsOf(subject.Owner)[0].Lead)];
     }
 
     private Evaluation(Evaluation other)
     {
-        (Model, Baseline, Changes) = (other.Model, other.Baseline, other.Changes);
+        (Model, Baseline, Changes, BytesCopied) = (other.Model, other.Baseline, other.Changes, other.BytesCopied);
         (owners, leaders, segments) = ([.. other.owners], [.. other.leaders], [.. other.segments]);
         (sums, scores, shardLoads) = ([.. other.sums], [.. other.scores], [.. other.shardLoads]);
     }
@@ -46,6 +46,9 @@ internal sealed class Evaluation
 
     /// <summary>What differs from the baseline, in the order in which it was added.</summary>
     public ImmutableList<Change> Changes { get; private set; } = [];
+
+    /// <summary>The size of the segments that the changes move.</summary>
+    public long BytesCopied { get; private set; }
 
     /// <summary>The placement of an input, with the moves and transfers under way counted as done.</summary>
     public static Evaluation Of(PlanningInput input) => new(new ClusterModel(input));
@@ -99,21 +102,12 @@ internal sealed class Evaluation
     public LoadSum SumOf(Subject subject) => sums[subject.Index];
 
     /// <summary>The load score in each step. Do not modify.</summary>
-    public double[] Scores(Subject subject) => scores[subject.Index] ??= sums[subject.Index].Scores();
+    public double[] Scores(Subject subject) => ScoresOf(subject).All;
 
     /// <summary>The first of the first steps with the highest score.</summary>
-    public int PeakStep(Subject subject, int steps)
-    {
-        var (own, peak) = (Scores(subject), 0);
-        for (var step = 1; step < steps; step++)
-        {
-            peak = own[step] > own[peak] + 1e-9 ? step : peak;
-        }
+    public int PeakStep(Subject subject, int steps) => ScoresOf(subject).Peak(steps).Step;
 
-        return peak;
-    }
-
-    public double Peak(Subject subject, int steps) => Scores(subject)[PeakStep(subject, steps)];
+    public double Peak(Subject subject, int steps) => ScoresOf(subject).Peak(steps).Score;
 
     /// <summary>The first step with a score over the limit; -1 if there is none.</summary>
     public int FirstOver(Subject subject, int from = 0) => Array.FindIndex(Scores(subject), from, score => score > subject.Limit);
@@ -155,7 +149,8 @@ internal sealed class Evaluation
             return;
         }
 
-        foreach (var (shard, sign) in (ReadOnlySpan<(int, int)>)[(change.To, 1), (change.From, -1)])
+        ReadOnlySpan<(int, int)> ends = [(change.To, 1), (change.From, -1)];
+        foreach (var (shard, sign) in change.To == Change.Nowhere ? ends[1..] : ends)
         {
             sumOf(Model.Subjects[shard]).Add(LoadRole.Lead, change.Item, sign);
             foreach (var node in Model.Holders[shard])
@@ -168,6 +163,8 @@ internal sealed class Evaluation
         }
     }
 
+    private StepScores ScoresOf(Subject subject) => scores[subject.Index] ??= new StepScores(sums[subject.Index].Scores());
+
     private void Record(Change change)
     {
         var isReversal = change.To == (change.IsTransfer ? Model.Leaders : Model.Owners)[change.Item];
@@ -178,6 +175,7 @@ internal sealed class Evaluation
             return;
         }
 
+        BytesCopied += (isReversal ? -1 : 1) * Model.Input.SegmentBytes[change.Item];
         owners[change.Item] = change.To;
         segments[change.From] = Array.FindAll(segments[change.From], segment => segment != change.Item);
         segments[change.To] = [.. segments[change.To], change.Item];
@@ -199,5 +197,29 @@ internal sealed class Evaluation
         }
 
         return sum;
+    }
+
+    // Remembers the last peak asked for, since a search ranks all targets by it before every move.
+    private sealed class StepScores(double[] all)
+    {
+        private (int Steps, int Step, double Score) peak = (-1, 0, 0);
+
+        public double[] All => all;
+
+        public (int Step, double Score) Peak(int steps)
+        {
+            if (peak.Steps != steps)
+            {
+                var highest = 0;
+                for (var step = 1; step < steps; step++)
+                {
+                    highest = all[step] > all[highest] + 1e-9 ? step : highest;
+                }
+
+                peak = (steps, highest, all[highest]);
+            }
+
+            return (peak.Step, peak.Score);
+        }
     }
 }

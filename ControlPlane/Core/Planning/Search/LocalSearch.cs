@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
-using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
@@ -11,8 +10,8 @@ namespace ShardConsole.ControlPlane.Core.Planning.Search;
 internal sealed class LocalSearch(Evaluation start, PlanningOptions options, bool changesMembers = false)
 {
     private readonly Probe probe = new(start.Model);
+    private readonly TargetRanking ranking = new();
     private readonly bool?[] isMovable = new bool?[start.Model.Owners.Length];
-    private long bytes;
 
     public ClusterModel Model => Current.Model;
 
@@ -25,11 +24,7 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
     public PlanClumps Groups { get; } = new(start.Model.Input.Links);
 
     /// <summary>Set it to an earlier value to take changes back.</summary>
-    public Evaluation Current
-    {
-        get;
-        set => (field, bytes) = (value, value.Changes.Sum(BytesOf));
-    } = start;
+    public Evaluation Current { get; set; } = start;
 
     /// <summary>The number of candidates tried.</summary>
     public int Evaluations { get; private set; }
@@ -59,7 +54,7 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
         return IsFull ? $"the plan has reached its limit of {options.MaxMoves} moves"
             : Current.Changes.Count + changes.Length > options.MaxMoves
                 ? $"its {changes.Length} moves would exceed the plan's limit of {options.MaxMoves}"
-            : added > options.MaxBytes - bytes
+            : added > options.MaxBytes - Current.BytesCopied
                 ? $"copying {Words.Bytes(added)} would exceed the plan's limit of {Words.Bytes(options.MaxBytes)}"
             : changes is [.., { IsTransfer: true } last] ? Rules.WhyNotLead(Current, last.Item, last.To)
             : Rules.WhyNot(Current, changes);
@@ -93,21 +88,8 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
         }
     }
 
-    /// <summary>The shards with the most room for load of a subject's resource, the emptiest first.</summary>
-    public int[] Targets(Subject source, int count, int steps)
-    {
-        var resource = source.IsNode ? Array.IndexOf(Model.Resources[source.Owner], source) : 0;
-        var nodes = Array.ConvertAll(Model.Resources, resources => Fullness(resources[resource]));
-        double Fullness(Subject subject) => Current.Peak(subject, steps) / subject.Limit;
-
-        // Every replica stores a segment, but the leader bears most of its other load.
-        double OnNodes(int shard) => source.Resource == NodeResource.Memory
-            ? Model.Holders[shard].Select(node => nodes[node]).DefaultIfEmpty().Max()
-            : nodes.ElementAtOrDefault(Current.LeaderOf(shard));
-        return Emptiest.Of(
-            [.. Enumerable.Range(0, Model.ShardCount)], shard => (Fullness(Model.Subjects[shard]) + OnNodes(shard), shard),
-            Math.Min(count, Model.ShardCount));
-    }
+    /// <inheritdoc cref="TargetRanking.Emptiest"/>
+    public int[] Targets(Subject source, int count, int steps) => ranking.Emptiest(Current, source, count, steps);
 
     private long BytesOf(Change change) => change.IsTransfer ? 0 : Model.Input.SegmentBytes[change.Item];
 }

@@ -11,10 +11,10 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
 {
     private const int NearTargets = 12;
     private const int FarTargets = 128;
+    private const int TargetsPerUnit = 6;
     private const int SegmentsPerKind = 10;
     private const int ChainBreadth = 6;
     private const int LongestTransferChain = 4;
-    private const int TransferChainBudget = 1500;
 
     /// <summary>
     /// A chain is found where all targets are nearly full, and leaves them fuller. So it has to gain several times its price.
@@ -28,27 +28,22 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
 
     private Evaluation Current => search.Current;
 
-    /// <summary>Transfers leadership off nodes until each is at its aim, or no transfer helps.</summary>
-    public void Transfer(IReadOnlyList<Subject> sources)
+    /// <summary>Transfers leadership off nodes until each is at a level, or no transfer helps.</summary>
+    /// <param name="level">As a ratio of the limit.</param>
+    public void Transfer(IReadOnlyList<Subject> sources, Func<Subject, double> level)
     {
         var input = search.Model.Input;
         var unrelieved = UnrelievedNodes.Of(input, Current);
-        bool TryTransfer(Subject source)
+        Repeat(input.LeadersStay || input.Only is not null ? [] : sources.Where(source => source.IsNode), level, source =>
         {
             best = default;
-            var (longest, budget) = (IsAbove(source, 1) ? LongestTransferChain : 1, search.Evaluations + TransferChainBudget);
-            for (var length = 1; length <= longest && best.Changes is null; length++)
-            {
-                ExtendTransfers([], source.Owner, length, budget, unrelieved);
-            }
+            ConsiderTransfers(source.Owner, IsAbove(source, 1) ? LongestTransferChain : 1, unrelieved);
 
             // Each node hands a shard over before it takes one.
             Array.Reverse(best.Changes ?? []);
             Array.ForEach(best.Changes ?? [], transfer => unrelieved?.Transfer(transfer.Item, transfer.To));
-            return TakeBest() && search.Evaluations < search.Options.MaxEvaluations / 2;
-        }
-
-        Repeat(input.LeadersStay || input.Only is not null ? [] : sources.Where(source => source.IsNode), objective.Aim, TryTransfer);
+            return TakeBest();
+        });
     }
 
     /// <summary>Moves segments off shards and nodes until each is at a level, or no move is worth its price.</summary>
@@ -57,11 +52,11 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     {
         best = default;
         var units = Units(source);
-        var targets = units.Count == 0 ? [] : search.Targets(source, NearTargets, objective.Steps);
-        ConsiderMoves(units, targets);
-        if (best.Changes is null && targets.Length == NearTargets && IsAbove(source, 1))
+        var targets = units.Count == 0 ? [] : search.Targets(source, IsAbove(source, 1) ? FarTargets : NearTargets, objective.Steps);
+        ConsiderMoves(units, [.. targets.Take(NearTargets)]);
+        if (best.Changes is null)
         {
-            ConsiderMoves(units, search.Targets(source, FarTargets, objective.Steps)[NearTargets..]);
+            ConsiderMoves(units, [.. targets.Skip(NearTargets)]);
         }
 
         if (best.Changes is null && IsAbove(source, 1))
@@ -100,68 +95,95 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         return best.Changes is not null;
     }
 
-    // Returns the subject that the changes would overload, if the rules allow them.
-    private Subject? Consider(Change[] changes, double surcharge = 1)
+    // Returns the harm that the changes would do, if they were tried.
+    private Harm? Consider(Change[] changes, Effect? atMost = null, double surcharge = 1)
     {
-        if (changes.Length == 0 || search.IsSpent || search.WhyNot(changes) is not null)
+        if (changes.Length == 0 || search.IsSpent)
+        {
+            return null;
+        }
+
+        var price = search.Price.Of(Current, changes);
+        var distance = changes[0].IsTransfer ? 0 : search.Price.RoundTripMicros(Current, changes[0].From, changes[0].To);
+        double Value(Effect effect) => effect.Rank / (price * (1 + (distance / FarMicros)));
+        bool IsBest(Effect effect) =>
+            effect.Gain > surcharge * price && (best.Changes is null || Value(effect) > best.Value + (1e-9 * Math.Abs(best.Value)));
+
+        if ((atMost is { } bound && !IsBest(bound)) || search.WhyNot(changes) is not null)
         {
             return null;
         }
 
         var effect = search.Try(changes, objective);
-        if (effect.Harm is null && search.Price.Of(Current, changes) is var price && effect.Gain > surcharge * price)
-        {
-            var distance = changes[0].IsTransfer ? 0 : search.Price.RoundTripMicros(Current, changes[0].From, changes[0].To);
-            var value = effect.Rank / (price * (1 + (distance / FarMicros)));
-            best = best.Changes is null || value > best.Value + (1e-9 * Math.Abs(best.Value)) ? (changes, value) : best;
-        }
-
-        return effect.Harm?.Subject;
+        best = effect.Harm is null && IsBest(effect) ? (changes, Value(effect)) : best;
+        return effect.Harm;
     }
 
-    private void ExtendTransfers(Change[] chain, int node, int length, int budget, UnrelievedNodes? unrelieved)
+    // Breadth first, so that the shortest chain wins. Each node continues one chain only: the one that overloads it least.
+    private void ConsiderTransfers(int source, int longest, UnrelievedNodes? unrelieved)
     {
-        foreach (var shard in search.Model.Hosted[node].Where(s => Current.LeaderOf(s) == node && !Array.Exists(chain, t => t.Item == s)))
+        HashSet<int> reached = [source];
+        List<(int Node, Change[] Chain)> ends = [(source, [])];
+        for (var length = 1; length <= longest && best.Changes is null; length++)
         {
-            foreach (var to in search.Model.Holders[shard].Where(to => to != node && unrelieved?.HasNoRoomYet(shard, to) != true))
+            var overloading = new List<(Change[] Chain, Harm Harm)>();
+            foreach (var (node, chain) in ends)
             {
-                Change[] longer = [.. chain, Change.Transfer(shard, node, to)];
-                if (search.Evaluations < budget && Consider(longer)?.Owner == to && longer.Length < length)
+                foreach (var shard in search.Model.Hosted[node].Where(shard => Current.LeaderOf(shard) == node))
                 {
-                    ExtendTransfers(longer, to, length, budget, unrelieved);
+                    foreach (var to in search.Model.Holders[shard].Where(to => to != node && unrelieved?.HasNoRoomYet(shard, to) != true))
+                    {
+                        Change[] longer = [.. chain, Change.Transfer(shard, node, to)];
+                        if (Consider(longer) is { } harm && harm.Subject.Owner == to)
+                        {
+                            overloading.Add((longer, harm));
+                        }
+                    }
                 }
             }
+
+            ends =
+            [
+                .. overloading.OrderBy(end => end.Harm.Score / end.Harm.Subject.Limit).Select(end => (end.Harm.Subject.Owner, end.Chain))
+                    .Where(end => reached.Add(end.Owner)),
+            ];
         }
     }
 
-    private void ConsiderMoves(List<IReadOnlyList<int>> units, int[] targets)
+    private void ConsiderMoves(List<Unit> units, int[] targets)
     {
-        foreach (var unit in units)
+        var rooms = Array.ConvertAll(targets, to => new TargetRoom(Current, to, objective));
+        foreach (var (moves, relief) in units.OrderByDescending(unit => unit.Relief.Rank / search.Price.Of(Current, unit.Moves)))
         {
-            var moves = search.Moves(unit, -1);
-            foreach (var to in targets.Where(to => to != moves[0].From))
+            foreach (var target in rooms.Where(room => room.Shard != moves[0].From && !room.IsTooSmallFor(moves)).Take(TargetsPerUnit))
             {
-                Consider(Array.ConvertAll(moves, move => move with { To = to }));
+                Consider(Array.ConvertAll(moves, move => move with { To = target.Shard }), relief);
             }
         }
     }
 
-    private void ConsiderChains(Subject source, List<IReadOnlyList<int>> units, int[] targets)
+    private void ConsiderChains(Subject source, List<Unit> units, int[] targets)
     {
         var step = Current.PeakStep(source, objective.Steps);
         double Load(int segment) => source.Field.Means(LoadRole.Lead, segment)[step];
 
-        foreach (var unit in units.Take(ChainBreadth))
+        TargetRoom[] rooms = [.. targets.Take(ChainBreadth + 1).Select(to => new TargetRoom(Current, to, objective))];
+        foreach (var (moves, relief) in units.Take(ChainBreadth))
         {
-            var from = Current.OwnerOf(unit[0]);
-            foreach (var to in targets.Where(to => to != from).Take(ChainBreadth))
+            var from = moves[0].From;
+            foreach (var target in rooms.Where(room => room.Shard != from).Take(ChainBreadth))
             {
-                var first = search.Moves(unit, to);
-                int[] places = [from, .. targets.Where(place => place != to && place != from).Take(2)];
-                int[] partners = [.. Current.SegmentsOf(to).Where(s => search.MayMove(s) && Load(s) > 0).OrderBy(Load).ThenBy(s => s)];
-                foreach (var partner in Spread(partners, ChainBreadth))
+                var first = Array.ConvertAll(moves, move => move with { To = target.Shard });
+                int[] partners = [.. Current.SegmentsOf(target.Shard).Where(s => search.MayMove(s) && Load(s) > 0).Order().OrderBy(Load)];
+                foreach (var partner in Spread(partners, ChainBreadth).Select(segment => search.Moves([segment], Change.Nowhere)))
                 {
-                    Array.ForEach(places, place => Consider([.. search.Moves([partner], place), .. first], ChainSurcharge));
+                    var places = rooms.Where(room => room != target && room.Shard != from).Take(2)
+                        .Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
+                    var isLighter = partner.Sum(move => Load(move.Item)) < moves.Sum(move => Load(move.Item));
+                    foreach (var place in target.IsTooSmallFor(moves, partner) ? [] : isLighter ? places.Prepend(from) : places)
+                    {
+                        Consider([.. Array.ConvertAll(partner, move => move with { To = place }), .. first], relief, ChainSurcharge);
+                    }
                 }
             }
         }
@@ -169,7 +191,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
 
     // The segments worth trying: the heaviest, the heaviest per byte, and some of every weight in case those fit nowhere. Each is tried
     // alone and with its co-access group.
-    private List<IReadOnlyList<int>> Units(Subject source)
+    private List<Unit> Units(Subject source)
     {
         var (scores, aim) = (Current.Scores(source), objective.Aim(source) * source.Limit);
         double[] urgency = [.. scores.Take(objective.Steps).Select((score, k) => source.Field.SpanMinutes[k] * Math.Max(0, score - aim))];
@@ -195,9 +217,17 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         ];
         var groups =
             segments.Select(s => search.Groups.Around(s, other => Current.OwnerOf(other) == Current.OwnerOf(s) && search.MayMove(other)));
-        return [.. segments.Select(segment => new[] { segment }), .. groups.Where(group => group.Count > 1).DistinctBy(group => group[0])];
+        return
+        [
+            .. segments.Select(segment => new[] { segment }).Concat(groups.Where(group => group.Count > 1).DistinctBy(group => group[0]))
+                .Select(unit => search.Moves(unit, Change.Nowhere)).Select(moves => new Unit(moves, search.Try(moves, objective))),
+        ];
     }
 
     private static IEnumerable<T> Spread<T>(T[] all, int count) =>
         all.Length <= count ? all : Enumerable.Range(0, count).Select(i => all[i * (all.Length - 1) / (count - 1)]);
+
+    /// <summary>Segments that move together, as moves without a target.</summary>
+    /// <param name="Relief">The effect of only removing them. No target improves on it, so it bounds the search.</param>
+    private readonly record struct Unit(Change[] Moves, Effect Relief);
 }
