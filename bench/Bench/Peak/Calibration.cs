@@ -15,18 +15,11 @@ internal static class Calibration
         var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections));
         await WarmUpAsync(settings, load);
 
-        // A throttled server batches its requests, which makes them cheaper. The step has to exceed that higher capacity.
-        var (offered, seconds) = settings.IsStep ? (settings.PeakRatio, 1.0) : (1, 2);
-        if (settings.IsStep)
-        {
-            cleanup.Add(cluster.Limit(settings));
-        }
-
         // The cost of a request falls as the rate rises, so the rate is found by iteration, not from one measurement.
-        var estimates = new List<double> { settings.QuotaMillicores * (settings.Engine == "valkey" ? 60.0 : 22) / RelativeCost(settings) };
+        var estimates = new List<double> { FirstEstimate(settings) };
         for (var round = 0; round < Rounds; round++)
         {
-            var requests = Schedule.Steady([offered, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, seconds).ToList();
+            var requests = Schedule.Steady([1, settings.OthersRatio, settings.OthersRatio], estimates[^1], 0, 2).ToList();
             var before = cluster.CpuSeconds()[0];
             await load.RunAsync(requests, TimeProvider.System.GetTimestamp());
             var used = cluster.CpuSeconds()[0] - before;
@@ -37,6 +30,9 @@ internal static class Calibration
 
         return Math.Round(estimates.TakeLast(5).Order().ElementAt(2));
     }
+
+    public static double FirstEstimate(PeakSettings settings) =>
+        settings.QuotaMillicores * (settings.Engine == "valkey" ? 60.0 : 22) / RelativeCost(settings);
 
     /// <summary>Loads every primary until its code is compiled. Under a quota, compiling would stall a young node for seconds.</summary>
     public static Task WarmUpAsync(PeakSettings settings, PooledLoad load) => load.RunAsync(

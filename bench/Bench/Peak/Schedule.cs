@@ -16,17 +16,21 @@ internal static class Schedule
     {
         var (random, seconds) = (new Random(1), (double)PeakSeries.StepSeconds / clock);
         return Enumerable.Range(0, series.Steps)
-            .SelectMany(step => Arrivals(series.At(step), capacity, step * seconds, (step + 1) * seconds, random));
+            .SelectMany(step => Arrivals(series.At(step), () => capacity, step * seconds, (step + 1) * seconds, random));
     }
 
     /// <summary>Constant load, given per primary as a ratio of <paramref name="capacity"/>.</summary>
     public static IEnumerable<Request> Steady(double[] loads, double capacity, double from, double to) =>
+        Steady(loads, () => capacity, from, to);
+
+    /// <summary>The same for a capacity that changes. It is read as each request is taken.</summary>
+    public static IEnumerable<Request> Steady(double[] loads, Func<double> capacity, double from, double to) =>
         Arrivals(loads, capacity, from, to, new Random(2));
 
-    private static IEnumerable<Request> Arrivals(double[] loads, double capacity, double from, double to, Random random)
+    private static IEnumerable<Request> Arrivals(double[] loads, Func<double> capacity, double from, double to, Random random)
     {
         var total = loads.Sum();
-        double Gap() => -Math.Log(1 - random.NextDouble()) / (total * capacity);
+        double Gap() => -Math.Log(1 - random.NextDouble()) / (total * capacity());
         for (var due = from + Gap(); due < to; due += Gap())
         {
             var primary = 0;

@@ -45,19 +45,26 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, settings.ColdBytes);
         var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections, TimeoutSeconds));
         await Calibration.WarmUpAsync(settings, load);
-        var capacity = await Calibration.CapacityAsync(settings);
+        var gauge = await CapacityGauge.StartAsync(settings, cleanup);
         var quota = cleanup.Add(cluster.Limit(settings));
-        notes.Add($"capacity {capacity:0} requests/s under {settings.QuotaMillicores} millicores, by {quota.Description}");
+        var (lowest, highest) = (gauge.Capacity, gauge.Capacity);
+        double Capacity()
+        {
+            var now = gauge.Capacity;
+            (lowest, highest) = (Math.Min(lowest, now), Math.Max(highest, now));
+            return now;
+        }
 
         var timeline = new Timeline(TimeProvider.System.GetUtcNow().AddSeconds(LeadInSeconds));
         var usual = settings.OthersRatio;
-        var requests = Schedule.Steady([usual, usual, usual], capacity, timeline.Now, 0)
-            .Concat(Schedule.Steady([settings.PeakRatio, usual, usual], capacity, 0, settings.Seconds));
+        var requests = Schedule.Steady([usual, usual, usual], Capacity, timeline.Now, 0)
+            .Concat(Schedule.Steady([settings.PeakRatio, usual, usual], Capacity, 0, settings.Seconds));
         var replay = load.RunAsync(requests, timeline.Zero);
         var measuring = timeline.MillicoresAsync(cluster, -WindowSeconds, 1 + (settings.Seconds / WindowSeconds), WindowSeconds);
-        var console = policy == PolicyRun.None ? null : await LeadInAsync(cluster, tenants, capacity, timeline, cleanup);
+        var console = policy == PolicyRun.None ? null : await LeadInAsync(cluster, tenants, gauge, timeline, cleanup);
         var (samples, millicores) = (await replay, await measuring);
         var plans = console is null ? [] : await console.PlansAsync();
+        notes.Add($"capacity {lowest:0} to {highest:0} requests/s under {settings.QuotaMillicores} millicores, by {quota.Description}");
         NoteBaseLoad(millicores[0]);
 
         // Reading everything back is slow under the quota.
@@ -73,7 +80,8 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     }
 
     // Starts the control plane with its clock set so that the jump is on a bucket boundary, and returns just before the jump.
-    private async Task<PeakConsole> LeadInAsync(PeakCluster cluster, Tenants tenants, double capacity, Timeline timeline, Cleanup cleanup)
+    private async Task<PeakConsole> LeadInAsync(
+        PeakCluster cluster, Tenants tenants, CapacityGauge gauge, Timeline timeline, Cleanup cleanup)
     {
         var bucket = TimeSpan.FromSeconds(PeakSeries.StepSeconds);
         var offset = bucket - TimeSpan.FromTicks(timeline.Start.UtcTicks % bucket.Ticks);
@@ -87,7 +95,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         else
         {
             var priced = timeline.UntilAsync(timeline.Now + PricingSeconds);
-            var amplify = HistoryLog.Write(path, History(), tenants, capacity * PeakSeries.StepSeconds, jump - bucket);
+            var amplify = HistoryLog.Write(path, History(), tenants, gauge.Capacity * PeakSeries.StepSeconds, jump - bucket);
             if (policy == Event)
             {
                 await console.AnnounceAsync(jump, PeakMinutes, tenants.HotSegments, settings.PeakRatio / settings.OthersRatio);
@@ -111,7 +119,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
             .Select(step => primary == 0 && IsPeak(step) ? settings.PeakRatio : settings.OthersRatio).ToArray())];
     }
 
-    // The cost of a request changes with the machine's other work. This shows how far it has drifted since the calibration.
+    // Shows how well the rate has followed the cost of a request.
     private void NoteBaseLoad(double[] millicores) => notes.Add(
         $"CPU just before the jump: {string.Join('/', millicores.Select(used => $"{used:0}"))} millicores, "
         + $"{millicores.Sum():0} in all (calibrated: {millicores.Length * settings.OthersRatio * settings.QuotaMillicores:0})");
