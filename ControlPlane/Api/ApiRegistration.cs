@@ -37,7 +37,7 @@ internal static class ApiRegistration
             json.SerializerOptions.UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow;
         });
         services.AddOptions<JsonOptions>().Configure<IClusterQueries>((json, queries) => NullUnknownFields(json.SerializerOptions, queries));
-        services.AddSingleton<IDoctor, Doctor>().AddSingleton<BackupJob>();
+        services.AddSingleton<IDoctor, Doctor>().AddSingleton<IMoveGuard, Sharding.Approval.MoveGuard>().AddSingleton<BackupJob>();
         services.Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = true);
         services.AddSingleton<ClusterOperations>().AddSingleton<OperationDesk>().AddHostedService(p => p.GetRequiredService<OperationDesk>());
         services.TryAddSingleton<IInstanceQueries, SingleInstance>();

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
 
@@ -17,6 +18,10 @@ internal enum FindingLevel
     /// <summary>The node's load cannot be measured, or only estimated.</summary>
     [JsonStringEnumMemberName("watching")]
     Watching,
+
+    /// <summary>The node's clients get errors, or would after one more failure.</summary>
+    [JsonStringEnumMemberName("clients")]
+    Clients,
 }
 
 /// <summary>A problem with a node's setup.</summary>
@@ -29,7 +34,7 @@ internal sealed record Finding(FindingLevel Level, string Problem, string? Fix =
 internal sealed record NodeDiagnosis(string Node, string Role, string Version, IReadOnlyList<Finding> Findings);
 
 /// <summary>A problem of the cluster that needs an operator. It lasts as long as its cause.</summary>
-internal sealed record FleetAlert(string Title, string Detail);
+internal sealed record FleetAlert(string Title, string Detail, Impact Impact = Impact.None);
 
 /// <summary>A hot key as the server itself measured it.</summary>
 /// <param name="ShareOfNode">Of the time that the node spent in commands, 0..1.</param>

@@ -172,6 +172,12 @@ internal sealed record RefusedReplacement(ShardId Shard, string FromName, string
 internal sealed record PlanDetail(
     PlanSummary Summary, Plan Plan, string Etag, IReadOnlyList<PlanMove> Moves, IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<Refusal> Refused, IReadOnlyList<PlanLogEntry> Log)
 {
+    /// <summary>Set while the plan would lower the redundancy of slots. It then needs an override before it can be approved.</summary>
+    public FewerCopies? FewerCopies { get; init; }
+
+    /// <summary>The full caches among its targets.</summary>
+    public IReadOnlyList<PlanEviction> Evictions { get; init; } = [];
+
     /// <summary>Its leader transfers, which run before the moves.</summary>
     public IReadOnlyList<PlanTransfer> Transfers { get; init; } = [];
 

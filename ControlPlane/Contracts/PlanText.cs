@@ -7,6 +7,11 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <summary>Writes the reasons of a plan and its actions from its findings: the problem, then what the plan makes of it.</summary>
 internal static class PlanText
 {
+    public static string Of(PlanEviction eviction) => eviction.EvictedKeys > 0
+        ? $"{eviction.Name} evicted {Show.Of(eviction.EvictedKeys, "key")} while it took about {Show.Bytes(eviction.MovedBytes)}."
+        : $"{eviction.Name} is a full cache. It takes about {Show.Bytes(eviction.MovedBytes)}, and may evict up to "
+            + $"{Show.Bytes(eviction.AtMostBytes)} for that.";
+
     /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
     /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
     public static PlanningResult Write(PlanningResult result, DateTimeOffset now, string? headline = null)
@@ -87,7 +92,8 @@ internal static class PlanText
             return ($"Segment {hot.Subject} is too hot, and no move can split it: spread its keys or cache them.", problem);
         }
 
-        var remedy = result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}" : "";
+        var remedy = result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
+            : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
         return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {main.Subject}{remedy}."
             : $"No plan lowers the peak of {main.Subject} enough to be worth it{remedy}.", problem);
     }

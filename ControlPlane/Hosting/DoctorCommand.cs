@@ -4,8 +4,9 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
-using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
@@ -45,7 +46,7 @@ internal static class DoctorCommand
         await client.CheckSeedsAsync([], "", cancellation);
         var topology = await client.SurveyAsync([], PollDepth.Jobs | PollDepth.Rights, cancellation)
             ?? throw new StartupException(client.Problem);
-        var nodes = Diagnosis.Of(topology, access.User);
+        var nodes = ClusterDoctor.Diagnose(topology, options.PolicyFor(access.User), new HashSet<SlotSet>());
         foreach (var line in nodes.SelectMany(Lines))
         {
             await output.WriteLineAsync(string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)));
@@ -64,6 +65,7 @@ internal static class DoctorCommand
 
     private static string Label(FindingLevel level) => level switch
     {
+        FindingLevel.Clients => "clients",
         FindingLevel.Watching => "watching",
         FindingLevel.Moves => "moves",
         _ => "note",

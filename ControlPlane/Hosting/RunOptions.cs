@@ -104,6 +104,9 @@ internal sealed class RunOptions
         Add<string>(command, "--redis-certificate", "Redis:Certificate", "PEM file with the client certificate; turns TLS on");
         Add<string>(command, "--redis-key", "Redis:Key", "PEM file with the client certificate's key, not encrypted");
         Add<string>(command, "--redis-map", "Redis:Map", "For NAT: ANNOUNCED=REACHABLE pairs of HOST:PORT or of hosts, separated by commas");
+        Add<double>(
+            command, "--allow-eviction", "Redis:AllowEvictionPercent",
+            "Let one plan make a full cache evict up to this percentage of its maxmemory, 0..50. Default: 0");
     }
 
     private void Add<T>(Command command, string name, string key, string description)

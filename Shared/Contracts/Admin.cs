@@ -28,6 +28,10 @@ public sealed record MigrationStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingFor { get; init; }
 
+    /// <summary>The keys that the target has evicted during the job. Of the migrations of one job, only the first has them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long EvictedKeys { get; init; }
+
     /// <summary>For a rollback, the migration that it undoes; otherwise 0.</summary>
     public ulong Base { get; init; }
 

@@ -58,6 +58,8 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IEventDesk>(Events).AddSingleton<IScoreQueries>(Scores);
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);
         Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorRunner>(p => new MonitorRunner(Servers, p.GetRequiredService<AuditTrail>()));
+        Services.AddSingleton<IMoveGuard>(p =>
+            new ControlPlane.Sharding.Approval.MoveGuard(Servers, p.GetRequiredService<IPlanDesk>(), p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton<HeatmapSource>();
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();

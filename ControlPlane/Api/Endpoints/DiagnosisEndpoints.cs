@@ -11,13 +11,20 @@ internal static class DiagnosisEndpoints
     private const int MaxReason = 1000;
     private const string Limits = "seconds: 1 to 30, default 5. maxBytes: per primary, 1024 to 67108864, default 8388608.";
 
-    /// <summary>Maps GET doctor, and GET and POST patterns/monitor.</summary>
+    /// <summary>Maps the doctor, the checks of migrations with their override, and GET and POST patterns/monitor.</summary>
     public static void Map(RouteGroupBuilder api)
     {
         api.MapGet("/doctor", CheckAsync).WithTags("cluster").WithName("GetDoctor")
             .WithSummary("Check the setup of every Valkey or Redis server, and list problems with their fixes")
-            .WithDescription("Changes nothing. A finding's level is what it prevents: watching, moves, or nothing (note).")
+            .WithDescription("Changes nothing. A finding's level is what it affects: clients, watching, moves, or nothing (note).")
             .Produces<DoctorReport>().ProducesProblem(409);
+        api.MapGet("/migrations/checks", ListChecks).WithTags("migrations").WithName("ListMigrationChecks")
+            .WithSummary("List the safety checks of slot migrations, each with what it objects to now")
+            .Produces<IReadOnlyList<MigrationCheck>>().ProducesProblem(409);
+        api.MapPost("/plans/{id}/accept-fewer-copies", AcceptAsync).RequireAuthorization(Roles.Operator).WithTags("plans")
+            .WithName("AcceptFewerCopies").WithSummary("Let a plan move slots to primaries with fewer replicas, or without an AOF")
+            .WithDescription("This does not approve the plan. No policy gives this override.")
+            .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(503);
         api.MapGet("/patterns/monitor", Estimate).WithTags("patterns").WithName("EstimateMonitor")
             .WithSummary("Estimate the cost of a MONITOR window for each primary")
             .WithDescription($"Sends nothing to the cluster. CPU is a ratio of the node's capacity; above 1, clients wait. {Limits}")
@@ -41,6 +48,23 @@ internal static class DiagnosisEndpoints
         await doctor.CheckAsync(cancellation) is { } report
             ? Results.Ok(report)
             : Refusals.Of(new Outcome(Unsupported.Code, Unsupported.Doctor));
+
+    private static IResult ListChecks(IMoveGuard guard) =>
+        guard.Checks() is { } checks ? Results.Ok(checks) : Refusals.Of(new Outcome(Unsupported.Code, Unsupported.Doctor));
+
+    private static async Task<IResult> AcceptAsync(
+        string id, ReasonBody body, HttpContext http, IMoveGuard guard, CancellationToken cancellation)
+    {
+        var check = new RequestCheck();
+        var reason = check.Text("reason", body.Reason, 1, MaxReason);
+        if (check.Refusal is { } refusal)
+        {
+            return refusal;
+        }
+
+        var outcome = await guard.AcceptFewerCopiesAsync(id, Caller.Of(http), reason, cancellation);
+        return outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
+    }
 
     private static IResult Estimate(int? seconds, int? maxBytes, IMonitorRunner desk)
     {

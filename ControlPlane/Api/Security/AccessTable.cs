@@ -31,6 +31,7 @@ internal static class AccessTable
             "GET /patterns", "GET /patterns/clumps", "GET /patterns/chains", "GET /patterns/links", "GET /patterns/transitions", "GET /patterns/hot-keys", "GET /patterns/seasons",
             "GET /members", "GET /members/join", "GET /members/{id}", "GET /members/{id}/fill", "GET /shards/{id}/replicas", "GET /replicas", "GET /replicas/{id}",
             "GET /cluster/instances", "GET /integrity", "GET /integrity/comparisons", "GET /doctor", "GET /plans/{id}/slots", "GET /patterns/monitor",
+            "GET /migrations/checks",
             "GET /audit", "GET /audit/export", "GET /audit/verify", "GET /operations", "GET /operations/{id}"),
         .. Of(
             Roles.Operator, "POST /forecasts", "POST /plans", "POST /plans/{id}/approve", "POST /plans/{id}/schedule", "POST /plans/{id}/unschedule", "POST /plans/{id}/reject",
@@ -39,7 +40,8 @@ internal static class AccessTable
             "PUT /constraints/{name}", "DELETE /constraints/{name}", "POST /events", "POST /events/import", "PUT /events/{id}", "DELETE /events/{id}", "POST /events/proposals/{id}/accept", "POST /events/proposals/{id}/dismiss", "POST /what-if",
             "DELETE /what-if/{id}", "DELETE /operations/{id}", "POST /operations/{id}/cancel",
             "POST /members", "POST /members/{id}/drain", "DELETE /members/{id}/drain", "POST /members/{id}/leave", "POST /members/{id}/remove", "POST /members/{id}/fill", "POST /members/{id}/plan",
-            "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /replicas/{id}/cancel", "POST /integrity/comparisons", "POST /patterns/monitor"),
+            "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /replicas/{id}/cancel", "POST /integrity/comparisons", "POST /patterns/monitor",
+            "POST /plans/{id}/accept-fewer-copies"),
         .. Of(
             Roles.Administrator, "PUT /policies/{name}", "DELETE /policies/{name}", "PUT /settings", "POST /settings/versions/{version}/undo", "GET /tokens", "POST /tokens", "DELETE /tokens/{id}",
             "POST /integrity/orphans/{id}/drop", "GET /sessions", "DELETE /sessions/{id}", "GET /users", "POST /users", "PATCH /users/{id}", "DELETE /users/{id}", "POST /users/{id}/password-reset",

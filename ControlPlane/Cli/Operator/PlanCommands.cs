@@ -40,6 +40,7 @@ internal sealed class PlanCommands
         wait.AddTo(verb.Add("approve", "Approves a plan, which starts now.", ApproveAsync).With(id, optionalReason));
         wait.AddTo(verb.Add("schedule", "Approves a plan for a later start.", ScheduleAsync).With(id, at, optionalReason));
         verb.Add("reject", "Rejects a plan.", RejectAsync).With(id, requiredReason);
+        verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync).With(id, requiredReason);
         return verb.Runs(run => ListAsync(run, null, DefaultRows));
     }
 
@@ -83,6 +84,9 @@ internal sealed class PlanCommands
 
     private async Task<int> RejectAsync(Invocation run) =>
         run.Report(await run.PostAsync($"{PathOf(run)}/reject", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+
+    private async Task<int> AcceptAsync(Invocation run) =>
+        run.Report(await run.PostAsync($"{PathOf(run)}/accept-fewer-copies", new ReasonBody(run.Parsed.GetValue(requiredReason))));
 
     private async Task<int> StartAsync(Invocation run, string action, object body)
     {

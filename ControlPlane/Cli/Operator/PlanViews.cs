@@ -31,6 +31,8 @@ internal static class PlanViews
             ("Overdue", plan.Overdue ? "yes: the overload was due before the plan started" : null),
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
+            ("Fewer copies", detail.FewerCopies is { } loss ? $"{loss.Reason} {(loss.Accepted ? "Accepted." : "Not accepted.")}" : null),
+            ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
         ]);
         print.Table(
             ["#", "ACTION", "FROM", "TO", "SIZE", "STATE", "REASON"],

@@ -122,6 +122,15 @@ internal sealed record FleetNode(
     /// <summary>What the node last reported as needing an operator.</summary>
     public IReadOnlyList<NodeProblem> Problems { get; init; } = [];
 
+    /// <summary>It answers polls with an error, which <see cref="Problems"/> explains.</summary>
+    public bool RefusesPolls { get; init; }
+
+    /// <summary>It responds, if only with an error.</summary>
+    public bool IsRunning => Health == NodeHealth.Alive || RefusesPolls;
+
+    /// <summary>The bytes that one plan may make it evict; 0 if the operator has not allowed that.</summary>
+    public long MayEvictBytes { get; init; }
+
     /// <summary>The capacity without the measured limits that <see cref="Member"/> includes; null if there are none.</summary>
     public NodeCapacity? ConfiguredCapacity { get; init; }
 

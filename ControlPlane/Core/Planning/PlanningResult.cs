@@ -58,6 +58,9 @@ internal sealed record PlanningResult(
     /// <summary>Set if there is no plan.</summary>
     public NoPlan? NoPlan { get; init; }
 
+    /// <summary>There is no plan, and some primary could take slots only with the operator's consent to evict.</summary>
+    public bool HasFullCaches { get; init; }
+
     /// <summary>Why there is a plan or none; empty until it is written from the findings.</summary>
     public string Reason { get; init; } = "";
 

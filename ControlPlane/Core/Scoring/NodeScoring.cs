@@ -3,6 +3,9 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>Score of a node: what it leads and follows, and the rest of its process.</summary>
 internal static class NodeScoring
 {
+    /// <summary>Plans use this share of a cache's allowance, since they rest on sampled sizes and a job is weighed exactly.</summary>
+    private const double EvictionMargin = 0.75;
+
     /// <summary>The score of one member.</summary>
     /// <param name="hosted">What it carries, see <see cref="Placement.Hosted"/>.</param>
     public static NodeScore Score(ScoreInput input, ScoringOptions options, LoadField field, float[] trust, MemberLoad member, IEnumerable<(int Segment, LoadRole Role)> hosted)
@@ -26,7 +29,9 @@ internal static class NodeScoring
         return new NodeScore(
             node, member.BaseMillicores, member.Use?.CpuMillicores ?? Attributed(input, hosted), scores, scores[peak],
             capacity.CpuMillicores > 0 ? scores[peak] / capacity.CpuMillicores : double.NaN, field.Starts[peak], crosses, minutes, comfort - scores[peak],
-            Headroom(options, capacity.MemoryBytes, member.Use?.MemoryBytes),
+            member.MayEvictBytes > 0
+                ? EvictionMargin * (member.MayEvictBytes + Math.Max(0, capacity.MemoryBytes - member.Use?.MemoryBytes ?? 0))
+                : Headroom(options, capacity.MemoryBytes, member.Use?.MemoryBytes),
             Headroom(options, capacity.DiskBytesPerSecond, member.Use?.DiskBytesPerSecond),
             Headroom(options, capacity.NetworkBytesPerSecond, member.Use?.NetworkBytesPerSecond),
             Scorer.Confidence(sum, peak, load > 0 ? trustedLoad / load : 1));

@@ -24,6 +24,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 
     /// <summary>It is a cache that evicts at its memory limit, so being full is no overload.</summary>
     public bool Evicts { get; init; }
+
+    /// <summary>The bytes that one plan may make it evict; 0 if the operator has not allowed that.</summary>
+    public long MayEvictBytes { get; init; }
 }
 
 /// <summary>Load of the last minutes per segment, mcore; NaN = not measured.</summary>

@@ -16,6 +16,9 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Nodes by name.</summary>
     private protected IReadOnlyList<NodeRow> Nodes { get; private set; } = [];
 
+    /// <summary>The nodes that count as capacity. A primary's replicas do not.</summary>
+    private protected IEnumerable<NodeRow> Serving => Nodes.Where(n => !Can.HasPrimaries || n.Follows.Count == 0);
+
     /// <summary>Shards by id.</summary>
     private protected IReadOnlyList<ShardRow> Shards { get; private set; } = [];
 

@@ -10,16 +10,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
 internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadIntake intake, TimeProvider time, LeaseTerm? term = null)
 {
-    /// <summary>Keys of one slot that are weighed. The size of further ones is extrapolated, and doubled to be safe.</summary>
-    private const int MostWeighedKeys = 20_000;
-
-    /// <summary>Elements of a collection that are inspected.</summary>
-    private const int WeighedElements = 256;
-
-    /// <summary>Moves that are not measured by then are left to the next job, so that halts and load polls are not held up.</summary>
-    private static readonly TimeSpan MeasureFor = TimeSpan.FromSeconds(2);
-
-    private Dictionary<ulong, MoveSize> sizes = [];
+    private readonly MoveMeter meter = new(client, time);
 
     /// <summary>The servers know no fencing token, so this is checked immediately before each command that changes them.</summary>
     private bool MayAct => term is not { IsHeld: false };
@@ -29,22 +20,16 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
     {
         if (!MayAct)
         {
-            sizes = [];
             return false;
         }
 
         await FollowAsync(view);
-        var measured = sizes;
-        sizes = [];
+        var measured = await meter.TakeAsync();
         var schedule = await fleet.UpdateAsync((ledger, _) =>
             new JobScheduler(ledger, view, fleet.Policy, measured, Estimate).Run() is var next ? (next.Ledger, next) : default);
         await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
-        sizes = (await Task.WhenAll(schedule.Measure.Select(m => MeasureAsync(m, cancellation)))).SelectMany(s => s).ToDictionary();
-        return sizes.Count > 0 && sizes.Values.All(size => size.Error is null);
+        return await meter.StartAsync(schedule.Measure, cancellation);
     }
-
-    private static Obstacle ObstacleOf(Server server, ServerException e) =>
-        new($"{server.Name}: {e.Message}", IsFinal: e.Fault is ServerFault.Denied or ServerFault.UnknownCommand);
 
     private long Estimate(SegmentId segment) => intake.Live?.Levels.TryGet(segment.Value, out _, out var bytes) == true ? bytes : 0;
 
@@ -97,7 +82,7 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
         catch (ServerException e) when (e.Fault != ServerFault.Unreachable)
         {
             var now = time.GetUtcNow().ToUnixTimeMilliseconds();
-            await ChangeJobAsync(job.Slots, moves => JobFollower.Failed(moves, ObstacleOf(server, e), now));
+            await ChangeJobAsync(job.Slots, moves => JobFollower.Failed(moves, MoveMeter.ObstacleOf(server, e), now));
         }
         catch (ServerException)
         {
@@ -137,39 +122,4 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
 
     private Task<bool> ChangeJobAsync(SlotSet slots, Func<IEnumerable<SlotMove>, IEnumerable<SlotMove>> change) =>
         fleet.UpdateAsync((ledger, _) => (ledger.With(change(ledger.Open.Where(m => m.IsRunning && m.Job!.Slots == slots))), true));
-
-    private async Task<List<(ulong, MoveSize)>> MeasureAsync(Measurement measurement, CancellationToken cancellation)
-    {
-        var (measured, began) = (new List<(ulong, MoveSize)>(), time.GetTimestamp());
-        try
-        {
-            var source = client.To(measurement.Source);
-            foreach (var move in measurement.Moves.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
-            {
-                cancellation.ThrowIfCancellationRequested();
-                var keys = await SlotKeys.CountAsync(source, move.Slots);
-                measured.Add(
-                    (move.Id, new MoveSize(keys, !measurement.Weigh ? null : keys == 0 ? 0 : await WeighAsync(source, move.Slots))));
-            }
-
-            return measured;
-        }
-        catch (ServerException e)
-        {
-            return [.. measurement.Moves.Select(m => (m.Id, new MoveSize(0, null, ObstacleOf(measurement.Source, e))))];
-        }
-    }
-
-    private static async Task<long> WeighAsync(ServerConnection source, SlotSet slots)
-    {
-        var total = 0L;
-        foreach (var slot in slots.Slots)
-        {
-            var (keys, bytes) = await SlotKeys.WeighAsync(source, slot, MostWeighedKeys, WeighedElements);
-            var unweighed = keys < MostWeighedKeys ? 0 : Math.Max(0, await SlotKeys.CountAsync(source, SlotSet.Of([slot])) - keys);
-            total += bytes + (2 * unweighed * bytes / MostWeighedKeys);
-        }
-
-        return total;
-    }
 }

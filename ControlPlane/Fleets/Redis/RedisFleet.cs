@@ -16,8 +16,10 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// acts on it. Safe for concurrent use.
 /// </summary>
 internal sealed class RedisFleet(RedisOptions options, RedisAccess access, RedisJournal journal, MonitorWindow monitor, TimeProvider time)
-    : IFleet, IMemberControl, IDiagnosis, IRequestMonitor, IDisposable
+    : IFleet, IMemberControl, IDiagnosis, IMoveSafety, IRequestMonitor, IDisposable
 {
+    private const int MostOverrides = 32;
+
     private readonly SemaphoreSlim gate = new(1, 1);
     private readonly NodeCapacity capacity = new(options.NodeCpuMillicores, 0, 0, options.NetworkBytesPerSecond);
     private volatile Known? known;
@@ -41,8 +43,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
         HasPrimaries = true,
     };
 
-    public MovePolicy Policy { get; } =
-        new(options.AllowMoves, options.AllowIoThreads, access.User, TimeSpan.FromSeconds(options.MoveDeadlineSeconds));
+    public MovePolicy Policy { get; } = options.PolicyFor(access.User);
 
     /// <summary>The committed ledger; null until a cluster is adopted.</summary>
     public Ledger? Ledger => known?.Ledger ?? stored;
@@ -120,9 +121,23 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
         // New connections, because open ones survive a changed password or certificate.
         using var client = new ClusterClient(access, time);
         return await client.SurveyAsync(Ledger?.Record.Nodes ?? [], PollDepth.Jobs | PollDepth.Rights, cancellation) is { } topology
-            ? Diagnosis.Of(topology, access.User)
+            ? ClusterDoctor.Diagnose(topology, Policy, OurJobs)
             : [new NodeDiagnosis(access.Seeds[0].ToString(), "unknown", "", [new Finding(FindingLevel.Watching, client.Problem)])];
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<MigrationCheck> Checks() =>
+        known is { } now ? ClusterDoctor.Checks(new ClusterCase(now.View, OurJobs), Policy) : [];
+
+    /// <inheritdoc/>
+    public FewerCopies? FewerCopiesOf(string planHash, IEnumerable<(ShardId From, ShardId To)> moves) => known is { } now
+        && moves.Distinct().Select(move => (now.View.Find(move.From), now.View.Find(move.To)) is ({ } source, { } target)
+            ? PairRules.LostCopies(source, target) : null).FirstOrDefault(loss => loss is not null) is { } reason
+        ? new FewerCopies(reason, now.Ledger.Record.FewerCopiesAccepted.Contains(planHash)) : null;
+
+    /// <inheritdoc/>
+    public Task<FleetAnswer> AcceptFewerCopiesAsync(string planHash, CancellationToken cancellation) =>
+        SetAsync(record => record with { FewerCopiesAccepted = [.. record.FewerCopiesAccepted.Union([planHash]).TakeLast(MostOverrides)] });
 
     /// <inheritdoc/>
     public IReadOnlyList<MonitorCost> Estimate(MonitorLimits limits) =>
@@ -133,6 +148,8 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
         known is { } now ? await monitor.CaptureAsync(now.View, limits, cancellation) : [];
 
     public void Dispose() => gate.Dispose();
+
+    private HashSet<SlotSet> OurJobs => [.. Ledger?.Jobs.Select(job => job[0].Job!.Slots) ?? []];
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>How a Valkey or Redis Cluster is reached and steered.</summary>
@@ -37,6 +39,9 @@ internal sealed class RedisOptions
     /// <summary>Move slots from Valkey servers with I/O threads, although such moves can fail.</summary>
     public bool AllowIoThreads { get; set; }
 
+    /// <summary>The percentage of its maxmemory that one plan may make a full cache evict, 0..50.</summary>
+    public double AllowEvictionPercent { get; set; }
+
     /// <summary>Milliseconds between two polls of the load, 250..30000.</summary>
     public int PollMs { get; set; } = 5000;
 
@@ -49,6 +54,9 @@ internal sealed class RedisOptions
     /// <summary>The limit for each step of a move: waiting for the checks, copying, and confirming. 1..86400.</summary>
     public int MoveDeadlineSeconds { get; set; } = 600;
 
+    public MovePolicy PolicyFor(string user) =>
+        new(AllowMoves, AllowIoThreads, user, TimeSpan.FromSeconds(MoveDeadlineSeconds)) { EvictionShare = AllowEvictionPercent / 100 };
+
     /// <summary>Validates the numbers. Addresses and files are validated when they are read.</summary>
     public IEnumerable<string> Problems()
     {
@@ -60,6 +68,11 @@ internal sealed class RedisOptions
         if (NodeCpuMillicores is < 1 or > 1000)
         {
             yield return $"--node-cpu {NodeCpuMillicores} is outside 1..1000: a Valkey or Redis server runs commands on one core.";
+        }
+
+        if (AllowEvictionPercent is not (>= 0 and <= 50))
+        {
+            yield return $"--allow-eviction {AllowEvictionPercent} is outside 0..50. Give a percentage of a server's maxmemory.";
         }
 
         if (NetworkBytesPerSecond < 0)

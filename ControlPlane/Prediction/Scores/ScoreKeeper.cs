@@ -191,6 +191,7 @@ internal sealed class ScoreKeeper(
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
+            MayEvictBytes = n.MayEvictBytes,
         }).ToList();
         var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), Saturated = live.Saturated() };
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))

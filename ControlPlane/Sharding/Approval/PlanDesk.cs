@@ -18,7 +18,12 @@ internal sealed class PlanDesk(
 
     /// <inheritdoc/>
     public async Task<PlanDetail?> FindAsync(string id, CancellationToken cancellation) =>
-        await plans.FindAsync(id, cancellation) is { } plan ? PlanViews.Detail(plan, fleet.State, settings.Now, clock.GetUtcNow()) : null;
+        await plans.FindAsync(id, cancellation) is not { } plan ? null
+            : PlanViews.Detail(plan, fleet.State, settings.Now, clock.GetUtcNow()) with
+            {
+                FewerCopies = PlanStates.IsEnded(plan.State) ? null : MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan),
+                Evictions = MoveGuard.EvictionsOf(fleet.State, plan.Id, plan.Plan),
+            };
 
     /// <inheritdoc/>
     public async Task<Outcome> MakeAsync(Actor by, IReadOnlyList<SegmentId>? segments, CancellationToken cancellation) =>
@@ -60,6 +65,12 @@ internal sealed class PlanDesk(
             var drift = string.Join("; ", failures);
             await plans.ChangeAsync(plan, PlanState.Stale, now, "precondition check", drift, null, cancellation);
             return new Outcome("stale", $"Plan {plan.Id[..4]} is no longer valid: {drift}. Recompute it, or make a new plan.", plan.Id);
+        }
+
+        if (plan.State == PlanState.Proposed && MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan) is { Accepted: false } loss)
+        {
+            return new Outcome("fewer-copies", $"Plan {plan.Id[..4]} would lower the redundancy of slots. {loss.Reason} Mend that first, "
+                + $"or accept it on the plan's page or with: shardconsole plans accept-fewer-copies {plan.Id[..4]} --reason TEXT", plan.Id);
         }
 
         if (plan.State == PlanState.Proposed && AutoApply.WhyFourEyes(FourEyesRules.For(settings.Now.Values, by.Person), plan.Facts) is { } why)

@@ -30,7 +30,7 @@ internal sealed class ClusterQueries(
     private readonly KeptAnswer<Task<IReadOnlyList<NeedsYou>>> needs = new(realTime, OverviewKept);
     private readonly RecentRates rates = new();
     private readonly CopyMeter copyMeter = new();
-    private volatile PlanCounts plans = new(0, 0);
+    private volatile PlanCounts plans = new(0, []);
 
     /// <inheritdoc/>
     public event Action? Changed;
@@ -46,11 +46,15 @@ internal sealed class ClusterQueries(
         // What is retained or cleaned takes no turn any more, and what the limits leave no turn yet is only prepared.
         var busy = running.Count(m => m.Phase is MigrationPhase.Shadowing or MigrationPhase.Verifying or MigrationPhase.CuttingOver or MigrationPhase.Aborting or MigrationPhase.RollingBack);
         var prepared = running.Count(m => m.Phase == MigrationPhase.Preparing);
-        var beginning = Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
+        var beginning = fleet.Capabilities.HasPrimaries ? 0 : Math.Min(prepared, Math.Max(0, state.Limits.MaxConcurrentMoves - busy));
+
+        // The fleet lists a move before the plan's row says that it has started.
+        var unstarted = plans.Unstarted.Count == 0 ? 0
+            : plans.Unstarted.Except(state.Migrations.Select(m => (m.PlanHash, m.MoveNumber))).Count();
         return new ClusterSummary(
             state.ClusterId, options.Name, health.Status != ClusterStatus.Down, state.ActingMetaLeader?.Member.Name ?? "", state.Map.Epoch, state.Halted, state.HaltedBy,
             forecasts.Latest(LoadMetric.Cpu)?.MadeAt, scores.Newest is { } board ? FindingText.Of(board.Reactive) : "no load has been measured yet",
-            busy + beginning, plans.MovesWaiting + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.CurrentFactor, options.Demo)
+            busy + beginning, unstarted + prepared - beginning, state.Limits, running.Sum(m => m.BytesPerSecond), plans.Waiting, clock.GetUtcNow(), clock.CurrentFactor, options.Demo)
         {
             ForecastHistoryDays = forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays,
             Status = health.Status,
@@ -192,9 +196,10 @@ internal sealed class ClusterQueries(
         byte[] going = [(byte)PlanState.Approved, (byte)PlanState.Scheduled, (byte)PlanState.Running];
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var waiting = await db.Plans.CountAsync(p => p.State == (byte)PlanState.Proposed, cancellation);
-        var moves = await db.PlanMoves.CountAsync(
-            m => m.MigrationId == 0 && m.Outcome == null && db.Plans.Any(p => p.Hash == m.PlanHash && going.Contains(p.State)), cancellation);
-        plans = new PlanCounts(waiting, moves);
+        var moves = await db.PlanMoves
+            .Where(m => m.MigrationId == 0 && m.Outcome == null && db.Plans.Any(p => p.Hash == m.PlanHash && going.Contains(p.State)))
+            .Select(m => new { m.PlanHash, m.Number }).ToListAsync(cancellation);
+        plans = new PlanCounts(waiting, [.. moves.Select(m => (m.PlanHash, m.Number))]);
     }
 
     /// <summary>Tells that something has changed.</summary>
@@ -229,5 +234,5 @@ internal sealed class ClusterQueries(
             ? [new NeedsYou("outage", "The cluster is down", outage.Reason, Urls.Fleet, "View nodes", null), .. found.Where(n => n.Kind != "node")] : found;
     }
 
-    private sealed record PlanCounts(int Waiting, int MovesWaiting);
+    private sealed record PlanCounts(int Waiting, IReadOnlyList<(string Plan, int Move)> Unstarted);
 }

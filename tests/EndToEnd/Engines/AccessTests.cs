@@ -40,7 +40,7 @@ public sealed class AccessTests
         {
             await GrantAsync(cluster.C, right);
             var said = string.Join('\n', await FindingsAsync(steering));
-            Assert.Contains($"permission {right}", said, StringComparison.Ordinal);
+            Assert.Contains($"lacks the permission {right}", said, StringComparison.Ordinal);
             Assert.DoesNotContain(Password, said, StringComparison.Ordinal);
             Assert.DoesNotContain(EngineServer.AdminPassword, said, StringComparison.Ordinal);
         }

@@ -130,6 +130,28 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    public async Task The_fill_of_a_primary_without_a_replica_is_approved_only_after_the_override()
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, Secured);
+        await cluster.AddReplicaAsync(cluster.A);
+        await using var console = await StartAsync(cluster, "--allow-moves");
+        using var rest = await RestClient.SignInAsync(console);
+        var added = await cluster.AddAsync();
+        var plan = await Eventually.ValueAsync("a fill is proposed", async () => (await rest.GetAsync("/api/v1/plans")).Items()
+            .Where(p => p.Text("state") == "Proposed").Select(p => p.Text("id")).FirstOrDefault(), () => console.Output);
+
+        Assert.False(await rest.ApproveAsync(plan));
+        Assert.StartsWith(
+            $"{added.Name} has 0 replicas", (await rest.GetAsync($"/api/v1/plans/{plan}")).GetProperty("fewerCopies").Text("reason"),
+            StringComparison.Ordinal);
+
+        await rest.PostAsync($"/api/v1/plans/{plan}/accept-fewer-copies", new { reason = "its replica follows" });
+        Assert.Contains("its replica follows", $"{await rest.GetAsync("/api/v1/audit?limit=200")}", StringComparison.Ordinal);
+        await CarryOutAsync(rest, console, $"Fills {added.Name}");
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_doctor_prints_the_line_that_mends_a_node_and_exits_with_1()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis8);

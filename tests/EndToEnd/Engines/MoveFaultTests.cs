@@ -53,7 +53,7 @@ public sealed class MoveFaultTests
         await steering.DoneAsync(copying);
 
         await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 0 }, default);
-        var queued = (await steering.TryMoveAsync(16, target)).Id;
+        var queued = (await steering.TryMoveAsync(16, target, acceptFewerCopies: true)).Id;
         await StrikeAsync();
         await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 1 }, default);
         await steering.DoneAsync(queued);
@@ -82,7 +82,7 @@ public sealed class MoveFaultTests
             ? $"DEBUG SLOTMIGRATION PREVENT-FAILOVER {(hold ? 1 : 0)}"
             : $"DEBUG ASM-FAILPOINT {(hold ? "import-main-channel takeover" : " ")}");
         await HoldHandoverAsync(true);
-        var move = await scene.Steering.MoveAsync(0, cluster.B);
+        var move = await scene.Steering.MoveAsync(0, cluster.B, acceptFewerCopies: true);
         await scene.Steering.UntilAsync(move, "it hands over", m => m.Phase == MigrationPhase.CuttingOver);
 
         await killed.KillAsync();
@@ -142,7 +142,7 @@ public sealed class MoveFaultTests
         }
 
         scene.Steering.Fleet.Changed += StallOnceJournaled;
-        var move = (await scene.Steering.TryMoveAsync(32, target)).Id;
+        var move = (await scene.Steering.TryMoveAsync(32, target, acceptFewerCopies: true)).Id;
         await scene.Steering.WaitsAsync(move, $"{scene.Cluster.C.Name} does not name");
         scene.Steering.Fleet.Changed -= StallOnceJournaled;
         return move;

@@ -103,8 +103,8 @@ public sealed class MoveGuardTests
         await steering.DoneAsync(await steering.MoveAsync(0, cluster.B));
 
         Assert.Contains($"last slots of {cluster.A.Name}", reason, StringComparison.Ordinal);
-        var state = await steering.UntilAsync("the shard has left", state => state.Map.Shards.Length == 2);
-        Assert.Equal((0, 0), (state.Draining.Count, state.Alerts.Count));
+        var state = await steering.UntilAsync("the shard has left", state => state is { Map.Shards.Length: 2, Alerts: [] });
+        Assert.Empty(state.Draining);
         await cluster.AssertKeysAsync();
     }
 

@@ -38,7 +38,7 @@ internal sealed class Scene(EngineCluster cluster) : IAsyncDisposable
     {
         await HoldCopiesAsync();
         var forks = (await cluster.A.InfoAsync()).Number("total_forks");
-        var move = await Steering.MoveAsync(0, cluster.B);
+        var move = await Steering.MoveAsync(0, cluster.B, acceptFewerCopies: true);
         await Steering.UntilAsync(move, "it copies", m => m.Phase == MigrationPhase.Shadowing);
         await Eventually.TrueAsync("the source has forked", async () => (await cluster.A.InfoAsync()).Number("total_forks") > forks);
         await HoldCopiesAsync(false);

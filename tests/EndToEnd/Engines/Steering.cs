@@ -85,18 +85,19 @@ internal sealed class Steering : IAsyncDisposable
     public ShardId ShardOf(EngineServer server) => Node(server).Replicas.Single().Shard;
 
     /// <summary>Requests the move of the segment that holds a slot, and returns its migration's id.</summary>
-    public async Task<ulong> MoveAsync(int slot, EngineServer to)
+    public async Task<ulong> MoveAsync(int slot, EngineServer to, bool acceptFewerCopies = false)
     {
         await UntilAsync("the target has a shard", state => state.Nodes.Any(n => n.ServerId == to.Id && n.Replicas.Count > 0));
-        var answer = await TryMoveAsync(slot, ShardOf(to));
+        var answer = await TryMoveAsync(slot, ShardOf(to), acceptFewerCopies);
         Assert.True(answer.Accepted, answer.Detail);
         return answer.Id;
     }
 
-    public async Task<FleetAnswer> TryMoveAsync(int slot, ShardId to)
+    public async Task<FleetAnswer> TryMoveAsync(int slot, ShardId to, bool acceptFewerCopies = false)
     {
         var segment = State.Layout.SegmentOf(slot);
         var move = new StartMigration($"{++plans:x64}", 1, segment, State.Map.OwnerOf(segment), to, "test", "test");
+        await (acceptFewerCopies ? Fleet.AcceptFewerCopiesAsync(move.PlanHash, default) : Task.CompletedTask);
         return Assert.Single(await Fleet.StartMovesAsync([move], default));
     }
 

@@ -115,7 +115,7 @@ public sealed class WatchTests
 
         var state = await steering.UntilAsync("the shard has left", state => state.Map.Shards.Length == 2);
         Assert.All(state.Map.Owners, owner => Assert.NotNull(state.Map.Find(owner)));
-        Assert.Empty(state.Alerts);
+        await steering.UntilAsync("the former primary has synced", later => later.Alerts.Count == 0);
     }
 
     [Fact]

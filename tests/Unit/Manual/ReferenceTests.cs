@@ -17,6 +17,9 @@ public sealed class ReferenceTests
     public void The_Redis_command_reference_is_current() => AssertCurrent("commands.md", CommandsPage.Generate());
 
     [Fact]
+    public void The_reference_of_checks_is_current() => AssertCurrent("checks.md", ChecksPage.Generate());
+
+    [Fact]
     public void Every_configuration_key_has_a_summary()
     {
         Assert.Contains(ConfigurationKey.All, key => key is { Key: "Scoring:Quantile", Default: "0.9", Flag.Name: "--quantile" });

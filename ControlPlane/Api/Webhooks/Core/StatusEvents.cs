@@ -9,5 +9,6 @@ internal static class StatusEvents
     /// <summary>Its subject is the new status, for receivers that route by it.</summary>
     public static WebhookEvent Of(ClusterHealth health, DateTimeOffset now) => new(
         WebhookKinds.ClusterStatus, now, $"The cluster is {(health.Status == ClusterStatus.Ok ? "healthy" : Show.Word(health.Status))}",
-        health.Status == ClusterStatus.Ok ? ClusterHealth.Recovered : health.Reason, "system", Show.Word(health.Status), "", Urls.Overview);
+        health.Status == ClusterStatus.Ok ? ClusterHealth.Recovered : $"{health.Reason} {health.Remedy}".TrimEnd(),
+        "system", Show.Word(health.Status), "", Urls.Overview);
 }

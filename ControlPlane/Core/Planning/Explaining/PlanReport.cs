@@ -52,6 +52,8 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         return result with
         {
             Findings = result.Findings.Count > 0 || Diagnosis.Busiest(before, steps) is not { } busiest ? result.Findings : [busiest],
+            HasFullCaches = model.Members.Zip(input.Scores.Nodes)
+                .Any(node => node is ({ IsPrimary: true, Evicts: true, MayEvictBytes: 0 }, { MemoryHeadroomBytes: <= 0 })),
             NoPlan = isHot ? (attempt.Changes.IsEmpty ? NoPlan.NoMoveHelps : NoPlan.BenefitTooSmall)
                 : result.Findings.Count > 0 ? NoPlan.Unlikely : NoPlan.NoOverload,
         };

@@ -151,6 +151,11 @@ internal sealed class PlacementRules
             return $"{id} spans {spanned} failure {(spanned == 1 ? "zone" : "zones")}, the current shard {zones[move.From]}";
         }
 
+        if (model.Holders[move.To].Length == 1 && model.Holders[move.From].Length > 1 && input.LeadersStay && !ChangesMembers)
+        {
+            return $"{id} has no replica, unlike the current shard";
+        }
+
         return pastMoves.Contains(move.Item)
             && pastMoves[move.Item].FirstOrDefault(past => past.From == id && !past.WasCancelled) is { } left
             && Age(left.EndedAt) < options.ReturnCoolDownMinutes

@@ -27,6 +27,8 @@ public sealed partial class DoctorPage
     {
         null => "Checking all nodes…",
         { Nodes.Count: 0 } => "No nodes found.",
+        _ when report.Nodes.Any(n => n.Findings.Any(f => f.Level == FindingLevel.Clients)) =>
+            $"Clients get errors, or are at risk: {Affected(FindingLevel.Clients)}.",
         { CanWatch: false } => $"Load cannot be fully measured: {Affected(FindingLevel.Watching)}.",
         { CanMove: false } => $"Load can be measured, but slots cannot be moved: {Affected(FindingLevel.Moves)}.",
         _ => $"{Show.Of(report.Nodes.Count, "node")} checked: all are ready for monitoring and migrations.",
@@ -65,6 +67,7 @@ public sealed partial class DoctorPage
 
     private static (string Text, string Tone) LevelOf(Finding finding) => finding.Level switch
     {
+        FindingLevel.Clients => ("affects clients", "err"),
         FindingLevel.Watching => ("affects monitoring", "err"),
         FindingLevel.Moves => ("blocks migrations", "warn"),
         _ => ("note", "plain"),

@@ -55,7 +55,7 @@ public sealed partial class OverviewPage
     // By name while they fit, as everywhere; else those that will be fullest.
     private IEnumerable<NodeRow> ShownNodes => Nodes.Count <= MostNodes ? Nodes : Nodes.OrderByDescending(n => Height(CpuOf(n))).Take(MostNodes);
 
-    private string MemoryCapacity => Nodes.All(n => n.Capacity.MemoryBytes > 0) ? $"of {Show.Bytes(Nodes.Sum(n => (double)n.Capacity.MemoryBytes))}" : "";
+    private string MemoryCapacity => Serving.All(n => n.Capacity.MemoryBytes > 0) ? $"of {Show.Bytes(Serving.Sum(n => (double)n.Capacity.MemoryBytes))}" : "";
 
     private int HotCount => ranked.Count(s => s.IsHot);
 

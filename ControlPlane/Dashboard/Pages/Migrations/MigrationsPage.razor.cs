@@ -86,7 +86,13 @@ public sealed partial class MigrationsPage
                 (rows.Count(r => r.IsIn("cancelled")), "cancelled"), (rows.Count(r => r.IsIn("rolled-back")), "rolled back"),
             ];
             var last = rows.Where(r => r.Status.Phase.TakesPlace() && double.IsFinite(r.EtaSeconds)).MaxBy(r => r.EtaSeconds);
-            return $"{s.MovesRunning} running{string.Concat(others.Where(o => o.Count > 0).Select(o => $", {o.Count} {o.State}"))}."
+
+            // Valkey and Redis move many segments in one job, and a pair of primaries runs one job at a time.
+            var jobs = rows.Select(r => r.Status).Where(m => m.Phase is MigrationPhase.Shadowing or MigrationPhase.CuttingOver)
+                .DistinctBy(m => (m.From, m.To)).Count();
+            var running = Can.HasPrimaries && jobs > 0 ? $"{Show.Of(s.MovesRunning, "segment")} running in {Show.Of(jobs, "job")}"
+                : $"{s.MovesRunning} running";
+            return $"{running}{string.Concat(others.Where(o => o.Count > 0).Select(o => $", {o.Count} {o.State}"))}."
                 + (s.CopyBytesPerSecond > 0 ? $" Copying at {Show.ByteRate(s.CopyBytesPerSecond)} (limit {Show.ByteRate(s.Limits.ClusterBytesPerSecond)})." : "")
                 + (last is null ? "" : $" The running copies finish at {Ready(last)}.");
         }

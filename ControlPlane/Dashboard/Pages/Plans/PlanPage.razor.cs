@@ -59,6 +59,9 @@ public sealed partial class PlanPage
     private IPlanDesk Plans { get; set; } = null!;
 
     [Inject]
+    private IMoveGuard Guard { get; set; } = null!;
+
+    [Inject]
     private IPlanBench Bench { get; set; } = null!;
 
     [Inject]
@@ -191,6 +194,18 @@ public sealed partial class PlanPage
     private async Task RejectAsync()
     {
         await RejectPlan.AskAsync(Dialogs, Snackbar, Plans, plan!.Summary, plan.Etag, UserName, Gone);
+        await ReloadAsync();
+        StateHasChanged();
+    }
+
+    private async Task AcceptFewerCopiesAsync()
+    {
+        var id = plan!.Summary.Id;
+        await AskAsync(
+            $"Accept fewer copies for plan {Labels.ShortId(id)}", [plan.FewerCopies!.Reason, "The plan still needs its approval."],
+            "If a target fails, the slots that moved there can be unavailable or lost.", "Reject the plan, or add the replicas.",
+            new ApiCall("POST", $"/api/v1/plans/{id}/accept-fewer-copies", JsonSerializer.Serialize(new { reason = "…" })),
+            why => Guard.AcceptFewerCopiesAsync(id, UserName, why, Gone));
         await ReloadAsync();
         StateHasChanged();
     }

@@ -71,7 +71,7 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
 
         Problem = merged is null ? Describe(polled.First()) : "";
         topology = (merged ?? topology?.Silent()) is { } found
-            ? found with { Servers = [.. found.Servers.Select(s => s.Now is null ? s with { Error = ErrorOf(s) } : s)] } : null;
+            ? found with { Servers = [.. found.Servers.Select(s => s.Now is null ? WithError(s) : s)] } : null;
         foreach (var unused in readers.Keys.Where(address => !polled.Contains(address)).ToList())
         {
             readers.Remove(unused, out var reader);
@@ -102,14 +102,18 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
         return announced.Select(access.Mapped).OfType<ServerAddress>().ToList() is { Count: > 0 } mapped ? mapped : announced;
     }
 
-    private string ErrorOf(Server server) =>
-        AddressesOf(server).Concat(server.Latest is { } latest ? [latest.Address] : []).Select(a => readers.GetValueOrDefault(a))
-            .FirstOrDefault(reader => reader is not null) switch
+    private Server WithError(Server server)
+    {
+        var reader = AddressesOf(server).Concat(server.Latest is { } latest ? [latest.Address] : [])
+            .Select(address => readers.GetValueOrDefault(address)).FirstOrDefault(reader => reader is not null);
+        return server with
         {
-            null => "The node has no address. If it is permanently gone, run CLUSTER FORGET on every node.",
-            { Error: { } error } => error.Message,
-            _ => "Another node responds at this address. If the node was replaced, run CLUSTER FORGET on every node.",
+            PollError = server.HasFailed ? PollError.None : reader?.Error?.PollError ?? PollError.None,
+            Error = reader is null ? "The node has no address. If it is permanently gone, run CLUSTER FORGET on every node."
+                : reader.Error?.Message
+                ?? "Another node responds at this address. If the node was replaced, run CLUSTER FORGET on every node.",
         };
+    }
 
     private string Describe(ServerAddress address) =>
         $"{address}: {readers[address].Error?.Message ?? "The node belongs to another cluster. Check --redis."}";

@@ -31,6 +31,7 @@ internal sealed class LineConnection : IDisposable
     /// <exception cref="ServerException">That failed.</exception>
     public static async Task<LineConnection> OpenAsync(ServerAddress address, RedisAccess access, CancellationToken cancellation)
     {
+        access.ReloadPassword();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(2 * access.Timeout);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -118,6 +119,8 @@ internal sealed class LineConnection : IDisposable
         };
     }
 
+    private static ServerException NotSignedIn(string message) => new(ServerFault.Misconfigured, message) { PollError = PollError.SignIn };
+
     private async Task SignInAsync(RedisAccess access, CancellationToken cancellation)
     {
         var reply = await AskAsync(["PING"], cancellation);
@@ -127,22 +130,23 @@ internal sealed class LineConnection : IDisposable
             throw new ServerException(ServerFault.Misconfigured, "The server does not speak the Redis protocol. Use its client port.");
         }
 
-        if (access.SignsIn && !reply.StartsWith("-DENIED", StringComparison.Ordinal))
+        if (access.SignsIn && !reply.StartsWith("-DENIED", StringComparison.Ordinal) && PollErrors.Of(reply[1..]) != PollError.MaxClients)
         {
             // The reply is never shown: an error can quote the command.
             reply = await AskAsync(["AUTH", access.User, access.Password], cancellation) == "+OK" ? await AskAsync(["PING"], cancellation)
-                : throw new ServerException(ServerFault.Misconfigured, $"The server refused the password of user {access.User}, or that "
-                    + "user is disabled. Check --redis-user, and --redis-password-file or SHARDCONSOLE_Redis__Password.");
+                : throw NotSignedIn($"The server refused the password of user {access.User}, or that user is missing or "
+                    + "disabled there. Check --redis-user, and --redis-password-file or SHARDCONSOLE_Redis__Password.");
         }
 
         _ = reply.Split(' ')[0] switch
         {
             "+PONG" => reply,
-            "-NOAUTH" => throw new ServerException(ServerFault.Misconfigured,
+            "-NOAUTH" => throw NotSignedIn(
                 "The server requires a password. Give it with --redis-password-file or SHARDCONSOLE_Redis__Password, and the user with "
                 + "--redis-user."),
             "-NOPERM" => throw ServerConnection.Denied(access.User, "ping"),
-            _ => throw new ServerException(ServerFault.Unreachable, $"Unexpected reply to PING: {reply[1..Math.Min(reply.Length, 200)]}"),
+            _ => throw ServerException.OfState(reply[Math.Min(reply.Length, 1)..], ServerFault.Unreachable)
+                ?? new ServerException(ServerFault.Unreachable, $"Unexpected reply to PING: {reply[1..Math.Min(reply.Length, 200)]}"),
         };
     }
 }

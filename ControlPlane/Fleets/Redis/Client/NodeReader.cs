@@ -85,9 +85,18 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var clusterInfo = await ClusterInfoAsync(server);
         var (setup, jobs) = (last?.Setup ?? new NodeSetup(MigrationDialect.None, SlotStats.Unsupported), last?.Jobs ?? []);
         var isSetupDue = last is null || depth.HasFlag(PollDepth.Rights) || time.GetUtcNow() - setupAt > SetupKept;
-        if (isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || jobs.Any(job => job.IsLive))
+        var readsJobs = isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || jobs.Any(job => job.IsLive);
+        if (readsJobs)
         {
-            (setup, jobs) = await SetupProbe.ReadAsync(server, access, last?.Setup);
+            (setup, jobs) = await SetupProbe.ReadAsync(server, last?.Setup);
+        }
+
+        // Every refusal is an entry in the server's ACL log, so a server that refuses is asked less often.
+        setup = readsJobs || setup.IoThreads is not null ? await SetupProbe.WithConfigAsync(server, access, setup) : setup;
+        var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
+        if (setup.Dialect == MigrationDialect.Export && ((mayStartJob && setup.MayCancel != true) || depth.HasFlag(PollDepth.Rights)))
+        {
+            setup = setup with { MayCancel = await SetupProbe.MayCancelAsync(server, access.User) };
         }
 
         var view = NodeEntry.ParseAll((await server.AskAsync("CLUSTER", "NODES")).ToString());
@@ -112,12 +121,18 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
 
         // INFO comes last, so that a reset of the counters while they are read shows in it.
         var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned) : null;
-        var (at, info) = (time.GetUtcNow(), await server.AskAsync("INFO"));
+        var (at, info) = (time.GetUtcNow(), new ServerInfo((await server.AskAsync("INFO")).ToString()));
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
-        return new NodeSnapshot(address, at, new ServerInfo(info.ToString()), clusterInfo["cluster_state"] == "ok", view, setup)
+        var snapshot = new NodeSnapshot(address, at, info, clusterInfo["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
             Counters = counted?.Slots,
+            PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,
+            Errors = last?.Errors.Next(last.Info, info, at) ?? RecentErrors.None,
+        };
+        return info.Number("number_of_libraries") == 0 || !self.IsPrimary ? snapshot : snapshot with
+        {
+            Libraries = isSetupDue || mayStartJob || last!.Libraries?.Count == 0 ? await SetupProbe.LibrariesAsync(server) : last.Libraries,
         };
     }
 

@@ -11,6 +11,7 @@ internal sealed class RedisAccess
     private const int DefaultPort = 6379;
 
     private readonly Dictionary<string, string> map;
+    private readonly string passwordFile;
     private readonly TlsTrust? trust;
     private readonly Func<SslStreamCertificateContext>? identity;
 
@@ -27,6 +28,7 @@ internal sealed class RedisAccess
 
         (Seeds, Timeout, map) = ([.. seeds.Select(s => s.Address)], timeout, ParseMap(options.Map));
         User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
+        passwordFile = options.PasswordFile;
         Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
             : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
         certificates ??= new TlsCertificates(time);
@@ -42,7 +44,7 @@ internal sealed class RedisAccess
     public string User { get; }
 
     /// <summary>Empty if there is none.</summary>
-    public string Password { get; }
+    public string Password { get; private set; }
 
     /// <summary>Whether AUTH is sent. A named user may have "nopass".</summary>
     public bool SignsIn => Password.Length > 0 || User != "default";
@@ -51,6 +53,21 @@ internal sealed class RedisAccess
 
     /// <summary>For connecting, and for each reply.</summary>
     public TimeSpan Timeout { get; }
+
+    /// <summary>Reads the password file again, for a rotation. A pipe, or a file that is being replaced, changes nothing.</summary>
+    public void ReloadPassword()
+    {
+        try
+        {
+            var file = passwordFile.Length == 0 ? null
+                : File.ResolveLinkTarget(passwordFile, returnFinalTarget: true)?.FullName ?? passwordFile;
+            Password = file is not null && new FileInfo(file) is { Exists: true, Length: > 0 } ? ReadPassword(passwordFile) : Password;
+        }
+        catch (Exception e) when (e is StartupException or IOException or UnauthorizedAccessException)
+        {
+            // If the old password has stopped working, the sign-in reports that and names the file.
+        }
+    }
 
     /// <summary>Where an announced address is reached; null if the map does not name it.</summary>
     public ServerAddress? Mapped(ServerAddress announced) =>

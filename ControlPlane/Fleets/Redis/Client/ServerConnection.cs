@@ -78,6 +78,7 @@ internal sealed class ServerConnection : IDisposable
         ServerFault.Denied, $"User {user} lacks the permission {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
     {
         Right = right,
+        PollError = PollError.SignIn,
     };
 
     /// <exception cref="ServerException">An error reply, or none.</exception>
@@ -95,7 +96,8 @@ internal sealed class ServerConnection : IDisposable
         {
             var isUnknown = e.Message.Contains("unknown command", StringComparison.OrdinalIgnoreCase)
                 || e.Message.Contains("unknown subcommand", StringComparison.OrdinalIgnoreCase);
-            throw new ServerException(isUnknown ? ServerFault.UnknownCommand : ServerFault.Refused, e.Message);
+            throw ServerException.OfState(e.Message, ServerFault.Refused)
+                ?? new ServerException(isUnknown ? ServerFault.UnknownCommand : ServerFault.Refused, e.Message);
         }
         catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
         {
@@ -117,7 +119,7 @@ internal sealed class ServerConnection : IDisposable
     private static string RightOf(string command, object[] arguments, string error) =>
         error.Contains("to access", StringComparison.Ordinal)
             ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
-        : command is "CLUSTER" or "CONFIG" or "MEMORY" ? $"{command}|{arguments[0]}".ToLowerInvariant()
+        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "FUNCTION" ? $"{command}|{arguments[0]}".ToLowerInvariant()
         : command.ToLowerInvariant();
 #pragma warning restore CA1308
 }

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
 /// <summary>A server could not be asked, or refused. The message names the remedy and never holds a password.</summary>
@@ -7,6 +9,13 @@ internal sealed class ServerException(ServerFault fault, string message) : Excep
 
     /// <summary>The missing right, for <see cref="ServerFault.Denied"/>.</summary>
     public string Right { get; init; } = "";
+
+    /// <summary>Set if the server is running, and its state or ShardConsole's credentials caused the error.</summary>
+    public PollError PollError { get; init; }
+
+    /// <summary>The exception for an error reply that the server's state has caused; null for any other reply.</summary>
+    public static ServerException? OfState(string error, ServerFault fault) =>
+        PollErrors.Of(error) is var refusal && refusal.Explain() is { } message ? new(fault, message) { PollError = refusal } : null;
 }
 
 internal enum ServerFault

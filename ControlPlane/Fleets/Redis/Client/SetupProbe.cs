@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 
@@ -7,8 +8,6 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 /// <summary>Finds out what a server supports by trying commands, since versions mislead. It changes nothing.</summary>
 internal static class SetupProbe
 {
-    private const string CancelRight = "cluster|cancelslotmigrations";
-
     public static async Task<SlotStats> StatsAsync(ServerConnection server) =>
         (await server.AskAsync("CLUSTER", "SLOT-STATS", "ORDERBY", "cpu-usec", "LIMIT", 1).OrErrorAsync()).Error?.Fault switch
         {
@@ -18,25 +17,58 @@ internal static class SetupProbe
             _ => SlotStats.Disabled,
         };
 
-    /// <summary>The server's migrations and its setup, except for <see cref="StatsAsync"/>.</summary>
+    /// <summary>Adds the server's migrations and their dialect.</summary>
     /// <param name="earlier">What an earlier probe on this connection found; null before the first.</param>
-    public static async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs)> ReadAsync(
-        ServerConnection server, RedisAccess access, NodeSetup? earlier)
+    public static async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs)> ReadAsync(ServerConnection server, NodeSetup? earlier)
     {
-        var (found, jobs, deniedJobs) = await JobsAsync(server, earlier?.Dialect);
-        var (reply, configError) = await server.AskAsync("CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port")
-            .OrErrorAsync();
-        var config = reply?.Texts();
+        var (found, jobs, denied) = await JobsAsync(server, earlier?.Dialect);
         var setup = new NodeSetup(found, earlier?.Stats ?? SlotStats.Unsupported)
         {
-            Denied = [.. new[] { deniedJobs, configError?.Right }.OfType<string>().Where(right => right.Length > 0)],
+            Denied = denied is null ? [] : [denied],
             RequiresAuth = server.RequiresAuth,
-            HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
-            LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
-                && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
+            MayCancel = earlier?.MayCancel,
         };
         return (setup, jobs);
     }
+
+    /// <summary>Adds the settings that the checks need.</summary>
+    public static async Task<NodeSetup> WithConfigAsync(ServerConnection server, RedisAccess access, NodeSetup setup)
+    {
+        var (reply, error) = await server.AskAsync(
+            "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
+            "cluster-databases").OrErrorAsync();
+        var config = reply?.Texts();
+        long? Number(string name) => long.TryParse(config?.GetValueOrDefault(name), out var value) ? value : null;
+
+        return setup with
+        {
+            Denied = error?.Right is { Length: > 0 } right ? [.. setup.Denied.Union([right])] : setup.Denied,
+            HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
+            LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
+                && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
+            IoThreads = Number("io-threads"),
+            MinReplicasToWrite = Number("min-replicas-to-write"),
+            Databases = Number("cluster-databases"),
+        };
+    }
+
+    /// <summary>
+    /// Whether the user may cancel Valkey's migrations. Without ACL DRYRUN it has to try, which does nothing while none runs.
+    /// Null if one does.
+    /// </summary>
+    public static async Task<bool?> MayCancelAsync(ServerConnection server, string user) =>
+        await MayRunAsync(server, user, "CLUSTER", "CANCELSLOTMIGRATIONS")
+        ?? (await JobsAsync(server, MigrationDialect.Export) is (_, var jobs, null) && !jobs.Any(job => job.IsLive)
+            ? (await server.AskAsync("CLUSTER", "CANCELSLOTMIGRATIONS").OrErrorAsync()).Error?.Fault is null or ServerFault.Refused
+            : null);
+
+    /// <inheritdoc cref="NodeSnapshot.Libraries"/>
+    public static async Task<IReadOnlyDictionary<string, string>?> LibrariesAsync(ServerConnection server) =>
+        (await server.AskAsync("FUNCTION", "LIST", "WITHCODE").OrErrorAsync()).Reply?.Items().Select(library => library.Fields())
+        .ToDictionary(
+            library => library.GetValueOrDefault("library_name")?.ToString() ?? throw new FormatException("FUNCTION LIST has no name."),
+            library => Convert.ToHexString(SHA256.HashData(
+                (byte[]?)library.GetValueOrDefault("library_code") ?? throw new FormatException("FUNCTION LIST has no code."))));
 
     /// <summary>Adds the rights that only moves and hot keys need. The server checks a right before it rejects invalid arguments.</summary>
     public static async Task<NodeSetup> WithRightsAsync(ServerConnection server, RedisAccess access, NodeSetup setup)
@@ -51,13 +83,10 @@ internal static class SetupProbe
         if (setup.Dialect == MigrationDialect.Export)
         {
             errors.Add((await server.AskAsync("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", Slot.Count, 0, "NODE", "-").OrErrorAsync()).Error);
-            var mayCancel = await MayRunAsync(server, access.User, "CLUSTER", "CANCELSLOTMIGRATIONS");
-            errors.Add(mayCancel == false ? ServerConnection.Denied(access.User, CancelRight) : null);
             var (config, _) = await server.AskAsync("CONFIG", "GET", "masteruser").OrErrorAsync();
             var user = config?.Texts().GetValueOrDefault("masteruser");
             setup = setup with
             {
-                Unchecked = mayCancel is null ? [CancelRight] : [],
                 WeakPrimaryUser = user is { Length: > 0 } && await MayRunAsync(server, user, "CLUSTER", "SYNCSLOTS", "ACK") == false
                     ? user : null,
             };

@@ -1,6 +1,8 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
@@ -11,38 +13,49 @@ internal static class FleetAlerts
     /// <summary>Nodes that are listed per kind of problem. The doctor lists all.</summary>
     private const int MostPerKind = 3;
 
-    private static readonly TimeSpan UnconfirmedFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RecentFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(8);
 
-    public static FleetAlert Unreachable(string reason) => new("The cluster does not respond", reason);
+    public static FleetAlert Unreachable(string reason) => new("The cluster does not respond", reason, Impact.Outage);
 
-    public static IEnumerable<FleetAlert> Of(ClusterView view, Ledger ledger, MovePolicy policy)
+    /// <summary>The worst first.</summary>
+    /// <param name="nodes">With the problems of each server.</param>
+    public static IEnumerable<FleetAlert> Of(ClusterView view, IReadOnlyList<FleetNode> nodes, Ledger ledger, MovePolicy policy) =>
+        view.Servers.All(s => s is { Now: null, PollError: PollError.None })
+            ? [Unreachable($"{view.Servers[0].Name}: {view.Servers[0].Error}")]
+            : OfSilent(view).Concat(NodeAlerts.Of(nodes)).Concat(OfMoves(view, ledger, policy)).OrderByDescending(alert => alert.Impact);
+
+    // One lost poll raises no alert.
+    private static IEnumerable<FleetAlert> OfSilent(ClusterView view) => view.Servers
+        .Where(s => s is { Now: null, PollError: PollError.None } && (s.HasFailed || !(view.At - s.Earlier?.At < SilentFor)))
+        .Select(s => new FleetAlert(
+            s.HasFailed ? $"{s.Name} has failed" : $"ShardConsole cannot poll {s.Name}", $"{s.Name}: {s.Error}",
+            view.Topology.Owners.Contains(s.Id) ? Impact.Outage : Impact.Degraded))
+        .OrderByDescending(alert => alert.Impact).Take(MostPerKind);
+
+    private static IEnumerable<FleetAlert> OfMoves(ClusterView view, Ledger ledger, MovePolicy policy)
     {
-        if (view.Servers.All(s => s.Now is null))
-        {
-            return [Unreachable($"{view.Servers[0].Name}: {view.Servers[0].Error}")];
-        }
-
         IEnumerable<FleetAlert> PerNode(string title, Func<Server, Finding?> find) => view.Servers
-            .Select(s => find(s) is { } finding ? new FleetAlert($"{title} {s.Name}", MoveChecks.Describe(s, finding)) : null)
+            .Select(s => find(s) is { } finding ? new FleetAlert($"{title} {s.Name}", Diagnosis.Describe(s, finding)) : null)
             .OfType<FleetAlert>().Take(MostPerKind);
+        IEnumerable<SlotMove> Recent(Func<SlotMove, bool> matches) => ledger.Moves.Values
+            .Where(m => matches(m) && m.Log[^1].UnixMs > (view.At - RecentFor).ToUnixTimeMilliseconds())
+            .DistinctBy(m => m.Job!.Slots).TakeLast(MostPerKind);
 
         var willMove = MoveChecks.AdviceOnly(view, policy) is null;
         return
         [
+            .. Recent(m => m is { Phase: MigrationPhase.Aborted, Job.HandedOverUnixMs: > 0 })
+                .Select(m => new FleetAlert($"Slots {m.Job!.Slots.Brief()} moved, but a check failed", m.Log[^1].Reason)),
+            .. Recent(m => m.Job is { Evicted: > 0, MayEvict: 0 }).Select(m => new FleetAlert(
+                $"{view.NameOf(m.To)} evicted keys during the move of slots {m.Job!.Slots.Brief()}",
+                $"{view.NameOf(m.To)} evicted {m.Job.Evicted} keys. Check its data, and raise its maxmemory before another move.")),
             .. ledger.Record.Halt is { IsAutomatic: true } halt
                 ? new[] { new FleetAlert("Rebalancing was paused automatically", halt.Reason) } : [],
-            .. PerNode("ShardConsole cannot poll", s =>
-                s.HealthAt(view.At) == NodeHealth.Unknown ? new(FindingLevel.Watching, s.Error) : null),
-            .. PerNode("The cluster state is \"fail\" on", s => s.Now is { IsClusterOk: false } && s.Earlier is { IsClusterOk: false }
-                ? new(FindingLevel.Moves, "The server refuses commands.", $"{s.Now.Info.Cli} --cluster check {s.Now.Address}") : null),
             .. PerNode("A slot is open on", Diagnosis.OpenSlot),
             .. PerNode("A migration's fork is stuck on", StuckFork),
             .. PerNode("Slots cannot move from", s => willMove && s.Line.IsPrimary ? Diagnosis.Link(s, view.Topology) : null),
-            .. PerNode("Moves are risky from", s => willMove && s.Line.IsPrimary ? Diagnosis.IoThreads(s) : null),
-            .. ledger.Moves.Values.Where(m => m is { Phase: MigrationPhase.Aborted, Job.HandedOverUnixMs: > 0 })
-                .Where(m => m.Log[^1].UnixMs > (view.At - UnconfirmedFor).ToUnixTimeMilliseconds()).DistinctBy(m => m.Job!.Slots)
-                .TakeLast(MostPerKind).Select(m =>
-                new FleetAlert($"Slots {m.Job!.Slots.Brief()} moved, but a check failed", m.Log[^1].Reason)),
+            .. PerNode("Moves are risky from", s => willMove && s.Line.IsPrimary ? Diagnosis.IoThreads(s, policy.User) : null),
         ];
     }
 

@@ -26,10 +26,17 @@ internal static class FleetStates
         var record = ledger.Record;
         var shardOf = view.Shards.SelectMany(s => s.Servers.Select(server => (server.Id, Shard: s))).ToDictionary(p => p.Id, p => p.Shard);
         var reverts = ledger.Moves.Values.Where(m => m.Base != 0).GroupBy(m => m.Base).ToDictionary(g => g.Key, g => g.Last().Id);
+        List<FleetNode> nodes =
+        [
+            .. view.Servers.Select(s =>
+                NodeOf(s, shardOf.GetValueOrDefault(s.Id), readings.Reports.GetValueOrDefault(s.Id)?.Status.Use, capacity, view.At) with
+                {
+                    Problems = [.. ServerConditions.ProblemsOf(s, view.Topology)],
+                    MayEvictBytes = MemoryRoom.AllowanceOf(s.Latest?.Info, policy),
+                }),
+        ];
         return new FleetState(
-            record.ClusterId, view.Map,
-            [.. view.Servers.Select(s =>
-                NodeOf(s, shardOf.GetValueOrDefault(s.Id), readings.Reports.GetValueOrDefault(s.Id)?.Status.Use, capacity, view.At))],
+            record.ClusterId, view.Map, nodes,
             record.Limits, record.Halt is not null, record.Halt?.By ?? "", default,
             [.. ledger.Moves.Values.Select(m =>
                 StatusOf(m, view.At.ToUnixTimeMilliseconds()) with { RolledBackBy = reverts.GetValueOrDefault(m.Id) })],
@@ -41,9 +48,9 @@ internal static class FleetStates
             OwnLayout = view.Layout,
             AdviceOnly = MoveChecks.AdviceOnly(view, policy),
             LoadEstimated = view.Shards.Select(s => s.Primary).Select(p => Diagnosis.Stats(p, policy.User) is { } why
-                ? $"The load of slots is estimated from their key counts, or from a MONITOR window. {MoveChecks.Describe(p, why)}" : null)
+                ? $"The load of slots is estimated from their key counts, or from a MONITOR window. {Diagnosis.Describe(p, why)}" : null)
                 .FirstOrDefault(reason => reason is not null),
-            Alerts = [.. FleetAlerts.Of(view, ledger, policy)],
+            Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy)],
             HotKeys = readings.HotKeys,
         };
     }
@@ -61,7 +68,7 @@ internal static class FleetStates
         {
             ServerId = server.Id,
             Evicts = info?.Evicts ?? false,
-            Problems = server.Now is { } polled ? [.. ServerFaults.Of(polled)] : [],
+            RefusesPolls = server.PollError != PollError.None,
         };
     }
 
@@ -75,6 +82,7 @@ internal static class FleetStates
         {
             Slots = move.Slots.ToString(),
             WaitingFor = move.Progress.WaitingFor,
+            EvictedKeys = move.Job?.Slots.Ranges[0].First == move.Slots.Ranges[0].First ? move.Job.Evicted : 0,
             Base = move.Base,
             Attempt = move.Attempt,
             EtaSeconds = seconds > 0 && copied > 0 ? seconds * (1 - copied) / copied : null,

@@ -14,6 +14,9 @@ internal sealed record ClusterHealth(ClusterStatus Status, string Reason, int No
     public static readonly ClusterHealth Unknown =
         new(ClusterStatus.Down, "No node has responded yet.", 0, new Dictionary<ShardId, ClusterStatus>());
 
+    /// <summary>The cause and the remedy of the worst problem that a node reports; empty if none does.</summary>
+    public string Remedy { get; init; } = "";
+
     /// <summary>No shard serves, so the last measured traffic and latency no longer hold.</summary>
     public bool IsTotalOutage { get; init; }
 

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Health.Core;
 
@@ -15,7 +16,7 @@ internal static class HealthCheck
             return ClusterHealth.Unknown;
         }
 
-        var up = state.Nodes.Where(n => isResponding && n.Health == NodeHealth.Alive).ToDictionary(n => n.Id);
+        var up = state.Nodes.Where(n => n.RefusesPolls || (isResponding && n.IsRunning)).ToDictionary(n => n.Id);
         var usable = up.Values.Where(n => !n.Problems.Any(p => p.IsFault)).ToDictionary(n => n.Id);
         var down = state.Nodes.Where(n => !up.ContainsKey(n.Id)).ToList();
         var owners = state.Map.Owners.ToHashSet();
@@ -26,7 +27,8 @@ internal static class HealthCheck
             .ToDictionary(s => s.Id, s => owners.Contains(s.Id) ? s.Status : ClusterStatus.Degraded);
         var health = new ClusterHealth(ClusterStatus.Ok, "", down.Count, shards);
         var hasMetaLeader = can.HasPrimaries || state.ActingMetaLeader is not null;
-        List<string> reasons = [.. ShardReasons(health, state.Map.Shards.Length), .. NodeReasons(state, up, down)];
+        var alerts = NodeAlerts.Of(state.Nodes.Where(n => up.ContainsKey(n.Id))).Where(alert => alert.Impact != Impact.None).ToList();
+        List<string> reasons = [.. ShardReasons(health, state.Map.Shards.Length), .. NodeReasons(up.Count, down, alerts)];
         if (!hasMetaLeader && health.ShardsUnavailable == 0)
         {
             reasons.Add("The meta group has no leader, so migrations and membership changes wait.");
@@ -34,8 +36,10 @@ internal static class HealthCheck
 
         return health with
         {
-            Status = health.ShardsUnavailable > 0 ? ClusterStatus.Down : reasons.Count > 0 ? ClusterStatus.Degraded : ClusterStatus.Ok,
+            Status = health.ShardsUnavailable > 0 || alerts.Exists(alert => alert.Impact == Impact.Outage) ? ClusterStatus.Down
+                : reasons.Count > 0 ? ClusterStatus.Degraded : ClusterStatus.Ok,
             Reason = string.Join(' ', reasons),
+            Remedy = alerts.FirstOrDefault()?.Detail ?? "",
             IsTotalOutage = health.ShardsUnavailable == owners.Count,
         };
     }
@@ -68,15 +72,15 @@ internal static class HealthCheck
             .Select(c => $"{c.Count} of {total} {(total == 1 ? "shard" : "shards")} {(c.Count == 1 ? "is" : "are")} {c.State}.");
     }
 
-    private static IEnumerable<string> NodeReasons(FleetState state, Dictionary<NodeId, FleetNode> up, List<FleetNode> down)
+    private static IEnumerable<string> NodeReasons(int up, List<FleetNode> down, List<FleetAlert> alerts)
     {
         if (down.Count > 0)
         {
-            yield return up.Count == 0 ? "No node responds."
+            yield return up == 0 ? "No node responds."
                 : down.Count == 1 ? $"Node {NodeAlerts.Names(down)} is down." : $"Nodes {NodeAlerts.Names(down)} are down.";
         }
 
-        foreach (var alert in NodeAlerts.Of(state.Nodes.Where(n => up.ContainsKey(n.Id)), problem => problem.IsFault))
+        foreach (var alert in alerts)
         {
             yield return $"{alert.Title}.";
         }

@@ -28,6 +28,9 @@ internal sealed record ClusterRecord(string ClusterId)
     /// <summary>Shards that an operator wants empty.</summary>
     public ImmutableArray<ShardId> Draining { get; init; } = [];
 
+    /// <summary>The hashes of the latest plans whose moves may lower redundancy.</summary>
+    public ImmutableArray<string> FewerCopiesAccepted { get; init; } = [];
+
     /// <summary>There is no retained copy, so nothing is retained.</summary>
     public MigrationLimits Limits { get; init; } = MigrationLimits.Default with { RetainSeconds = 0 };
 

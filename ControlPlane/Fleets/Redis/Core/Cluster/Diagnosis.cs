@@ -11,13 +11,12 @@ internal static class Diagnosis
     /// <summary>The right to all databases, which Valkey's migration commands need.</summary>
     public const string AllDatabases = "alldbs";
 
-    /// <param name="user">The ACL user that ShardConsole signs in as.</param>
-    public static IReadOnlyList<NodeDiagnosis> Of(Topology topology, string user) =>
-    [
-        .. topology.Servers.Select(s => new NodeDiagnosis(
-            s.Name, s.Line.IsPrimary ? "primary" : s.Line.PrimaryId is null ? "unknown" : "replica", s.Now?.Info.Version ?? "",
-            [.. Findings(s, topology, user).OrderByDescending(f => f.Level)])),
-    ];
+    public const string CancelRight = "cluster|cancelslotmigrations";
+    public const string FunctionsRight = "function|list";
+
+    /// <summary>One line: the node, its problem and the remedy.</summary>
+    public static string Describe(Server server, Finding finding) =>
+        $"{server.Name}: {finding.Problem}{(finding.Fix is { } fix ? $" Fix: {fix}" : "")}";
 
     /// <summary>The ACL rule that grants a command or key access.</summary>
     public static string Rule(string right) => right is KeyAccess or AllDatabases ? right : $"+{right}";
@@ -26,7 +25,7 @@ internal static class Diagnosis
     public static Finding? Stats(Server server, string user) => server.Latest?.Setup.Stats switch
     {
         SlotStats.Disabled => new(FindingLevel.Watching, "Slot statistics are off. Enable them in the configuration file too.",
-            server.Run($"CONFIG SET cluster-slot-stats-enabled {(server.Latest.Info.IsValkey ? "yes" : "\"cpu net\"")}")),
+            server.Run($"CONFIG SET cluster-slot-stats-enabled {(NamesStatistics(server.Latest.Info) ? "\"cpu net\"" : "yes")}")),
         SlotStats.Denied => Right(server, user, "cluster|slot-stats", FindingLevel.Watching),
         SlotStats.Unsupported => new(
             FindingLevel.Watching, $"{server.Latest.Info.Version} has no load per slot. That needs Valkey 8.0, Redis 8.2 or later."),
@@ -49,24 +48,37 @@ internal static class Diagnosis
     };
 
     /// <summary>Valkey issue 4545: with I/O threads, moves of slots under heavy writes fail and can leave a fork behind.</summary>
-    public static Finding? IoThreads(Server server) => server.Now is { Setup.Dialect: MigrationDialect.Export, Info.HasIoThreads: true }
-        ? new(FindingLevel.Moves, "I/O threads are on. Moving slots that take many writes from such a node can fail and leave a fork "
-            + "that blocks BGSAVE. Turn them off, or accept the risk with --allow-io-threads.", server.Run("CONFIG SET io-threads 1"))
+    /// <remarks>Valkey 9.0 does not show idle I/O threads in INFO.</remarks>
+    public static Finding? IoThreads(Server server, string user) => server.Now is not { Setup.Dialect: MigrationDialect.Export } now ? null
+        : now.Setup.IoThreads > 1 || (now.Setup.IoThreads is null && now.Info.HasIoThreads)
+            ? new(FindingLevel.Moves, "I/O threads are on. Moving slots that take many writes from such a node can fail and leave a fork "
+                + "that blocks BGSAVE. Turn them off, or accept the risk with --allow-io-threads.", server.Run("CONFIG SET io-threads 1"))
+        : now.Setup.IoThreads is null && now.Info["used_active_time_main_thread"].Length == 0 ? Unchecked(server, user, "io-threads")
         : null;
+
+    /// <summary>A setting that a move depends on cannot be read.</summary>
+    public static Finding Unchecked(Server server, string user, string setting) => new(
+        FindingLevel.Moves, $"Its {setting} cannot be checked without CONFIG GET.", server.Run($"ACL SETUSER {user} '+config|get'"));
 
     /// <summary>The first mark of a key-by-key migration on a server; null if it has none.</summary>
     public static Finding? OpenSlot(Server server) => server.Now?.Self.OpenSlots is [var open, ..] all
         ? new(FindingLevel.Moves, $"Slot {open.Slot} is marked as {(open.IsImporting ? "importing" : "migrating")}"
             + $"{(all.Length > 1 ? $", and {all.Length - 1} more are open" : "")}. Let the key-by-key migration finish, or repair it.",
-            server.Line.IsPrimary ? $"{server.Now.Info.Cli} --cluster fix {server.Now.Address}"
+            server.Line.IsPrimary ? server.Now.Cli("fix")
                 : $"CLUSTER SETSLOT {open.Slot} STABLE, on this replica's primary")
         : null;
 
     public static Finding Right(Server server, string user, string right, FindingLevel level) =>
         new(level, $"User {user} lacks the permission {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
 
-    private static IEnumerable<Finding> Findings(Server server, Topology topology, string user)
+    /// <param name="user">The ACL user that ShardConsole signs in as.</param>
+    public static IEnumerable<Finding> Of(Server server, Topology topology, string user)
     {
+        if (server.PollError != PollError.None)
+        {
+            return [new(FindingLevel.Watching, "The server answers polls with an error, so its load is not measured.")];
+        }
+
         if (server.Now is not { } now)
         {
             var map = server.Line.Addresses.Select(a => $"--redis-map {a}=HOST:PORT").FirstOrDefault();
@@ -78,18 +90,22 @@ internal static class Diagnosis
 
         Finding?[] found =
         [
-            Stats(server, user), Link(server, topology), IoThreads(server), OpenSlot(server),
-            now.IsClusterOk
-                ? null : new(FindingLevel.Moves, "The server reports cluster_state:fail.", $"{now.Info.Cli} --cluster check {now.Address}"),
+            Stats(server, user), Link(server, topology), IoThreads(server, user), OpenSlot(server),
             now.Setup.Dialect != MigrationDialect.None ? null : new(
                 FindingLevel.Note, $"{now.Info.Version} has no atomic slot migration (Valkey 9, Redis 8.4), so plans are advice."),
             .. now.Setup.Denied.Select(right => Right(server, user, right, LevelOf(right, now.Setup))),
-            .. now.Setup.Unchecked.Select(right => new Finding(FindingLevel.Note,
-                $"The permission {Rule(right)} was not checked, because trying it would cancel running migrations.",
-                server.Run($"ACL DRYRUN {user} {right.Replace('|', ' ')}"))),
+            now.Setup is not { Dialect: MigrationDialect.Export, DeniedJobList: null } ? null : now.Setup.MayCancel switch
+            {
+                false => Right(server, user, CancelRight, FindingLevel.Moves),
+                null => new(FindingLevel.Note, $"The permission {Rule(CancelRight)} cannot be checked while a migration runs."),
+                _ => null,
+            },
         ];
         return found.OfType<Finding>();
     }
+
+    // Since 8.6, Redis takes a list of statistics, and "yes" only at its start.
+    private static bool NamesStatistics(ServerInfo info) => !info.IsValkey && info.Release >= new Version(8, 6);
 
     private static FindingLevel LevelOf(string right, NodeSetup setup) => right switch
     {

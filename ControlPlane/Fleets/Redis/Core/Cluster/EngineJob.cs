@@ -23,6 +23,14 @@ internal sealed record EngineJob(string Id, SlotSet Slots, bool IsImport, string
     /// <summary>The job may still change the slots' owner.</summary>
     public bool IsLive { get; init; }
 
+    public bool HasSucceeded => State is "success" or "completed";
+
+    /// <summary>Its state, with the server's message.</summary>
+    public string Outcome => Message.Length > 0 ? $"{State} ({Message.Trim()})" : State;
+
+    /// <summary>The server gives no code for this, only its message.</summary>
+    public bool RanOutOfMemory => Message.Contains("OOM", StringComparison.Ordinal);
+
     /// <summary>The copy is complete, and the slots are changing owner.</summary>
     public bool IsHandingOver => State.Contains("paus", StringComparison.Ordinal) || State.Contains("handoff", StringComparison.Ordinal)
         || State.Contains("failover", StringComparison.Ordinal) || State is "takeover" or "stream-eof" or "wait-stream-eof";

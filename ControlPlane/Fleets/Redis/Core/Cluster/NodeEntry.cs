@@ -20,6 +20,14 @@ internal sealed record NodeEntry(
     /// <summary>A majority of the primaries considers the node down.</summary>
     public bool HasFailed => Flags.Contains("fail");
 
+    /// <summary>The server whose view this is gets no answer from the node on the cluster bus.</summary>
+    public bool IsSuspected => HasFailed || Flags.Contains("fail?");
+
+    /// <summary>Another node answers at its address. Redis never marks such a node as failed.</summary>
+    public bool HasLostAddress => Flags.Contains("noaddr");
+
+    public bool MayTakeOver => PrimaryId is not null && !Flags.Contains("nofailover");
+
     /// <summary>The node has a temporary id and is not a member yet.</summary>
     public bool InHandshake => Flags.Contains("handshake");
 

@@ -10,11 +10,25 @@ internal sealed record NodeSnapshot(
 {
     public NodeEntry Self { get; } = View.First(line => line.IsSelf);
 
+    /// <summary>The ids of the nodes that it cannot reach on the cluster bus.</summary>
+    public IReadOnlySet<string> Suspects { get; } = View.Where(line => line.IsSuspected).Select(line => line.Id).ToHashSet();
+
+    /// <summary>Its answer to PING, which fails exactly when a disk error makes writes fail.</summary>
+    public PollError PollError { get; init; }
+
+    public RecentErrors Errors { get; init; } = RecentErrors.None;
+
+    /// <summary>A digest of the code of each function library, by name; null if they cannot be listed.</summary>
+    public IReadOnlyDictionary<string, string>? Libraries { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary>Its atomic migrations, ended ones too. Current only in polls that read them.</summary>
     public ImmutableArray<EngineJob> Jobs { get; init; } = [];
 
     /// <summary>Its shard's slots, ascending; null in polls without load.</summary>
     public ImmutableArray<SlotCounters>? Counters { get; init; }
+
+    /// <summary>The command line that runs "--cluster check" or "--cluster fix" through this server.</summary>
+    public string Cli(string subcommand) => $"{Info.Cli} --cluster {subcommand} {Address.Unbracketed}";
 }
 
 /// <summary>What a server supports and how it is configured.</summary>
@@ -26,8 +40,15 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     /// <summary>The right to list migrations, if the server refused that.</summary>
     public string? DeniedJobList => Denied.FirstOrDefault(right => right is "cluster|getslotmigrations" or "cluster|migration");
 
-    /// <summary>Commands whose permission could not be checked.</summary>
-    public ImmutableArray<string> Unchecked { get; init; } = [];
+    /// <summary>Whether the user may cancel Valkey's migrations; null if that has not been checked.</summary>
+    public bool? MayCancel { get; init; }
+
+    /// <summary>Null if CONFIG GET is not available, as for the next two.</summary>
+    public long? IoThreads { get; init; }
+
+    public long? MinReplicasToWrite { get; init; }
+
+    public long? Databases { get; init; }
 
     /// <summary>The server refuses clients that do not authenticate.</summary>
     public bool RequiresAuth { get; init; }

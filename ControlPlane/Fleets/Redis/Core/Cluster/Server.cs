@@ -18,6 +18,9 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
     /// <summary>Why it did not answer, with the remedy.</summary>
     public string Error { get; init; } = "";
 
+    /// <summary>Set if it answered this poll with an error.</summary>
+    public PollError PollError { get; init; }
+
     /// <summary>Another member lists it as failed, and it does not answer.</summary>
     public bool HasFailed { get; init; }
 
@@ -29,6 +32,9 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
     public NodeSnapshot? Latest => Now ?? Earlier;
 
     public IEnumerable<EngineJob> LiveJobs => Now?.Jobs.Where(job => job.IsLive) ?? [];
+
+    /// <summary>The last migration of exactly these slots that it lists.</summary>
+    public EngineJob? NewestJob(SlotSet slots) => Now?.Jobs.Where(job => job.Slots == slots).MaxBy(job => job.Created);
 
     public NodeHealth HealthAt(DateTimeOffset now) =>
         Now is not null ? NodeHealth.Alive

@@ -19,6 +19,9 @@ internal readonly record struct ServerAddress(string Host, int Port)
 
     public static bool IsHost(string host) => Uri.CheckHostName(host) != UriHostNameType.Unknown;
 
+    /// <summary>As the clients' --cluster commands take it: they split at the last colon, and know no brackets.</summary>
+    public string Unbracketed => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
 }

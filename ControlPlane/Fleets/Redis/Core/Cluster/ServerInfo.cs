@@ -6,7 +6,14 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 /// <summary>The reply to INFO or CLUSTER INFO. A missing field is empty or 0.</summary>
 internal sealed class ServerInfo
 {
+    /// <summary>The memory that client buffers can take up between two polls.</summary>
+    private const long BufferBytes = 256 << 10;
+
+    private static readonly string[] Required =
+        ["used_memory", "maxmemory", "evicted_keys", "rdb_bgsave_in_progress", "master_repl_offset"];
+
     private readonly Dictionary<string, string> fields = new(StringComparer.Ordinal);
+    private readonly List<string> modules = [];
 
     public ServerInfo(string reply)
     {
@@ -15,6 +22,7 @@ internal sealed class ServerInfo
             if (line.IndexOf(':', StringComparison.Ordinal) is > 0 and var colon)
             {
                 fields[line[..colon]] = line[(colon + 1)..];
+                modules.AddRange(line[..colon] == "module" ? [Pairs(this["module"]).GetValueOrDefault("name", "")] : []);
             }
         }
     }
@@ -23,6 +31,16 @@ internal sealed class ServerInfo
     public bool IsValkey => fields.ContainsKey("valkey_version");
 
     public string Version => IsValkey ? $"Valkey {this["valkey_version"]}" : $"Redis {this["redis_version"]}";
+
+    /// <summary>The major and minor version; null if it cannot be read.</summary>
+    public Version? Release => System.Version.TryParse(this[IsValkey ? "valkey_version" : "redis_version"].Split('-')[0], out var full)
+        ? new Version(full.Major, full.Minor) : null;
+
+    /// <summary>The first field that the safety checks need and the reply lacks; null if it has all.</summary>
+    public string? Missing => Release is null ? "version" : Array.Find(Required, name => !long.TryParse(this[name], out _));
+
+    /// <summary>Valkey 9.1 lists its built-in Lua as a module.</summary>
+    public IEnumerable<string> Modules => modules.Where(name => name != "lua");
 
     /// <summary>The name of the engine's command-line client.</summary>
     public string Cli => IsValkey ? "valkey-cli" : "redis-cli";
@@ -44,6 +62,22 @@ internal sealed class ServerInfo
 
     public bool Evicts => EvictionPolicy.EvictsAtLimit(this["maxmemory_policy"], Number("maxmemory"), Number("evicted_keys"));
 
+    /// <summary>Which keys its policy may evict: 0 for none, 1 for those with an expiry, 2 for all.</summary>
+    public int Evictable => this["maxmemory_policy"].Split('-')[0] switch { "allkeys" => 2, "volatile" => 1, _ => 0 };
+
+    /// <summary>It has a limit, and may evict most of its keys there.</summary>
+    public bool IsCache => Number("maxmemory") > 0 && (Evictable == 2 || (Evictable == 1 && 2 * Keyspace("expires") > Keyspace("keys")));
+
+    public bool IsOutOfMemory => Number("maxmemory") is > 0 and var limit && limit - UsedMemory < Math.Max(limit / 100, BufferBytes)
+        && (Evictable == 0 || (Evictable == 1 && Keyspace("expires") == 0));
+
+    public bool IsAtMaxClients => Number("maxclients") is > 0 and var most && Number("connected_clients") + Number("connected_slaves")
+        + Number("cluster_connections") >= most;
+
+    /// <summary>Redis does not report a pause. Its clients count as blocked, as those of a module's commands do.</summary>
+    public bool HasPostponedClients => !IsValkey && Number("blocked_clients") > 0 && this["total_blocking_keys"] == "0"
+        && Number("clients_in_timeout_table") == 0 && !Modules.Any(name => name != "vectorset");
+
     public bool HasMigrationFork => Number("slot_migration_fork_in_progress") > 0;
 
     public bool HasFork =>
@@ -58,11 +92,21 @@ internal sealed class ServerInfo
         .Count(pairs => pairs.GetValueOrDefault("state") == "online" && pairs.GetValueOrDefault("lag") is "0" or "1" or "2");
 
     /// <summary>Valkey 9 allows several databases in a cluster; commands about a slot's keys see only database 0.</summary>
-    public bool HasOtherDatabases => Numbered("db").Any(f => f.Key != "db0");
+    public bool HasOtherDatabases => HighestDatabase > 0;
+
+    /// <summary>The highest database with keys.</summary>
+    public long HighestDatabase => Numbered("db").Select(f => Whole(f.Key[2..])).DefaultIfEmpty().Max();
 
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
-    public long Number(string name) => long.TryParse(this[name], CultureInfo.InvariantCulture, out var value) ? value : 0;
+    public long Number(string name) => Whole(this[name]);
+
+    /// <summary>A number, or the count of a field such as errorstat_OOM.</summary>
+    public long Count(string name) => Whole(Pairs(this[name]).GetValueOrDefault("count", this[name]));
+
+    private static long Whole(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
+
+    private long Keyspace(string name) => Numbered("db").Sum(f => Whole(Pairs(f.Value).GetValueOrDefault(name)));
 
     private static Dictionary<string, string> Pairs(string value) =>
         value.Split(',').Select(pair => pair.Split('=', 2)).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[^1]);

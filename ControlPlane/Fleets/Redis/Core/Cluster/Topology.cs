@@ -8,6 +8,16 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 /// <param name="SlotOwners">A node id per slot; null where no primary claims the slot.</param>
 internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<string?> SlotOwners)
 {
+    /// <summary>The ids of the primaries that own slots.</summary>
+    public IReadOnlySet<string> Owners { get; } = SlotOwners.OfType<string>().ToHashSet();
+
+    /// <summary>The number of slots that no primary claims.</summary>
+    public int Unclaimed { get; } = SlotOwners.Count(owner => owner is null);
+
+    /// <summary>The ids of the owners with a replica that may take over.</summary>
+    public IReadOnlySet<string> Replicated { get; } =
+        Servers.Where(s => s.Line.MayTakeOver).Select(s => s.Line.PrimaryId!).Intersect(SlotOwners.OfType<string>()).ToHashSet();
+
     /// <summary>Merges one poll. Null if no server of the cluster answered.</summary>
     /// <param name="knownIds">The members so far; empty for a new cluster. Servers that know none of them are ignored.</param>
     public static Topology? Merge(IReadOnlyList<NodeSnapshot> snapshots, IReadOnlySet<string> knownIds, Topology? previous)
@@ -33,7 +43,7 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
             return new Server(line, NameOf(line, lines, now), now)
             {
                 Earlier = earlier.GetValueOrDefault(lines.Key),
-                HasFailed = now is null && lines.Any(l => l.HasFailed),
+                HasFailed = now is null && (lines.Any(l => l.HasFailed) || lines.All(l => l.HasLostAddress)),
             };
         }).ToList();
         return new Topology([.. WithUniqueNames(servers).OrderBy(s => s.Name, StringComparer.Ordinal)], OwnersOf(servers));

@@ -25,7 +25,11 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     /// <summary>A copy's deadline grows by a second per this many bytes.</summary>
     private const long SlowestBytesPerSecond = 1_000_000;
 
-    private readonly SlotJob job = moves[0].Job!;
+    private readonly SlotJob job = moves[0].Job! with
+    {
+        Evicted = Math.Max(moves[0].Job!.Evicted, moves[0].Job!.TargetBefore?.EvictedSince(view.Find(moves[0].To)?.Primary) ?? 0),
+    };
+
     private readonly RedisShard? source = view.Find(moves[0].From);
     private readonly RedisShard? target = view.Find(moves[0].To);
     private readonly long now = view.At.ToUnixTimeMilliseconds();
@@ -45,6 +49,12 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
     /// <summary>The job's moves after this poll, and the cancel command that is due.</summary>
     public (IEnumerable<SlotMove> Moves, JobCancel? Cancel) Run()
     {
+        var (next, cancel) = Step();
+        return (next.Select(m => m.Job!.Evicted == job.Evicted ? m : m with { Job = m.Job with { Evicted = job.Evicted } }), cancel);
+    }
+
+    private (IEnumerable<SlotMove> Moves, JobCancel? Cancel) Step()
+    {
         var listed = view.Servers.Where(s => s.Line.IsPrimary)
             .SelectMany(s => s.LiveJobs.Where(j => j.Slots == job.Slots).Select(j => (Server: s, Job: j))).ToList();
         if (view.Owns(moves[0].To, job.Slots))
@@ -62,8 +72,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
 
     private (IEnumerable<SlotMove>, JobCancel?) Copying(List<(Server Server, EngineJob Job)> listed)
     {
-        var current = target is not null && MemoryRoom.WhyStop(target) is { } full
-            ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, full))] : moves;
+        var current = Harm() is { } harm ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, harm.Reason))] : moves;
         var stop = job.Stop ?? WhyStop(current, listed);
         var (server, controlled) = listed.Find(l => l.Job.IsImport == (job.Dialect == MigrationDialect.Import));
 
@@ -83,6 +92,12 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             advanced.Select(m => m with { Job = job with { Stop = stop }, Progress = progress }),
             stop is not null && waiting is null ? new JobCancel(server!, job.Dialect, controlled) : null);
     }
+
+    // Another attempt would do the same harm.
+    private Obstacle? Harm() => target is null ? null
+        : target.Primary.NewestJob(job.Slots) is { RanOutOfMemory: true } failed
+            ? new Obstacle($"{target.Primary.Name}: {failed.Outcome}. Raise its maxmemory, or choose another primary.", IsFinal: true)
+        : MoveChecks.First(new CopyCase(view.Topology, job, target));
 
     private JobStop? WhyStop(ImmutableArray<SlotMove> current, List<(Server Server, EngineJob Job)> listed) =>
         halt is not null ? new JobStop($"Rebalancing was paused by {halt.By}.", IsFailure: false)
@@ -113,15 +128,14 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         return stop is { IsFailure: false }
             ? moves.Select(m =>
             m.Phase == MigrationPhase.Aborting ? m.Abort(now, m.Log[^1].Reason) : m.Enter(MigrationPhase.Preparing, now, stop.Reason))
-            : Failed(moves, new Obstacle(stop?.Reason ?? Messages()), now);
+            : Failed(moves, Harm() ?? new Obstacle(stop?.Reason ?? Messages()), now);
     }
 
     /// <summary>The newest word of both primaries on these slots.</summary>
     private string Messages()
     {
         var said = new[] { source?.Primary, target?.Primary }
-            .Select(s => (s?.Name, Job: s?.Now?.Jobs.Where(j => j.Slots == job.Slots).MaxBy(j => j.Created))).Where(s => s.Job is not null)
-            .Select(s => $"{s.Name}: {s.Job!.State}{(s.Job.Message.Length > 0 ? $" ({s.Job.Message.Trim()})" : "")}.").ToList();
+            .Select(s => s?.NewestJob(job.Slots) is { } newest ? $"{s.Name}: {newest.Outcome}." : null).OfType<string>().ToList();
         return said.Count > 0
             ? string.Join(' ', said) : "Neither primary knows the job: it was never received, or lost in a restart or failover.";
     }
@@ -137,10 +151,11 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         var reason = moves.Any(m => m.Phase == MigrationPhase.Aborting)
             ? "The slots changed owner before the job could be cancelled." : "The target owns the slots.";
         var current = moves.Select(m => m.Enter(MigrationPhase.Cleaning, now, reason) with { Job = handedOver }).ToList();
-        return HandoverChecks.WhyNotDone(handedOver, view, source, target, counts, isListed) switch
+        var done = job.Replicas.IsEmpty ? "All primaries name the target. It has no replica."
+            : "All primaries name the target, and its replicas have the keys.";
+        return MoveChecks.First(new HandoverCase(view, handedOver, source, target, counts, isListed)) switch
         {
-            null => current.Select(m =>
-                m.Enter(MigrationPhase.Done, now, "All primaries name the target, and its replicas have the keys.")),
+            null => current.Select(m => m.Enter(MigrationPhase.Done, now, done)),
             { } why when why.IsFinal || now - handedOver.HandedOverUnixMs > policy.DeadlineMs =>
                 current.Select(m => m.Abort(now, why.Reason)),
             { } why => current.Select(m => m with { Progress = new MoveProgress(why.Reason, Copied: 1) }),

@@ -8,7 +8,11 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 /// <summary>The size of a move's slots, measured on the source.</summary>
 /// <param name="Bytes">Null if the keys were only counted.</param>
 /// <param name="Error">Why the measurement failed; null if it did not.</param>
-internal sealed record MoveSize(long Keys, long? Bytes, Obstacle? Error = null);
+internal sealed record MoveSize(long Keys, long? Bytes, Obstacle? Error = null)
+{
+    /// <summary>Why <see cref="Bytes"/> is no upper bound; null if it is one.</summary>
+    public string? Unknown { get; init; }
+}
 
 /// <summary>Moves whose keys are to be counted, and weighed if the target could be short of memory.</summary>
 internal sealed record Measurement(Server Source, ImmutableArray<SlotMove> Moves, bool Weigh);
@@ -36,15 +40,20 @@ internal sealed class JobScheduler(
         var running = next.Jobs.ToList();
         busy.UnionWith(running.SelectMany(moves => new[] { moves[0].From, moves[0].To }));
         var ours = running.Select(moves => moves[0].Job!.Slots).ToHashSet();
-        var cluster = new Lazy<Obstacle?>(() => MoveChecks.OfCluster(view, policy, ours));
-        foreach (var pair in next.Open.Where(m => m.IsQueued).ToList().Where(IsDue).GroupBy(m => (m.From, m.To)).ToList())
+        var cluster = new Lazy<Obstacle?>(() => MoveChecks.AdviceOnly(view, policy) is { } advice
+            ? new Obstacle(advice) : MoveChecks.First(new ClusterCase(view, ours)));
+        foreach (var pair in next.Open.Where(m => m.IsQueued).ToList().Where(IsDue).GroupBy(m => (m.From, m.To, m.PlanHash)).ToList())
         {
             var (source, target, moves) = (view.Find(pair.Key.From)!, view.Find(pair.Key.To)!, pair.ToImmutableArray());
+            var both = new PairCase(view.Topology, policy, source, target)
+            {
+                AcceptsFewerCopies = next.Record.FewerCopiesAccepted.Contains(pair.Key.PlanHash),
+            };
             if (WhyLater(source, target) is { } later)
             {
                 next = next.With(moves.Select(m => m with { Progress = new MoveProgress(later) }));
             }
-            else if ((cluster.Value ?? Silent(source, target) ?? MoveChecks.OfPair(view, policy, source, target)) is { } obstacle)
+            else if ((cluster.Value ?? Silent(source, target) ?? MoveChecks.First(both)) is { } obstacle)
             {
                 Block(moves, obstacle);
             }
@@ -58,7 +67,7 @@ internal sealed class JobScheduler(
     }
 
     private static Obstacle? Silent(RedisShard source, RedisShard target) => new[] { source.Primary, target.Primary }
-        .Where(s => s.Now is null).Select(s => new Obstacle($"{s.Name} does not respond: {s.Error}")).FirstOrDefault();
+        .Where(s => s.Now is null).Select(s => new Obstacle(ClusterRules.Silent(s).Reason)).FirstOrDefault();
 
     /// <summary>Ends a move that has lost its purpose, and notes why one rests. True if it could start.</summary>
     private bool IsDue(SlotMove move)
@@ -100,7 +109,7 @@ internal sealed class JobScheduler(
     private void Prepare(RedisShard source, RedisShard target, ImmutableArray<SlotMove> queued)
     {
         var mostBytes = JobSeconds * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
-        var allFits = MemoryRoom.WhyNot(target, MemoryRoom.AllDataOf(source.Primary)) is null;
+        var allFits = MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AllDataOf(source.Primary), false, 0)) is null;
         var measured = queued.Where(m =>
             sizes.TryGetValue(m.Id, out var size) && (size.Error is not null || allFits || size.Bytes is not null))
             .ToList();
@@ -128,18 +137,26 @@ internal sealed class JobScheduler(
         }
     }
 
+    // A failed attempt has made the target evict too, but only its last job is known. At least one byte is left, to keep the refusal apt.
+    private long EvictionLeft(string plan, RedisShard target) => MemoryRoom.AllowanceOf(target.Primary.Now!.Info, policy) is > 0 and var all
+        ? Math.Max(1, all - next.Moves.Values.Where(m => m.PlanHash == plan && m.To == target.Id).Select(m => m.Job).OfType<SlotJob>()
+            .DistinctBy(job => (job.Slots, job.SentUnixMs)).Sum(job => job.EvictsBytes))
+        : 0;
+
     private void Begin(RedisShard source, RedisShard target, List<SlotMove> measured, bool allFits, long mostBytes)
     {
         var (taken, bytes, slotsLeft) = (new List<SlotMove>(), 0L, view.SlotCountOf(source.Id));
+        var mayEvict = allFits ? 0 : EvictionLeft(measured[0].PlanHash, target);
         foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = sizes[m.Id].Bytes ?? estimate(m.Segment) }))
         {
-            var refusal = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id)
-                ? $"The move would take the last slots of {source.Primary.Name}, which would turn it into a replica. Drain that primary "
-                    + "instead."
-                : allFits ? null : MemoryRoom.WhyNot(target, bytes + move.Bytes);
+            var empties = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id);
+            var refusal = MoveChecks.First(new SlotsCase(source, target, allFits ? 0 : bytes + move.Bytes, empties, mayEvict))
+                ?? (allFits || sizes[move.Id].Unknown is not { } unknown ? null : new Obstacle(
+                    $"{source.Primary.Name}: {unknown} So {target.Primary.Name} needs room for all of the source's data. Raise its "
+                    + "maxmemory, or choose another primary.", IsFinal: true));
             if (refusal is not null && taken.Count == 0)
             {
-                Block([move], new Obstacle(refusal, IsFinal: true));
+                Block([move], refusal);
             }
             else if (refusal is null && (taken.Count == 0 || bytes + move.Bytes <= mostBytes))
             {
@@ -152,7 +169,13 @@ internal sealed class JobScheduler(
         {
             var job = new SlotJob(
                 source.Primary.Now!.Setup.Dialect, SlotSet.Of(taken.SelectMany(m => m.Slots.Ranges)), source.Primary.Id, target.Primary.Id,
-                [.. target.Replicas.Select(r => r.Id)], now, taken.Sum(m => m.Keys), bytes);
+                [.. target.Replicas.Select(r => r.Id)], now, taken.Sum(m => m.Keys), bytes)
+            {
+                SourceBefore = KeyRemovals.Of(source.Primary.Now.Info),
+                TargetBefore = KeyRemovals.Of(target.Primary.Now!.Info),
+                MayEvict = mayEvict,
+                EvictsBytes = mayEvict > 0 ? MemoryRoom.Eviction(target.Primary.Now.Info, bytes) : 0,
+            };
             var reason = $"Copying {job.Slots.Count} slots from {source.Primary.Name} to {target.Primary.Name}.";
             next = next.With(taken.Select(m => m.Enter(MigrationPhase.Shadowing, now, reason) with { Job = job, NotBeforeUnixMs = 0 }));
             start.Add(job);

@@ -33,5 +33,8 @@ internal sealed record MovePolicy(bool AllowMoves, bool AllowIoThreads, string U
 {
     public const int MostAttempts = 3;
 
+    /// <summary>The share of its maxmemory that one plan may make a cache evict.</summary>
+    public double EvictionShare { get; init; }
+
     public long DeadlineMs => (long)Deadline.TotalMilliseconds;
 }

@@ -4,7 +4,8 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 /// <summary>
-/// Keeps a move from making its target evict. Valkey evicts the target's own keys for an import; Redis does so afterwards.
+/// Keeps a move from making its target evict more than the operator allows. Valkey evicts the target's own keys for an import; Redis
+/// does so afterwards.
 /// </summary>
 internal static class MemoryRoom
 {
@@ -21,28 +22,48 @@ internal static class MemoryRoom
     public static long AllDataOf(Server source) =>
         source.Now!.Info.Number("used_memory") - source.Now.Info.Number("used_memory_startup");
 
-    /// <summary>Why the target or one of its replicas cannot take so many bytes; null if all can.</summary>
-    public static string? WhyNot(RedisShard target, long bytes)
+    /// <summary>The bytes that one plan may make a server evict; 0 without the operator's consent, or if it is no cache.</summary>
+    public static long AllowanceOf(ServerInfo? server, MovePolicy policy) =>
+        server is { IsCache: true } ? (long)(policy.EvictionShare * server.MemoryLimit) : 0;
+
+    /// <summary>The bytes that a server would evict to take slots of a size.</summary>
+    public static long Eviction(ServerInfo server, long bytes) =>
+        server.MemoryLimit > 0 ? Math.Max(0, Needed(server, bytes) - Math.Max(0, server.MemoryLimit - server.UsedMemory)) : 0;
+
+    /// <summary>What the doctor says of a cache that is too full to take slots without the operator's consent.</summary>
+    public static string? WhyNoTarget(Server server, MovePolicy policy) =>
+        server.Now?.Info is { IsCache: true } info && policy.EvictionShare == 0 && info.UsedMemory > MostFull * info.MemoryLimit
+            ? "This cache is full, so slots can move to it only if it evicts keys for them. To accept that, start ShardConsole with "
+                + "--allow-eviction PERCENT, the share of its maxmemory that one plan may evict."
+            : null;
+
+    public static IEnumerable<Objection?> Fits(SlotsCase slots) => slots.Target.Servers.Select(server =>
     {
-        foreach (var server in target.Servers)
+        var info = server.Now!.Info;
+        var (needed, free) = (Needed(info, slots.Bytes), Math.Max(0, (long)(MostFull * info.MemoryLimit) - info.UsedMemory));
+        if (slots.MayEvict > 0 && info.IsCache)
         {
-            // Imported keys also pass through the replication backlog, which counts towards maxmemory.
-            var info = server.Now!.Info;
-            var backlog = info.Number("repl_backlog_active") * (info.Number("repl_backlog_size") - info.Number("repl_backlog_histlen"));
-            var (needed, free) =
-                ((long)(Overhead * bytes) + Math.Clamp(backlog, 0, bytes), (long)(MostFull * info.MemoryLimit) - info.UsedMemory);
-            if (info.MemoryLimit > 0 && needed > free)
-            {
-                return $"{server.Name} has {Words.Bytes(Math.Max(0, free))} free below {Words.Percent(MostFull)} of its maxmemory, and the "
-                    + $"slots need {Words.Bytes(needed)}. Raise its maxmemory, or move the slots to another primary.";
-            }
+            return Objection.If(Eviction(info, slots.Bytes) > slots.MayEvict, server, () =>
+                $"{server.Name} would evict up to {Words.Bytes(Eviction(info, slots.Bytes))} for the slots, and --allow-eviction leaves "
+                + $"this plan {Words.Bytes(slots.MayEvict)}. Raise that share, or let a later plan move them.");
         }
 
-        return null;
-    }
+        var isTooFull = info.MemoryLimit > 0 && (needed > free || info.UsedMemory > MostFull * info.MemoryLimit);
+        return Objection.If(isTooFull, server, () =>
+            $"{server.Name} has {Words.Bytes(free)} free below {Words.Percent(MostFull)} of its maxmemory, and the slots need "
+            + $"{Words.Bytes(needed)}. Raise its maxmemory, {(info.IsCache ? "accept evictions with --allow-eviction, " : "")}"
+            + "or move the slots to another primary.");
+    });
 
-    /// <summary>Why a running job has to stop; null while the target has room.</summary>
-    public static string? WhyStop(RedisShard target) => target.Servers
-        .Where(s => s.Now?.Info is { MemoryLimit: > 0 } info && info.UsedMemory > CancelAt * info.MemoryLimit)
-        .Select(s => $"{s.Name} reached {Words.Percent(CancelAt)} of its maxmemory during the copy.").FirstOrDefault();
+    // A cache is full by design, and its clients' writes evict too, so only the weighing before the job bounds what it evicts.
+    public static IEnumerable<Objection?> Stays(CopyCase copy) => copy.Job.MayEvict > 0 ? [] : copy.Target.Servers
+        .Select(server => Objection.If(
+            server.Now?.Info is { MemoryLimit: > 0 } info && info.UsedMemory > CancelAt * info.MemoryLimit, server,
+            () => $"{server.Name} reached {Words.Percent(CancelAt)} of its maxmemory during the copy."))
+        .Append(Objection.If(
+            copy.Job.Evicted > 0, copy.Target.Primary, () => $"{copy.Target.Primary.Name} evicted keys during the copy."));
+
+    // Imported keys also pass through the replication backlog, which counts towards maxmemory.
+    private static long Needed(ServerInfo info, long bytes) => (long)(Overhead * bytes) + Math.Clamp(
+        info.Number("repl_backlog_active") * (info.Number("repl_backlog_size") - info.Number("repl_backlog_histlen")), 0, bytes);
 }

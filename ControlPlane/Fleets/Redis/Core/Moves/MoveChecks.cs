@@ -1,16 +1,83 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
-using ShardConsole.Shared.Cluster;
+using static ShardConsole.ControlPlane.Contracts.CheckConsequence;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
-/// <summary>Why a job cannot start.</summary>
-/// <param name="IsFinal">Waiting will not help.</param>
-internal sealed record Obstacle(string Reason, bool IsFinal = false);
-
-/// <summary>The checks that come before every job.</summary>
+/// <summary>The one table of the checks of a move. The jobs, the doctor, the Migrations page and the manual all use it.</summary>
 internal static class MoveChecks
 {
+    /// <summary>In the order in which they are made.</summary>
+    public static readonly IReadOnlyList<MoveCheck> All =
+    [
+        new MoveCheck<ClusterCase>(
+            "responds", Waits, "every node responds. A failed node without slots is ignored", ClusterRules.Responds),
+        new MoveCheck<ClusterCase>("open-slots", Waits, "no node has an open slot", ClusterRules.NoOpenSlot),
+        new MoveCheck<ClusterCase>("agreement", Waits, "every node is ok, and agrees on roles and slots", ClusterRules.Agrees),
+        new MoveCheck<ClusterCase>("other-migrations", Waits, "no other tool's migration runs", ClusterRules.NoOtherJob),
+
+        new MoveCheck<PairCase>(
+            "link", Refused, "the primaries can sign in to each other: primaryauth, primaryuser, tls-replication", PairRules.Link),
+        new MoveCheck<PairCase>("cancel", Refused, "ShardConsole has the right to cancel the job", PairRules.MayCancel),
+        new MoveCheck<PairCase>(
+            "io-threads", Refused, "a Valkey source has no I/O threads, or --allow-io-threads is given", PairRules.NoIoThreads),
+        new MoveCheck<PairCase>(
+            "version", Refused, "the target's major and minor version is not older than the source's", CompatibilityRules.Version),
+        new MoveCheck<PairCase>("modules", Refused, "the target has the source's modules", CompatibilityRules.Modules),
+        new MoveCheck<PairCase>(
+            "functions", Refused, "the target has the source's function libraries, with the same code. Redis copies missing ones",
+            CompatibilityRules.Functions),
+        new MoveCheck<PairCase>("databases", Refused, "the target has every database that the source uses", CompatibilityRules.Databases),
+        new MoveCheck<PairCase>(
+            "eviction-policy", Refused, "keys that the source never evicts do not become evictable", CompatibilityRules.EvictionPolicy),
+        new MoveCheck<PairCase>(
+            "redundancy", NeedsOverride, "the target has as many replicas as the source, and an AOF if the source has one",
+            PairRules.Redundancy),
+        new MoveCheck<PairCase>("replicas", Waits, "the target's replicas are online and caught up", PairRules.ReplicasCaughtUp),
+        new MoveCheck<PairCase>(
+            "writable", Waits, "the target and its replicas accept writes, the source is not paused, and its replicas have no disk error",
+            PairRules.Writable),
+        new MoveCheck<PairCase>("forks", Waits, "neither primary runs a fork", PairRules.NoFork),
+
+        new MoveCheck<SlotsCase>("last-slots", Refused, "the source keeps a slot, unless it is being drained", LastSlots),
+        new MoveCheck<SlotsCase>(
+            "memory", Refused, "the target and its replicas stay below 90 % of maxmemory, or within --allow-eviction", MemoryRoom.Fits),
+
+        new MoveCheck<CopyCase>(
+            "memory-during", Cancelled, "the target stays below 95 % of maxmemory and evicts nothing, unless it may evict",
+            MemoryRoom.Stays),
+        new MoveCheck<CopyCase>("writable-during", Cancelled, "the target and its replicas get no disk error", PairRules.StaysWritable),
+
+        new MoveCheck<HandoverCase>(
+            "source-succeeded", NotConfirmed, "the source does not list the job as failed or cancelled", HandoverRules.SourceSucceeded),
+        new MoveCheck<HandoverCase>(
+            "keys", NotConfirmed, "the target has at least half of the keys that have not expired, also after a failover",
+            HandoverRules.KeysArrived),
+        new MoveCheck<HandoverCase>(
+            "settled", WaitsToConfirm,
+            "every primary names the target, the source has none of the keys, and the target's replicas have all", HandoverRules.Settled),
+    ];
+
+    /// <summary>The first objection of the checks that look at this kind of case; null if all pass.</summary>
+    public static Obstacle? First<TCase>(TCase @case) => All.OfType<MoveCheck<TCase>>()
+        .SelectMany(check => check.Objections(@case), (check, found) =>
+            new Obstacle(found.Reason, IsFinal: check.Otherwise is not (Waits or WaitsToConfirm)))
+        .FirstOrDefault();
+
+    /// <summary>What a check objects to now, for a job between any two primaries. Null if it needs a job's slots.</summary>
+    public static IEnumerable<Objection>? Survey(MoveCheck check, ClusterCase cluster, MovePolicy policy)
+    {
+        var shards = cluster.View.Shards.Where(shard => shard.Primary.Now is not null).ToList();
+        var pairs = shards.Where(source => source.Primary.Line.Slots.Count > 0).SelectMany(source => shards
+            .Where(target => target.Id != source.Id).Select(target => new PairCase(cluster.View.Topology, policy, source, target)));
+        return (check switch
+        {
+            MoveCheck<ClusterCase> ofCluster => ofCluster.Objections(cluster),
+            MoveCheck<PairCase> ofPair => pairs.SelectMany(ofPair.Objections),
+            _ => null,
+        })?.DistinctBy(objection => objection.Server.Id);
+    }
+
     /// <summary>Why ShardConsole does not move slots in this cluster; null if it does.</summary>
     public static string? AdviceOnly(ClusterView view, MovePolicy policy)
     {
@@ -32,78 +99,14 @@ internal static class MoveChecks
         }
 
         return primaries.Find(p => p.Latest!.Setup.DeniedJobList is not null) is { } denied
-            ? Describe(denied, Diagnosis.Right(denied, policy.User, denied.Latest!.Setup.DeniedJobList!, FindingLevel.Moves)) : null;
-    }
-
-    /// <summary>What keeps any job from starting; null if the cluster is healthy and stable.</summary>
-    /// <param name="ours">The slots of each of our running jobs.</param>
-    public static Obstacle? OfCluster(ClusterView view, MovePolicy policy, IReadOnlySet<SlotSet> ours)
-    {
-        // A failed node without slots holds nothing that could interfere. The target's replicas are checked with the target.
-        var silent = view.Servers.Where(s => s.Now is null && (!s.HasFailed || view.Topology.SlotOwners.Contains(s.Id)));
-        var answered = view.Servers.Where(s => s.Now is not null).ToList();
-        var reason = AdviceOnly(view, policy)
-            ?? silent.Select(s => $"{s.Name} does not respond: {s.Error}").FirstOrDefault()
-            ?? answered.Select(s => Diagnosis.OpenSlot(s) is { } open ? Describe(s, open) : null).FirstOrDefault(r => r is not null)
-            ?? answered.Where(s => !s.Now!.IsClusterOk).Select(s => $"{s.Name} reports cluster_state:fail.").FirstOrDefault()
-            ?? answered.Select(s => Disagreement(view, s)).FirstOrDefault(r => r is not null)
-            ?? view.Shards.SelectMany(s => s.Primary.LiveJobs.Where(job => !ours.Contains(job.Slots))
-                .Select(job => $"{s.Primary.Name} is running another tool's migration of slots {job.Slots.Brief()}.")).FirstOrDefault();
-        return reason is null ? null : new Obstacle(reason);
-    }
-
-    /// <summary>What keeps a job between two shards from starting. Both primaries have answered.</summary>
-    public static Obstacle? OfPair(ClusterView view, MovePolicy policy, RedisShard source, RedisShard target)
-    {
-        (Server Server, Finding? Finding)[] setup =
-        [
-            (source.Primary, Diagnosis.Link(source.Primary, view.Topology)),
-            (target.Primary, target.Primary.Now!.Setup.Dialect == MigrationDialect.Import
-                ? Diagnosis.Link(target.Primary, view.Topology) : null),
-            (source.Primary, policy.AllowIoThreads ? null : Diagnosis.IoThreads(source.Primary)),
-        ];
-        if (Array.Find(setup, s => s.Finding is not null) is { Finding: { } finding } first)
-        {
-            return new Obstacle(Describe(first.Server, finding), IsFinal: true);
-        }
-
-        var reason = new[] { source.Primary, target.Primary }.Where(s => s.Now!.Info.HasFork)
-            .Select(s => $"{s.Name} is running a fork (a save, a rewrite, a full sync or a migration).").FirstOrDefault() ?? Lag(target);
-        return reason is null ? null : new Obstacle(reason);
-    }
-
-    /// <summary>One line: the node, its problem and the remedy.</summary>
-    public static string Describe(Server server, Finding finding) =>
-        $"{server.Name}: {finding.Problem}{(finding.Fix is { } fix ? $" Fix: {fix}" : "")}";
-
-    private static string? Disagreement(ClusterView view, Server server)
-    {
-        var lines = server.Now!.View.DistinctBy(line => line.Id).ToDictionary(line => line.Id);
-        return view.Shards.Select(s => s.Primary)
-            .Where(p => lines.GetValueOrDefault(p.Id) is not { IsPrimary: true } line || line.Slots != p.Line.Slots)
-            .Select(p => $"{server.Name} does not agree yet on the role or the slots of {p.Name}.").FirstOrDefault();
-    }
-
-    // No engine waits for the target's replicas. If they lag and the target fails after the move, the slots' keys are lost.
-    private static string? Lag(RedisShard target)
-    {
-        // The primary's offset of the previous poll is the mark, since a replica under load is always a little behind the present one.
-        var primary = target.Primary.Now!.Info;
-        var mark = Math.Min(primary.ReplicationOffset, target.Primary.Earlier?.Info.ReplicationOffset ?? long.MaxValue);
-        foreach (var replica in target.Replicas)
-        {
-            var problem = replica.Now?.Info is not { } info ? "does not respond"
-                : !info.IsLinkedToPrimary ? "is not linked to its primary"
-                : info.ReplicationOffset < mark ? "lags behind its primary"
-                : null;
-            if (problem is not null)
-            {
-                return $"The target's replica {replica.Name} {problem}.";
-            }
-        }
-
-        return primary.ResponsiveReplicas < target.Replicas.Length
-            ? $"Only {primary.ResponsiveReplicas} of the {target.Replicas.Length} replicas of {target.Primary.Name} are responsive."
+            ? Diagnosis.Describe(denied, Diagnosis.Right(denied, policy.User, denied.Latest!.Setup.DeniedJobList!, FindingLevel.Moves))
             : null;
     }
+
+    private static IEnumerable<Objection?> LastSlots(SlotsCase slots) =>
+    [
+        Objection.If(slots.EmptiesSource, slots.Source.Primary, () =>
+            $"The move would take the last slots of {slots.Source.Primary.Name}, which would turn it into a replica. Drain that primary "
+            + "instead."),
+    ];
 }

@@ -89,6 +89,32 @@ internal sealed record SlotJob(
 
     /// <summary>The target's replication offset after the handover; null before.</summary>
     public long? Offset { get; init; }
+
+    /// <summary>At the start; null in jobs of earlier versions, as is <see cref="TargetBefore"/>.</summary>
+    public KeyRemovals? SourceBefore { get; init; }
+
+    public KeyRemovals? TargetBefore { get; init; }
+
+    /// <summary>The bytes that the operator allowed the target to evict, of which the job counts for <see cref="EvictsBytes"/>.</summary>
+    public long MayEvict { get; init; }
+
+    public long EvictsBytes { get; init; }
+
+    /// <summary>The keys that the target has evicted since the start, for the job or for its clients' writes.</summary>
+    public long Evicted { get; init; }
+}
+
+/// <summary>A server's counters of the keys that it has removed by itself.</summary>
+internal sealed record KeyRemovals(string RunId, long Expired, long Evicted)
+{
+    public static KeyRemovals Of(ServerInfo info) => new(info["run_id"], info.Number("expired_keys"), info.Number("evicted_keys"));
+
+    public long RemovedSince(Server? server) => Since(server, now => now.Expired + now.Evicted - Expired - Evicted);
+
+    public long EvictedSince(Server? server) => Since(server, now => now.Evicted - Evicted);
+
+    private long Since(Server? server, Func<KeyRemovals, long> difference) =>
+        server?.Latest is { } poll && Of(poll.Info) is var now && now.RunId == RunId ? Math.Max(0, difference(now)) : 0;
 }
 
 /// <param name="IsFailure">It counts as a failed attempt. A halt, or the cancellation of another move of the job, does not.</param>

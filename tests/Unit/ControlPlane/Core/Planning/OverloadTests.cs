@@ -2,6 +2,7 @@ using System.Text.Json;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
@@ -44,6 +45,28 @@ public sealed class OverloadTests
     [Fact]
     public void No_target_is_filled_above_ninety_per_cent() =>
         Assert.All(Run(Primaries(160, 75, 75)).Nodes.Skip(1), node => Assert.InRange(node.After, 0.8, 0.9));
+
+    [Theory]
+    [InlineData(0, 0, "No move helps n1: full caches take slots only with --allow-eviction.")]
+    [InlineData(4_000_000, 6, null)]
+    public void Full_caches_take_as_much_as_they_may_evict(long mayEvict, int moves, string? headline)
+    {
+        const long limit = 100_000_000;
+        var input = Primaries(140, 10, 10).Input();
+        var caches = input.Members.Select(m => m with
+        {
+            Member = m.Member with { Capacity = m.Member.Capacity with { MemoryBytes = limit } },
+            Use = new NodeUse(0, 0, 0, 0) with { MemoryBytes = limit },
+            IsPrimary = true,
+            Evicts = true,
+            MayEvictBytes = mayEvict,
+        });
+        var board = Scorer.Run(input with { Members = [.. caches] }, new ScoringOptions { ThresholdMillicores = 84 });
+
+        var result = Run(Primaries(140, 10, 10).Plan() with { Scores = board });
+
+        Assert.Equal((moves, headline), (result.Figures.Moves, result.Plan is null ? result.Headline : null));
+    }
 
     [Fact]
     public void A_cluster_that_is_too_small_is_told_so() =>

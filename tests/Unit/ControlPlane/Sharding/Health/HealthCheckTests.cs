@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -119,7 +118,7 @@ public sealed class HealthCheckTests
     [Theory]
     [InlineData(true, "aof_last_write_status:ok\r\nmaster_link_status:up", "")]
     [InlineData(false, "role:master", "Cluster state \"fail\"")]
-    [InlineData(true, "aof_last_write_status:err", "AOF write error")]
+    [InlineData(true, "aof_last_write_status:err", "Disk error")]
     [InlineData(true, "master_link_status:down", "Replication link down")]
     public void A_server_that_responds_can_have_a_fault(bool isClusterOk, string info, string expected)
     {
@@ -128,7 +127,10 @@ public sealed class HealthCheckTests
             NodeEntry.ParseAll($"{new string('a', 40)} 127.0.0.1:7000@17000 myself,master - 0 0 1 connected 0-16383"),
             new NodeSetup(default, SlotStats.Enabled));
 
-        Assert.Equal(expected, string.Concat(ServerFaults.Of(server).Where(p => p.IsFault).Select(p => p.Title)));
+        var topology = Topology.Merge([server], new HashSet<string>(), null)!;
+        var problems = ServerConditions.ProblemsOf(topology.Servers[0], topology);
+
+        Assert.Equal(expected, string.Concat(problems.Where(p => p.IsFault).Select(p => p.Title)));
     }
 
     /// <summary>"Status nodes down/shards unavailable/shards under-replicated reason".</summary>

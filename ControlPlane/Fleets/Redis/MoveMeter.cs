@@ -1,0 +1,67 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Client;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>Counts and weighs the keys of moves in the background, so that polls and halts are not held up. One caller at a time.</summary>
+internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
+{
+    /// <summary>Moves that are not measured by then are left to the next job.</summary>
+    private static readonly TimeSpan MeasureFor = TimeSpan.FromSeconds(2);
+
+    /// <summary>A result that the scheduler has not used by then may be outdated.</summary>
+    private static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(500);
+
+    // By the source's id.
+    private readonly Dictionary<string, Task<(List<(ulong, MoveSize)> Sizes, long EndedAt)>> running = [];
+
+    public static Obstacle ObstacleOf(Server server, ServerException e) =>
+        new($"{server.Name}: {e.Message}", IsFinal: e.Fault is ServerFault.Denied or ServerFault.UnknownCommand);
+
+    /// <summary>Starts the measurements whose source has none running. True if all have succeeded within a moment.</summary>
+    public async Task<bool> StartAsync(IReadOnlyList<Measurement> measurements, CancellationToken cancellation)
+    {
+        foreach (var measurement in measurements.Where(m => !running.ContainsKey(m.Source.Id)))
+        {
+            running[measurement.Source.Id] = MeasureAsync(measurement, cancellation);
+        }
+
+        var all = Task.WhenAll(measurements.Select(m => running[m.Source.Id]));
+        await ((Task)all).WaitAsync(ShortWait, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return measurements.Count > 0 && all.IsCompletedSuccessfully
+            && (await all).SelectMany(result => result.Sizes).All(size => size.Item2.Error is null);
+    }
+
+    /// <summary>Removes and returns the finished measurements, by move id.</summary>
+    public async Task<Dictionary<ulong, MoveSize>> TakeAsync()
+    {
+        var finished = running.Where(entry => entry.Value.IsCompleted).ToList();
+        finished.ForEach(entry => running.Remove(entry.Key));
+        return (await Task.WhenAll(finished.Select(entry => entry.Value))).Where(result => time.GetElapsedTime(result.EndedAt) < FreshFor)
+            .SelectMany(result => result.Sizes).DistinctBy(size => size.Item1).ToDictionary();
+    }
+
+    private async Task<(List<(ulong, MoveSize)>, long)> MeasureAsync(Measurement measurement, CancellationToken cancellation)
+    {
+        var (measured, began) = (new List<(ulong, MoveSize)>(), time.GetTimestamp());
+        try
+        {
+            var source = client.To(measurement.Source);
+            foreach (var move in measurement.Moves.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
+            {
+                measured.Add((move.Id, measurement.Weigh
+                    ? await new SlotWeigher(source, cancellation).WeighAsync(move.Slots)
+                    : new MoveSize(await SlotKeys.CountAsync(source, move.Slots), null)));
+            }
+        }
+        catch (ServerException e)
+        {
+            measured = [.. measurement.Moves.Select(m => (m.Id, new MoveSize(0, null, ObstacleOf(measurement.Source, e))))];
+        }
+
+        return (measured, time.GetTimestamp());
+    }
+}
