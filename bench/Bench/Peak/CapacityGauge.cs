@@ -36,6 +36,19 @@ internal sealed class CapacityGauge : IDisposable
         return gauge;
     }
 
+    /// <summary>The mean capacity over the coming time.</summary>
+    public async Task<double> MeanAsync(TimeSpan time)
+    {
+        var seen = new List<double>();
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
+        while (seen.Count < time.TotalSeconds && await timer.WaitForNextTickAsync())
+        {
+            seen.Add(Capacity);
+        }
+
+        return seen.Average();
+    }
+
     public void Dispose()
     {
         stopping.Cancel();

@@ -94,14 +94,14 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         }
         else
         {
-            var priced = timeline.UntilAsync(timeline.Now + PricingSeconds);
-            var amplify = HistoryLog.Write(path, History(), tenants, gauge.Capacity * PeakSeries.StepSeconds, jump - bucket);
+            // The import is priced by the cost of the requests measured until then, so its volume is for the same time.
+            var capacity = await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds));
+            var amplify = HistoryLog.Write(path, History(), tenants, capacity * PeakSeries.StepSeconds, jump - bucket);
             if (policy == Event)
             {
                 await console.AnnounceAsync(jump, PeakMinutes, tenants.HotSegments, settings.PeakRatio / settings.OthersRatio);
             }
 
-            await priced;
             await console.ImportAsync(path, amplify);
             NoteLead("first forecast", -timeline.Now, NoticeSeconds);
         }
