@@ -33,13 +33,16 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
         new(after.Changes.ToDictionary(change => change, _ => start), null, null);
 
     /// <param name="steps">The steps that are planned for.</param>
-    /// <param name="from">The first step that sets a deadline. Overload before it was not worth a plan.</param>
+    /// <param name="from">The first step that sets a deadline. Overload before it was not worth a plan by itself.</param>
     public static Schedule Of(Evaluation after, int steps, PlanningOptions options, int from = 0)
     {
         var (before, model, now) = (after.Baseline, after.Model, after.Model.Input.Now);
+
+        // A plan that pays for later hours also ends an overload that is near. Otherwise its start would recede with each new forecast.
+        int From(Subject source) => from > 0 && before.IsHot(source, from) && Benefit.IsRelieved(after, source, from) ? 0 : from;
         int? FirstOver(Change change) => model.SourcesOf(change)
             .Where(source => after.Peak(source, steps) < before.Peak(source, steps) && before.Peak(source, steps) > source.Limit)
-            .Min(source => (int?)Math.Max(from, before.FirstOver(source, from)));
+            .Min(source => (int?)Math.Max(From(source), before.FirstOver(source, From(source))));
 
         if (after.Changes.Min(FirstOver) is not { } first)
         {
@@ -51,7 +54,7 @@ internal sealed record Schedule(IReadOnlyDictionary<Change, DateTimeOffset> Star
             after.Changes.Where(other => other == move || (!other.IsTransfer && other.To == move.From)).Min(FirstOver) ?? first;
 
         var deadline = model.Field.Starts[first];
-        var earliest = from > 0 || deadline > now + Planner.Near ? now + Notice : now;
+        var earliest = (from > 0 && first >= from) || deadline > now + Planner.Near ? now + Notice : now;
         var starts = new Dictionary<Change, DateTimeOffset>();
         foreach (var wave in after.Changes.Where(change => !change.IsTransfer).GroupBy(StepOf).OrderBy(wave => wave.Key))
         {

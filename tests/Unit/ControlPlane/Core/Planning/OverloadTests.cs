@@ -69,6 +69,14 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_lasting_overload_that_pays_for_its_copies_only_over_the_day_is_relieved_now()
+    {
+        var result = Run(Primaries(76, 40, 40).Plan() with { SegmentBytes = [.. Enumerable.Repeat(4_000_000_000L, 60)] });
+
+        Assert.Equal((null, ClusterCase.Now), (result.PlannedUntil, result.Figures.SuggestedStart));
+    }
+
+    [Fact]
     public void A_cluster_that_is_too_small_is_told_so() =>
         Assert.Equal("No move helps n1: add a node.", Run(Primaries(95, 92, 90)).Headline);
 
