@@ -69,7 +69,7 @@ internal sealed class PlanDesk(
 
         if (plan.State == PlanState.Proposed && MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan) is { Accepted: false } loss)
         {
-            return new Outcome("fewer-copies", $"Plan {plan.Id[..4]} would lower the redundancy of slots. {loss.Reason} Mend that first, "
+            return new Outcome("fewer-copies", $"Plan {plan.Id[..4]} would lower the redundancy of slots. {loss.Reason} Fix that first, "
                 + $"or accept it on the plan's page or with: shardconsole plans accept-fewer-copies {plan.Id[..4]} --reason TEXT", plan.Id);
         }
 

@@ -40,11 +40,12 @@ public sealed class AccessTests
         {
             await GrantAsync(cluster.C, right);
             var said = string.Join('\n', await FindingsAsync(steering));
-            Assert.Contains($"lacks the permission {right}", said, StringComparison.Ordinal);
+            Assert.Contains($"permission {right}", said, StringComparison.Ordinal);
             Assert.DoesNotContain(Password, said, StringComparison.Ordinal);
             Assert.DoesNotContain(EngineServer.AdminPassword, said, StringComparison.Ordinal);
         }
 
+        Assert.Equal("", (await cluster.C.InfoAsync())["cmdstat_cluster|cancelslotmigrations"]);
         await GrantAsync(cluster.C, "");
         var needed = engine == Engine.Valkey ? "+cluster|migrateslots" : "+cluster|countkeysinslot";
         await GrantAsync(cluster.A, needed);

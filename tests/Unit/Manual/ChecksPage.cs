@@ -9,7 +9,7 @@ namespace ShardConsole.Unit.Manual;
 internal static class ChecksPage
 {
     private const string Moves = """
-        Every job passes these checks. A check that cannot be made, for want of a right or a command, does not pass. The doctor, the
+        Every job passes these checks. One that lacks a right or a command fails, unless its row says otherwise. The doctor, the
         Migrations page and `GET /api/v1/migrations/checks` show how those before a job would end now.
         [What no check can prevent](../operations/redis-and-valkey.md#what-a-move-does-not-carry-along) is listed separately.
         """;

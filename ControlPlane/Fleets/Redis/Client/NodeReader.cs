@@ -29,6 +29,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private Task<ServerConnection>? connecting;
     private NodeSnapshot? last;
     private DateTimeOffset setupAt;
+    private bool isCancelRightDue;
 
     /// <summary>Why the last poll failed; null if it did not.</summary>
     public ServerException? Error { get; private set; }
@@ -94,9 +95,10 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         // Every refusal is an entry in the server's ACL log, so a server that refuses is asked less often.
         setup = readsJobs || setup.IoThreads is not null ? await SetupProbe.WithConfigAsync(server, access, setup) : setup;
         var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
-        if (setup.Dialect == MigrationDialect.Export && ((mayStartJob && setup.MayCancel != true) || depth.HasFlag(PollDepth.Rights)))
+        isCancelRightDue |= isSetupDue || setup.MayCancel == false;
+        if (setup.Dialect == MigrationDialect.Export && isCancelRightDue && depth.HasFlag(PollDepth.Jobs))
         {
-            setup = setup with { MayCancel = await SetupProbe.MayCancelAsync(server, access.User) };
+            (setup, isCancelRightDue) = (setup with { MayCancel = await SetupProbe.MayCancelAsync(server, access.User) }, false);
         }
 
         var view = NodeEntry.ParseAll((await server.AskAsync("CLUSTER", "NODES")).ToString());

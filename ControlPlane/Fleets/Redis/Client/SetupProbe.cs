@@ -17,7 +17,7 @@ internal static class SetupProbe
             _ => SlotStats.Disabled,
         };
 
-    /// <summary>Adds the server's migrations and their dialect.</summary>
+    /// <summary>The server's migrations, and a setup with their dialect.</summary>
     /// <param name="earlier">What an earlier probe on this connection found; null before the first.</param>
     public static async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs)> ReadAsync(ServerConnection server, NodeSetup? earlier)
     {
@@ -52,15 +52,9 @@ internal static class SetupProbe
         };
     }
 
-    /// <summary>
-    /// Whether the user may cancel Valkey's migrations. Without ACL DRYRUN it has to try, which does nothing while none runs.
-    /// Null if one does.
-    /// </summary>
-    public static async Task<bool?> MayCancelAsync(ServerConnection server, string user) =>
-        await MayRunAsync(server, user, "CLUSTER", "CANCELSLOTMIGRATIONS")
-        ?? (await JobsAsync(server, MigrationDialect.Export) is (_, var jobs, null) && !jobs.Any(job => job.IsLive)
-            ? (await server.AskAsync("CLUSTER", "CANCELSLOTMIGRATIONS").OrErrorAsync()).Error?.Fault is null or ServerFault.Refused
-            : null);
+    /// <summary>Null without ACL DRYRUN. Trying the command itself could cancel a migration.</summary>
+    public static Task<bool?> MayCancelAsync(ServerConnection server, string user) =>
+        MayRunAsync(server, user, "CLUSTER", "CANCELSLOTMIGRATIONS");
 
     /// <inheritdoc cref="NodeSnapshot.Libraries"/>
     public static async Task<IReadOnlyDictionary<string, string>?> LibrariesAsync(ServerConnection server) =>

@@ -97,7 +97,8 @@ internal static class Diagnosis
             now.Setup is not { Dialect: MigrationDialect.Export, DeniedJobList: null } ? null : now.Setup.MayCancel switch
             {
                 false => Right(server, user, CancelRight, FindingLevel.Moves),
-                null => new(FindingLevel.Note, $"The permission {Rule(CancelRight)} cannot be checked while a migration runs."),
+                null => new(FindingLevel.Note, $"The permission {Rule(CancelRight)} cannot be checked without ACL DRYRUN.",
+                    server.Run($"ACL SETUSER {user} '{Rule(CancelRight)}' '+acl|dryrun'")),
                 _ => null,
             },
         ];

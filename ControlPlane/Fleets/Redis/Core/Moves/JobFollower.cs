@@ -72,7 +72,8 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
 
     private (IEnumerable<SlotMove>, JobCancel?) Copying(List<(Server Server, EngineJob Job)> listed)
     {
-        var current = Harm() is { } harm ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, harm.Reason))] : moves;
+        var current = Harm(hasEnded: false) is { } harm
+            ? [.. moves.Select(m => m.Enter(MigrationPhase.Aborting, now, harm.Reason))] : moves;
         var stop = job.Stop ?? WhyStop(current, listed);
         var (server, controlled) = listed.Find(l => l.Job.IsImport == (job.Dialect == MigrationDialect.Import));
 
@@ -93,9 +94,9 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
             stop is not null && waiting is null ? new JobCancel(server!, job.Dialect, controlled) : null);
     }
 
-    // Another attempt would do the same harm.
-    private Obstacle? Harm() => target is null ? null
-        : target.Primary.NewestJob(job.Slots) is { RanOutOfMemory: true } failed
+    // Another attempt would do the same harm. Until the target lists a running job, its newest can be that of an earlier move.
+    private Obstacle? Harm(bool hasEnded) => target is null ? null
+        : target.Primary.NewestJob(job.Slots) is { RanOutOfMemory: true } failed && (hasEnded || failed.IsLive)
             ? new Obstacle($"{target.Primary.Name}: {failed.Outcome}. Raise its maxmemory, or choose another primary.", IsFinal: true)
         : MoveChecks.First(new CopyCase(view.Topology, job, target));
 
@@ -128,7 +129,7 @@ internal sealed class JobFollower(ImmutableArray<SlotMove> moves, ClusterView vi
         return stop is { IsFailure: false }
             ? moves.Select(m =>
             m.Phase == MigrationPhase.Aborting ? m.Abort(now, m.Log[^1].Reason) : m.Enter(MigrationPhase.Preparing, now, stop.Reason))
-            : Failed(moves, Harm() ?? new Obstacle(stop?.Reason ?? Messages()), now);
+            : Failed(moves, Harm(hasEnded: true) ?? new Obstacle(stop?.Reason ?? Messages()), now);
     }
 
     /// <summary>The newest word of both primaries on these slots.</summary>

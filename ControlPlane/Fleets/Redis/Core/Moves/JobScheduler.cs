@@ -137,7 +137,7 @@ internal sealed class JobScheduler(
         }
     }
 
-    // A failed attempt has made the target evict too, but only its last job is known. At least one byte is left, to keep the refusal apt.
+    // Of a retried move, only the last job is counted. Zero means no consent, so a spent allowance leaves one byte.
     private long EvictionLeft(string plan, RedisShard target) => MemoryRoom.AllowanceOf(target.Primary.Now!.Info, policy) is > 0 and var all
         ? Math.Max(1, all - next.Moves.Values.Where(m => m.PlanHash == plan && m.To == target.Id).Select(m => m.Job).OfType<SlotJob>()
             .DistinctBy(job => (job.Slots, job.SentUnixMs)).Sum(job => job.EvictsBytes))

@@ -19,7 +19,7 @@ internal sealed record MoveCheck<TCase>(
 }
 
 /// <summary>Why a check fails, or could not be made.</summary>
-/// <param name="Server">The server to mend.</param>
+/// <param name="Server">The server to fix.</param>
 /// <param name="Reason">Sentences that name the server.</param>
 /// <param name="Finding">What the doctor lists under the server; null if that is the reason.</param>
 internal sealed record Objection(Server Server, string Reason, Finding? Finding = null)

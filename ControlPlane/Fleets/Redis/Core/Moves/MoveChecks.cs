@@ -18,7 +18,9 @@ internal static class MoveChecks
 
         new MoveCheck<PairCase>(
             "link", Refused, "the primaries can sign in to each other: primaryauth, primaryuser, tls-replication", PairRules.Link),
-        new MoveCheck<PairCase>("cancel", Refused, "ShardConsole has the right to cancel the job", PairRules.MayCancel),
+        new MoveCheck<PairCase>(
+            "cancel", Refused, "ACL DRYRUN does not deny the right to cancel the job. Without DRYRUN, only the doctor warns",
+            PairRules.MayCancel),
         new MoveCheck<PairCase>(
             "io-threads", Refused, "a Valkey source has no I/O threads, or --allow-io-threads is given", PairRules.NoIoThreads),
         new MoveCheck<PairCase>(

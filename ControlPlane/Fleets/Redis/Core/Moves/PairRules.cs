@@ -23,7 +23,7 @@ internal static class PairRules
     public static IEnumerable<Objection?> Redundancy(PairCase pair) =>
     [
         pair.AcceptsFewerCopies || LostCopies(pair.Source, pair.Target) is not { } loss ? null
-            : new(pair.To, $"{loss} Mend that first, or accept fewer copies for the plan."),
+            : new(pair.To, $"{loss} Fix that first, or accept fewer copies for the plan."),
     ];
 
     /// <summary>Why slots would be less safe on the target; null if they would not.</summary>
