@@ -27,6 +27,9 @@ internal sealed partial class ReportClient(
     LoadOptions options, ReportBuffer buffer, ExpectedLoad expected, HttpClient http, IReadOnlyList<Uri> addresses, TimeProvider time,
     ILogger<ReportClient> log) : BackgroundService, IMetricsSource
 {
+    // A control plane that starts its own nodes listens only after them.
+    private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(30);
+
     private readonly RecentReports recent = new(options);
     private Queue<LoadReport> repeats = new();
     private int current;
@@ -79,7 +82,7 @@ internal sealed partial class ReportClient(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (failures, loggedReason) = (0, "");
+        var (failures, warnings, loggedReason, began) = (0, 0, "", time.GetTimestamp());
         try
         {
             while (true)
@@ -95,7 +98,10 @@ internal sealed partial class ReportClient(
                 if (outcome == PostOutcome.Away)
                 {
                     Interlocked.Increment(ref failed);
-                    if (++failures <= addresses.Count || (reason.Length > 0 && reason != loggedReason))
+                    failures++;
+                    var isStarting = delivered == 0 && reason.Length == 0 && status is null or HttpStatusCode.ServiceUnavailable
+                        && time.GetElapsedTime(began) < StartGrace;
+                    if (!isStarting && (++warnings <= addresses.Count || (reason.Length > 0 && reason != loggedReason)))
                     {
                         loggedReason = reason;
                         var answer = status?.ToString() ?? (reason.Length > 0 ? reason : "no answer");
@@ -117,8 +123,8 @@ internal sealed partial class ReportClient(
                     continue;
                 }
 
-                Note(outcome, reason, failures);
-                failures = 0;
+                Note(outcome, reason, warnings);
+                (failures, warnings) = (0, 0);
                 buffer.Remove(report);
                 recent.Add(report, hasBacklog: buffer.Count > 0);
             }

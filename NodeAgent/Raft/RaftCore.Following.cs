@@ -56,7 +56,14 @@ internal sealed partial class RaftCore
         var answer = new HeartbeatResponse(Id, m.From, Term, m.Round);
 
         // The answer is a promise in this term, so the term has to be on disk first. If it already is, the answer does not wait.
-        (persisted.Term == Term ? early : late).Add(answer);
+        if (persisted.Term == Term)
+        {
+            early.Add(answer);
+        }
+        else if (late.Count < MaxLateHeartbeats)
+        {
+            late.Add(answer);
+        }
     }
 
     private void TakeSnapshot(SnapshotRequest m)

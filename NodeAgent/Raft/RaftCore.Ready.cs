@@ -4,6 +4,8 @@ namespace ShardConsole.NodeAgent.Raft;
 internal sealed partial class RaftCore
 {
     private List<RaftMessage> early = [];
+    // Responses pile up while the disk hangs. A dropped one counts as a lost message.
+    private const int MaxLateHeartbeats = 256;
     private List<RaftMessage> late = [];
     private List<RaftMessage> own = [];
     private List<ReadState> reads = [];

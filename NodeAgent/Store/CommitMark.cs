@@ -64,6 +64,20 @@ internal sealed class CommitMark : IDisposable
         }
     }
 
+    /// <summary>Writes the mark again and syncs it. Only the duration matters: a commit reports the disk's errors.</summary>
+    public void Touch()
+    {
+        try
+        {
+            Write(noted, frames);
+            RandomAccess.FlushToDisk(file);
+        }
+        catch (IOException)
+        {
+            // The previous mark still holds.
+        }
+    }
+
     /// <summary>A commit is durable that ends with this frame. One or two short system calls.</summary>
     public void Note(long lastFrame)
     {

@@ -161,6 +161,18 @@ internal sealed partial class NodeStore : IDisposable
         }
     }
 
+    /// <summary>Waits for one small write and sync, so that an idle node can time its disk.</summary>
+    public void ProbeDisk()
+    {
+        lock (gate)
+        {
+            if (broken is null)
+            {
+                mark.Touch();
+            }
+        }
+    }
+
     /// <summary>Closes the database; the write-ahead log is moved into it where that works.</summary>
     public void Dispose()
     {

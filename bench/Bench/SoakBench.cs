@@ -11,7 +11,7 @@ namespace ShardConsole.Bench;
 /// </summary>
 internal static partial class SoakBench
 {
-    private static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "replicas", "churn", "wipe", "integrity", "connections", "joins", "moves", "store"];
+    private static readonly string[] Profiles = ["plain", "chaos", "disk", "stall", "network", "clock", "migration", "replicas", "churn", "wipe", "integrity", "connections", "joins", "moves", "store"];
 
     /// <summary>The command.</summary>
     public static Command Create()

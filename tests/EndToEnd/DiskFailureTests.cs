@@ -79,6 +79,33 @@ public sealed class DiskFailureTests
         await writer.StopAndVerifyAsync();
     }
 
+    [Theory]
+    [InlineData("fsync.before@300-:sleep=600000", "has not returned")]
+    [InlineData("append.before@300-:sleep=3000", "")]
+    public async Task A_leader_whose_disk_hangs_or_crawls_hands_over_and_clients_go_on(string failpoint, string health)
+    {
+        await using var cluster = await TestCluster.StartAsync(3);
+        using var victim = cluster.Nodes[1];
+        await victim.TerminateAsync();
+        victim.Start(failpoint);
+        await cluster.WaitUntilSettledAsync();
+        var writer = LoadWriter.Start(cluster, Enumerable.Range(0, 40).Select(i => $"stall:{i}"));
+
+        await Eventually.TrueAsync(
+            "the node reports its disk",
+            () => Task.FromResult(victim.Output.Contains("leaves its shards to healthy replicas", StringComparison.Ordinal)),
+            () => cluster.Output);
+        await Eventually.TrueAsync(
+            "the node leads nothing",
+            async () => await cluster.Admin.MetricAsync(victim, "shardconsole_shards_led") == 0,
+            () => cluster.Output);
+
+        await writer.WaitForMoreAsync(300);
+        Assert.Contains(health, await cluster.Admin.HealthAsync(victim), StringComparison.Ordinal);
+        await victim.KillAsync();
+        await writer.StopAndVerifyAsync();
+    }
+
     private static Task UntilFullAsync(TestCluster cluster) =>
         Eventually.TrueAsync("the disk is full", async () => await cluster.Admin.MetricAsync(cluster.Nodes[0], "shardconsole_store_disk_full") == 1);
 }

@@ -13,7 +13,7 @@ internal sealed record SimOptions(int Seed)
     public const int SegmentCount = 64;
 
     /// <summary>Names of the profiles of faults.</summary>
-    public static readonly string[] Profiles = ["plain", "chaos", "disk", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store", "skew", "addresses"];
+    public static readonly string[] Profiles = ["plain", "chaos", "disk", "stall", "network", "clock", "migration", "moves", "replicas", "churn", "wipe", "integrity", "connections", "joins", "store", "skew", "addresses"];
 
     /// <summary>Nodes, 1 to 9; each leads one shard and holds a replica of every group, or of some where replicas are replaced.</summary>
     public int Nodes { get; init; } = 3;
@@ -50,6 +50,9 @@ internal sealed record SimOptions(int Seed)
 
     /// <summary>Disks are slow or full for a while, or fail an fsync, which ends the process.</summary>
     public bool DiskFaults { get; init; }
+
+    /// <summary>One disk at a time hangs or crawls, and its node must stop leading.</summary>
+    public bool DiskStalls { get; init; }
 
     /// <summary>Logs are kept by the store of real nodes, whose files lose in a crash what was not synced, in the middle of any operation. Not where replicas come and go.</summary>
     public bool Stores { get; init; }
@@ -145,6 +148,7 @@ internal sealed record SimOptions(int Seed)
             DiskFaults = true, Pauses = true, Clocks = true, Transfers = true, Squeezes = true, Splits = true, Expires = true, SmallMessages = seed % 2 == 0,
         },
         "disk" => new SimOptions(seed) { DiskFaults = true, Partitions = false, Loss = 0, Duplicate = 0, Expires = true },
+        "stall" => new SimOptions(seed) { DiskStalls = true, Crashes = false, Partitions = false, Expires = true },
         "store" => new SimOptions(seed) { Stores = true, DiskFaults = true, Transfers = true, Expires = true },
         "network" => new SimOptions(seed) { Crashes = false, Flapping = true, Loss = 0.08, Duplicate = 0.08, Transfers = true, Splits = true, SmallMessages = seed % 2 == 0 },
         "clock" => new SimOptions(seed) { Pauses = true, Clocks = true, Transfers = true, Squeezes = true, Expires = true },

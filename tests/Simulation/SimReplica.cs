@@ -153,7 +153,7 @@ internal abstract partial class SimReplica(World world, SimNode node, GroupId gr
             core.Tick(node.Clock);
         }
 
-        if (persisting is not null && world.Now >= persistedAt && !node.Disk.IsFull(world.Now))
+        if (persisting is not null && world.Now >= persistedAt && !node.Disk.IsBlocked(world.Now))
         {
             Finish(core, persisting);
         }

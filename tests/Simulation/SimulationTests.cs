@@ -41,6 +41,8 @@ public sealed class SimulationTests
     [Theory]
     [InlineData("chaos", 3)]
     [InlineData("disk", 3)]
+    [InlineData("stall", 3)]
+    [InlineData("stall", 5)]
     [InlineData("network", 3)]
     [InlineData("clock", 5)]
     [InlineData("migration", 3)]

@@ -7,6 +7,8 @@ namespace ShardConsole.Simulation;
 /// <summary>What goes wrong in the world, drawn from its one seed, and how it is healed.</summary>
 internal sealed partial class World
 {
+    private DiskStalls? diskStalls;
+
     private void Disturb()
     {
         if (Options.Crashes && Random.Next(1200) == 0)
@@ -19,6 +21,11 @@ internal sealed partial class World
         }
 
         Hinder();
+        if (Options.DiskStalls)
+        {
+            (diskStalls ??= new DiskStalls(this)).Step();
+        }
+
         if (Options.Corrupts && Random.Next(250) == 0)
         {
             // Always the same replica of a shard, so that a majority is right; it may be its leader.

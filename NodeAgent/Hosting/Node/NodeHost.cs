@@ -49,7 +49,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         writer = new StoreWriter(store, loopOptions, time);
         services = new ShardServices(loopOptions, knowledge, store, writer, load, executor, time, options.MaxMemoryBytes) { Clock = time };
         Loop = new RaftLoop(loopOptions, new RaftOutbox((to, lane, frame) => hub.Send(to, lane, PeerFrameKind.Raft, frame), SendSnapshot), writer, time, OnLoopFailed);
-        stalls = new StallWatch(Loop, options.TickMs, NotifyStall);
+        stalls = new StallWatch(Loop, options.TickMs, () => Broadcast(PeerFrameKind.Stalled));
         opener = new GroupOpener(store, Loop, services, store.Identity.Node);
         snapshotSender = new SnapshotSender(hub, new SnapshotOptions(), () => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var snapshots = new SnapshotOptions();
@@ -72,6 +72,8 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
     /// <summary>The writer, for metrics.</summary>
     public StoreWriter Writer => writer;
+
+    public DiskState Disk => services.Disk;
 
     /// <summary>The memory limit that admits writes.</summary>
     public MemoryBudget Memory => services.Memory;
@@ -102,6 +104,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
     {
         hub.Handle(PeerFrameKind.Raft, (_, frame) => Loop.Receive(frame));
         hub.Handle(PeerFrameKind.Stalled, (from, _) => Loop.ReportStall(from));
+        hub.Handle(PeerFrameKind.DiskImpaired, (from, _) => Loop.Post(() => services.PeerDisks.Warn(from, Loop.Now)));
         hub.Handle(PeerFrameKind.SnapshotPiece, OnSnapshotPiece);
         hub.Handle(PeerFrameKind.SnapshotAnswer, OnSnapshotAnswer);
         hub.ConnectionLost += OnConnectionLost;
@@ -113,7 +116,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
 
         writer.Start(Loop.Persisted);
         Loop.Ticked += snapshotSender.Tick;
-        Loop.Ticked += LeaveLeadershipWhileFull;
+        Loop.Ticked += new DiskGuard(Loop, services, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
         Loop.Start();
         stalls.Start();
     }
@@ -174,7 +177,8 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
             return left.Task;
         }
 
-        Loop.Post(() => left.TrySetResult(Loop.Groups.Count(g => g.HandOver(Loop.Now))));
+        Loop.Post(() => left.TrySetResult(Loop.Groups.Count(
+            group => Succession.Begin(group.Core, Loop.Now, peer => !services.PeerDisks.IsImpaired(new NodeId(peer), Loop.Now)))));
         return left.Task;
     }
 
@@ -222,18 +226,6 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         }
     }
 
-    /// <summary>A leader whose disk is full commits nothing of its own: another replica should lead. Where there is none, reads go on here.</summary>
-    private void LeaveLeadershipWhileFull(long now)
-    {
-        if (writer.IsDiskFull)
-        {
-            foreach (var group in Loop.Groups)
-            {
-                _ = group.HandOver(now);
-            }
-        }
-    }
-
     /// <summary>A process that was killed closes its connections at once: its followers need not wait as long as for a leader that is only slow.</summary>
     private void OnConnectionLost(NodeId peer) => Loop.Post(() =>
     {
@@ -243,11 +235,11 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         }
     });
 
-    private void NotifyStall()
+    private void Broadcast(PeerFrameKind kind)
     {
         foreach (var peer in knowledge.Members.Keys.Where(id => id != knowledge.Self))
         {
-            _ = hub.Send(peer, PeerLane.Control, PeerFrameKind.Stalled, ReadOnlyMemory<byte>.Empty);
+            _ = hub.Send(peer, PeerLane.Control, kind, ReadOnlyMemory<byte>.Empty);
         }
     }
 

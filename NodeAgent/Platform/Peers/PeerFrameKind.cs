@@ -64,6 +64,9 @@ internal enum PeerFrameKind : byte
 
     /// <summary>The sender is alive, but its raft loop is stalled. It has no body.</summary>
     Stalled = 50,
+
+    /// <summary>The sender's disk is slow or full, so it should not be made a leader. It has no body.</summary>
+    DiskImpaired = 51,
 }
 
 /// <summary>Each lane is a connection of its own, so that a heartbeat never waits behind bulk data. On the wire.</summary>

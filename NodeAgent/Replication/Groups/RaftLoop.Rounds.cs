@@ -215,6 +215,7 @@ internal sealed partial class RaftLoop
         }
 
         writerBusy = true;
+        Batches++;
         gather.Submitted(NowMicros);
         writer.Write(persisting, writing);
     }

@@ -58,6 +58,12 @@ internal sealed partial class RaftLoop(RaftLoopOptions options, IRaftOutbox outb
     /// <summary>Rounds of the loop so far.</summary>
     public long Rounds { get; private set; }
 
+    /// <summary>Batches handed to the writer so far.</summary>
+    public long Batches { get; private set; }
+
+    /// <summary>Whether the last batch is still being written.</summary>
+    public bool IsWriting => writerBusy;
+
     /// <summary>For how long the next tick is overdue; negative before it is due. Safe from any thread.</summary>
     public long TickDelayMs => Now - Volatile.Read(ref nextTick);
 

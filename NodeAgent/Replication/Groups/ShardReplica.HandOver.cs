@@ -68,7 +68,8 @@ internal sealed partial class ShardReplica
         }
 
         var peer = Core.Status().Peers.FirstOrDefault(p => p.Id == preferred.Value);
-        if (peer is { RecentlyActive: true } && peer.Match + services.Options.ReturnLeadershipLag >= Core.LastIndex)
+        if (peer is { RecentlyActive: true } && !services.PeerDisks.IsImpaired(preferred, now)
+            && peer.Match + services.Options.ReturnLeadershipLag >= Core.LastIndex)
         {
             Core.TransferLeadership(preferred.Value, now);
         }

@@ -2,6 +2,7 @@ using System.Buffers;
 using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
@@ -148,7 +149,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     /// <inheritdoc/>
     public void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter)
     {
-        if (services.Writer.IsDiskFull)
+        if (services.RefusesWrites)
         {
             Release(hold);
             waiter.Complete(ProposalOutcome.StorageFailed, default);
@@ -207,6 +208,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         var proposal = waiter as ShardProposal;
         reply.ResetWrittenCount();
         var began = proposal is null ? services.Time.GetTimestamp() : 0;
+        var expirations = WriteContext.Expirations;
         var result = ApplyLocked(entry, proposal, 0);
         if (proposal is null && locked.Count == 1 && result.Outcome != ApplyOutcome.Nothing)
         {
@@ -220,9 +222,9 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
             reply = new ArrayBufferWriter<byte>(ReplyBytes);
         }
 
-        if (result.ExpiredKey && servingTerm != 0)
+        if (servingTerm != 0)
         {
-            services.ExpiredKeys++;
+            services.ExpiredKeys += WriteContext.Expirations - expirations + (result.ExpiredKey ? 1 : 0);
         }
 
         if (result.StateChanged)
@@ -325,7 +327,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         {
             waiter.Complete(ProposalOutcome.NotLeader, default);
         }
-        else if (services.Writer.IsDiskFull)
+        else if (services.RefusesWrites)
         {
             waiter.Complete(ProposalOutcome.StorageFailed, default);
         }

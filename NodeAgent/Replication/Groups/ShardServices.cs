@@ -16,6 +16,13 @@ internal sealed record ShardServices(
     /// <summary>Keys that this node has expired as a leader. Written on the raft loop's thread.</summary>
     public long ExpiredKeys { get; set; }
 
+    /// <summary>Set by the <see cref="DiskGuard"/>.</summary>
+    public DiskState Disk { get; set; }
+
+    public PeerDisks PeerDisks { get; } = new();
+
+    public bool RefusesWrites => Writer.IsDiskFull || Disk == DiskState.Hung;
+
     /// <summary>Enforces <see cref="MaxMemoryBytes"/>. A limit too small for any key refuses the first write too, as in Redis.</summary>
     public MemoryBudget Memory { get; init; } = new(MaxMemoryBytes, static () => Math.Max(64, NativeArena.Shared.BytesInUse));
 }

@@ -33,6 +33,9 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
     /// <summary>Bytes handed to the store so far.</summary>
     public long Bytes { get; private set; }
 
+    /// <summary>The size of the batch that is being committed, or of the last one.</summary>
+    public long PendingBytes { get; private set; }
+
     /// <summary>Upper bounds of <see cref="CommitsByDuration"/>, milliseconds; a last class holds what took longer.</summary>
     public static readonly int[] DurationBoundsMs = [1, 2, 5, 10, 20, 50, 100, 200, 500];
 
@@ -189,6 +192,7 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
         try
         {
             Fill();
+            PendingBytes = batch.Bytes;
             return CommitAll();
         }
         catch (FailpointException e)

@@ -24,8 +24,11 @@ internal sealed partial class NodeHealthMonitor(
         ?? (Local().FirstOrDefault(problem => problem.IsFault) ?? raft.Latest?.NoQuorum)?.Detail
         ?? (raft.Latest is { HasStarted: true } ? null : "The node is starting: not all of its groups have a leader yet.");
 
-    /// <summary>What the control plane shows as alerts. It finds a lost quorum itself.</summary>
-    public IReadOnlyList<NodeProblem> Problems => host.NotServing is { } reason ? [new("Node error", reason), .. Local()] : [.. Local()];
+    /// <summary>What the control plane shows as alerts. Whatever fails /health degrades the cluster's status.</summary>
+    public IReadOnlyList<NodeProblem> Problems =>
+        (host.NotServing is { } reason ? new NodeProblem("Node error", reason) : raft.Latest?.NoQuorum) is { } problem
+            ? [problem with { IsFault = false, Impact = Impact.Degraded }, .. Local()]
+            : [.. Local()];
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
@@ -47,6 +50,7 @@ internal sealed partial class NodeHealthMonitor(
     private IEnumerable<NodeProblem> Local() => new[]
     {
         NodeProblems.OfDisk(folder, host.Writer.IsDiskFull, disk),
+        NodeProblems.OfDiskSpeed(folder, host.Disk),
         raft.Latest is { } sample && !host.Loop.HasEnded ? NodeProblems.OfLoop(host.Loop.Now - sample.AtMs) : null,
         NodeProblems.OfPassword(options),
     }.OfType<NodeProblem>().Concat(certificates.Problems);

@@ -1,5 +1,6 @@
 using System.Net;
 using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Hosting.Node.Health;
@@ -12,6 +13,7 @@ internal static class NodeProblems
 {
     private const long LowFreeBytes = 1L << 30;
     private const long StalledAfterMs = 10_000;
+    private const string DiskRemedy = "Check the device and the kernel log. The node recovers without a restart.";
 
     public static NodeProblem? OfPassword(NodeOptions options) =>
         options.Password.Length > 0 || IPAddress.IsLoopback(options.BindAddress) ? null : new(
@@ -29,6 +31,22 @@ internal static class NodeProblems
         : space is { FreeBytes: < LowFreeBytes } && space.FreeBytes < space.SizeBytes / 20 ? new(
             "Disk almost full", $"The disk of {folder} has {space.FreeBytes >> 20} MiB of {space.SizeBytes >> 20} MiB free.")
         : null;
+
+    public static NodeProblem? OfDiskSpeed(string folder, DiskState state) => state switch
+    {
+        DiskState.Hung => new(
+            "Disk not responding",
+            $"A write to {folder} has not returned for over 5 s, so this node refuses writes and leaves its shards to healthy replicas. "
+            + DiskRemedy,
+            IsFault: true),
+        DiskState.Stalled => new(
+            "Disk too slow",
+            $"Writes to {folder} keep taking over 0.5 s, so this node leaves its shards to healthy replicas. " + DiskRemedy)
+        {
+            Impact = Impact.Degraded,
+        },
+        _ => null,
+    };
 
     /// <param name="silentMs">Time since the Raft loop last ticked.</param>
     public static NodeProblem? OfLoop(long silentMs) => silentMs < StalledAfterMs ? null : new(
