@@ -118,8 +118,11 @@ internal static class ControlPlaneHost
         CancellationToken cancellation)
     {
         using var folder = StateOpening.Open(settings, database);
+
+        // The default ports are often those of the user's own cluster.
+        var demoPort = builder.Configuration["LocalCluster:BasePort"] is null ? 0 : settings.LocalCluster.BasePort;
         await using var valkey = settings is { Fleet.IsRedis: true, ControlPlane.Demo: true }
-            ? await DemoCluster.StartAsync(folder.Path, TimeProvider.System, cancellation) : null;
+            ? await DemoCluster.StartAsync(folder.Path, demoPort, TimeProvider.System, cancellation) : null;
         settings.Redis.Seeds = valkey?.Seeds ?? settings.Redis.Seeds;
         var clock = new ModelClock(
             TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));

@@ -30,6 +30,12 @@ internal static class DoctorCommand
         if (database is not null)
         {
             var schema = database.Check() ? "is current" : "will be created or migrated at the next start";
+            if (database.HasTransactionPooler())
+            {
+                await output.WriteLineAsync(PostgresDatabase.PoolerProblem);
+                return 1;
+            }
+
             await output.WriteLineAsync($"The {database.Name} is ready. Its schema {schema}.");
         }
 

@@ -46,7 +46,7 @@ internal sealed class RunOptions
         Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated cluster, 1..1000. Default: 100");
         Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated cluster, a power of two from 64 to 16384. Default: 1024");
         Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Nodes to start on this machine; 0 for a remote cluster. Default: 3");
-        Add<int>(command, "--base-port", "LocalCluster:BasePort", "Local node i serves clients on this port plus i; 0 picks free ports. Default: 7000");
+        Add<int>(command, "--base-port", "LocalCluster:BasePort", "Local node i serves clients on this port plus i; 0 picks free ports. Default: 7000, and 0 in the Valkey demo");
         Add<int>(command, "--replication-factor", "LocalCluster:ReplicationFactor", "Replicas per shard when the local cluster is bootstrapped. Default: 3, or the number of nodes if that is less");
         Add<int>(command, "--shards-per-node", "LocalCluster:ShardsPerNode", "Shards per node when the local cluster is bootstrapped. Default: 4");
         Add<int>(command, "--node-cpu", "LocalCluster:NodeCpuMillicores", "CPU capacity of each local node or Valkey or Redis server, in millicores. Default: 500 or an equal share of the machine if that is less; 1000 with --fleet redis");

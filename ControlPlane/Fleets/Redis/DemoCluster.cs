@@ -26,13 +26,14 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>The value for <see cref="RedisOptions.Seeds"/>.</summary>
     public string Seeds => string.Join(',', addresses);
 
+    /// <param name="basePort">Server i listens on this port plus i, and its bus 100 above that. 0 picks free ports.</param>
     /// <exception cref="StartupException">valkey-server is missing, or does not start.</exception>
-    public static async Task<DemoCluster> StartAsync(string dataFolder, TimeProvider time, CancellationToken cancellation)
+    public static async Task<DemoCluster> StartAsync(string dataFolder, int basePort, TimeProvider time, CancellationToken cancellation)
     {
         var cluster = new DemoCluster();
         try
         {
-            await cluster.BootstrapAsync(dataFolder, time, cancellation);
+            await cluster.BootstrapAsync(dataFolder, basePort, time, cancellation);
             return cluster;
         }
         catch
@@ -59,9 +60,10 @@ internal sealed class DemoCluster : IAsyncDisposable
         return ports;
     }
 
-    private async Task BootstrapAsync(string dataFolder, TimeProvider time, CancellationToken cancellation)
+    private async Task BootstrapAsync(string dataFolder, int basePort, TimeProvider time, CancellationToken cancellation)
     {
-        var ports = FreePorts(2 * Primaries).Chunk(2).ToList();
+        List<int[]> ports = basePort == 0 ? [.. FreePorts(2 * Primaries).Chunk(2)]
+            : [.. Enumerable.Range(basePort + 1, Primaries).Select(port => new[] { port, port + 100 })];
         for (var i = 0; i < Primaries; i++)
         {
             await LaunchAsync(Path.Combine(dataFolder, $"valkey-{i + 1}"), ports[i][0], ports[i][1]);

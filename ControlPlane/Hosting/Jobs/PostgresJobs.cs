@@ -1,6 +1,7 @@
 using Hangfire;
 using Hangfire.PostgreSql;
 using Hangfire.PostgreSql.Factories;
+using Npgsql;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
 
 namespace ShardConsole.ControlPlane.Hosting.Jobs;
@@ -19,6 +20,12 @@ internal static class PostgresJobs
             // A lock is a row that outlives a killed instance. With the default, the next instance could trigger no forecast for 10 min.
             DistributedLockTimeout = TimeSpan.FromSeconds(10),
         };
-        return new PostgreSqlStorage(new NpgsqlConnectionFactory(database.ConnectionString, options), options);
+        return new PostgreSqlStorage(new PrimaryConnections(database, options), options);
+    }
+
+    private sealed class PrimaryConnections(PostgresDatabase database, PostgreSqlStorageOptions options) : IConnectionFactory
+    {
+        public NpgsqlConnection GetOrCreateConnection() =>
+            new NpgsqlConnectionFactory(database.ConnectionString, options).GetOrCreateConnection();
     }
 }

@@ -21,7 +21,7 @@ internal static partial class InstanceHost
         WebApplicationBuilder builder, HostSettings settings, PostgresDatabase database, Func<SslStreamCertificateContext>? tls,
         IReadOnlyList<string> warnings, Func<WebApplicationBuilder> createBuilder, CancellationToken cancellation)
     {
-        Check(settings, database);
+        Check(settings);
         builder.Logging.AddFilter("Yarp", LogLevel.None);
         builder.Services.AddHttpForwarder().AddSingleton(TimeProvider.System).AddHostedService<CertificateReloader>();
         await using var front = builder.Build();
@@ -29,7 +29,7 @@ internal static partial class InstanceHost
 
         // The elector needs the server's address, which with port 0 is known only once it listens.
         Elector? elector = null;
-        ElectionState Election() => elector?.State ?? new ElectionState(null, null, false, CancellationToken.None);
+        ElectionState Election() => elector?.State ?? new ElectionState(null, null, IsDatabaseDown: true, CancellationToken.None);
         using var forwarder = ActivatorUtilities.CreateInstance<RequestForwarder>(front.Services, (Func<ElectionState>)Election);
         var router = new RequestRouter(Election, forwarder, settings.ControlPlane.PathBase);
         front.Run(router.RouteAsync);
@@ -39,26 +39,35 @@ internal static partial class InstanceHost
         }
 
         var self = Identify(settings, front.Urls.First());
-        using var store = new LeaseStore(database.ConnectionString, self);
+        using var store = new LeaseStore(() => database.ConnectionString, self);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, front.Lifetime.ApplicationStopping);
         try
         {
-            store.Open();
+            await DatabaseStart.ConnectAsync(database, store, front.Logger, stop.Token);
         }
-        catch (DbException e)
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            throw database.Refusal(e);
+            return;
         }
 
+        var hasPooler = database.HasTransactionPooler();
+        ConsoleLog.Warn(front.Logger, hasPooler ? [PostgresDatabase.PoolerProblem] : []);
         elector = new Elector(
             store, self, () => tls?.Invoke().TargetCertificate.GetCertHashString(HashAlgorithmName.SHA256) ?? "", TimeProvider.System,
             front.Services.GetRequiredService<ILogger<Elector>>());
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, front.Lifetime.ApplicationStopping);
         using var leave = new CancellationTokenSource();
-        var heartbeats = elector.RunAsync(leave.Token);
+        var heartbeats = Task.WhenAll(
+            elector.RunAsync(leave.Token), DatabaseStart.FollowPrimaryAsync(database.Hosts, front.Logger, leave.Token));
         try
         {
             var election = elector.ElectedAsync(stop.Token);
-            await (self.RunsAlone ? Task.CompletedTask : WarmUp.RunAsync(CreateBuilder, settings, database, election, front.Logger));
+
+            // A transaction pooler would pass the warm-up's read-only sessions on to other clients.
+            if (!self.RunsAlone && !hasPooler)
+            {
+                await WarmUp.RunAsync(CreateBuilder, settings, database, election, front.Logger);
+            }
+
             while (await ServeTermAsync(await election))
             {
                 election = elector.ElectedAsync(stop.Token);
@@ -112,15 +121,13 @@ internal static partial class InstanceHost
     }
 
     // What would otherwise fail only at the takeover.
-    private static void Check(HostSettings settings, PostgresDatabase database)
+    private static void Check(HostSettings settings)
     {
         _ = InstanceAddress.Of("http://localhost:1", settings.ControlPlane.Announce, "");
         if (settings is { HasAgents: true, LocalCluster.Nodes: 0, Fleet.ClusterKeyFile.Length: > 0 })
         {
             _ = Fleets.Agents.ClusterKey.Read(settings.Fleet.ClusterKeyFile);
         }
-
-        database.Check();
     }
 
     private static Instance Identify(HostSettings settings, string listening) => new(

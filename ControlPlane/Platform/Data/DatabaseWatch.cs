@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Data.Common;
+using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Platform.Data;
@@ -29,7 +30,8 @@ internal sealed partial class DatabaseWatch(
 
     /// <summary>Whether an exception comes from an outage, also one that the poll has not seen yet.</summary>
     public bool Explains(Exception? failure) => failure is DbException database
-        ? database.IsTransient || outage is not null : failure is not null && Explains(failure.InnerException);
+        ? database.IsTransient || database.SqlState == WriteFence.Refused || outage is not null
+        : failure is not null && Explains(failure.InnerException);
 
     /// <summary>False for a message that was already logged during this outage.</summary>
     public bool IsNews(string message) => logged.Count < MaxLogged ? logged.TryAdd(message, true) : !logged.ContainsKey(message);

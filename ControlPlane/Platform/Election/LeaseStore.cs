@@ -10,7 +10,7 @@ namespace ShardConsole.ControlPlane.Platform.Election;
 /// The lease and the heartbeats in PostgreSQL. Each call is one round trip that commits by itself, so a paused instance never holds
 /// a lock on them. Calls block, and come from one thread at a time. Failures are <see cref="DbException"/>s.
 /// </summary>
-internal sealed class LeaseStore(string connectionString, Instance self) : IDisposable
+internal sealed class LeaseStore(Func<string> connectionString, Instance self) : IDisposable
 {
     // Persisted, and shared by instances of different versions: only add columns that have a default.
     private const string Tables = """
@@ -55,12 +55,15 @@ internal sealed class LeaseStore(string connectionString, Instance self) : IDisp
         """;
 
     private DbConnection? connection;
+    private string openedWith = "";
+
+    private bool IsOnPrimary => connection is { State: ConnectionState.Open } && openedWith == connectionString();
 
     /// <summary>Connects, and creates the tables if they are missing. Every other call does so after a failure.</summary>
     public void Open()
     {
         // Short limits, and no wait for a cancellation: a silent server must be noticed while the lease is still valid.
-        var settings = new NpgsqlConnectionStringBuilder(connectionString)
+        var settings = new NpgsqlConnectionStringBuilder(openedWith = connectionString())
         {
             Pooling = false,
             Timeout = 5,
@@ -79,7 +82,7 @@ internal sealed class LeaseStore(string connectionString, Instance self) : IDisp
     {
         try
         {
-            if (connection is not { State: ConnectionState.Open })
+            if (!IsOnPrimary)
             {
                 Open();
             }
@@ -105,7 +108,7 @@ internal sealed class LeaseStore(string connectionString, Instance self) : IDisp
     /// <summary>Releases the lease if this instance holds it, and removes the instance from the list.</summary>
     public void Leave()
     {
-        if (connection is not { State: ConnectionState.Open })
+        if (!IsOnPrimary)
         {
             Open();
         }

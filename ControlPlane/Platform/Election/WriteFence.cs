@@ -68,11 +68,12 @@ internal static class WriteFence
     private static string Triggers(IEnumerable<string> quotedTables) => $"""
         DO $$ DECLARE target regclass;
         BEGIN
-            IF to_regproc('shardconsole_fence') IS NULL THEN
-                CREATE FUNCTION shardconsole_fence() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $fence$
+            IF NOT EXISTS (SELECT FROM pg_proc WHERE oid = to_regproc('shardconsole_fence') AND prosrc LIKE '%expires_at%') THEN
+                CREATE OR REPLACE FUNCTION shardconsole_fence() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $fence$
                 BEGIN
                     IF current_setting('application_name') LIKE '{SessionPrefix}%' THEN
-                        IF NOT EXISTS (SELECT FROM shardconsole_lease WHERE session = current_setting('application_name')) THEN
+                        IF NOT EXISTS (SELECT FROM shardconsole_lease
+                            WHERE session = current_setting('application_name') AND expires_at > clock_timestamp()) THEN
                             RAISE EXCEPTION 'this control plane instance no longer holds the lease' USING ERRCODE = '{Refused}';
                         END IF;
                     END IF;

@@ -97,7 +97,8 @@ internal sealed class LogReader(Stream source, ReadOptions? options = null, Canc
         var advice = IsTable ? $"If the columns differ, list them with {options.Option("--columns")}. " : "";
         Failure ??= Rows > 0 ? null
             : Rejected > 0 ? $"No request could be read as {format!.Description}. {advice}First error: {firstRejected[0]}"
-            : Totals.WithoutKey > 0 ? "The log has no command with a key." : "The file is empty.";
+            : Totals.WithoutKey > 0 ? "The log has no command with a key."
+            : BytesRead > 0 ? "The file has no requests: it holds at most a header and blank lines." : "The file is empty.";
     }
 
     public void Dispose()

@@ -24,7 +24,7 @@ internal sealed class PostgresServer : IDisposable
     private readonly Lazy<string> template;
     private int databases;
 
-    private PostgresServer()
+    private PostgresServer(PostgresServer? original = null)
     {
         template = new(() =>
         {
@@ -36,6 +36,16 @@ internal sealed class PostgresServer : IDisposable
         // Its standard input closes when this process ends.
         var cleanUp = """trap '' HUP INT TERM; exec >/dev/null 2>&1; read _; "$0" stop -D "$1" -m immediate; rm -rf "$1" """;
         guard = Process.Start(AsServerUser("/bin/sh", "-c", cleanUp, Path.Combine(Programs!, "pg_ctl"), folder))!;
+        if (original is not null)
+        {
+            Run("/bin/cp", "-a", original.folder, folder);
+            Run("/bin/touch", Path.Combine(folder, "standby.signal"));
+            File.AppendAllLines(Path.Combine(folder, "postgresql.conf"), [$"port = {Port}"]);
+            Start();
+            Run("pg_ctl", "promote", "-D", folder, "-w");
+            return;
+        }
+
         Run("initdb", "-D", folder, "-U", Superuser, "--auth=trust", "--encoding=UTF8", "--locale=C.UTF-8", "--no-sync");
         File.WriteAllText(
             Path.Combine(folder, "pg_hba.conf"), $"host all {Superuser} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 scram-sha-256\n");
@@ -85,6 +95,9 @@ internal sealed class PostgresServer : IDisposable
     /// <param name="database">A name, or a URL.</param>
     public string SuperuserUrl(string database) => $"postgresql://{Superuser}@127.0.0.1:{Port}/{database.Split('/')[^1]}";
 
+    /// <summary>Starts a standby from the files of this stopped server, and promotes it.</summary>
+    public PostgresServer PromoteCopy() => new(this);
+
     /// <summary>Returns when the server accepts connections.</summary>
     public void Start() => Run("pg_ctl", "start", "-D", folder, "-w", "-l", Path.Combine(folder, "server.log"));
 
@@ -114,7 +127,7 @@ internal sealed class PostgresServer : IDisposable
     }
 
     // Below the ports that the system assigns and those of the nodes, so that it is still free at a restart.
-    private static int FreePort()
+    public static int FreePort()
     {
         for (var attempt = 0; ; attempt++)
         {

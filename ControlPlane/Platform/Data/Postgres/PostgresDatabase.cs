@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -12,25 +13,38 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 /// <summary>The database that --database names. It holds no resource: Npgsql pools connections by their connection string.</summary>
 internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
 {
+    public const string PoolerProblem = "A pooler in transaction mode stands before the database, so locks and the write fence "
+        + "are unreliable. Set pool_mode = session for it, or connect to PostgreSQL directly.";
+
     private const int ProbeSeconds = 3;
 
-    private readonly DbContextOptions<PostgresDb> options;
+    private readonly NpgsqlConnectionStringBuilder settings;
+    private readonly bool isReadOnly;
+    private readonly ConcurrentDictionary<string, (string Text, DbContextOptions<PostgresDb> Options)> byHost = new();
 
-    private PostgresDatabase(NpgsqlConnectionStringBuilder settings)
+    private PostgresDatabase(NpgsqlConnectionStringBuilder settings, PostgresHosts? hosts = null, bool isReadOnly = false)
     {
+        (this.settings, this.isReadOnly, Hosts) = (settings, isReadOnly, hosts ?? new PostgresHosts(settings));
         Name = $"database {settings.Database} at {settings.Host}";
-        ConnectionString = settings.ConnectionString;
-        options = PostgresDb.OptionsFor(ConnectionString);
         Documents = new PostgresDocuments(Open, $"the {Name}");
     }
+
+    public PostgresHosts Hosts { get; }
 
     /// <summary>"database NAME at HOST:PORT", for messages.</summary>
     public string Name { get; }
 
-    /// <summary>Holds the password.</summary>
-    public string ConnectionString { get; }
+    /// <summary>Holds the password. It names the current primary only, so read it for each new connection.</summary>
+    public string ConnectionString => Primary.Text;
 
     public IDocumentStore Documents { get; }
+
+    private (string Text, DbContextOptions<PostgresDb> Options) Primary => byHost.GetOrAdd(Hosts.Current, host =>
+    {
+        var text = new NpgsqlConnectionStringBuilder(settings.ConnectionString) { Host = host }.ConnectionString;
+        var options = new DbContextOptionsBuilder<PostgresDb>(PostgresDb.OptionsFor(text));
+        return (text, (isReadOnly ? options.AddInterceptors(ReadOnlySessions.Instance) : options).Options);
+    });
 
     /// <summary>Null without a URL, and then Npgsql is not loaded. Does not connect.</summary>
     /// <exception cref="StartupException">The options are wrong.</exception>
@@ -39,15 +53,14 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
         : options.PasswordFile.Length > 0 ? throw new StartupException("--database-password-file needs --database.") : null;
 
     /// <summary>The same database through pools of its own, whose sessions have this application_name.</summary>
-    public PostgresDatabase WithApplicationName(string name) => With(settings => settings.ApplicationName = name);
+    public PostgresDatabase WithApplicationName(string name) => With(copy => copy.ApplicationName = name, isReadOnly);
 
     /// <summary>The same database through unpooled sessions that cannot write.</summary>
-    public PostgresDatabase ReadOnly() =>
-        With(settings => (settings.Pooling, settings.Options) = (false, $"{settings.Options} -c default_transaction_read_only=on"));
+    public PostgresDatabase ReadOnly() => With(copy => copy.Pooling = false, readOnly: true);
 
     public ControlPlaneDb CreateDbContext() => Open();
 
-    public PostgresDb Open() => new(options);
+    public PostgresDb Open() => new(Primary.Options);
 
     /// <summary>The connection is not open yet.</summary>
     public DbConnection CreateConnection() => new NpgsqlConnection(ConnectionString);
@@ -74,13 +87,35 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
             await using var connection = CreateConnection();
             await connection.OpenAsync(cancellation);
             await using var command = connection.CreateCommand();
-            (command.CommandText, command.CommandTimeout) = ("SHOW transaction_read_only", ProbeSeconds);
-            return await command.ExecuteScalarAsync(cancellation) is "off" ? null : "the server is read-only";
+
+            // It changes no row, but has to pass the write fence.
+            (command.CommandText, command.CommandTimeout) = ("DELETE FROM settings WHERE false", ProbeSeconds);
+            await command.ExecuteNonQueryAsync(cancellation);
+            return null;
+        }
+        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.ReadOnlySqlTransaction)
+        {
+            return "the server is read-only";
         }
         catch (Exception e) when (IsFailure(e))
         {
             return ReasonOf(e);
         }
+    }
+
+    /// <summary>Whether two open connections share a server process, or one changes its process between transactions.</summary>
+    /// <exception cref="StartupException">The database cannot be used.</exception>
+    public bool HasTransactionPooler()
+    {
+        static int ProcessOf(PostgresDb db)
+        {
+            db.Database.OpenConnection();
+            return db.Database.SqlQueryRaw<int>("SELECT pg_backend_pid()").AsEnumerable().Single();
+        }
+
+        var found = false;
+        Prepare(one => Prepare(other => found = ProcessOf(one) is var first && (ProcessOf(other) == first || ProcessOf(one) != first)));
+        return found;
     }
 
     /// <summary>A failure of the database as one line with a remedy.</summary>
@@ -96,13 +131,15 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
             PostgresErrorCodes.DuplicateTable => "It holds other tables. Give the control plane an empty database of its own.",
             not null => "See the server's log.",
             _ when cause is AuthenticationException or CryptographicException => "Check sslmode and the certificates in --database.",
+            _ when cause.Message.Contains("SSL", StringComparison.Ordinal) =>
+                "Turn TLS on at the server, or set sslmode=disable. A root certificate, also ~/.postgresql/root.crt, requires TLS.",
             _ when cause.Message.Contains("password", StringComparison.OrdinalIgnoreCase) =>
                 "Give it with --database-password-file or SHARDCONSOLE_Database__Password.",
             _ => "Check --database, and that the server is running.",
         };
 
         // By its cause, an instance that is taking over tells an outage from a wrong set-up.
-        var outage = failure is DbException { IsTransient: true } ? failure : null;
+        var outage = failure is DbException { IsTransient: true } or SocketException ? failure : null;
         return new StartupException($"The {Name} cannot be used: {ReasonOf(cause)}. {remedy}", outage);
     }
 
@@ -115,19 +152,21 @@ internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
 
     private static PostgresDatabase Parse(DatabaseOptions options) => new(PostgresUrl.Parse(options));
 
-    private PostgresDatabase With(Action<NpgsqlConnectionStringBuilder> change)
+    private PostgresDatabase With(Action<NpgsqlConnectionStringBuilder> change, bool readOnly)
     {
-        var settings = new NpgsqlConnectionStringBuilder(ConnectionString);
-        change(settings);
-        return new PostgresDatabase(settings);
+        var copy = new NpgsqlConnectionStringBuilder(settings.ConnectionString);
+        change(copy);
+        return new PostgresDatabase(copy, Hosts, readOnly);
     }
 
     private void Prepare(Action<PostgresDb> step)
     {
         try
         {
+            Hosts.Refresh();
+
             // A pooled connection would keep the migration's lock.
-            using var db = With(settings => settings.Pooling = false).Open();
+            using var db = With(copy => copy.Pooling = false, isReadOnly).Open();
             step(db);
         }
         catch (Exception e) when (IsFailure(e))

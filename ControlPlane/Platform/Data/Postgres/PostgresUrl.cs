@@ -9,10 +9,10 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 internal static partial class PostgresUrl
 {
     private const string Parameters = "sslmode, sslrootcert, sslcert, sslkey, channel_binding, connect_timeout, options, "
-        + "target_session_attrs, host, port, user and password";
+        + "target_session_attrs, application_name, keepalives, keepalives_idle, keepalives_interval, gssencmode, host, port, user and password";
 
     /// <exception cref="StartupException">The URL is malformed, or the password file cannot be read.</exception>
-    public static NpgsqlConnectionStringBuilder Parse(DatabaseOptions options)
+    public static NpgsqlConnectionStringBuilder Parse(DatabaseOptions options, Func<string, string?>? environment = null)
     {
         var url = Form().Match(options.Url.Trim());
         if (!url.Success)
@@ -35,12 +35,14 @@ internal static partial class PostgresUrl
             // Otherwise each start looks for Kerberos, and prints an error where it is not installed.
             GssEncryptionMode = GssEncryptionMode.Disable,
         };
+        var parameters = new Dictionary<string, string>();
         foreach (var pair in url.Groups["query"].Value.Split('&', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)))
         {
-            Apply(settings, pair[0], Uri.UnescapeDataString(pair.ElementAtOrDefault(1) ?? ""));
+            Apply(settings, pair[0], parameters[pair[0]] = Uri.UnescapeDataString(pair.ElementAtOrDefault(1) ?? ""));
         }
 
         SetHosts(settings);
+        PostgresTls.Apply(settings, parameters, environment ?? Environment.GetEnvironmentVariable);
         settings.Password = PasswordOf(options) ?? settings.Password;
         return string.IsNullOrEmpty(settings.Database) ? throw Malformed("names no database") : settings;
     }
@@ -59,7 +61,6 @@ internal static partial class PostgresUrl
         }
 
         settings.Host = string.Join(',', hosts.Select(host => $"{host.Groups["host"].Value}:{PortOf(host, settings.Port)}"));
-        settings.TargetSessionAttributes = hosts.Count > 1 ? "read-write" : null;
     }
 
     private static int PortOf(Match host, int otherwise) =>
@@ -69,14 +70,25 @@ internal static partial class PostgresUrl
     {
         switch (name)
         {
-            case "sslmode":
-                settings.SslMode = Choice<SslMode>(name, value, "disable, allow, prefer, require, verify-ca or verify-full");
+            case "sslmode" or "channel_binding" or "sslrootcert":
+                // PostgresTls reads them together.
                 break;
-            case "channel_binding":
-                settings.ChannelBinding = Choice<ChannelBinding>(name, value, "disable, prefer or require");
+            case "fallback_application_name":
+            case "gssencmode" when value is "disable" or "prefer":
                 break;
-            case "sslrootcert":
-                settings.RootCertificate = value == "system" ? null : Existing(name, value);
+            case "gssencmode":
+                throw new StartupException("--database: gssencmode must be disable or prefer. Use TLS for encryption.");
+            case "application_name":
+                settings.ApplicationName = value;
+                break;
+            case "keepalives":
+                settings.TcpKeepAlive = Number(name, value, 0, 1) == 1;
+                break;
+            case "keepalives_idle":
+                settings.TcpKeepAliveTime = Number(name, value, 0, 32_767);
+                break;
+            case "keepalives_interval":
+                settings.TcpKeepAliveInterval = Number(name, value, 0, 32_767);
                 break;
             case "sslcert":
                 settings.SslCertificate = Existing(name, value);
@@ -85,8 +97,7 @@ internal static partial class PostgresUrl
                 settings.SslKey = Existing(name, value);
                 break;
             case "connect_timeout":
-                settings.Timeout = int.TryParse(value, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= 600
-                    ? seconds : throw new StartupException("--database: connect_timeout must be 1..600 seconds.");
+                settings.Timeout = Number(name, value, 1, 600);
                 break;
             case "target_session_attrs" when value is "read-write" or "primary":
                 break;
@@ -109,10 +120,9 @@ internal static partial class PostgresUrl
         }
     }
 
-    private static T Choice<T>(string name, string value, string choices)
-        where T : struct, Enum =>
-        value.All(c => char.IsAsciiLetter(c) || c == '-') && Enum.TryParse<T>(value.Replace("-", ""), ignoreCase: true, out var choice)
-            ? choice : throw new StartupException($"--database: {name} must be {choices}.");
+    private static int Number(string name, string value, int least, int most) =>
+        int.TryParse(value, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most
+            ? number : throw new StartupException($"--database: {name} must be {least}..{most}.");
 
     private static string Existing(string name, string path) =>
         File.Exists(path) ? path : throw new StartupException($"--database: the {name} file {path} does not exist.");

@@ -103,8 +103,8 @@ public sealed class RequestRouterTests : IAsyncLifetime
 
         active.State = active.State with { IsDatabaseDown = true };
 
-        await AssertUnavailableAsync(active.Address + AdminRoutes.LoadIntake, "cannot reach its database");
-        await AssertUnavailableAsync(active.Address + AdminRoutes.Health, "cannot reach its database");
+        await AssertUnavailableAsync(active.Address + AdminRoutes.LoadIntake, "cannot write to its database");
+        await AssertUnavailableAsync(active.Address + AdminRoutes.Health, "cannot write to its database");
         Assert.EndsWith("/plans", await http.GetStringAsync(standby.Address + "/plans"), StringComparison.Ordinal);
     }
 

@@ -163,7 +163,7 @@ public sealed class ElectorTests : IDisposable
     private Elector Start(string id, bool runsAlone = false)
     {
         var self = new Instance(id, id, $"http://{id}:5080", "1.0.0", runsAlone);
-        stores.Add(new LeaseStore(Database.ConnectionString, self));
+        stores.Add(new LeaseStore(() => Database.ConnectionString, self));
         var elector = new Elector(stores[^1], self, () => "", time, NullLogger<Elector>.Instance);
         elector.Beat();
         return elector;

@@ -186,7 +186,7 @@ public sealed class LogReaderTests
 
     [Theory]
     [InlineData("", "The file is empty.")]
-    [InlineData("timestamp,key,op\n", "The file is empty.")]
+    [InlineData("timestamp,key,op\n", "The file has no requests: it holds at most a header and blank lines.")]
     [InlineData("hello\nworld\n", "No request could be read as CSV (columns timestamp,key,op). If the columns differ, list them with --columns. First error: line 1: 1 field instead of 3: hello")]
     public void A_file_without_any_request_fails_clearly(string text, string failure) => Assert.Equal(failure, Read(text).Reader.Failure);
 

@@ -20,11 +20,11 @@ public sealed class PostgresUrlTests
     }
 
     [Fact]
-    public void Several_hosts_mean_the_writable_one_and_parameters_apply()
+    public void Parameters_apply()
     {
         var read = PostgresUrl.Parse(new DatabaseOptions { Url = "postgresql://a,b/c?sslmode=verify-full&connect_timeout=9" });
 
-        Assert.Equal(("read-write", SslMode.VerifyFull, 9), (read.TargetSessionAttributes, read.SslMode, read.Timeout));
+        Assert.Equal((SslMode.VerifyFull, 9), (read.SslMode, read.Timeout));
     }
 
     [Theory]
