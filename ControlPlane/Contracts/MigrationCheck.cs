@@ -30,7 +30,11 @@ internal enum CheckConsequence
 /// <summary>A safety check of slot migrations, as it would end now.</summary>
 /// <param name="Requirement">What has to hold.</param>
 /// <param name="Objections">Why it fails for some pair of primaries; empty if it passes. Null if only a job can be checked.</param>
-internal sealed record MigrationCheck(string Id, string Requirement, CheckConsequence Otherwise, IReadOnlyList<string>? Objections);
+internal sealed record MigrationCheck(string Id, string Requirement, CheckConsequence Otherwise, IReadOnlyList<string>? Objections)
+{
+    /// <summary>Why it could not be made, although jobs may start; null if it was made.</summary>
+    public string? NotChecked { get; init; }
+}
 
 /// <summary>The words of the console and the manual for a check.</summary>
 internal static class CheckWords

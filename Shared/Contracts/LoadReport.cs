@@ -30,7 +30,11 @@ public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double Disk
 /// <summary>What sets a polled report apart: a server counts commands per node only, so the segments' reads and writes are unknown.</summary>
 /// <param name="Commands">Commands that the node processed in the bucket.</param>
 /// <param name="Gaps">Segments of the node without a valid measurement in the bucket.</param>
-public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps);
+public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
+{
+    /// <summary>CPU time in scripts that the server charged to no slot.</summary>
+    public double UnattributedMicros { get; init; }
+}
 
 /// <summary>One sampled query.</summary>
 public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key);

@@ -48,6 +48,38 @@ public sealed class PartitionTests
         await cluster.WaitUntilOnlyOwnersHoldAsync();
     }
 
+    [Fact]
+    public async Task A_node_that_reaches_the_control_plane_but_not_its_peers_degrades_the_status()
+    {
+        Assert.SkipUnless(NetworkCut.IsPossible, "needs root, nft and setpriv");
+        await using var cluster = await TestCluster.StartAsync(3);
+        for (var i = 0; i < cluster.Nodes.Count; i++)
+        {
+            await cluster.Nodes[i].TerminateAsync();
+            cluster.Nodes[i].SystemGroup = FirstGroup + i;
+            cluster.Nodes[i].Start();
+            await cluster.WaitUntilServingAsync();
+        }
+
+        var keyFile = Path.Combine(cluster.Nodes[0].Folder, "console.key");
+        await File.WriteAllTextAsync(keyFile, cluster.Key);
+        await using var console = await ConsoleProcess.StartAsync(
+            "--local-nodes", "0", "--seed-admin", $"127.0.0.1:{cluster.Nodes[0].AdminPort}", "--cluster-key-file", keyFile);
+        using var rest = await RestClient.SignInAsync(console);
+        Task UntilAsync(params string[] texts) => Eventually.TrueAsync(
+            $"the summary has {texts[0]}",
+            async () => texts.All((await rest.GetAsync("/api/v1/cluster")).ToString().Contains),
+            () => console.Output);
+
+        await UntilAsync("\"status\":\"ok\"");
+        using (new NetworkCut(cluster.Nodes[2], cluster.Nodes[0], cluster.Nodes[1]))
+        {
+            await UntilAsync("\"status\":\"degraded\"", "uorum on n3", "6 of 6 shards are under-replicated");
+        }
+
+        await UntilAsync("\"status\":\"ok\"");
+    }
+
     private static async Task<ulong> BeginAsync(TestCluster cluster, SegmentMove move, int number)
     {
         var answer = await cluster.Admin.StartAsync("partition", number, move.Segment, move.From, move.To);

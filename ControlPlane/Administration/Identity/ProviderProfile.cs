@@ -11,6 +11,12 @@ internal sealed record ProviderProfile(ProviderIdentity Identity, string Name, I
 {
     private static readonly string[] NameClaims = ["preferred_username", "email", "name"];
 
+    // Entra ID has its own claim for a verified address.
+    private static readonly string[] VerifiedClaims = ["email_verified", "xms_edov"];
+
+    /// <summary>Why <see cref="Groups"/> is null.</summary>
+    public MissingGroups Missing { get; init; }
+
     /// <param name="sources">The validated claims of the ID token and of the userinfo response. The first that has a claim counts.</param>
     public static ProviderProfile Read(ProviderIdentity identity, IReadOnlyList<JsonElement> sources, string groupsClaim)
     {
@@ -23,8 +29,18 @@ internal sealed record ProviderProfile(ProviderIdentity Identity, string Name, I
             name = name.Replace(' ', '_');
         }
 
-        return new ProviderProfile(identity, name, Values(sources, groupsClaim));
+        // Many providers let a user enter any address.
+        var trusted = groupsClaim == "email" ? [.. sources.Where(source => VerifiedClaims.Any(claim => IsTrue(source, claim)))] : sources;
+        return new ProviderProfile(identity, name, Values(trusted, groupsClaim))
+        {
+            Missing = Values(sources, groupsClaim) is not null ? MissingGroups.UnverifiedEmail
+                : sources.Any(source => Find(source, $"_claim_names.{groupsClaim}") is not null || IsTrue(source, "hasgroups"))
+                    ? MissingGroups.Overage : MissingGroups.NoClaim,
+        };
     }
+
+    private static bool IsTrue(JsonElement source, string claim) =>
+        bool.TryParse(Find(source, claim)?.ToString(), out var value) && value;
 
     private static string[]? Values(IReadOnlyList<JsonElement> sources, string claim) =>
         sources.Select(source => Find(source, claim)).FirstOrDefault(value => value is not null) switch
@@ -49,6 +65,17 @@ internal sealed record ProviderProfile(ProviderIdentity Identity, string Name, I
             return value;
         }
 
-        return claim.Split('.', 2) is [var first, var rest] && source.TryGetProperty(first, out var nested) ? Find(nested, rest) : null;
+        // Any name on the path may contain dots, as a Keycloak client ID does.
+        return source.EnumerateObject().Where(nested => claim.StartsWith($"{nested.Name}.", StringComparison.Ordinal))
+            .Select(nested => Find(nested.Value, claim[(nested.Name.Length + 1)..])).FirstOrDefault(found => found is not null);
     }
+}
+
+internal enum MissingGroups
+{
+    NoClaim,
+    UnverifiedEmail,
+
+    /// <summary>The provider refers to its own API in place of a long list.</summary>
+    Overage,
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -16,6 +17,7 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     public const string Delivered = "delivered";
     public const string Failed = "failed";
 
+    private const int MaxCauses = 50;
     private const string MemoryName = "webhooks";
     private const int AuditBatch = 500;
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
@@ -35,10 +37,14 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         var seen = memory.Audit;
         var rows = await db.Audit.AsNoTracking().Where(a => a.Id > seen).OrderBy(a => a.Id).Take(AuditBatch).ToListAsync(cancellation);
         var events = rows.Select(EventFinder.Of).OfType<WebhookEvent>().ToList();
-        if (health is not null && health.Status != memory.Status)
+        if (health is not null && (health.Status != memory.Status || health.Causes.Take(MaxCauses).Except(memory.Causes).Any()))
         {
             events.Add(StatusEvents.Of(health, now));
-            memory = memory with { Status = health.Status };
+            memory = memory with
+            {
+                Status = health.Status,
+                Causes = health.Status == ClusterStatus.Ok ? [] : [.. health.Causes.Union(memory.Causes).Take(MaxCauses)],
+            };
         }
 
         if (sight is not null)

@@ -23,6 +23,7 @@ internal sealed class SeriesFile(InputFile file, ReadOptions options, InputWarni
     private readonly OrderedDictionary<string, List<SeriesPoint>> open = new(StringComparer.Ordinal);
     private readonly HashSet<string> names = new(StringComparer.Ordinal);
     private readonly HashSet<string> anyCase = new(StringComparer.OrdinalIgnoreCase);
+    private readonly AccentSpellings accents = new();
     private SeriesTable? table;
     private int nameCharacters;
     private (long Series, long Values, DateTimeOffset First, DateTimeOffset Last) totals = (0, 0, DateTimeOffset.MaxValue, default);
@@ -89,6 +90,12 @@ internal sealed class SeriesFile(InputFile file, ReadOptions options, InputWarni
         if (!anyCase.Add(value.Name.Trim('.', '\0')))
         {
             warnings.Add(value.Line, $"series '{RawText.Excerpt(value.Name)}' has nearly the name of another; they are kept apart");
+        }
+
+        if (accents.Add(value.Name))
+        {
+            warnings.Add(value.Line, $"series '{RawText.Excerpt(value.Name)}' looks like another whose accents are encoded differently; "
+                + "they are kept apart. Normalize the names to NFC to join them");
         }
 
         return open[value.Name] = [];

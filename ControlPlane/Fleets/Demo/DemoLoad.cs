@@ -7,6 +7,7 @@ namespace ShardConsole.ControlPlane.Fleets.Demo;
 internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, DemoOptions options, ModelClock clock, TimeProvider realTime)
 {
     private const int TickMs = 50;
+    private const int MostAttempts = 120;
 
     // Counting a bitmap costs the server much more than the generator, so a fast machine reaches the target load too.
     private const int BitmapBytes = 64 << 10;
@@ -26,6 +27,14 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
     /// <summary>Writes every key once, so that segments hold something when they move.</summary>
     public async Task FillAsync(CancellationToken cancellation)
     {
+        var bitmap = new byte[BitmapBytes];
+        random.NextBytes(bitmap);
+        foreach (var batch in Enumerable.Range(0, segments).Chunk(32))
+        {
+            await Task.WhenAll(batch.Select(segment => WriteOnceLedAsync(keys.BitmapOf(segment), bitmap, cancellation)))
+                .WaitAsync(cancellation);
+        }
+
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(5), realTime);
         for (var number = 0; number < options.KeysPerSegment; number++)
         {
@@ -38,13 +47,6 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
 
                 Send(segment, number, isWrite: true);
             }
-        }
-
-        var bitmap = new byte[BitmapBytes];
-        random.NextBytes(bitmap);
-        foreach (var batch in Enumerable.Range(0, segments).Chunk(32))
-        {
-            await Task.WhenAll(batch.Select(segment => database.StringSetAsync(keys.BitmapOf(segment), bitmap))).WaitAsync(cancellation);
         }
     }
 
@@ -62,6 +64,23 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
             var seconds = Math.Min(0.5, realTime.GetElapsedTime(last, now).TotalSeconds);
             last = now;
             SendTick(rates(clock.GetUtcNow()), seconds);
+        }
+    }
+
+    // The shards of a new cluster elect their leaders one after another.
+    private async Task WriteOnceLedAsync(RedisKey key, byte[] bytes, CancellationToken cancellation)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await database.StringSetAsync(key, bytes);
+                return;
+            }
+            catch (Exception e) when (e is RedisException or TimeoutException && attempt < MostAttempts)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(250), realTime, cancellation);
+            }
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -11,6 +12,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 internal sealed partial class LoadPoller(
     ILoadSink sink, KeySizes sizes, HotKeyTracker hotKeys, MonitorWindow monitor, RedisOptions options, ILogger<LoadPoller> log)
 {
+    private const int MostAlerts = 3;
+
     /// <summary>Sequence numbers begin anew with each start of the control plane.</summary>
     private readonly ulong boot = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
     private readonly HashSet<string> disturbed = [];
@@ -36,7 +39,7 @@ internal sealed partial class LoadPoller(
             var before = tracked.GetValueOrDefault(server.Id);
             var report = before is null || disturbed.Contains(server.Id) ? null
                 : LoadReports.Between(before.Snapshot, server.Now!, server, shard, view, new(sizes.For(server.Now!), monitor.Requests));
-            next[server.Id] = new Tracked(server.Now!, report ?? before?.Report);
+            next[server.Id] = before?.After(server.Now!, report) ?? new Tracked(server.Now!, null, 0, 0);
             if (report is not null && await sink.AcceptAsync(
                 report with { ClusterId = clusterId, Boot = boot, Sequence = polls, Samples = monitor.TakeSamples(server.Id) },
                     cancellation)
@@ -49,12 +52,27 @@ internal sealed partial class LoadPoller(
         tracked = next;
         disturbed.Clear();
         var reports = next.Where(t => t.Value.Report is not null).ToDictionary(t => t.Key, t => t.Value.Report!);
-        return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports));
+        return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports))
+        {
+            Alerts =
+            [
+                .. view.Servers.Select(s => next.TryGetValue(s.Id, out var t) ? ScriptTime.Alert(s.Name, t.Unattributed, t.Cpu) : null)
+                    .OfType<FleetAlert>().Take(MostAlerts),
+            ],
+        };
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The load of {Node} was not recorded: {Reason}")]
     private static partial void NotTaken(ILogger logger, string node, string reason);
 
     /// <param name="Report">The latest one; null before the first.</param>
-    private sealed record Tracked(NodeSnapshot Snapshot, LoadReport? Report);
+    /// <param name="Cpu">A moving average in millicores, as is <paramref name="Unattributed"/>.</param>
+    private sealed record Tracked(NodeSnapshot Snapshot, LoadReport? Report, double Cpu, double Unattributed)
+    {
+        private const double Weight = 0.2;
+
+        public Tracked After(NodeSnapshot now, LoadReport? report) => report is null ? this with { Snapshot = now } : new(
+            now, report, double.Lerp(Cpu, report.Status.Use.CpuMillicores, Weight),
+            double.Lerp(Unattributed, report.Polled!.UnattributedMicros / report.BucketMs, Weight));
+    }
 }

@@ -45,6 +45,14 @@ public sealed class AccessTests
             Assert.DoesNotContain(EngineServer.AdminPassword, said, StringComparison.Ordinal);
         }
 
+        if (engine == Engine.Valkey)
+        {
+            await GrantAsync(cluster.C, "+cluster|cancelslotmigrations");
+            await cluster.C.RunAsync("ACL SETUSER console +acl|dryrun");
+            Assert.Contains(
+                await FindingsAsync(steering), f => f.Level == FindingLevel.Moves && f.Fix!.Contains("+cluster|cancelslotmigrations"));
+        }
+
         Assert.Equal("", (await cluster.C.InfoAsync())["cmdstat_cluster|cancelslotmigrations"]);
         await GrantAsync(cluster.C, "");
         var needed = engine == Engine.Valkey ? "+cluster|migrateslots" : "+cluster|countkeysinslot";

@@ -12,13 +12,16 @@ internal sealed class NetworkCut : IDisposable
     private readonly string table = string.Create(CultureInfo.InvariantCulture, $"shardconsole_{Environment.ProcessId}");
 
     /// <param name="one">A node with a <see cref="NodeProcess.SystemGroup"/>.</param>
-    /// <param name="other">Another one.</param>
-    public NetworkCut(NodeProcess one, NodeProcess other)
+    /// <param name="others">The nodes that it loses.</param>
+    public NetworkCut(NodeProcess one, params NodeProcess[] others)
     {
         Assert.True(Run("add", "table", "inet", table));
         Assert.True(Run("add", "chain", "inet", table, "out", "{ type filter hook output priority 0; }"));
-        Drop(one, other);
-        Drop(other, one);
+        foreach (var other in others)
+        {
+            Drop(one, other);
+            Drop(other, one);
+        }
     }
 
     /// <summary>Whether this machine lets the test cut its network.</summary>

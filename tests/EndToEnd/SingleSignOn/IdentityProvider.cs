@@ -52,6 +52,11 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
         {
             // The next request must see the certificate of its own time.
             http.Response.Headers.Connection = "close";
+            if (Faults.RefusesExtras && http.Request.Path.Value is "/userinfo" or "/par")
+            {
+                return Results.Json(new { error = "invalid_request" }, statusCode: 401).ExecuteAsync(http);
+            }
+
             return Faults.Response is { } response ? response.ExecuteAsync(http) : next(http);
         });
         app.UseAuthentication();
@@ -92,6 +97,8 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
         On<HandleUserInfoRequestContext>(server, context => context.Claims[Claims.PreferredUsername] = Person.Name);
         On<ApplyConfigurationResponseContext>(
             server, context => context.Response[Metadata.Issuer] = Faults.DiscoveredIssuer ?? $"{Issuer}/");
+        On<ApplyConfigurationResponseContext>(
+            server, context => context.Response["pushed_authorization_request_endpoint"] = Faults.RefusesExtras ? $"{Issuer}/par" : null);
         On<ApplyTokenResponseContext>(server, context =>
         {
             if (context.Response.IdToken is { } token && Faults.Token is { } change)
@@ -146,6 +153,9 @@ internal sealed record ProviderFaults
     public Action<JsonNode>? Token { get; init; }
 
     public bool Unsigned { get; init; }
+
+    /// <summary>Advertises userinfo and pushed authorization requests, and refuses both.</summary>
+    public bool RefusesExtras { get; init; }
 
     public string? DiscoveredIssuer { get; init; }
 

@@ -58,6 +58,12 @@ public sealed class SingleSignOnTests
         await BeginAsync(page, "Allow");
         await RefusedAsync(scene, page, "in no group", "subject 1003) is in no group that has a role. The claim \"teams\" lists [sales].");
         await SignOnScene.AssertAccessibleAsync(page, "no-group");
+
+        // The ID token's groups are evaluated although the provider refuses the pushed request and userinfo.
+        scene.Provider.Faults = new() { RefusesExtras = true };
+        await BeginAsync(page, "Allow");
+        await RefusedAsync(scene, page, "in no group", "The claim \"teams\" lists [sales].");
+        Assert.Contains("A pushed authorization request failed", scene.Log, StringComparison.Ordinal);
     }
 
     /// <summary>These use an HTTP client, because each page in the browser costs half a CPU-second.</summary>

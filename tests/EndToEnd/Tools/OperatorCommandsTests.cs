@@ -22,10 +22,10 @@ public sealed class OperatorCommandsTests
         Assert.StartsWith("-OOM", await CallAsync("SET k v"), StringComparison.Ordinal);
         Assert.Equal("+OK", await CallAsync("CONFIG SET maxmemory 0"));
 
-        // A key whose time has passed before its write is applied is never stored, so each poll writes another one.
-        var written = 0;
-        await Eventually.TrueAsync("a key expires", async () =>
-            await CallAsync($"SET k{++written} v PX 20") == "+OK" && await InfoAsync("expired_keys") != "0");
+        Assert.Equal("+OK", await CallAsync("SET past v PXAT 1"));
+        await Eventually.TrueAsync("a key that is born expired counts", async () => await InfoAsync("expired_keys") == "1");
+        Assert.Equal("+OK", await CallAsync("SET brief v PX 1"));
+        await Eventually.TrueAsync("a key expires", async () => await InfoAsync("expired_keys") == "2");
         await Eventually.TrueAsync("a rate is sampled", async () => await InfoAsync("instantaneous_ops_per_sec") != "0");
 
         using var monitor = await RespConnection.OpenAsync(port);

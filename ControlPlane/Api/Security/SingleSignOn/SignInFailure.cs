@@ -56,10 +56,16 @@ internal sealed record SignInFailure(string Code, string Reason)
 
     public static SignInFailure NoGroup(ProviderProfile profile, OidcOptions options) => new(
         "sso-no-group",
-        $"{profile.Name} ({Quote(profile.Identity.ToString())}) is in no group that has a role. " + (profile.Groups is { } groups
-            ? $"The claim \"{options.GroupsClaim}\" lists [{Quote(string.Join(", ", groups))}]."
-            : $"The provider sent no claim \"{options.GroupsClaim}\". "
-                + "If the user has groups, check --oidc-groups-claim and --oidc-scopes."));
+        $"{profile.Name} ({Quote(profile.Identity.ToString())}) is in no group that has a role. " + profile switch
+        {
+            { Groups: { } groups } => $"The claim \"{options.GroupsClaim}\" lists [{Quote(string.Join(", ", groups))}].",
+            { Missing: MissingGroups.UnverifiedEmail } =>
+                "The provider has not verified the email address (email_verified), so it grants no role. Verify it at the provider.",
+            { Missing: MissingGroups.Overage } => "The user has too many groups for a token (group overage). In Entra ID, send only "
+                + "the groups assigned to the application, or use app roles with --oidc-groups-claim roles.",
+            _ => $"The provider sent no claim \"{options.GroupsClaim}\". "
+                + "If the user has groups, check --oidc-groups-claim and --oidc-scopes.",
+        });
 
     // The library wraps network errors in one whose message hides the address.
     private static string CauseOf(Exception error) =>

@@ -18,6 +18,10 @@ internal sealed partial class SignInFlow(
 
     private readonly List<JsonElement> claims = [];
     private ProviderIdentity? identity;
+    private int pushes;
+
+    /// <summary>The userinfo endpoint's refusal. It matters only if the ID token has no groups.</summary>
+    public HttpRequestException? UserInfoFailure { get; set; }
 
     /// <summary>Redirects the browser to the provider.</summary>
     public async Task StartAsync(HttpContext http)
@@ -34,11 +38,29 @@ internal sealed partial class SignInFlow(
         {
             await http.ChallengeAsync(SingleSignOnRegistration.Scheme, properties);
         }
+        catch (Exception e) when (pushes == 1 && !http.RequestAborted.IsCancellationRequested)
+        {
+            LogPushFailed(log, SignInFailure.Of(e, options).Reason);
+            pushes++;
+            http.Response.Headers.Remove("Set-Cookie");
+            await StartAsync(http);
+        }
         catch (Exception e) when (!http.RequestAborted.IsCancellationRequested)
         {
             // The provider decides what it sends, and the library has no common exception for what it cannot use.
             Refuse(http, SignInFailure.Of(e, options), properties.RedirectUri);
         }
+    }
+
+    /// <summary>Some providers advertise pushed authorization requests, but refuse them. The second try sends none.</summary>
+    public Task PushOnceAsync(PushedAuthorizationContext context)
+    {
+        if (++pushes > 1)
+        {
+            context.SkipPush();
+        }
+
+        return Task.CompletedTask;
     }
 
     /// <summary>The handler runs before the rate limiter's middleware, and each callback makes requests to the provider.</summary>
@@ -81,6 +103,12 @@ internal sealed partial class SignInFlow(
         context.HandleResponse();
         var http = context.HttpContext;
         var profile = ProviderProfile.Read(identity!, claims, options.GroupsClaim.Trim());
+        if (profile.Groups is null && UserInfoFailure is not null)
+        {
+            Refuse(http, SignInFailure.Of(UserInfoFailure, options), context.ReturnUri);
+            return;
+        }
+
         var role = options.RoleOf(profile.Groups ?? []);
         if (await accounts.SignInAsync(profile, role, http.RequestAborted) is not { } user)
         {
@@ -133,6 +161,9 @@ internal sealed partial class SignInFlow(
         LogFailed(log, failure.Reason);
         http.Response.Redirect($"{http.Request.PathBase}/{Urls.SignIn}?error={failure.Code}&return={Uri.EscapeDataString(target ?? "/")}");
     }
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "A pushed authorization request failed, so a redirect is used: {Reason}")]
+    private static partial void LogPushFailed(ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Single sign-on failed: {Reason}")]
     private static partial void LogFailed(ILogger logger, string reason);

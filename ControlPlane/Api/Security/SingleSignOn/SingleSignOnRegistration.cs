@@ -54,6 +54,7 @@ internal static class SingleSignOnRegistration
             p.GetRequiredService<AuditTrail>(),
             TimeProvider.System));
         services.AddAuthentication().AddOpenIdConnect(Scheme, handler => Configure(handler, options, secret, trust));
+        services.AddTransient<OpenIdConnectHandler, OptionalUserInfoHandler>();
     }
 
     private static void Configure(OpenIdConnectOptions handler, OidcOptions options, string secret, TlsTrust? trust)
@@ -82,6 +83,7 @@ internal static class SingleSignOnRegistration
             (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, CookieSecurePolicy.SameAsRequest);
         }
 
+        handler.Events.OnPushAuthorization = context => FlowOf(context.HttpContext).PushOnceAsync(context);
         handler.Events.OnMessageReceived = context => FlowOf(context.HttpContext).LimitRateAsync(context);
         handler.Events.OnTokenValidated = context => FlowOf(context.HttpContext).ReadTokenAsync(context);
         handler.Events.OnUserInformationReceived = context => FlowOf(context.HttpContext).ReadUserInfoAsync(context);

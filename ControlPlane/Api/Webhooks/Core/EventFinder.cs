@@ -14,6 +14,9 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
     /// <summary>The status of the cluster that was last sent.</summary>
     public ClusterStatus Status { get; init; }
 
+    /// <summary>The causes that were sent since the status was last ok.</summary>
+    public IReadOnlyList<string> Causes { get; init; } = [];
+
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
 }

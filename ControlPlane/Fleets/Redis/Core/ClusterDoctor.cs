@@ -44,6 +44,9 @@ internal static class ClusterDoctor
     [
         .. MoveChecks.All.Select(check => new MigrationCheck(
             check.Id, check.Requirement, check.Otherwise,
-            MoveChecks.Survey(check, cluster, policy)?.Take(MostObjections).Select(found => found.Reason).ToList())),
+            MoveChecks.Survey(check, cluster, policy)?.Take(MostObjections).Select(found => found.Reason).ToList())
+        {
+            NotChecked = cluster.Answered.Select(check.Caveat).FirstOrDefault(caveat => caveat is not null),
+        }),
     ];
 }

@@ -15,6 +15,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
 internal sealed record LoadReadings(IReadOnlyDictionary<string, LoadReport> Reports, IReadOnlyList<ServerHotKey>? HotKeys)
 {
     public static readonly LoadReadings None = new(new Dictionary<string, LoadReport>(), null);
+
+    /// <summary>Where the measured load is incomplete.</summary>
+    public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 }
 
 /// <summary>Translates a view and a ledger into the state behind the port.</summary>
@@ -50,7 +53,7 @@ internal static class FleetStates
             LoadEstimated = view.Shards.Select(s => s.Primary).Select(p => Diagnosis.Stats(p, policy.User) is { } why
                 ? $"The load of slots is estimated from their key counts, or from a MONITOR window. {Diagnosis.Describe(p, why)}" : null)
                 .FirstOrDefault(reason => reason is not null),
-            Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy)],
+            Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy), .. readings.Alerts],
             HotKeys = readings.HotKeys,
         };
     }

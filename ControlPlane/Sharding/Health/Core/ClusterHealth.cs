@@ -17,6 +17,9 @@ internal sealed record ClusterHealth(ClusterStatus Status, string Reason, int No
     /// <summary>The cause and the remedy of the worst problem that a node reports; empty if none does.</summary>
     public string Remedy { get; init; } = "";
 
+    /// <summary>The titles of the alerts behind the status.</summary>
+    public IReadOnlyList<string> Causes { get; init; } = [];
+
     /// <summary>No shard serves, so the last measured traffic and latency no longer hold.</summary>
     public bool IsTotalOutage { get; init; }
 

@@ -40,6 +40,7 @@ internal static class HealthCheck
                 : reasons.Count > 0 ? ClusterStatus.Degraded : ClusterStatus.Ok,
             Reason = string.Join(' ', reasons),
             Remedy = alerts.FirstOrDefault()?.Detail ?? "",
+            Causes = [.. alerts.Select(alert => alert.Title)],
             IsTotalOutage = health.ShardsUnavailable == owners.Count,
         };
     }
@@ -48,8 +49,9 @@ internal static class HealthCheck
     private static ClusterStatus OfGroup(ShardInfo shard, FleetState state, FleetCapabilities can, Dictionary<NodeId, FleetNode> usable)
     {
         // A real node omits a replica that is damaged or has stopped. A simulated node lists none until its first load report.
-        var working = shard.Replicas.Count(id =>
-            usable.TryGetValue(id, out var node) && (!can.ServesClients || node.Replicas.Any(r => r.Shard == shard.Id)));
+        // A replica that knows no leader is cut off from its group.
+        var working = shard.Replicas.Count(id => usable.TryGetValue(id, out var node)
+            && (!can.ServesClients || node.Replicas.Any(r => r.Shard == shard.Id && !r.Leader.IsNone)));
         var isLed = !can.ServesClients || (state.ClaimedLeaderOf(shard.Id) is { } leader && usable.ContainsKey(leader));
         return 2 * working <= shard.Replicas.Length || !isLed ? ClusterStatus.Down
             : working < shard.Replicas.Length ? ClusterStatus.Degraded : ClusterStatus.Ok;

@@ -104,6 +104,11 @@ internal sealed class ServerInfo
     /// <summary>A number, or the count of a field such as errorstat_OOM.</summary>
     public long Count(string name) => Whole(Pairs(this[name]).GetValueOrDefault("count", this[name]));
 
+    /// <summary>The time in the commands that match, by INFO commandstats. A script's calls count twice.</summary>
+    public long CommandMicros(Func<string, bool> matches) => fields
+        .Where(field => field.Key.StartsWith("cmdstat_", StringComparison.Ordinal) && matches(field.Key["cmdstat_".Length..]))
+        .Sum(field => Whole(Pairs(field.Value).GetValueOrDefault("usec")));
+
     private static long Whole(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
 
     private long Keyspace(string name) => Numbered("db").Sum(f => Whole(Pairs(f.Value).GetValueOrDefault(name)));

@@ -32,7 +32,9 @@ internal static class LoadReports
             0, 1e6 * (after.Info.CpuSeconds - before.Info.CpuSeconds), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
         var commands = Growth("total_commands_processed");
         var isSampled = counters.Any(c => hints.SampledRequests.ContainsKey(c.Slot));
-        var uses = after.Setup.Stats == SlotStats.Enabled ? SlotShares.Measured(deltas, total.CpuMicros)
+        var isMeasured = after.Setup.Stats == SlotStats.Enabled;
+        var unattributed = isMeasured ? Math.Min(total.CpuMicros, ScriptTime.Unattributed(before.Info, after.Info, deltas)) : 0;
+        var uses = isMeasured ? SlotShares.Measured(deltas, total.CpuMicros - unattributed)
             : SlotShares.Estimated(counters, c => isSampled ? hints.SampledRequests.GetValueOrDefault(c.Slot) : c.Keys, total, commands);
 
         // A segment counts only if this server had all of its slots for the whole interval.
@@ -55,7 +57,7 @@ internal static class LoadReports
             view.Map.Epoch, 0, use, after.Info.Number("connected_clients"), default, false, [RoleOf(server, shard)], []);
         return new LoadReport("", server.NodeId, 0, 0, before.At.ToUnixTimeMilliseconds(), (int)milliseconds, [.. segments], [], status)
         {
-            Polled = new PolledLoad(commands, gaps),
+            Polled = new PolledLoad(commands, gaps) { UnattributedMicros = unattributed },
         };
     }
 

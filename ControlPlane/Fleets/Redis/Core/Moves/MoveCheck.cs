@@ -7,7 +7,11 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 /// <summary>A row of <see cref="MoveChecks.All"/>.</summary>
 /// <param name="Id">Part of the REST API: never rename one.</param>
 /// <param name="Requirement">What has to hold, as a clause.</param>
-internal abstract record MoveCheck(string Id, CheckConsequence Otherwise, string Requirement);
+internal abstract record MoveCheck(string Id, CheckConsequence Otherwise, string Requirement)
+{
+    /// <summary>Why the check cannot be made on a server, although a job may start; null if it can be made.</summary>
+    public Func<Server, string?> Caveat { get; init; } = static _ => null;
+}
 
 /// <summary>A check with its rule.</summary>
 /// <typeparam name="TCase">What the rule looks at, which also says when it runs.</typeparam>

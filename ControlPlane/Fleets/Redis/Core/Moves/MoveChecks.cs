@@ -19,8 +19,12 @@ internal static class MoveChecks
         new MoveCheck<PairCase>(
             "link", Refused, "the primaries can sign in to each other: primaryauth, primaryuser, tls-replication", PairRules.Link),
         new MoveCheck<PairCase>(
-            "cancel", Refused, "ACL DRYRUN does not deny the right to cancel the job. Without DRYRUN, only the doctor warns",
-            PairRules.MayCancel),
+            "cancel", Refused, "ACL DRYRUN does not deny the right to cancel the job. Without DRYRUN, it is reported as not checked",
+            PairRules.MayCancel)
+        {
+            Caveat = server => server.Now?.Setup is { Dialect: MigrationDialect.Export, MayCancel: null }
+                ? $"{server.Name} does not allow ACL DRYRUN." : null,
+        },
         new MoveCheck<PairCase>(
             "io-threads", Refused, "a Valkey source has no I/O threads, or --allow-io-threads is given", PairRules.NoIoThreads),
         new MoveCheck<PairCase>(

@@ -14,6 +14,7 @@ using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.ControlPlane.Platform.Election;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Api.Webhooks;
@@ -326,6 +327,28 @@ public sealed class WebhookDriverTests : IDisposable
             receiver.Taken,
             down => Assert.Contains("2 of 2 shards are unavailable. Node n2 is down.\",\"by\":\"system\",\"subject\":\"down\"", down.Body, StringComparison.Ordinal),
             ok => Assert.Contains("\"subject\":\"ok\"", ok.Body, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_new_cause_is_sent_once_although_the_status_stays_the_same()
+    {
+        await AddAsync("ops", WebhookKinds.ClusterStatus);
+        foreach (var title in new[] { "Disk too slow", "No quorum", "Disk too slow" })
+        {
+            for (var second = 0; second < 3; second++)
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                var state = Reports.State();
+                var troubled = state.Nodes[1] with { Problems = [new(title, "Check it.") { Impact = Impact.Degraded }] };
+                fleet.State = state with { AnsweredAt = time.GetUtcNow(), Nodes = [state.Nodes[0], troubled] };
+                health.Check();
+            }
+
+            await StepAsync();
+        }
+
+        Assert.Equal(2, receiver.Taken.Count);
+        Assert.Contains("No quorum on n2", receiver.Taken[1].Body, StringComparison.Ordinal);
     }
 
     [Fact]
