@@ -250,7 +250,7 @@ internal static class ControlPlaneHost
         logging.AddFilter("Microsoft.AspNetCore.Antiforgery", LogLevel.None);
 
         // SignInFlow logs each failed single sign-on in one line. The handler would add the same with a stack trace.
-        logging.AddFilter("Microsoft.AspNetCore.Authentication.OpenIdConnect.OpenIdConnectHandler", LogLevel.None);
+        logging.AddFilter(typeof(OptionalUserInfoHandler).FullName, LogLevel.None);
     }
 
     /// <summary>Prints the console's address, and while there is no administrator the link that creates one.</summary>

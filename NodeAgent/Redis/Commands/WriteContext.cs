@@ -9,10 +9,6 @@ namespace ShardConsole.NodeAgent.Redis.Commands;
 /// <summary>What a writing command changes: one segment's table at the group's time of its entry.</summary>
 internal readonly ref struct WriteContext(SegmentTable table, long nowMs) : IKeyContext
 {
-    /// <summary>Keys that the calling thread's writes have removed as expired.</summary>
-    [field: ThreadStatic]
-    public static long Expirations { get; private set; }
-
     public SegmentTable Table { get; } = table;
 
     /// <summary>The group's time, Unix milliseconds; the same on every replica.</summary>
@@ -31,16 +27,9 @@ internal readonly ref struct WriteContext(SegmentTable table, long nowMs) : IKey
             return true;
         }
 
-        Expire(key);
+        LazyExpiry.Remove(Table, key);
         value = default;
         return false;
-    }
-
-    /// <summary>Removes a key whose time has passed.</summary>
-    public void Expire(ReadOnlySpan<byte> key)
-    {
-        Table.Remove(key);
-        Expirations++;
     }
 
     /// <inheritdoc/>

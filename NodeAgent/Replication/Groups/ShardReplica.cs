@@ -2,8 +2,8 @@ using System.Buffers;
 using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
-using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.State.Machines.Shard;
+using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
 using ShardConsole.Shared.Cluster;
@@ -208,7 +208,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         var proposal = waiter as ShardProposal;
         reply.ResetWrittenCount();
         var began = proposal is null ? services.Time.GetTimestamp() : 0;
-        var expirations = WriteContext.Expirations;
+        var expirations = LazyExpiry.Count;
         var result = ApplyLocked(entry, proposal, 0);
         if (proposal is null && locked.Count == 1 && result.Outcome != ApplyOutcome.Nothing)
         {
@@ -224,7 +224,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 
         if (servingTerm != 0)
         {
-            services.ExpiredKeys += WriteContext.Expirations - expirations + (result.ExpiredKey ? 1 : 0);
+            services.ExpiredKeys += LazyExpiry.Count - expirations + (result.ExpiredKey ? 1 : 0);
         }
 
         if (result.StateChanged)

@@ -125,7 +125,7 @@ internal sealed class SetCommands : ICommandFamily
     {
         if (expiresAtMs != 0 && expiresAtMs <= context.NowMs)
         {
-            context.Expire(key);
+            LazyExpiry.Remove(context.Table, key);
             return;
         }
 

@@ -344,7 +344,9 @@ public sealed class WebhookDriverTests : IDisposable
                 health.Check();
             }
 
-            await StepAsync();
+            using var restarted = NewDriver();
+            await restarted.TurnAsync(default);
+            await restarted.IdleAsync();
         }
 
         Assert.Equal(2, receiver.Taken.Count);

@@ -3,7 +3,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using ShardConsole.ControlPlane.Hosting.Standby;
-using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Election.Core;
 using ShardConsole.Unit.Support;
