@@ -69,7 +69,7 @@ internal sealed class CommitMark : IDisposable
     {
         try
         {
-            Write(noted, frames);
+            RandomAccess.Write(file, record, 0);
             RandomAccess.FlushToDisk(file);
         }
         catch (IOException)

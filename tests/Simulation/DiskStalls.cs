@@ -38,7 +38,8 @@ internal sealed class DiskStalls(World world)
     {
         if (Led(node).Any())
         {
-            throw new SimulationFailedException(Invariant.CoreCheck, $"Node {node.Id} still leads after its disk stalled for {StallMs} ms.");
+            throw new SimulationFailedException(
+                Invariant.CoreCheck, $"Node {node.Id} still leads after its disk stalled for {StallMs} ms.");
         }
     }
 

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace ShardConsole.ControlPlane.Cli.Series;
 
-/// <summary>Notices a name that is spelt with both composed and decomposed accents. Normalization would need ICU, which is not shipped.</summary>
+/// <summary>Notices a name that is spelt with both composed and decomposed accents. Normalization would need ICU.</summary>
 internal sealed partial class AccentSpellings
 {
     private readonly HashSet<(string Skeleton, bool IsDecomposed)> seen = [];

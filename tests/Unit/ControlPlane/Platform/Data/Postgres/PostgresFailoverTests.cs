@@ -93,7 +93,8 @@ public sealed class PostgresFailoverTests
         using var pooler = Process.Start(new ProcessStartInfo(Program, [settings]) { RedirectStandardError = true })!;
         try
         {
-            while (await pooler.StandardError.ReadLineAsync(TestContext.Current.CancellationToken) is { } line && !line.Contains("process up"))
+            while (await pooler.StandardError.ReadLineAsync(TestContext.Current.CancellationToken) is { } line
+                && !line.Contains("process up"))
             {
                 TestContext.Current.TestOutputHelper?.WriteLine(line);
             }

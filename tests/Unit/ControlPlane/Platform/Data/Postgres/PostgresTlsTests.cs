@@ -49,6 +49,7 @@ public sealed class PostgresTlsTests : IDisposable
     {
         string Fill(string text) => text.Replace("$CA", "$HOME/.postgresql/root.crt").Replace("$HOME", home.FullName);
         var pair = Fill(variable).Split('=');
-        return PostgresUrl.Parse(new DatabaseOptions { Url = $"postgresql://db/c?{Fill(query)}" }, name => name == pair[0] ? pair[1] : null);
+        return PostgresUrl.Parse(
+            new DatabaseOptions { Url = $"postgresql://db/c?{Fill(query)}" }, name => name == pair[0] ? pair[1] : null);
     }
 }
