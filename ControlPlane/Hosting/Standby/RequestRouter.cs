@@ -6,7 +6,8 @@ namespace ShardConsole.ControlPlane.Hosting.Standby;
 /// <summary>Gives each request to this instance's application, forwards it to the active instance, or responds with 503.</summary>
 internal sealed class RequestRouter(Func<ElectionState> election, RequestForwarder forwarder, string pathBase)
 {
-    private const string DatabaseDown = "This control plane instance cannot write to its database, which is down or read-only. Its log has the cause.";
+    private const string DatabaseDown =
+        "This control plane instance cannot write to its database, which is down or read-only. Its log has the cause.";
     private const string NotActive = "No control plane instance is active at the moment.";
 
     private readonly PathString prefix = new(pathBase.TrimEnd('/'));

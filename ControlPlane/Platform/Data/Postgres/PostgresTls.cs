@@ -3,7 +3,7 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 
-/// <summary>libpq's rules for verifying the server. Npgsql verifies only in the verify modes, and ignores most of libpq's variables.</summary>
+/// <summary>libpq's rules for verifying the server. Npgsql verifies only in the verify modes, and reads few of its variables.</summary>
 internal static class PostgresTls
 {
     /// <param name="url">The URL's parameters. They take precedence over the environment.</param>

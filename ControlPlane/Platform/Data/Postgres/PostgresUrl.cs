@@ -9,7 +9,8 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 internal static partial class PostgresUrl
 {
     private const string Parameters = "sslmode, sslrootcert, sslcert, sslkey, channel_binding, connect_timeout, options, "
-        + "target_session_attrs, application_name, keepalives, keepalives_idle, keepalives_interval, gssencmode, host, port, user and password";
+        + "target_session_attrs, application_name, keepalives, keepalives_idle, keepalives_interval, gssencmode, "
+        + "host, port, user and password";
 
     /// <exception cref="StartupException">The URL is malformed, or the password file cannot be read.</exception>
     public static NpgsqlConnectionStringBuilder Parse(DatabaseOptions options, Func<string, string?>? environment = null)
