@@ -333,14 +333,14 @@ public sealed class WebhookDriverTests : IDisposable
     public async Task A_new_cause_is_sent_once_although_the_status_stays_the_same()
     {
         await AddAsync("ops", WebhookKinds.ClusterStatus);
-        foreach (var title in new[] { "Disk too slow", "No quorum", "Disk too slow" })
+        foreach (var title in new[] { "", "Disk too slow", "No quorum", "Disk too slow" })
         {
             for (var second = 0; second < 3; second++)
             {
                 time.Advance(TimeSpan.FromSeconds(1));
                 var state = Reports.State();
                 var troubled = state.Nodes[1] with { Problems = [new(title, "Check it.") { Impact = Impact.Degraded }] };
-                fleet.State = state with { AnsweredAt = time.GetUtcNow(), Nodes = [state.Nodes[0], troubled] };
+                fleet.State = state with { AnsweredAt = time.GetUtcNow(), Nodes = [state.Nodes[0], title == "" ? state.Nodes[1] : troubled] };
                 health.Check();
             }
 
