@@ -23,7 +23,7 @@ internal static class MoveChecks
             PairRules.MayCancel)
         {
             Caveat = server => server.Now?.Setup is { Dialect: MigrationDialect.Export, MayCancel: null }
-                ? $"{server.Name} does not allow ACL DRYRUN." : null,
+                ? $"{server.Name} is asked before each job, if it allows ACL DRYRUN." : null,
         },
         new MoveCheck<PairCase>(
             "io-threads", Refused, "a Valkey source has no I/O threads, or --allow-io-threads is given", PairRules.NoIoThreads),
