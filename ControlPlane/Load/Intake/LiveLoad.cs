@@ -288,14 +288,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    // A polled server counts commands without telling reads from writes, so both get the mean cost.
     private void AddPolledCost(LoadReport report, long commands, long micros)
     {
         if (micros > 0 && report.Polled!.Gaps.Count == 0)
         {
             total = (total.Requests + commands, total.CpuMicros + micros);
-            cost.Add(commands, 0, micros);
-            cost.Add(0, commands, micros);
+            cost.AddMixed(commands, micros);
         }
         else if (report.Segments.Sum(s => s.FollowerCpuMicros) is > 0 and var followed)
         {

@@ -24,6 +24,9 @@ internal sealed class OperationCost
     /// </summary>
     private const double Keep = 0.995;
 
+    private const double CostlyMicros = 200;
+    private const double MaxWeight = 16;
+
     private double readRead = Prior, readWrite, writeWrite = Prior, readCpu = Prior * DefaultRead, writeCpu = Prior * DefaultWrite;
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
@@ -38,6 +41,15 @@ internal sealed class OperationCost
         writeWrite = Decay(writeWrite, Prior) + (writes * writes);
         readCpu = Decay(readCpu, Prior * DefaultRead) + (reads * cpuMicros);
         writeCpu = Decay(writeCpu, Prior * DefaultWrite) + (writes * cpuMicros);
+    }
+
+    /// <summary>Adds commands that are not told apart, so reads and writes both get their mean cost.</summary>
+    public void AddMixed(double commands, double cpuMicros)
+    {
+        // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
+        var weight = commands > 0 ? Math.Clamp(cpuMicros / commands / CostlyMicros, 1, MaxWeight) : 1;
+        Add(weight * commands, 0, weight * cpuMicros);
+        Add(0, weight * commands, weight * cpuMicros);
     }
 
     /// <summary>Adds what the followers of one moment spent on a number of writes.</summary>

@@ -1,0 +1,22 @@
+using ShardConsole.ControlPlane.Load.Intake;
+
+namespace ShardConsole.Unit.ControlPlane.Load.Intake;
+
+public sealed class MixedCostTests
+{
+    [Theory]
+    [InlineData(125, 1500, 1400, 1500)]
+    [InlineData(50_000, 8, 7.9, 8.1)]
+    [InlineData(5, 200, 20, 21)]
+    public void Nine_polls_price_costly_or_frequent_commands_but_not_those_of_an_idle_server(
+        int commands, double micros, double least, double most)
+    {
+        var cost = new OperationCost();
+        for (var poll = 0; poll < 9; poll++)
+        {
+            cost.AddMixed(commands, commands * micros);
+        }
+
+        Assert.InRange(cost.Current().Read, least, most);
+    }
+}
