@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Platform.Data.Postgres;
 /// <summary>The database that --database names. It holds no resource: Npgsql pools connections by their connection string.</summary>
 internal sealed class PostgresDatabase : IDbContextFactory<ControlPlaneDb>
 {
-    public const string PoolerProblem = "A pooler in transaction mode stands before the database, so locks and the write fence "
+    public const string PoolerProblem = "The connection pooler is in transaction mode, so locks and the write fence "
         + "are unreliable. Set pool_mode = session for it, or connect to PostgreSQL directly.";
 
     private const int ProbeSeconds = 3;
