@@ -81,6 +81,7 @@ internal static class ApiRegistration
         ClusterEndpoints.Map(api);
         InstanceEndpoints.Map(api);
         LoadEndpoints.Map(api);
+        CapacityEndpoints.Map(api);
         PlanEndpoints.Map(api);
         MigrationEndpoints.Map(api);
         PolicyEndpoints.Map(api);

@@ -10,6 +10,11 @@ internal enum DemoStage
     AwaitingPeak,
     PeakPassed,
     NextPlanWaiting,
+    SaleAnnounced,
+    ScaleOutWaiting,
+    Resizing,
+    ScaledOut,
+    ScaleInWaiting,
     Ended,
 }
 

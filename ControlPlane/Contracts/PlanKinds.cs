@@ -6,6 +6,9 @@ internal static class PlanKinds
     /// <summary>The plan fills or empties a member.</summary>
     public const string Membership = "membership";
 
+    /// <summary>The plan adds or removes servers.</summary>
+    public const string Resize = "resize";
+
     /// <summary>Purpose of a membership plan that reverts another plan.</summary>
     public const string Revert = "revert";
 

@@ -64,6 +64,12 @@ internal sealed record PlanSummary(
     /// <summary>Number of replica replacements.</summary>
     public int Replacements { get; init; }
 
+    /// <summary>Set in a plan of kind "resize".</summary>
+    public PlanResize? Resize { get; init; }
+
+    /// <summary>The resize whose primaries this plan fills or drains; otherwise null.</summary>
+    public string? PartOf { get; init; }
+
     /// <summary>The user or policy that approved, scheduled or rejected it; otherwise null.</summary>
     public string? DecidedBy { get; init; }
 
@@ -79,7 +85,7 @@ internal sealed record PlanSummary(
     /// <summary>The plan that this one edits, recomputes or reverts.</summary>
     public string? MadeFrom { get; init; }
 
-    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
+    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
     /// <summary>Why the cluster was too small or too large for its forecast at planning time; otherwise null.</summary>
@@ -116,7 +122,7 @@ internal sealed record PlanSummary(
     internal int ActionCount => Moves + Transfers + Replacements;
 
     /// <summary>It promises to bring down what is predicted.</summary>
-    internal bool IsForLoad => Kind is not (PlanKinds.Membership or SteeringPlanner.Kind);
+    internal bool IsForLoad => Kind is not (PlanKinds.Membership or PlanKinds.Resize or SteeringPlanner.Kind);
 
     /// <summary>What it is for is still to come, and can be held against what would be without it.</summary>
     internal bool IsAhead => IsForLoad && State is (PlanState.Proposed or PlanState.Approved or PlanState.Scheduled);
@@ -222,9 +228,9 @@ internal sealed record MigrationRow(
 internal sealed record MoveRate(DateTimeOffset At, double CopyBytesPerSecond, double ClientP99Ms);
 
 /// <summary>An auto-approval policy. Off by default. The first matching policy approves a plan.</summary>
-/// <param name="Kinds">Kinds of plan that it may approve ("load", "reactive", "membership", "rebalance"); null or empty: all but "rebalance".</param>
+/// <param name="Kinds">Kinds of plan that it may approve ("load", "reactive", "membership", "rebalance", "resize"); null or empty: all but "rebalance".</param>
 /// <param name="Window">The maintenance window in which every move of the plan must start; empty: any time.</param>
-/// <param name="Actions">Allowed actions ("transfer", "move", "swap", "clump", "replica"); null or empty: all.</param>
+/// <param name="Actions">Allowed actions ("transfer", "move", "swap", "clump", "replica", "resize"); null or empty: all.</param>
 internal sealed record AutoApplyPolicy(
     string Name, bool Enabled, int MaxMoves, long MaxBytes, double MinConfidence, double MinGainMinutes, IReadOnlyList<string>? Kinds = null, string Window = "",
     IReadOnlyList<string>? Actions = null);

@@ -117,6 +117,14 @@ internal sealed record SettingsValues
 
     public double ExpireMinutes { get; init; }
 
+    public int MinPrimaries { get; init; } = 3;
+
+    public int MaxPrimaries { get; init; } = 32;
+
+    public bool ScaleIn { get; init; }
+
+    public double ServerHourPrice { get; init; }
+
     public IReadOnlyList<WindowRule> Windows { get; init; } = [];
 
     public IReadOnlyList<AutoApplyPolicy> Policies { get; init; } = [];
@@ -126,7 +134,7 @@ internal sealed record SettingsValues
 
 /// <summary>The description of a setting. Windows, policies and constraints have none.</summary>
 /// <param name="Name">The setting's field name, in camelCase.</param>
-/// <param name="Group">"Forecast", "Planning", "Approval", "Rollout".</param>
+/// <param name="Group">"Forecast", "Planning", "Approval", "Rollout", "Scaling".</param>
 /// <param name="Kind">"number", "whole", "bytes", "ratio", "switch" or "word".</param>
 /// <param name="Words">The allowed values of a "word".</param>
 /// <param name="Default">The value from appsettings, environment and flags, as text.</param>

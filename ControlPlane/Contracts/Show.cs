@@ -197,6 +197,11 @@ internal static class Show
     /// <summary>"12 moves", "1 leader transfer and 12 moves", "3 replica moves": what a plan does.</summary>
     public static string Actions(PlanSummary plan)
     {
+        if (plan.Resize is { } resize)
+        {
+            return CapacityText.Of(resize);
+        }
+
         string[] parts =
         [
             .. plan.Transfers > 0 ? new[] { Of(plan.Transfers, "leader transfer") } : [],

@@ -27,6 +27,7 @@ internal static class SiteMap
         new("Monitor", "Hot keys", Urls.Patterns, Icons.Material.Outlined.LocalFireDepartment, "t") { Aliases = ["hotkeys", "access patterns", "co-access groups"] },
         new("Rebalance", "Plans", Urls.Plans, Icons.Material.Outlined.ListAlt, "p"),
         new("Rebalance", "Migrations", Urls.Migrations, Icons.Material.Outlined.SwapHoriz, "m") { Aliases = ["moves"] },
+        new("Forecast", "Capacity", Urls.Capacity, Icons.Material.Outlined.StackedLineChart, "k") { Aliases = ["scaling", "sizing"] },
         new("Forecast", "Forecast quality", Urls.Quality, Icons.Material.Outlined.ShowChart, "q"),
         new("Forecast", "Events", Urls.Events, Icons.Material.Outlined.CalendarMonth, "e") { Aliases = ["calendar"] },
         new("Forecast", "Query-log import", Urls.Import, Icons.Material.Outlined.FileDownload, "i") { Aliases = ["query log"] },

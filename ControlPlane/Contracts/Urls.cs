@@ -15,6 +15,8 @@ internal static class Urls
     public const string Migrations = "migrations";
     public const string Import = "import";
     public const string Quality = "forecast";
+    public const string Capacity = "capacity";
+    public const string Scaling = "settings?tab=scaling";
     public const string Events = "events";
     public const string Integrity = "integrity";
     public const string Doctor = "doctor";

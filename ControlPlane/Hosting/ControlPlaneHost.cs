@@ -11,6 +11,7 @@ using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Security.SingleSignOn;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Dashboard;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.Demo;
@@ -128,9 +129,13 @@ internal static class ControlPlaneHost
             TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), settings.ControlPlane.ClockFactor));
 
         builder.WebHost.UseStaticWebAssets();
+        _ = valkey is null ? null : builder.Services.AddSingleton<IProvisioner>(valkey);
         AddAll(builder.Services, settings, folder, clock);
 
         await using var app = builder.Build();
+
+        // A provisioner that cannot work stops the start here, with its own message.
+        _ = app.Services.GetService<IProvisioner>();
         ConsoleLog.Warn(app.Logger, warnings);
         await ActivatorUtilities.CreateInstance<FirstAdministrator>(app.Services).MaybeCreateAsync(cancellation);
         PathBase.Use(app, settings.ControlPlane.PathBase);
@@ -178,6 +183,7 @@ internal static class ControlPlaneHost
         services.AddSecurity(settings.Security, folder);
         services.AddApproval(settings.Approval, settings.Planning);
         services.AddRollout(settings.Rollout);
+        services.AddScaling(settings.Scaling);
         services.AddSettings().AddHostedService<TimeZoneCheck>();
         if (settings.DerivesThreshold)
         {

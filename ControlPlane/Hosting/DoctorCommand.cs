@@ -1,4 +1,5 @@
 using System.CommandLine;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -27,25 +28,23 @@ internal static class DoctorCommand
     private static async Task<int> RunAsync(
         IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, TextWriter output, CancellationToken cancellation)
     {
+        var hasPooler = false;
         if (database is not null)
         {
             var schema = database.Check() ? "is current" : "will be created or migrated at the next start";
-            if (database.HasTransactionPooler())
-            {
-                await output.WriteLineAsync(PostgresDatabase.PoolerProblem);
-                return 1;
-            }
-
-            await output.WriteLineAsync($"The {database.Name} is ready. Its schema {schema}.");
+            hasPooler = database.HasTransactionPooler();
+            await output.WriteLineAsync(hasPooler ? PostgresDatabase.PoolerProblem : $"The {database.Name} is ready. Its schema {schema}.");
         }
 
         using var configuration = HostSettings.Load(flags);
         var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
+        options.AllowsScaling = HostSettings.Bind<ScalingOptions>(configuration, ScalingOptions.Section).Allow;
         var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
         var access = new RedisAccess(options, timeout, TimeProvider.System);
         if (access.Seeds.Count == 0)
         {
-            return database is not null ? 0 : throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.");
+            return database is null ? throw new StartupException("doctor needs --redis HOST:PORT with the address of a node.")
+                : hasPooler ? 1 : 0;
         }
 
         using var client = new ClusterClient(access, TimeProvider.System);
@@ -61,7 +60,7 @@ internal static class DoctorCommand
         var faulty = nodes.Count(n => n.Findings.Any(f => f.Level != FindingLevel.Note));
         await output.WriteLineAsync(faulty == 0
             ? $"All {nodes.Count} nodes are ready." : $"{faulty} of {nodes.Count} nodes need attention.");
-        return faulty == 0 ? 0 : 1;
+        return faulty == 0 && !hasPooler ? 0 : 1;
     }
 
     private static IEnumerable<string> Lines(NodeDiagnosis node) => node.Findings

@@ -33,6 +33,9 @@ internal sealed record HostSettings(
     /// <summary>Options of a Valkey or Redis Cluster.</summary>
     public RedisOptions Redis { get; init; } = new();
 
+    /// <summary>Options of capacity advice and scaling.</summary>
+    public ScalingOptions Scaling { get; init; } = new();
+
     /// <summary>Options of single sign-on.</summary>
     public OidcOptions Oidc { get; init; } = new();
 
@@ -96,6 +99,7 @@ internal sealed record HostSettings(
             Bind<WebhookOptions>(configuration, WebhookOptions.Section))
         {
             Redis = Bind<RedisOptions>(configuration, RedisOptions.Section),
+            Scaling = Bind<ScalingOptions>(configuration, ScalingOptions.Section),
             Oidc = Bind<OidcOptions>(configuration, OidcOptions.Section),
             Database = Bind<DatabaseOptions>(configuration, DatabaseOptions.Section),
             DerivesThreshold = configuration["Scoring:ThresholdMillicores"] is null,
@@ -105,6 +109,8 @@ internal sealed record HostSettings(
             (settings.LocalCluster.Segments, settings.Intake.CountsRequestsOnly) = (DemoOptions.Segments, true);
         }
 
+        settings.Scaling.HasOwnServers = settings is { ControlPlane.Demo: true, Fleet.IsRedis: true };
+        settings.Redis.AllowsScaling = settings.Scaling.Allow;
         settings.Intake.HasNominalCapacities = settings.ControlPlane.Demo;
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));
@@ -156,12 +162,14 @@ internal sealed record HostSettings(
             ? Bind<LocalClusterOptions>(configuration, LocalClusterOptions.Section).NodeCpuMillicores : redis.NodeCpuMillicores;
         derived["Redis:NodeCpuMillicores"] = Text(cpu);
         derived["ControlPlane:Data"] = Path.Combine(control.Data, control.Demo ? "demo-redis" : "redis");
+        derived["Redis:AllowMoves"] = $"{Bind<ScalingOptions>(configuration, ScalingOptions.Section).Allow}";
         derived["Fleet:AliveSeconds"] = Text(Math.Clamp(5 + (2 * redis.PollMs / 1000.0), 5, 600));
         if (control.Demo)
         {
             derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.ValkeyThresholdMillicores);
             derived["Redis:NodeCpuMillicores"] = Text(DemoOptions.ValkeyNodeMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
+            (derived["Scaling:Allow"], derived["Scaling:ScaleIn"], derived["Scaling:MaxPrimaries"]) = ("true", "true", "6");
             (derived["Demo:BaseMillicores"], derived["Demo:BandMillicores"]) = ("20", "150");
         }
     }
@@ -184,7 +192,7 @@ internal sealed record HostSettings(
     private IEnumerable<string> Problems() =>
         ControlPlane.Problems().Concat(LocalCluster.Problems()).Concat(Fleet.Problems()).Concat(Intake.Problems()).Concat(History.Problems())
             .Concat(Oidc.Problems(Security)).Concat(Jobs.Problems()).Concat(Import.Problems()).Concat(Demo.Problems()).Concat(Forecasting.Problems()).Concat(Scoring.Problems())
-            .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Redis.Problems()).Concat(Reachable());
+            .Concat(Planning.Problems()).Concat(Security.Problems()).Concat(Simulated.Problems()).Concat(Approval.Problems()).Concat(Rollout.Problems()).Concat(Api.Problems()).Concat(WhatIf.Problems()).Concat(Patterns.Problems()).Concat(Webhooks.Problems()).Concat(Redis.Problems()).Concat(Scaling.Problems()).Concat(Reachable());
 
     private IEnumerable<string> Reachable()
     {
@@ -217,6 +225,11 @@ internal sealed record HostSettings(
         else if (LocalCluster.Nodes == 0 && !Fleet.Seeds.Any())
         {
             yield return "--local-nodes 0 needs --seed-admin with the admin address host:port of a node.";
+        }
+
+        if (Scaling.Allow && (Fleet.IsSimulated || (Fleet.IsRedis && !Redis.AllowMoves)))
+        {
+            yield return "--allow-scaling needs real servers and moves. Leave out --fleet simulated and Redis:AllowMoves=false.";
         }
 
         if (Fleet.NodeCa.Length > 0 && (Fleet.IsSimulated || LocalCluster.Nodes > 0))

@@ -43,6 +43,12 @@ internal sealed class RunOptions
         AddRedis(command);
         Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");
         Add<bool>(command, "--allow-io-threads", "Redis:AllowIoThreads", "Move slots from Valkey servers with I/O threads, although such moves can fail");
+        Add<string>(command, "--provision-command", "Scaling:Command", "Program that starts and stops servers: PATH start REQUEST COUNT, and PATH stop HOST:PORT...");
+        Add<string>(command, "--provision-statefulset", "Scaling:StatefulSet", "Kubernetes StatefulSet to scale instead, as NAMESPACE/NAME");
+        Add<string>(command, "--handed-over", "Scaling:HandedOver", "Existing servers that a scale-in may remove, separated by commas: HOST:PORT, or pod names");
+        Add<int>(command, "--min-primaries", "Scaling:MinPrimaries", "Fewest primaries. Default: 3");
+        Add<int>(command, "--max-primaries", "Scaling:MaxPrimaries", "Most primaries that a scale-out may reach. Default: 32");
+        Add<bool>(command, "--scale-in", "Scaling:ScaleIn", "Also propose plans that remove servers");
         Add<int>(command, "--nodes", "Simulated:Nodes", "Nodes of a simulated cluster, 1..1000. Default: 100");
         Add<int>(command, "--segments", "Simulated:Segments", "Segments of a simulated cluster, a power of two from 64 to 16384. Default: 1024");
         Add<int>(command, "--local-nodes", "LocalCluster:Nodes", "Nodes to start on this machine; 0 for a remote cluster. Default: 3");
@@ -107,6 +113,7 @@ internal sealed class RunOptions
         Add<double>(
             command, "--allow-eviction", "Redis:AllowEvictionPercent",
             "Let one plan make a full cache evict up to this percentage of its maxmemory, 0..50. Default: 0");
+        Add<bool>(command, "--allow-scaling", "Scaling:Allow", "Let approved plans add and remove servers through a provisioner. Includes --allow-moves");
     }
 
     private void Add<T>(Command command, string name, string key, string description)

@@ -56,6 +56,18 @@ public enum ReplacementCause : byte
 /// <param name="Reason">What would happen without it, and why this target.</param>
 public sealed record ReplicaReplacement(int Number, ShardId Shard, NodeId From, NodeId To, bool TakesLead, long Bytes, ReplacementCause Cause, string Reason);
 
+/// <summary>A change of the number of primaries. The moves that fill or drain them are planned when it runs.</summary>
+/// <param name="From">The primaries when the plan was made: a precondition.</param>
+/// <param name="Replicas">The servers that come with each new primary.</param>
+/// <param name="Remove">The servers that a scale-in removes, replicas included.</param>
+/// <param name="Moves">The segments to move, estimated.</param>
+public sealed record PlanResize(int From, int To, int Replicas, ImmutableArray<NodeId> Remove, int Moves = 0)
+{
+    /// <summary>Negative for a scale-in.</summary>
+    [JsonIgnore]
+    public int Change => To - From;
+}
+
 /// <summary>Identity of a move: the meta group accepts each one once.</summary>
 public readonly record struct MoveId(string PlanHash, int Number)
 {
@@ -79,9 +91,10 @@ public sealed record PlanPreconditions(
 /// <summary>An immutable list of moves, leader transfers and replica replacements. The hash covers everything that an operator approves.</summary>
 /// <param name="Transfers">Leader transfers, numbered after the moves. Hashed only if there are any.</param>
 /// <param name="Replacements">Replica replacements, numbered after the transfers. Hashed only if there are any.</param>
+/// <param name="Resize">Set only in a plan of kind "resize", which has no other action. Hashed only if set.</param>
 public sealed record Plan(
     string Kind, DateTimeOffset MadeAt, ulong Epoch, string Reason, ImmutableArray<Move> Moves, PlanPreconditions Preconditions, ImmutableArray<LeaderTransfer> Transfers = default,
-    ImmutableArray<ReplicaReplacement> Replacements = default)
+    ImmutableArray<ReplicaReplacement> Replacements = default, PlanResize? Resize = null)
 {
     /// <summary>Leader transfers, which run before the moves.</summary>
     public ImmutableArray<LeaderTransfer> Transfers { get; init; } = Transfers.IsDefault ? [] : Transfers;
@@ -94,7 +107,7 @@ public sealed record Plan(
     public int ActionCount => Moves.Length + Transfers.Length + Replacements.Length;
 
     /// <summary>Lower-case hexadecimal SHA-256 over the plan's canonical text; the first 4 digits are its short name.</summary>
-    public string Hash { get; } = ComputeHash(Kind, MadeAt, Epoch, Reason, Moves, Preconditions, Transfers, Replacements);
+    public string Hash { get; } = ComputeHash(Kind, MadeAt, Epoch, Reason, Moves, Preconditions, Transfers, Replacements, Resize);
 
     /// <summary>The transfer of a number; null where the number is a move's or nothing's.</summary>
     public LeaderTransfer? TransferOf(int number) => number > Moves.Length && number <= Moves.Length + Transfers.Length ? Transfers[number - Moves.Length - 1] : null;
@@ -105,7 +118,7 @@ public sealed record Plan(
 
     private static string ComputeHash(
         string kind, DateTimeOffset madeAt, ulong epoch, string reason, ImmutableArray<Move> moves, PlanPreconditions preconditions, ImmutableArray<LeaderTransfer> transfers,
-        ImmutableArray<ReplicaReplacement> replacements)
+        ImmutableArray<ReplicaReplacement> replacements, PlanResize? resize)
     {
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $"{kind}|{madeAt.ToUnixTimeMilliseconds()}|{epoch}|{reason.Length}:{reason}\n");
@@ -158,6 +171,12 @@ public sealed record Plan(
             text.Append(
                 CultureInfo.InvariantCulture,
                 $"\nreplica {one.Number}|{one.Shard}|{one.From}|{one.To}|{one.TakesLead}|{one.Bytes}|{one.Cause}|{one.Reason.Length}:{one.Reason}");
+        }
+
+        if (resize is not null)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"\nresize {resize.From}|{resize.To}|{resize.Replicas}|{resize.Moves}|")
+                .AppendJoin(',', resize.Remove);
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));

@@ -5,6 +5,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
 {
     FirstLoopBench.Create(),
     PeakBench.Create(),
+    ScaleBench.Create(),
     WatchBench.Create(),
     ThroughputBench.Create(),
     CollectionsBench.Create(),

@@ -7,8 +7,9 @@ using ShardConsole.ControlPlane.Core.Scoring;
 namespace ShardConsole.ControlPlane.Administration.Settings;
 
 /// <summary>The options that the program was started with: what holds where no version of the settings says otherwise.</summary>
-internal sealed record SettingsStart(ScoringOptions Scoring, PlanningOptions Planning, ApprovalOptions Approval, RolloutOptions Rollout, ForecastOptions Forecasting)
+internal sealed record SettingsStart(ScoringOptions Scoring, PlanningOptions Planning, ApprovalOptions Approval, RolloutOptions Rollout, ForecastOptions Forecasting, ScalingOptions? Scaling = null)
 {
+    private static readonly ScalingOptions Unscaled = new();
     private static readonly AutoApplyPolicy First = new("small moves", false, 5, 1_000_000_000, 0.8, 5);
 
     /// <summary>The same as settings. There is one policy to begin with, and it is off.</summary>
@@ -32,6 +33,10 @@ internal sealed record SettingsStart(ScoringOptions Scoring, PlanningOptions Pla
         MovesPerNode = Rollout.MovesPerNode,
         BackOffP99Ms = Rollout.BackOffP99Ms,
         ExpireMinutes = Rollout.ExpireMinutes,
+        MinPrimaries = (Scaling ?? Unscaled).MinPrimaries,
+        MaxPrimaries = (Scaling ?? Unscaled).MaxPrimaries,
+        ScaleIn = (Scaling ?? Unscaled).ScaleIn,
+        ServerHourPrice = (Scaling ?? Unscaled).ServerHourPrice,
         Policies = [First],
     };
 

@@ -50,6 +50,20 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         PerShard("shardconsole_shard_data_bytes", "Size of a shard's keys and values.", s => s.DataBytes);
     }
 
+    public void AddCapacity(CapacityReport? report)
+    {
+        gauges.Add("shardconsole_capacity_primaries", "Primaries that the cluster has.", report?.Present ?? double.NaN);
+        gauges.Add(
+            "shardconsole_capacity_needed_primaries", "Primaries needed in this hour, and at the peak of the next day.", "horizon",
+            report is null ? [] : [("1h", report.Needed[0].Primaries), ("24h", report.Peak.Primaries)]);
+        gauges.Add(
+            "shardconsole_capacity_advised_primaries", "Primaries to run in this hour, with the lead time of a scale-out.",
+            report?.Needed[0].Advised ?? double.NaN);
+        gauges.Add(
+            "shardconsole_capacity_time_to_shortage_seconds", "Time until today's primaries are predicted to be too few.", "resource",
+            (report?.RunsOut ?? []).Select(end => (Show.Word(end.Resource), RealSeconds(end.At - cluster.Now))));
+    }
+
     /// <param name="plans">Stored plans by state; null if the database cannot be read.</param>
     public void AddPlans(IReadOnlyDictionary<PlanState, int>? plans) => gauges.Add(
         "shardconsole_plans", "Stored plans, by state.", "state",

@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Api.Monitoring;
 internal sealed partial class MetricsExporter(
     IClusterQueries queries, IForecastReader forecasts, IForecastTrigger schedule, IDbContextFactory<ControlPlaneDb> databases,
     JobMetrics jobs, Readiness readiness, TlsCertificates certificates, IInstanceQueries instances, TimeProvider time,
-    ILogger<MetricsExporter> log)
+    ICapacityQueries capacity, ILogger<MetricsExporter> log)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -31,6 +31,7 @@ internal sealed partial class MetricsExporter(
         cluster.AddHealth(queries.Nodes());
         cluster.AddForecast(forecasts.LatestResult(LoadMetric.Cpu)?.Skill, schedule.Interval);
         cluster.AddShards(queries.Shards());
+        cluster.AddCapacity(capacity.Latest);
         cluster.AddPlans(await CountPlansAsync());
         cluster.AddMigrations(queries.Migrations());
         gauges.Add("shardconsole_control_plane_healthy", "1 while /health returns 200.", readiness.NotServing is null);

@@ -10,7 +10,7 @@ internal sealed record SettingsBody(
     double? ReturnCoolDownMinutes, double? ForecastTolerance, bool? PlanAfterForecast, bool? AutoApply, FourEyes? FourEyes, int? FourEyesAboveMoves,
     long? FourEyesAboveBytes, int? MovesPerNode, double? BackOffP99Ms, double? ExpireMinutes, IReadOnlyList<WindowRule>? Windows,
     IReadOnlyList<AutoApplyPolicy>? Policies, string? Reason, IReadOnlyList<ConstraintRule>? Constraints = null, string? ForecastModel = null,
-    LoosenedFourEyes? LoosenedFourEyes = null, bool? Steering = null) : IBody
+    LoosenedFourEyes? LoosenedFourEyes = null, bool? Steering = null, int? MinPrimaries = null, int? MaxPrimaries = null, bool? ScaleIn = null, double? ServerHourPrice = null) : IBody
 {
     /// <summary>The settings <paramref name="now"/> with what this body says.</summary>
     public SettingsValues Over(SettingsValues now) => now with
@@ -37,6 +37,10 @@ internal sealed record SettingsBody(
         MovesPerNode = MovesPerNode ?? now.MovesPerNode,
         BackOffP99Ms = BackOffP99Ms ?? now.BackOffP99Ms,
         ExpireMinutes = ExpireMinutes ?? now.ExpireMinutes,
+        MinPrimaries = MinPrimaries ?? now.MinPrimaries,
+        MaxPrimaries = MaxPrimaries ?? now.MaxPrimaries,
+        ScaleIn = ScaleIn ?? now.ScaleIn,
+        ServerHourPrice = ServerHourPrice ?? now.ServerHourPrice,
         Windows = Windows?.Select(w => w with { Days = w.Days ?? [], TimeZone = w.TimeZone ?? "UTC" }).ToList() ?? now.Windows,
         Policies = Policies?.Select(p => p with { Window = p.Window ?? "" }).ToList() ?? now.Policies,
         Constraints = Constraints?.Select(c => c with { Segments = c.Segments ?? [], Nodes = c.Nodes ?? [], Why = c.Why ?? "" }).ToList() ?? now.Constraints,

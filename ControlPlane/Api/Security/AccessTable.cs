@@ -31,7 +31,7 @@ internal static class AccessTable
             "GET /patterns", "GET /patterns/clumps", "GET /patterns/chains", "GET /patterns/links", "GET /patterns/transitions", "GET /patterns/hot-keys", "GET /patterns/seasons",
             "GET /members", "GET /members/join", "GET /members/{id}", "GET /members/{id}/fill", "GET /shards/{id}/replicas", "GET /replicas", "GET /replicas/{id}",
             "GET /cluster/instances", "GET /integrity", "GET /integrity/comparisons", "GET /doctor", "GET /plans/{id}/slots", "GET /patterns/monitor",
-            "GET /migrations/checks",
+            "GET /migrations/checks", "GET /capacity",
             "GET /audit", "GET /audit/export", "GET /audit/verify", "GET /operations", "GET /operations/{id}"),
         .. Of(
             Roles.Operator, "POST /forecasts", "POST /plans", "POST /plans/{id}/approve", "POST /plans/{id}/schedule", "POST /plans/{id}/unschedule", "POST /plans/{id}/reject",

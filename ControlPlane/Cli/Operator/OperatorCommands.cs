@@ -12,6 +12,7 @@ internal static class OperatorCommands
         TopologyCommands.Nodes(host),
         TopologyCommands.Shards(host),
         TopCommand.Create(host),
+        CapacityCommand.Create(host),
         PlanCommands.Create(host),
         MigrationCommands.Create(host),
         DrainCommand.Create(host),

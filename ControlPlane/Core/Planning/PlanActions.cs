@@ -20,8 +20,11 @@ internal static class PlanActions
     /// <summary>A shard's replica is replaced by one on another node.</summary>
     public const string Replica = "replica";
 
+    /// <summary>Servers are added or removed.</summary>
+    public const string Resize = "resize";
+
     /// <summary>All of them.</summary>
-    public static readonly IReadOnlyList<string> All = [Transfer, Move, Swap, Clump, Replica];
+    public static readonly IReadOnlyList<string> All = [Transfer, Move, Swap, Clump, Replica, Resize];
 
     /// <summary>The kinds of which a plan has some, in the order of <see cref="All"/>.</summary>
     public static IReadOnlyList<string> Of(Plan plan)
@@ -29,6 +32,6 @@ internal static class PlanActions
         var ways = plan.Moves.Select(m => (m.From, m.To)).ToHashSet();
         string KindOf(Move move) => move.Clump is not null ? Clump : ways.Contains((move.To, move.From)) ? Swap : Move;
         var found = plan.Moves.Select(KindOf).Concat(plan.Transfers.Select(_ => Transfer)).Concat(plan.Replacements.Select(_ => Replica)).ToHashSet();
-        return [.. All.Where(found.Contains)];
+        return plan.Resize is null ? [.. All.Where(found.Contains)] : [Move, Resize];
     }
 }

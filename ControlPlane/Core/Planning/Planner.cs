@@ -31,7 +31,7 @@ internal static class Planner
 
         var before = Evaluation.Of(input.AnswersMeasuredLoad ? input.ForMeasuredLoad() : input);
         var search = new LocalSearch(before, options);
-        var (near, whole) = (before.Model.Field.StepsBefore(input.Now + Near), before.Model.Field.StepCount);
+        var (near, whole) = (before.Model.Field.StepsBefore(input.Now + Near), before.Model.Field.StepsBefore(input.Until));
         var from = 0;
         foreach (var steps in options.SoonFirst && near < whole ? new[] { near, whole } : [whole])
         {

@@ -85,6 +85,9 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>Times in which nothing may begin, ascending: starts are put before or after them.</summary>
     public IReadOnlyList<FrozenTime> Frozen { get; init; } = [];
 
+    /// <summary>Overload from this time on is left to a scale-out.</summary>
+    public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
+
     /// <summary>Only these segments may move; null: all.</summary>
     public IReadOnlySet<SegmentId>? Only { get; init; }
 

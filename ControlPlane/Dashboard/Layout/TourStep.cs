@@ -7,7 +7,8 @@ namespace ShardConsole.ControlPlane.Dashboard.Layout;
 /// <param name="Link">The page that shows the step, if it is not the current one.</param>
 internal sealed record TourStep(int Number, string Title, string Text, string Targets, (string Label, string Url)? Link = null)
 {
-    public const int Count = 6;
+    /// <summary>The number of steps. Only the demo on Valkey goes on to a resize.</summary>
+    public static int CountOf(bool resizes) => resizes ? 9 : 6;
 
     /// <summary>The step to show; null when the tour is over.</summary>
     /// <param name="path">The current page, relative to the console's base.</param>
@@ -43,6 +44,20 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
             DemoStage.NextPlanWaiting => new(
                 6, "The next plan is ready", "Another peak is predicted. Policies under Settings can approve such plans for you.", "plan",
                 path == Urls.Plan(progress.NextPlan!) ? null : ("Review the next plan", Urls.Plan(progress.NextPlan!))),
+            DemoStage.SaleAnnounced => new(
+                6, "A sale is announced", $"From {peak}, it needs more primaries than there are.", "",
+                path == Urls.Capacity ? null : ("See the capacity", Urls.Capacity)),
+            DemoStage.ScaleOutWaiting => new(
+                7, "A scale-out is proposed", $"It adds primaries for the sale at {peak}. The clock is slowed until you decide.",
+                "plan reason approve", ToPlan("Review the plan")),
+            DemoStage.Resizing => new(
+                8, "The cluster is being resized", "Clients keep reading and writing.", "", ToPlan("Follow its steps")),
+            DemoStage.ScaledOut => new(
+                8, "The new primaries carry load", $"The sale is at {peak}. After it, a plan removes them again.", "",
+                path == Urls.Capacity ? null : ("See the capacity", Urls.Capacity)),
+            DemoStage.ScaleInWaiting => new(
+                9, "A scale-in is proposed", "It drains the added primaries, and stops them.", "plan reason approve",
+                ToPlan("Review the plan")),
             _ => null,
         };
     }

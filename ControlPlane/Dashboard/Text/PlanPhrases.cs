@@ -12,7 +12,7 @@ internal static class PlanPhrases
     /// <summary>The label of a plan that is not for predicted load; otherwise null.</summary>
     public static string? Label(PlanSummary plan) => plan.Purpose switch
     {
-        PlanKinds.Membership or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
+        PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
         SteeringPlanner.Kind => "leader balancing",
         RebalancePlanner.Kind => "low priority",
         _ => null,
@@ -42,7 +42,7 @@ internal static class PlanPhrases
     }
 
     /// <summary>"7 of 8 done, 1 rolled back".</summary>
-    public static string Progress(PlanSummary plan) => $"{plan.MovesDone} of {plan.ActionCount} done"
+    public static string Progress(PlanSummary plan) => plan.Resize is { } resize ? CapacityText.Of(resize) : $"{plan.MovesDone} of {plan.ActionCount} done"
         + (plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "")
         + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
 

@@ -46,7 +46,8 @@ internal sealed partial class DemoDriver(
         {
             var map = fleet.State.Map;
             var micros = map.Shards.ToDictionary(shard => shard.Id, shard => costs.Of(shard.PreferredLeader));
-            return workload.Rates(at, segment => micros.GetValueOrDefault(map.Owners[segment], 100));
+            var factor = director.Sale?.FactorAt(at) ?? 1;
+            return [.. workload.Rates(at, segment => micros.GetValueOrDefault(map.Owners[segment], 100)).Select(rate => factor * rate)];
         }
 
         intake.Taken += costs.Add;

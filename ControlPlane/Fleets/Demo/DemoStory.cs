@@ -51,8 +51,8 @@ internal static class DemoStory
     /// <param name="copying">Whether a migration is under way. A running plan may also wait hours for a move's start time.</param>
     /// <param name="full">The configured speed.</param>
     public static double Factor(DemoStage stage, bool copying, double full) =>
-        stage is DemoStage.Preparing or DemoStage.PlanWaiting || (stage == DemoStage.Migrating && copying)
-            ? Math.Min(full, SlowFactor) : full;
+        stage is DemoStage.Preparing or DemoStage.PlanWaiting or DemoStage.ScaleOutWaiting or DemoStage.Resizing
+            || (stage == DemoStage.Migrating && copying) ? Math.Min(full, SlowFactor) : full;
 
     private static bool WasApproved(PlanSummary plan) =>
         plan.State is PlanState.Approved or PlanState.Scheduled or PlanState.Running || plan.MayBeUndone;

@@ -56,7 +56,8 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
     public Task<ClusterView> ObserveAsync(Topology topology, DateTimeOffset at, Func<Ledger> adopt) => LockedAsync(async () =>
     {
         var ledger = Ledger ?? adopt();
-        var (view, record) = ClusterView.Of(topology, ledger.Record, ledger.Layout, at);
+        var (view, record) = ClusterView.Of(
+            topology.Without([.. ledger.Record.InTransit, .. ledger.Record.Removed]), ledger.Record, ledger.Layout, at);
         var next = ledger with { Record = record, Layout = view.Layout };
         next = record.Epoch != ledger.Record.Epoch && options.AllowMoves ? UndoneMoves.Check(next, view) : next;
         await CommitAsync(new Known(view, next, known?.Readings ?? LoadReadings.None));
@@ -70,6 +71,13 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
         await CommitAsync(known with { Ledger = ledger.Trimmed() });
         return result;
     });
+
+    /// <summary>Commits a change of the record, and asks for a poll. Requires an earlier one.</summary>
+    public async Task ChangeRecordAsync(Func<ClusterRecord, ClusterRecord> change)
+    {
+        await UpdateAsync((ledger, _) => (ledger with { Record = change(ledger.Record) }, true));
+        Requested?.Invoke();
+    }
 
     public Task ShowAsync(LoadReadings readings) => LockedAsync(async () =>
     {

@@ -6,6 +6,7 @@ using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Members;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -90,6 +91,7 @@ internal sealed partial class RedisFleetDriver(
             throw new StartupException(problem);
         }
 
+        await ForgetAsync(topology);
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
         if (withLoad)
         {
@@ -98,6 +100,24 @@ internal sealed partial class RedisFleetDriver(
 
         // Only a poll that read the job lists may decide on moves.
         return hasMoves && await moves.TurnAsync(view, stopping);
+    }
+
+    // Servers that are being removed right now are forgotten by the resize, after their reset.
+    private async Task ForgetAsync(Topology topology)
+    {
+        var record = fleet.Ledger!.Record;
+        foreach (var (member, arguments) in MemberRules.Forgets(
+            topology, options.AllowMoves ? [.. record.Removed.Except(record.InTransit)] : []))
+        {
+            try
+            {
+                await client.To(topology.Servers.First(server => server.Id == member.Self.Id)).AskAsync("CLUSTER", arguments);
+            }
+            catch (ServerException e)
+            {
+                NotForgotten(log, member.Address.ToString(), e.Message);
+            }
+        }
     }
 
     /// <summary>Null if no move needs a poll of its own: a halt or a pause can last for hours.</summary>
@@ -141,6 +161,9 @@ internal sealed partial class RedisFleetDriver(
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Resolved: {Title}")]
     private static partial void Cleared(ILogger logger, string title);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "{Server} still lists a removed server: {Reason}")]
+    private static partial void NotForgotten(ILogger logger, string server, string reason);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The database cannot be written ({Reason}). No job starts until it can")]
     private static partial void NotStored(ILogger logger, string reason);

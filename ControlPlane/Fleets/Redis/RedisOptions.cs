@@ -54,6 +54,9 @@ internal sealed class RedisOptions
     /// <summary>The limit for each step of a move: waiting for the checks, copying, and confirming. 1..86400.</summary>
     public int MoveDeadlineSeconds { get; set; } = 600;
 
+    /// <summary>Follows Scaling:Allow, so that the doctor checks what scaling needs.</summary>
+    internal bool AllowsScaling { get; set; }
+
     public MovePolicy PolicyFor(string user) =>
         new(AllowMoves, AllowIoThreads, user, TimeSpan.FromSeconds(MoveDeadlineSeconds)) { EvictionShare = AllowEvictionPercent / 100 };
 

@@ -15,5 +15,5 @@ internal static class RedisRegistration
         .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySizes>()
         .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())
-        .AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>();
+        .AddSingleton<IMembership, RedisMembership>().AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>();
 }

@@ -32,13 +32,13 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
     private Action<SimulatedState> keep = _ => { };
     private volatile FleetState state = FleetState.Unknown;
 
-    public SimulatedFleet(SimulatedOptions options, MigrationLimits limits, TimeProvider realTime)
+    public SimulatedFleet(SimulatedOptions options, MigrationLimits limits, TimeProvider realTime, bool retiresShards = false)
     {
         this.realTime = realTime;
         Options = options;
         var founders = Enumerable.Range(1, options.Nodes).Select(n => NodeOf(options, n, $"zone-{(char)('a' + ((n - 1) % 3))}")).ToImmutableArray();
         Genesis = Founding.Create(options.ClusterId, founders, options.Segments, options.ShardsPerNode, options.Replicas);
-        replicas = new SimulatedReplicas(founders, Genesis.MetaVoters);
+        replicas = new SimulatedReplicas(founders, Genesis.MetaVoters) { RetiresShards = retiresShards };
         bytes = Sizes(options, Genesis);
         moves = new SimulatedMoves(Genesis.Map, s => bytes[s.Value]) { Limits = limits };
     }
@@ -123,6 +123,11 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
             foreach (var shown in replicas.Advance(seconds, unixMs, moves.Map, s => SizeOf(s).Bytes, moves.Limits.NodeBytesPerSecond * SnapshotFactor))
             {
                 moves.Show(shown);
+            }
+
+            foreach (var shard in replicas.Retiring(moves.Map).Except(moves.Map.Owners))
+            {
+                moves.Show(moves.Map.Apply(new ShardRemoved(shard)));
             }
 
             if (Stage_NeedsLock() != stage)
@@ -282,6 +287,7 @@ internal sealed class SimulatedFleet : IFleet, IReplicaControl, IMemberControl, 
                 [.. moves.All.Select(m => m.Status(now.ToUnixTimeMilliseconds(), moves.Limits.RetainSeconds, (int)Math.Min(int.MaxValue, m.Bytes / BytesPerKey)))], now)
             {
                 HaltedAt = haltedAt, MetaReplicas = replicas.MetaReplicas, Draining = [.. replicas.Draining], ReplicaChanges = replicas.All,
+                Retiring = replicas.Retiring(moves.Map),
             };
             state = next with { Integrity = checks.Look(next, SizeOf, now.ToUnixTimeMilliseconds()) };
         }

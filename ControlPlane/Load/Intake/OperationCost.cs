@@ -36,6 +36,9 @@ internal sealed class OperationCost
     /// <summary>Adds the totals of one report.</summary>
     public void Add(double reads, double writes, double cpuMicros)
     {
+        // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
+        var weight = reads + writes > 0 ? Math.Clamp(cpuMicros / (reads + writes) / CostlyMicros, 1, MaxWeight) : 1;
+        (reads, writes, cpuMicros) = (weight * reads, weight * writes, weight * cpuMicros);
         readRead = Decay(readRead, Prior) + (reads * reads);
         readWrite = (readWrite * Keep) + (reads * writes);
         writeWrite = Decay(writeWrite, Prior) + (writes * writes);
@@ -46,10 +49,8 @@ internal sealed class OperationCost
     /// <summary>Adds commands that are not told apart, so reads and writes both get their mean cost.</summary>
     public void AddMixed(double commands, double cpuMicros)
     {
-        // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
-        var weight = commands > 0 ? Math.Clamp(cpuMicros / commands / CostlyMicros, 1, MaxWeight) : 1;
-        Add(weight * commands, 0, weight * cpuMicros);
-        Add(0, weight * commands, weight * cpuMicros);
+        Add(commands, 0, cpuMicros);
+        Add(0, commands, cpuMicros);
     }
 
     /// <summary>Adds what the followers of one moment spent on a number of writes.</summary>

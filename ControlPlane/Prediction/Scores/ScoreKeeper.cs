@@ -74,6 +74,9 @@ internal sealed class ScoreKeeper(
     /// <summary>The same under other limits, for asking what they would change.</summary>
     public ScoreBoard? Score(ScoringOptions limits) => Score(fleet.State.Map, limits: limits);
 
+    /// <summary>The same for a cluster with other members.</summary>
+    public ScoreBoard? Score(FleetState state, ScoringOptions limits) => Score(state.Map, limits, state.Nodes);
+
     /// <summary>Scores made now; those of an idle cluster until it was measured.</summary>
     public ScoreBoard ScoreOrIdle(FleetState state) => Score(state.Map) ?? Scorer.Run(
         new ScoreInput(clock.GetUtcNow(), state.Map, [.. state.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, null))], new([], []), null, null),
@@ -168,24 +171,24 @@ internal sealed class ScoreKeeper(
         return map;
     }
 
-    private ScoreBoard? Score(ShardMap map, ScoringOptions? limits = null)
+    private ScoreBoard? Score(ShardMap map, ScoringOptions? limits = null, IReadOnlyList<FleetNode>? nodes = null)
     {
         var options = limits ?? settings.Now.Scoring;
         options = options with { ForecastMaxAgeMinutes = Math.Max(options.ForecastMaxAgeMinutes, achievedMinutes) };
-        return InputOf(map) is { } input ? Scorer.Run(input, options) : null;
+        return InputOf(map, nodes) is { } input ? Scorer.Run(input, options) : null;
     }
 
     // After a restart the forecast that was kept serves until the next one is there, here as on the heatmap.
     private ForecastResult? ForecastOf(LoadMetric metric) => forecasts.LatestResult(metric) ?? (forecasts.Latest(metric) is { } kept ? KeptForecast.Of(kept) : null);
 
-    private ScoreInput? InputOf(ShardMap map)
+    private ScoreInput? InputOf(ShardMap map, IReadOnlyList<FleetNode>? nodes = null)
     {
         if (intake.Live is not { } live || map.SegmentCount != live.Segments)
         {
             return null;
         }
 
-        var members = fleet.State.Nodes.Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
+        var members = (nodes ?? fleet.State.Nodes).Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
             BaseMillicores = live.BaseOf(n.Id),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
@@ -209,7 +212,10 @@ internal sealed class ScoreKeeper(
     {
         byte[] open = [(byte)PlanState.Proposed, (byte)PlanState.Approved, (byte)PlanState.Scheduled, (byte)PlanState.Running];
         await using var db = await databases.CreateDbContextAsync(cancellation);
-        var row = await db.Plans.AsNoTracking().Where(p => open.Contains(p.State)).OrderByDescending(p => p.MadeAt).FirstOrDefaultAsync(cancellation);
+
+        // A resize has no moves of its own.
+        var row = await db.Plans.AsNoTracking().Where(p => open.Contains(p.State) && p.Moves.Count > 0).OrderByDescending(p => p.MadeAt)
+            .FirstOrDefaultAsync(cancellation);
         return row is null ? null : planOf(row);
     }
 }

@@ -23,7 +23,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// scheduled, carried out and looked at as plans for load are; the cluster itself never moves a segment. The replicas of a member that is dead, or that somebody wants empty, get such a
 /// plan too.
 /// </summary>
-internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock)
+internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock,
+    IScalingStatus? scaling = null)
 {
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
@@ -101,7 +102,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     {
         var state = fleet.State;
         await EndAsync(state, cancellation);
-        foreach (var node in state.Nodes.Where(n => n.IsServing).Select(n => n.Id))
+        foreach (var node in state.Nodes.Where(n => n.IsServing && scaling?.IsResizing != true).Select(n => n.Id))
         {
             var empties = state.Draining.Contains(node);
             var due = empties ? RingPlanner.Leaving(state, node).Count > 0 : OwnsNothing(state, node) && RingPlanner.Waiting(state, node).Count > 0;

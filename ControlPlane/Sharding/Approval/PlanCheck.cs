@@ -8,12 +8,13 @@ using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.ControlPlane.Sharding.Capacity;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Whether a kept plan still holds, with the cluster as it is now.</summary>
-internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker maker, SettingsStore settings)
+internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker maker, SettingsStore settings, IScalingStatus? scaling = null)
 {
     private (string Plan, int Left, ScoreBoard? Scores, IReadOnlyDictionary<int, Objection> Found) looked = ("", 0, null, new Dictionary<int, Objection>());
 
@@ -26,6 +27,12 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         }
 
         var state = fleet.State;
+        if (plan.Plan.Resize is { } resize)
+        {
+            return scaling?.IsAllowed != true ? ["scaling needs --allow-scaling"]
+                : ResizeBounds.WhyStale(resize, CapacityBasis.SizeOf(state, fleet.Capabilities), settings.Now.Values) is { } why ? [why] : [];
+        }
+
         var alive = state.Nodes.Where(n => n.IsServing).Select(n => n.Id).ToHashSet();
         var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
 

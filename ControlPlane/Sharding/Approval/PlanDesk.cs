@@ -163,6 +163,8 @@ internal sealed class PlanDesk(
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
         return plan is null ? refusal!
+            : plan.Plan.Resize is not null || plan.Findings.PartOf is not null
+                ? new Outcome("conflict", $"Plan {plan.Id[..4]} belongs to a resize, and those are recomputed after each forecast.", plan.Id)
             : plan.Reverts is { } reverted ? await UndoAsync(reverted, by, cancellation)
             : plan.Plan.Kind == PlanKinds.Membership && plan.Findings.Only is { } gathered ? await GatherAsync(by, [.. gathered.Select(s => new SegmentId((ushort)s))], cancellation)
             : plan.Plan.Kind == PlanKinds.Membership ? await membership.RefreshAsync(plan, by, cancellation)

@@ -69,6 +69,9 @@ internal sealed record PlanFindings(
     /// <summary>Hash of the plan that this one reverts.</summary>
     public string? Reverts { get; init; }
 
+    /// <summary>Hash of the resize whose primaries this plan fills or drains.</summary>
+    public string? PartOf { get; init; }
+
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)
     {

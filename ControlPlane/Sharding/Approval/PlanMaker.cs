@@ -20,7 +20,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Gathers what the planner needs, runs it, and keeps what it found. One at a time.</summary>
 internal sealed class PlanMaker(
-    IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns, ApprovalOptions options, ModelClock clock)
+    IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns, ApprovalOptions options, ModelClock clock,
+    IScalingStatus? scaling = null)
 {
     /// <summary>The answer before the cluster has reported.</summary>
     public static readonly Outcome NothingMeasured = new("unavailable", "The cluster has not reported any load yet. Try again in a few seconds.");
@@ -129,6 +130,7 @@ internal sealed class PlanMaker(
             Excluded = fleet.State.Draining.ToHashSet(),
             Constraints = ConstraintsOf(null),
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
+            Until = scaling?.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
             Only = only?.ToHashSet(),
             Links = patterns.Links(),
             HotKeys =
@@ -169,11 +171,11 @@ internal sealed class PlanMaker(
             .Where(t => fleet.State.Map.Find(t.Shard)?.PreferredLeader != t.To).Select(t => new TransferUnderWay(t.Shard, t.To)).DistinctBy(t => t.Shard),
     ];
 
-    // Actions of low-priority plans start no cooldown, or they could block the remedy for a hot spot.
+    // Actions of low-priority plans and of resizes start no cooldown, or they could block the remedy for a hot spot.
     private async Task<(IEnumerable<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(DateTimeOffset since, CancellationToken cancellation)
     {
         var (moves, transfers) = await plans.PastAsync(since, cancellation);
-        var exempt = (await plans.ListAsync(cancellation)).Where(IsLowPriority)
+        var exempt = (await plans.ListAsync(cancellation)).Where(p => IsLowPriority(p) || p.Findings.PartOf is not null)
             .SelectMany(p => p.Moves.Where(r => r.Outcome == MoveOutcome.Done).Select(r => (
                 Segment: p.Plan.Moves.ElementAtOrDefault(r.Number - 1)?.Segment, p.Plan.TransferOf(r.Number)?.Shard, r.EndedAt))).ToHashSet();
         return (
@@ -202,7 +204,7 @@ internal sealed class PlanMaker(
 
         // Nobody has to get used to a plan that a policy is about to begin: it takes the newest.
         var begins = verdict.Approves && result.Plan is { } due && IsDue(due, inForce.Scoring, input.Now);
-        if (!begins && only is null && (await plans.InAsync([PlanState.Proposed], cancellation)).LastOrDefault(p => p.Plan.Kind != PlanKinds.Membership) is { } kept
+        if (!begins && only is null && (await plans.InAsync([PlanState.Proposed], cancellation)).LastOrDefault(p => p.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize)) is { } kept
             && WaitingPlan.Stays(kept.Plan, input, result, inForce.Planning))
         {
             return new Outcome(null, $"Plan {kept.Id[..4]} is still awaiting approval, and a new plan would not be clearly better.", kept.Id);

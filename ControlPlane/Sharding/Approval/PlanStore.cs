@@ -66,13 +66,32 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Tell();
     }
 
+    /// <summary>Stores a plan that another plan's approval covers.</summary>
+    public async Task AddApprovedAsync(Plan plan, PlanFindings findings, string by, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings with { Slots = fleet is null ? null : PlanSlots.Of(plan, fleet.State) }, by, plan.Reason));
+        await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", plan.Hash, plan.Reason, plan.Hash)], cancellation);
+        Tell();
+    }
+
+    /// <summary>Adds a step of a resize to its history and to the audit log.</summary>
+    public async Task NoteAsync(string id, DateTimeOffset at, string by, string step, CancellationToken cancellation)
+    {
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+        var state = await db.Plans.Where(p => p.Hash == id).Select(p => p.State).FirstAsync(cancellation);
+        db.PlanLog.Add(new PlanLogRow { PlanHash = id, At = at, State = state, By = by, Reason = step });
+        await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", id, step, id)], cancellation);
+        Tell();
+    }
+
     /// <summary>Keeps that there was nothing to do, and why; a repetition of the newest entry is not kept again. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at, nor plans for a forecast while there is none.</summary>
     public async Task<string> NothingToDoAsync(DateTimeOffset at, ulong epoch, string reason, PlanFindings findings, string by, CancellationToken cancellation)
     {
         var entries = new List<AuditEntry>();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).ToListAsync(cancellation);
-        foreach (var row in older.Where(p => findings.Only is null && !IsOfMembers(p) && !(findings.WithoutForecast && LooksAhead(p, at))))
+        foreach (var row in older.Where(p => findings.Only is null && FamilyOf(PlanRecord.Contents(p).Plan) == Planner.Predictive && !(findings.WithoutForecast && LooksAhead(p, at))))
         {
             entries.Add(Change(db, row, PlanState.Expired, at, PlanJob.By, $"no longer needed: {reason}"));
         }
@@ -239,7 +258,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
     public async Task ObserveAsync(ScoreBoard board, DateTimeOffset now, CancellationToken cancellation)
     {
         var newest = (await ListAsync(cancellation))
-            .Where(p => p.State == PlanState.Done && p.Plan.Kind is not (PlanKinds.Membership or SteeringPlanner.Kind)).MaxBy(EndOf);
+            .Where(p => p.State == PlanState.Done && p.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize or SteeringPlanner.Kind)).MaxBy(EndOf);
         var seen = newest is null ? null : newest.Aftermath ?? PlanAftermath.Begin(EndOf(newest));
         if (seen?.IsOpen(now) != true)
         {
@@ -309,7 +328,8 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Changed?.Invoke();
     }
 
-    private static bool IsOfMembers(PlanRow row) => PlanRecord.Contents(row).Plan.Kind == PlanKinds.Membership;
+    // A proposed plan replaces only those of its own family.
+    private static string FamilyOf(Plan plan) => plan.Kind is PlanKinds.Membership or PlanKinds.Resize ? plan.Kind : Planner.Predictive;
 
     // A plan for a forecast whose time has not passed. A planner without a forecast cannot tell whether it is needed.
     private static bool LooksAhead(PlanRow row, DateTimeOffset now) => PlanRecord.Contents(row) is ({ Kind: Planner.Predictive } plan, var findings, _)
@@ -324,7 +344,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
     }
 
     // Two members that wait at once each have their own plan.
-    private static bool TakesPlaceOf(Plan newer, Plan older) => (newer.Kind == PlanKinds.Membership) == (older.Kind == PlanKinds.Membership)
+    private static bool TakesPlaceOf(Plan newer, Plan older) => FamilyOf(newer) == FamilyOf(older)
         && (newer.Kind != PlanKinds.Membership || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
             || newer.Transfers.Select(t => t.Shard).Intersect(older.Transfers.Select(t => t.Shard)).Any()
             || newer.Replacements.Select(r => (r.Shard, r.From)).Intersect(older.Replacements.Select(r => (r.Shard, r.From))).Any());

@@ -30,6 +30,8 @@ internal static class PlanViews
             ReplacedBy = f.ReplacedBy,
             Transfers = plan.Plan.Transfers.Length,
             Replacements = plan.Plan.Replacements.Length,
+            Resize = plan.Plan.Resize,
+            PartOf = f.PartOf,
             Held = plan.Held,
             DecidedBy = plan.Log.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
             RequestedBy = plan.RequestedBy,

@@ -20,7 +20,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>Answers what console and REST ask about the cluster, from fleet, load, history, forecasts and scores. Safe for concurrent use.</summary>
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
-    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime) : IClusterQueries
+    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan OverviewKept = TimeSpan.FromSeconds(1);
@@ -71,7 +71,7 @@ internal sealed class ClusterQueries(
             AdviceOnly = state.AdviceOnly,
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
-            Alerts = state.Alerts,
+            Alerts = [.. state.Alerts, .. scaling.Alerts],
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };
     }
@@ -216,13 +216,14 @@ internal sealed class ClusterQueries(
         waiting.RemoveAll(p => PlanRecord.Contents(p).Plan.Kind == RebalancePlanner.Kind);
         var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow()));
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
+        found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })
         {
             found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "View import", null));
         }
 
-        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || forecasts.Latest(LoadMetric.Cpu) is null));
+        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || scaling.GrowthAt is not null || forecasts.Latest(LoadMetric.Cpu) is null));
         var learned = db.EventProposals.AsNoTracking().Where(p => p.State == EventDesk.Open);
         found.AddRange(Needs.OfEvents(await learned.CountAsync(cancellation), await learned.OrderByDescending(p => p.Id).FirstOrDefaultAsync(cancellation)));
         var soon = realTime.GetUtcNow().AddDays(7);

@@ -19,8 +19,8 @@ internal static class PlanNeed
             return new NeedsYou("plan", $"Reject plan {row.Hash[..4]}", Show.Sentence(damage), Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", null);
         }
 
-        var work = Actions(plan);
-        var size = findings.Bytes > 0 ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
+        var work = plan.Resize is { } resize ? CapacityText.Of(resize) : Actions(plan);
+        var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
         return new NeedsYou("plan", $"Approve plan {row.Hash[..4]}", $"{work}{size}.{(row.UsefulUntil <= now ? "" : Gain(findings))}", Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
         {
             Plan = row.Hash,

@@ -181,7 +181,9 @@ internal sealed partial class RolloutDriver(
         }
 
         await StartAsync(plan, begins, cancellation);
-        if (moving + waiting == 0)
+
+        // The driver of resizes ends those.
+        if (moving + waiting == 0 && plan.Plan.Resize is null)
         {
             await FinishAsync(plan, cancellation);
         }

@@ -178,7 +178,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         }
 
         Loop.Post(() => left.TrySetResult(Loop.Groups.Count(
-            group => Succession.Begin(group.Core, Loop.Now, peer => !services.PeerDisks.IsImpaired(new NodeId(peer), Loop.Now)))));
+            group => Succession.Begin(group.Core, Loop.Now, peer => !services.PeerDisks.IsImpaired(new NodeId(peer), Loop.Now), mustLeave: true))));
         return left.Task;
     }
 

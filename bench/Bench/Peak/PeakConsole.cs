@@ -38,7 +38,7 @@ internal sealed class PeakConsole(ConsoleClient client)
     }
 
     /// <summary>Starts a control plane on a fast clock. It makes no plan before <see cref="StartPlanningAsync"/>.</summary>
-    public static Task<PeakConsole> BalanceAsync(PeakCluster cluster, PeakSettings settings, Cleanup cleanup)
+    public static Task<PeakConsole> BalanceAsync(PeakCluster cluster, PeakSettings settings, Cleanup cleanup, params string[] flags)
     {
         // These intervals are in real time. With their defaults, a fast clock would make the reactive policy an hour late.
         string[] options =
@@ -47,7 +47,15 @@ internal sealed class PeakConsole(ConsoleClient client)
         ];
         string[] arguments =
             ["--clock", $"{settings.Clock}", "--threshold", $"{settings.QuotaMillicores * 84 / 100}", .. AllowMoves(settings)];
-        return StartAsync(cluster, options, arguments, cleanup);
+        return StartAsync(cluster, options, [.. arguments, .. flags], cleanup);
+    }
+
+    /// <summary>The real time of the first boundary of the five-minute buckets that is at least so far ahead.</summary>
+    public DateTimeOffset NextBucket(double seconds)
+    {
+        var earliest = TimeProvider.System.GetUtcNow().AddSeconds(seconds);
+        var intoBucket = Clock.ToModel(earliest).ToUnixTimeMilliseconds() / 1000.0 % PeakSeries.StepSeconds;
+        return earliest.AddSeconds((PeakSeries.StepSeconds + 0.1 - intoBucket) / Clock.Factor);
     }
 
     /// <summary>Adds a policy that approves every plan.</summary>

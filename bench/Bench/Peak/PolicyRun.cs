@@ -34,7 +34,8 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
         var console = watched ? await PeakConsole.BalanceAsync(cluster, settings, cleanup) : null;
         await warmUp;
 
-        var timeline = new Timeline(console is null ? time.GetUtcNow().AddSeconds(UnwatchedLeadInSeconds) : AlignedStart(console));
+        // Each step of the replay fills one of the control plane's buckets.
+        var timeline = new Timeline(console?.NextBucket(LeadInSeconds) ?? time.GetUtcNow().AddSeconds(UnwatchedLeadInSeconds));
 
         // The lead-in repeats the history's last step, so that the control plane sees nothing of the replayed day early.
         var leadIn = Schedule.Steady([.. series.History.Select(loads => loads[^1])], capacity, timeline.Now, 0);
@@ -61,14 +62,6 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
             ModelStart = console?.Clock.ToModel(timeline.Start) ?? default,
             Notes = notes,
         };
-    }
-
-    // The replay starts on a boundary of the control plane's five-minute buckets, so that each step fills one bucket.
-    private DateTimeOffset AlignedStart(PeakConsole console)
-    {
-        var earliest = time.GetUtcNow().AddSeconds(LeadInSeconds);
-        var intoBucket = console.Clock.ToModel(earliest).ToUnixTimeMilliseconds() / 1000.0 % PeakSeries.StepSeconds;
-        return earliest.AddSeconds((PeakSeries.StepSeconds + 0.1 - intoBucket) / settings.Clock);
     }
 
     private async Task<string[]> BalanceAsync(PeakConsole console, Timeline timeline, Tenants? withHistory)

@@ -13,13 +13,14 @@ public sealed class LayerTests
         ["ControlPlane"] =
         [
             "Platform.Runtime", "Platform.Data", "Platform.Election", "Platform.Tables", "Platform.QueryLogs",
-            "Core.Forecasting", "Core.Scoring", "Core.Planning", "Core.Patterns",
+            "Core.Forecasting", "Core.Scoring", "Core.Planning", "Core.Capacity", "Core.Patterns",
             "Contracts", "Contracts.Fleet",
             "Administration.Audit", "Administration.Identity", "Administration.Settings",
             "Load.History", "Load.Intake", "Load.AccessLog", "Load.Import",
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
-            "Sharding.Health", "Sharding.Members", "Sharding.Approval", "Sharding.Rollout", "Sharding.WhatIf", "Sharding.Queries",
-            "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
+            "Sharding.Health", "Sharding.Members", "Sharding.Capacity", "Sharding.Approval", "Sharding.Rollout", "Sharding.Scaling",
+            "Sharding.WhatIf", "Sharding.Queries",
+            "Fleets.Provisioning", "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
             "Backup",
             "Api.Webhooks", "Api",
             "Dashboard",

@@ -20,7 +20,7 @@ internal static class SettingsCatalog
     public const int MaxConstraints = 200;
 
     private const double Large = 1e15;
-    private static readonly string[] KnownKinds = ["load", "reactive", "membership", "rebalance"];
+    private static readonly string[] KnownKinds = ["load", "reactive", "membership", "rebalance", "resize"];
     private static readonly JsonSerializerOptions Json = SettingsJson.Options;
 
     private static readonly SettingField[] Fields =
@@ -52,6 +52,10 @@ internal static class SettingsCatalog
         Number("movesPerNode", "Rollout", "Concurrent migrations per node", "moves", "whole", 1, 64, "Further migrations from or to the node are queued."),
         Number("backOffP99Ms", "Rollout", "Client latency limit", "ms", "number", 0, 60_000, "No new migration starts while the clients' p99 latency exceeds this. 0 disables the limit."),
         Number("expireMinutes", "Rollout", "Schedule expiry", "min", "number", 1, 10_080, "A scheduled plan expires if it has not started this long after its start time."),
+        Number("minPrimaries", "Scaling", "Minimum size", "primaries", "whole", 3, ScalingOptions.MostPrimaries, "Neither the advice nor a scale-in goes below it."),
+        Number("maxPrimaries", "Scaling", "Maximum size", "primaries", "whole", 3, ScalingOptions.MostPrimaries, "No scale-out goes above it. The advice does."),
+        Switch("scaleIn", "Scaling", "Scale-in", "With --allow-scaling, proposes plans that remove servers which ShardConsole added or was handed."),
+        Number("serverHourPrice", "Scaling", "Price of a server", "per hour", "number", 0, 1e6, "In any currency. It turns saved server-hours into money; 0 shows none."),
     ];
 
     /// <summary>All fields with the values of <paramref name="start"/> as defaults.</summary>
@@ -76,6 +80,11 @@ internal static class SettingsCatalog
             {
                 problems[field.Name] = [string.Create(CultureInfo.InvariantCulture, $"{value} is outside {field.Min}..{field.Max} {field.Unit}").TrimEnd() + "."];
             }
+        }
+
+        if (values.MinPrimaries > values.MaxPrimaries)
+        {
+            problems.TryAdd("minPrimaries", [$"{values.MinPrimaries} is above maxPrimaries, which is {values.MaxPrimaries}."]);
         }
 
         if (values.ForecastModel != Experts.Auto && !Experts.Switches.Contains(values.ForecastModel))

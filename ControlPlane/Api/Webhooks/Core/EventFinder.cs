@@ -1,6 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Scaling;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
@@ -17,6 +18,11 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
     /// <summary>The causes that were sent since the status was last ok.</summary>
     public IReadOnlyList<string> Causes { get; init; } = [];
 
+    /// <summary>The primaries that were last announced as needed, and when (real time).</summary>
+    public int NeededPrimaries { get; init; }
+
+    public DateTimeOffset NeededAt { get; init; }
+
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
 }
@@ -24,7 +30,7 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
 /// <summary>How the cluster stands.</summary>
 /// <param name="Away">Names of members that neither answer nor report.</param>
 /// <param name="Skill">1 − error ÷ error of repeating yesterday, one hour ahead; null or NaN while unknown.</param>
-internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill);
+internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, CapacityReport? Capacity = null);
 
 /// <summary>Finds what webhooks tell of: in the rows of the audit, and in how the cluster stands now against what was told before.</summary>
 internal static class EventFinder
@@ -41,6 +47,7 @@ internal static class EventFinder
             "plan-stale" => (WebhookKinds.PlanStale, $"Plan {plan} is stale"),
             "plan-approved" => (WebhookKinds.PlanApproved, $"Plan {plan} was approved"),
             "plan-scheduled" => (WebhookKinds.PlanApproved, $"Plan {plan} was scheduled"),
+            "plan-failed" when row.By == ResizeDriver.By => (WebhookKinds.ResizeFailed, $"Resize {plan} failed"),
             "move-ended" when BeganAndFailed(row.Detail) => (WebhookKinds.MigrationFailed, $"{Sentence(row.Subject)} of plan {plan} did not complete"),
             _ => ("", ""),
         };
@@ -72,6 +79,17 @@ internal static class EventFinder
                     string.Create(CultureInfo.InvariantCulture, $"One hour ahead, its error exceeds that of the previous-day baseline (skill {skill:0.00}). Planning uses measured load until it recovers."),
                     System, "forecast", "", Urls.Quality));
             }
+        }
+
+        // A lasting shortage is repeated daily, and at once if it grows.
+        if (sight.Capacity is { IsShort: true } capacity
+            && (capacity.Peak.Primaries > before.NeededPrimaries || now >= before.NeededAt.AddDays(1)))
+        {
+            events.Add(new WebhookEvent(
+                WebhookKinds.CapacityShort, now, $"The cluster needs {CapacityText.Primaries(capacity.Peak.Primaries)}",
+                capacity.Summary, System,
+                $"{capacity.Peak.Primaries}", "", Urls.Capacity));
+            before = before with { NeededPrimaries = capacity.Peak.Primaries, NeededAt = now };
         }
 
         return (events, before with { Away = away, Lost = lost, SkillLost = skillLost });

@@ -10,6 +10,8 @@ internal static class WebhookKinds
     public const string NodeLost = "node-lost";
     public const string SkillLost = "skill-lost";
     public const string ClusterStatus = "cluster-status";
+    public const string CapacityShort = "capacity-short";
+    public const string ResizeFailed = "resize-failed";
 
     /// <summary>Sent by hand only; every webhook gets it.</summary>
     public const string Test = "test";
@@ -20,7 +22,8 @@ internal static class WebhookKinds
         (PlanProposed, "A plan is proposed"), (PlanStale, "A plan becomes stale"), (PlanApproved, "A plan is approved or scheduled"),
         (MigrationFailed, "A migration fails or is cancelled"), (NodeLost, "A node is down"), (SkillLost, "The forecast is worse than the "
             + "baseline"),
-        (ClusterStatus, "The cluster's status changes"),
+        (ClusterStatus, "The cluster's status changes"), (CapacityShort, "More primaries are needed within a day"),
+        (ResizeFailed, "A resize fails"),
     ];
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>

@@ -73,7 +73,8 @@ internal static class Words
     }
 
     /// <summary>What a whole plan does.</summary>
-    public static string Actions(Plan plan) => Actions(plan.Moves.Length, plan.Transfers.Length, plan.Replacements.Length);
+    public static string Actions(Plan plan) => plan.Resize is { } resize ? $"resize from {resize.From} to {resize.To} primaries"
+        : Actions(plan.Moves.Length, plan.Transfers.Length, plan.Replacements.Length);
 
     /// <summary>"3 moves, 2.1 GB", "1 leader transfer, no data copied".</summary>
     public static string Work(int moves, int transfers, long bytes) =>

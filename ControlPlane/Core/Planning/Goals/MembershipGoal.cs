@@ -72,8 +72,10 @@ internal sealed class MembershipGoal
     }
 
     /// <summary>Moves segments to the targets until no further one makes the cluster more even.</summary>
-    public void Fill(IReadOnlyList<int> targets)
+    /// <param name="mayOverload">The targets take their share even if the cluster is then still too small for its load.</param>
+    public void Fill(IReadOnlyList<int> targets, bool mayOverload = false)
     {
+        var objective = mayOverload ? unlimited : withinLimits;
         var donors = Enumerable.Range(0, search.Model.ShardCount).Except(targets).Select(search.Current.SegmentsOf).ToList();
         var hot = donors.SelectMany(own => own).Where(segment => heat[segment] > HotShare).Order().ToList();
 
@@ -90,7 +92,7 @@ internal sealed class MembershipGoal
         }
 
         while (TakeBest(
-            Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), withinLimits, 1e-9))
+            Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), objective, 1e-9))
         {
         }
     }

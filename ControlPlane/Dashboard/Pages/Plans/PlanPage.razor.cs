@@ -163,7 +163,7 @@ public sealed partial class PlanPage
                 scheduling = !scheduling;
                 StateHasChanged();
                 return true;
-            case "E":
+            case "E" when plan.Summary.Resize is null:
                 ToggleEdit();
                 StateHasChanged();
                 return true;

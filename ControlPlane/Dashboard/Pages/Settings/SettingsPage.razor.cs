@@ -19,7 +19,7 @@ public sealed partial class SettingsPage
     private const string DraftName = "settings";
     private const string StillLooking = "The effect on plans is still being calculated.";
     private const string NotificationsTab = "notifications";
-    private static readonly string[] Tabs = ["planning", "approval", "rollout", "policies", "windows", "constraints", NotificationsTab];
+    private static readonly string[] Tabs = ["planning", "approval", "rollout", "scaling", "policies", "windows", "constraints", NotificationsTab];
 
     private readonly Dictionary<AutoApplyPolicy, PolicyDryRun> runs = [];
     private SettingsForm? form;

@@ -28,7 +28,7 @@ internal sealed class RedisAccess
 
         (Seeds, Timeout, map) = ([.. seeds.Select(s => s.Address)], timeout, ParseMap(options.Map));
         User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
-        passwordFile = options.PasswordFile;
+        (passwordFile, ChangesMembers) = (options.PasswordFile, options.AllowsScaling);
         Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
             : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
         certificates ??= new TlsCertificates(time);
@@ -50,6 +50,9 @@ internal sealed class RedisAccess
     public bool SignsIn => Password.Length > 0 || User != "default";
 
     public bool UsesTls { get; }
+
+    /// <summary>The user has to be able to join and remove servers.</summary>
+    public bool ChangesMembers { get; }
 
     /// <summary>For connecting, and for each reply.</summary>
     public TimeSpan Timeout { get; }

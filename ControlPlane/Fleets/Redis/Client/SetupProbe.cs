@@ -86,7 +86,21 @@ internal static class SetupProbe
             };
         }
 
+        setup = access.ChangesMembers ? await WithMemberRightsAsync(server, access.User, setup) : setup;
         return setup with { Denied = [.. setup.Denied.Union(errors.Where(e => e?.Fault == ServerFault.Denied).Select(e => e!.Right))] };
+    }
+
+    // Trying these commands could change the membership.
+    private static async Task<NodeSetup> WithMemberRightsAsync(ServerConnection server, string user, NodeSetup setup)
+    {
+        foreach (var command in (string[][])[["meet", "-", "0"], ["replicate", "-"], ["reset"], ["forget", "-"]])
+        {
+            setup = await MayRunAsync(server, user, ["CLUSTER", .. command]) == false
+                ? setup with { Denied = setup.Denied.Add($"cluster|{command[0]}") } : setup;
+        }
+
+        var (config, _) = await server.AskAsync("CONFIG", "GET", "cluster-allow-replica-migration").OrErrorAsync();
+        return setup with { SyncsWhenEmptied = config?.Texts().ContainsValue("yes") == true };
     }
 
     /// <summary>Null if ACL DRYRUN is not available.</summary>

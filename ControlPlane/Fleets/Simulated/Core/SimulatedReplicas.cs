@@ -25,6 +25,12 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
     /// <summary>Members that are being emptied.</summary>
     public ImmutableSortedSet<NodeId> Draining { get; private set; } = [];
 
+    /// <summary>The shards that a draining member leads go with it once a plan has emptied them. Otherwise they move whole.</summary>
+    public bool RetiresShards { get; init; }
+
+    public IReadOnlyList<ShardId> Retiring(ShardMap map) =>
+        [.. map.Shards.Where(shard => RetiresShards && Draining.Contains(shard.PreferredLeader)).Select(shard => shard.Id)];
+
     /// <summary>Nodes that hold the meta group.</summary>
     public ImmutableArray<NodeId> MetaReplicas { get; private set; } = metaReplicas;
 
@@ -189,7 +195,7 @@ internal sealed class SimulatedReplicas(ImmutableArray<Member> members, Immutabl
         var free = MaxOwnChanges - changes.Count(c => c.IsOpen && !c.Emptied.IsNone);
         foreach (var node in Draining)
         {
-            foreach (var group in map.Shards.Select(s => GroupId.Of(s.Id)).Prepend(GroupId.Meta).Where(g => Of(g, map).Contains(node) && !changes.Exists(c => c.IsOpen && c.Status.Group == g)).ToList())
+            foreach (var group in map.Shards.Select(s => s.Id).Except(Retiring(map)).Select(GroupId.Of).Prepend(GroupId.Meta).Where(g => Of(g, map).Contains(node) && !changes.Exists(c => c.IsOpen && c.Status.Group == g)).ToList())
             {
                 if (free > 0 && Taker(group, node, map) is { IsNone: false } to)
                 {

@@ -34,8 +34,12 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>Actions and bytes of the largest plan that this one was cut out of; 0: none. In slices a large plan stays large.</summary>
     public PlanSize CutFrom { get; init; }
 
+    /// <summary>The facts of a resize that has no plan yet.</summary>
+    public static PolicyFacts OfResize(int moves, long bytes, double confidence) =>
+        new(PlanKinds.Resize, moves, bytes, confidence, 0) { Actions = [PlanActions.Move, PlanActions.Resize] };
+
     /// <summary>The facts of a plan.</summary>
-    public static PolicyFacts Of(Plan plan, long bytes, double confidence, double gainMinutes) => new(plan.Kind, plan.ActionCount, bytes, confidence, gainMinutes)
+    public static PolicyFacts Of(Plan plan, long bytes, double confidence, double gainMinutes) => new(plan.Kind, plan.Resize?.Moves ?? plan.ActionCount, bytes, confidence, gainMinutes)
     {
         Actions = PlanActions.Of(plan),
         Starts = [.. plan.Transfers.Select(t => (t.Number, t.StartAt)), .. plan.Replacements.Select(r => (r.Number, (DateTimeOffset?)null)), .. plan.Moves.Select(m => (m.Number, m.StartAt))],
@@ -143,7 +147,7 @@ internal static class AutoApply
             return $"below the minimum confidence of {Named(policy)} ({Beside(facts.Confidence, "", policy.MinConfidence, 2)})";
         }
 
-        return facts.Kind == RebalancePlanner.Kind || facts.GainMinutes >= policy.MinGainMinutes
+        return facts.Kind is RebalancePlanner.Kind or PlanKinds.Resize || facts.GainMinutes >= policy.MinGainMinutes
             ? null
             : $"below the minimum benefit of {Named(policy)} ({Beside(facts.GainMinutes, " minutes", policy.MinGainMinutes, 0)})";
     }

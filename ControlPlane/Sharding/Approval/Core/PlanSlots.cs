@@ -9,7 +9,7 @@ internal static class PlanSlots
 {
     /// <summary>The slots of each move; null where the slots of a segment never change.</summary>
     public static IReadOnlyList<SlotSet>? Of(Plan plan, FleetState state) =>
-        state.OwnLayout is { } layout ? [.. plan.Moves.Select(m => layout.SlotsOf(m.Segment))] : null;
+        state.OwnLayout is { } layout && plan.Resize is null ? [.. plan.Moves.Select(m => layout.SlotsOf(m.Segment))] : null;
 
     public static bool HaveArrived(SlotSet slots, ShardId target, FleetState state) =>
         slots.Slots.All(slot => state.Map.OwnerOf(state.Layout.SegmentOf(slot)) == target);

@@ -19,12 +19,21 @@ internal sealed record MembershipMoves(IReadOnlyList<RingMove> Moves, string? Re
 internal static class MembershipPlanner
 {
     /// <param name="input">Its map is that of <paramref name="state"/>. Its leaders stay if the cluster has primaries.</param>
-    public static MembershipMoves Run(FleetState state, PlanningInput input, PlanningOptions options, NodeId node)
+    public static MembershipMoves Run(FleetState state, PlanningInput input, PlanningOptions options, NodeId node) =>
+        Run(state, input, options, [node], isResize: false);
+
+    /// <summary>Fills or drains several nodes together. A resize is made for load, so it goes by load on every kind of cluster.</summary>
+    public static MembershipMoves Resize(FleetState state, PlanningInput input, PlanningOptions options, IReadOnlyList<NodeId> nodes) =>
+        Run(state, input, options, nodes, isResize: true);
+
+    private static MembershipMoves Run(
+        FleetState state, PlanningInput input, PlanningOptions options, IReadOnlyList<NodeId> nodes, bool isResize)
     {
-        var (drains, byLoad) = (state.Draining.Contains(node), input.LeadersStay);
+        var (drains, byLoad) = (state.Draining.Contains(nodes[0]), input.LeadersStay || isResize);
+        var leaving = nodes.SelectMany(node => RingPlanner.Leaving(state, node)).ToList();
 
         // A Raft shard stays open to new segments while one of its followers drains.
-        var start = Evaluation.Of(byLoad ? input with { Excluded = state.Draining.ToHashSet() } : input);
+        var start = Evaluation.Of(input.LeadersStay ? input with { Excluded = state.Draining.ToHashSet() } : input);
         var search = new LocalSearch(start, options with { MaxMoves = int.MaxValue, MaxBytes = long.MaxValue }, changesMembers: true);
         var model = search.Model;
         var goal = new MembershipGoal(
@@ -32,15 +41,15 @@ internal static class MembershipPlanner
         var open = state.Map.Shards.Where(shard => !state.Retiring.Contains(shard.Id) && !state.Draining.Contains(shard.PreferredLeader)
             && state.Find(shard.PreferredLeader) is { IsServing: true }).ToList();
 
-        var ring = byLoad ? [] : drains ? RingPlanner.Empty(state, node) : RingPlanner.Fill(state, node);
+        var ring = byLoad ? [] : drains ? RingPlanner.Empty(state, nodes[0]) : RingPlanner.Fill(state, nodes[0]);
         goal.Follow([.. ring.Select(move => Change.Move(move.Segment.Value, model.IndexOf(move.From), model.IndexOf(move.To)))]);
         if (drains)
         {
-            goal.Drain([.. RingPlanner.Leaving(state, node).Select(model.IndexOf)], [.. open.Select(shard => model.IndexOf(shard.Id))]);
+            goal.Drain([.. leaving.Select(model.IndexOf)], [.. open.Select(shard => model.IndexOf(shard.Id))]);
         }
         else if (byLoad)
         {
-            goal.Fill([.. open.Where(shard => shard.PreferredLeader == node).Select(shard => model.IndexOf(shard.Id))]);
+            goal.Fill([.. open.Where(shard => nodes.Contains(shard.PreferredLeader)).Select(shard => model.IndexOf(shard.Id))], isResize);
         }
 
         var prescribed = ring.ToDictionary(move => (move.Segment, move.To));
@@ -54,8 +63,7 @@ internal static class MembershipPlanner
                 + $"{state.Find(state.LeaderOf(to))?.Member.Name ?? to.ToString()} has room for it.");
         }
 
-        var isDrained = drains
-            && RingPlanner.Leaving(state, node).All(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
+        var isDrained = drains && leaving.TrueForAll(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
         return new MembershipMoves(
             [.. search.Current.Changes.Select(Describe).OrderBy(move => (move.From, move.To, move.Segment))],
             isDrained ? null : goal.FirstRefusal);

@@ -28,6 +28,12 @@ internal sealed record ClusterRecord(string ClusterId)
     /// <summary>Shards that an operator wants empty.</summary>
     public ImmutableArray<ShardId> Draining { get; init; } = [];
 
+    /// <summary>The ids of servers that a resize is joining or removing. They are left out of the view while they own no slot.</summary>
+    public ImmutableArray<string> InTransit { get; init; } = [];
+
+    /// <summary>The ids of the servers that were removed last. A member that was down then can bring one back by gossip.</summary>
+    public ImmutableArray<string> Removed { get; init; } = [];
+
     /// <summary>The hashes of the latest plans whose moves may lower redundancy.</summary>
     public ImmutableArray<string> FewerCopiesAccepted { get; init; } = [];
 

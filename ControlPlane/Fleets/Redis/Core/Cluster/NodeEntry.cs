@@ -13,6 +13,8 @@ internal sealed record NodeEntry(
     string Id, string Ip, string Hostname, int Port, ImmutableArray<string> Flags, string? PrimaryId, ulong ConfigEpoch, SlotSet Slots,
     ImmutableArray<OpenSlot> OpenSlots)
 {
+    public int BusPort { get; init; }
+
     public bool IsSelf => Flags.Contains("myself");
 
     public bool IsPrimary => Flags.Contains("master") || Flags.Contains("primary");
@@ -74,7 +76,10 @@ internal sealed record NodeEntry(
             fields[0], endpoint[..colon].Trim('[', ']'), names is [_, var host, ..] && ServerAddress.IsHost(host) ? host : "", port,
             [.. fields[2].Split(',')], fields[3] == "-" ? null : fields[3], epoch,
             SlotSet.Of(slots[false].Select(field => SlotRange.TryParse(field, out var range) ? range : throw Malformed(line))),
-            [.. slots[true].Select(field => ParseMark(field) ?? throw Malformed(line))]);
+            [.. slots[true].Select(field => ParseMark(field) ?? throw Malformed(line))])
+        {
+            BusPort = names[0].Split('@') is [_, var bus] && ushort.TryParse(bus, CultureInfo.InvariantCulture, out var given) ? given : 0,
+        };
     }
 
     // "[93->-<id>]" is migrating, "[93-<-<id>]" is importing.

@@ -59,6 +59,9 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     /// <summary>The server announces a TLS port to other nodes, but replicates without TLS.</summary>
     public bool LacksTlsReplication { get; init; }
 
+    /// <summary>With its last slot it becomes a replica of the receiver. Only checked for scaling.</summary>
+    public bool SyncsWhenEmptied { get; init; }
+
     /// <summary>The primaryuser, if it is known to lack the right to migrate slots.</summary>
     public string? WeakPrimaryUser { get; init; }
 }

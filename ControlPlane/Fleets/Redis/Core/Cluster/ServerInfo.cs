@@ -94,6 +94,8 @@ internal sealed class ServerInfo
     /// <summary>Valkey 9 allows several databases in a cluster; commands about a slot's keys see only database 0.</summary>
     public bool HasOtherDatabases => HighestDatabase > 0;
 
+    public long Keys => Keyspace("keys");
+
     /// <summary>The highest database with keys.</summary>
     public long HighestDatabase => Numbered("db").Select(f => Whole(f.Key[2..])).DefaultIfEmpty().Max();
 

@@ -49,6 +49,10 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
         return new Topology([.. WithUniqueNames(servers).OrderBy(s => s.Name, StringComparer.Ordinal)], OwnersOf(servers));
     }
 
+    /// <summary>The cluster without some servers, unless they own slots.</summary>
+    public Topology Without(IReadOnlyCollection<string> ids) =>
+        new(Servers.RemoveAll(server => ids.Contains(server.Id) && !Owners.Contains(server.Id)), SlotOwners);
+
     /// <summary>The same cluster after a poll in which no server answered.</summary>
     public Topology Silent() => this with { Servers = [.. Servers.Select(s => s with { Now = null, Earlier = s.Latest })] };
 

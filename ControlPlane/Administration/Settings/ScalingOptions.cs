@@ -1,0 +1,79 @@
+namespace ShardConsole.ControlPlane.Administration.Settings;
+
+/// <summary>Capacity advice, and adding and removing servers.</summary>
+internal sealed class ScalingOptions
+{
+    public const string Section = "Scaling";
+
+    public const int MostPrimaries = 1000;
+
+    /// <summary>Let approved plans add and remove servers. It needs one provisioner, and includes --allow-moves.</summary>
+    public bool Allow { get; set; }
+
+    /// <summary>The program that starts and stops servers. It runs without a shell.</summary>
+    public string Command { get; set; } = "";
+
+    /// <summary>The Kubernetes StatefulSet of the servers, as NAMESPACE/NAME.</summary>
+    public string StatefulSet { get; set; } = "";
+
+    /// <summary>The kubeconfig file for that StatefulSet. Empty: the pod's service account.</summary>
+    public string Kubeconfig { get; set; } = "";
+
+    /// <summary>Existing servers that a scale-in may remove, separated by commas: "host:port" for a command, or pod names.</summary>
+    public string HandedOver { get; set; } = "";
+
+    /// <summary>The fewest primaries, 3..1000.</summary>
+    public int MinPrimaries { get; set; } = 3;
+
+    /// <summary>The most primaries that a scale-out may reach, 3..1000.</summary>
+    public int MaxPrimaries { get; set; } = 32;
+
+    /// <summary>Propose plans that remove servers.</summary>
+    public bool ScaleIn { get; set; }
+
+    /// <summary>The price of one server for an hour, in any currency; 0 shows no money.</summary>
+    public double ServerHourPrice { get; set; }
+
+    /// <summary>Model minutes to start and join a server, 0..1440. Measured times replace it after the first scale-out.</summary>
+    public double StartMinutes { get; set; } = 10;
+
+    /// <summary>The limit in real seconds for each of starting, joining, removing and stopping servers, 1..86400.</summary>
+    public int DeadlineSeconds { get; set; } = 900;
+
+    /// <summary>The demo provisions its servers itself. Internal, so that it is no configuration key.</summary>
+    internal bool HasOwnServers { get; set; }
+
+    public IEnumerable<string> Problems()
+    {
+        var provisioners = new[] { Command, StatefulSet }.Count(value => value.Length > 0);
+        if (Allow && provisioners != 1 && !HasOwnServers)
+        {
+            yield return "--allow-scaling needs either --provision-command PATH or --provision-statefulset NAMESPACE/NAME.";
+        }
+
+        if (StatefulSet.Length > 0 && StatefulSet.Split('/') is not [{ Length: > 0 }, { Length: > 0 }])
+        {
+            yield return $"--provision-statefulset {StatefulSet} is not of the form NAMESPACE/NAME.";
+        }
+
+        if (MinPrimaries < 3 || MinPrimaries > MaxPrimaries || MaxPrimaries > MostPrimaries)
+        {
+            yield return $"--min-primaries {MinPrimaries} and --max-primaries {MaxPrimaries} must be in ascending order within 3..1000.";
+        }
+
+        if (ServerHourPrice is not (>= 0 and <= 1e6))
+        {
+            yield return $"Scaling:ServerHourPrice {ServerHourPrice} is outside 0..1000000.";
+        }
+
+        if (StartMinutes is not (>= 0 and <= 1440))
+        {
+            yield return $"Scaling:StartMinutes {StartMinutes} is outside 0..1440.";
+        }
+
+        if (DeadlineSeconds is < 1 or > 86_400)
+        {
+            yield return $"Scaling:DeadlineSeconds {DeadlineSeconds} is outside 1..86400.";
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>The sentences about capacity that the console, the command line and webhooks share.</summary>
+internal static class CapacityText
+{
+    public static string Primaries(int count) => count == 1 ? "1 primary" : $"{count} primaries";
+
+    public static string Of(CapacityLimit limit) => limit switch
+    {
+        CapacityLimit.Cpu => "CPU",
+        CapacityLimit.Disk => "disk I/O",
+        CapacityLimit.HotSlot => "one hot slot",
+        CapacityLimit.Minimum => "the minimum size",
+        _ => Show.Word(limit),
+    };
+
+    public static string Summary(CapacityReport report)
+    {
+        var (peak, fewest) = (report.Peak, report.Needed.Min(hour => hour.Primaries));
+        var when = !report.HasForecast ? "at its measured load"
+            : fewest == peak.Primaries ? "all day"
+            : peak.At <= report.At ? "now" : $"at {Words.Time(peak.At, report.At)}";
+        var trough = fewest < peak.Primaries ? $" The quietest hour needs {fewest}." : "";
+        var hot = report.Needed.Any(hour => hour.LimitedBy == CapacityLimit.HotSlot)
+            ? " One slot is too hot for any primary, and more primaries do not relieve it." : "";
+        return $"The cluster has {Primaries(report.Present)} and needs {peak.Primaries} {when}, limited by {Of(peak.LimitedBy)}."
+            + trough + hot;
+    }
+
+    public static string Of(PrimaryLoss loss, DateTimeOffset now) => loss.Outcome == LossOutcome.Unavailable
+        ? $"No. If {loss.Primary} fails, its keys are unavailable, because no replica can take over."
+        : !double.IsFinite(loss.Utilisation) ? "Yes. Every primary has a replica that can take over."
+        : $"{(loss.Outcome == LossOutcome.Survives ? "Yes" : "No")}. If {loss.Primary} fails, its successor reaches "
+            + $"{Words.Percent(loss.Utilisation)} of its CPU at {Words.Time(loss.At, now)}.";
+
+    public static string Of(CapacitySavings savings) =>
+        $"{Show.Of((long)Math.Round(savings.ServerHours), "server-hour")}{(savings.Money is { } money ? $" ({Show.Ratio(money)})" : "")} "
+        + $"in the last {Show.Of((savings.Hours + 12) / 24, "day")}: {Show.Number(savings.MeanPrimaries)} primaries on average instead of "
+        + $"{savings.FixedPrimaries}";
+
+    /// <summary>"2 more primaries", "1 primary fewer".</summary>
+    public static string Of(PlanResize resize) => resize.Change > 0
+        ? $"{resize.Change} more {(resize.Change == 1 ? "primary" : "primaries")}" : $"{Primaries(-resize.Change)} fewer";
+}

@@ -1,0 +1,106 @@
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Capacity;
+
+/// <summary>Converts the planner's outlook into demand that no longer depends on today's placement.</summary>
+internal static class CapacityOutlook
+{
+    private const int MaxShares = 512;
+
+    /// <summary>One for each step; empty if no primary is up. All primaries count as the median one.</summary>
+    /// <param name="memoryBase">The bytes that a node's process takes without data.</param>
+    public static IReadOnlyList<StepDemand> Of(ScoreBoard board, IReadOnlyList<long> segmentBytes, double memoryBase)
+    {
+        var primaries = board.Members.Where(member => member is { Alive: true, TakesLoad: true }).ToList();
+        if (primaries.Count == 0)
+        {
+            return [];
+        }
+
+        // The replicas of a Valkey or Redis primary are servers of their own. Those of a Raft shard share the nodes.
+        var followers = primaries[0].IsPrimary is null ? ResourcePrices.Replicas(board.Map) - 1 : 0;
+        var dataShares = SharesOf([.. segmentBytes.Select(bytes => (float)bytes)]);
+        var byId = primaries.ToDictionary(member => member.Member.Id);
+        var courses = board.Resources.Where(course => byId.ContainsKey(course.Node)).ToLookup(course => course.Resource);
+
+        Demand? Other(NodeResource resource, CapacityLimit limit, int step, IReadOnlyList<float> shares)
+        {
+            var (nodes, basis) = (courses[resource].ToList(), resource == NodeResource.Memory ? memoryBase : 0);
+            var room = (board.ComfortZone * Median(nodes.Select(node => CapacityOf(byId[node.Node], resource)))) - basis;
+            var total = nodes.Sum(node => Math.Max(0, (node.PerStep[step] * CapacityOf(byId[node.Node], resource)) - basis));
+            return room > 0 ? new Demand(limit, room, total / (1 + followers)) { Shares = shares, Followers = followers } : null;
+        }
+
+        StepDemand Step(int step)
+        {
+            var cpu = CpuOf(board, primaries, followers, step);
+            Demand?[] all =
+            [
+                cpu, Other(NodeResource.Memory, CapacityLimit.Memory, step, dataShares) ?? CacheOf(primaries),
+                Other(NodeResource.Network, CapacityLimit.Network, step, cpu.Shares),
+                Other(NodeResource.Disk, CapacityLimit.Disk, step, []),
+            ];
+            return new StepDemand(board.Field.Starts[step], board.Field.Spans[step], [.. all.OfType<Demand>()]);
+        }
+
+        return [.. Enumerable.Range(0, board.Field.StepCount).Select(Step)];
+    }
+
+    private static Demand CpuOf(ScoreBoard board, List<MemberLoad> primaries, int followers, int step)
+    {
+        var field = board.Field;
+        var (means, shared) = (new float[field.SegmentCount], new double[field.FactorCount]);
+        double total = 0, following = 0, own = 0;
+        for (var segment = 0; segment < means.Length; segment++)
+        {
+            total += means[segment] = field.Means(LoadRole.Lead, segment)[step];
+            following += followers * field.Means(LoadRole.Follow, segment)[step];
+            own += field.OwnVariances(LoadRole.Lead, segment)[step];
+            for (var factor = 0; factor < shared.Length; factor++)
+            {
+                shared[factor] += field.Loadings(LoadRole.Lead, segment)[(step * shared.Length) + factor];
+            }
+        }
+
+        double Ratio(double value) => total > 0 ? value / total : 0;
+
+        var shardsPerPrimary = Math.Max(1, Math.Round((double)board.Map.Shards.Length / primaries.Count));
+        var byThreshold = board.ThresholdMillicores * shardsPerPrimary * (1 + Ratio(following));
+        var comfort = board.ComfortZone * Median(primaries.Select(member => (double)member.Member.Capacity.CpuMillicores));
+
+        // A process whose overhead alone fills its comfort zone would ask for endless primaries.
+        var byComfort = comfort > 0 ? Math.Max(comfort / 2, comfort - Median(primaries.Select(m => m.BaseMillicores))) : byThreshold;
+        return new Demand(CapacityLimit.Cpu, Math.Min(byComfort, byThreshold), total)
+        {
+            Shares = SharesOf(means),
+            Followers = Ratio(following),
+            OwnMargin = field.Deviations * Ratio(Math.Sqrt(own)),
+            SharedMargin = field.Deviations * Ratio(Math.Sqrt(shared.Sum(loading => loading * loading))),
+        };
+    }
+
+    // A full cache is no overload and asks for no growth, but fewer primaries would evict what it holds.
+    private static Demand? CacheOf(List<MemberLoad> primaries)
+    {
+        var caches = primaries.FindAll(member => member is { Evicts: true, Member.Capacity.MemoryBytes: > 0 });
+        return caches.Count == 0 ? null : new Demand(
+            CapacityLimit.Memory, 1,
+            caches.Sum(cache => Math.Min(1, (cache.Use?.MemoryBytes ?? 0) / CapacityOf(cache, NodeResource.Memory))));
+    }
+
+    private static double CapacityOf(MemberLoad member, NodeResource resource) => resource switch
+    {
+        NodeResource.Memory => member.Member.Capacity.MemoryBytes,
+        NodeResource.Disk => member.Member.Capacity.DiskBytesPerSecond,
+        _ => member.Member.Capacity.NetworkBytesPerSecond,
+    };
+
+    private static float[] SharesOf(float[] sizes)
+    {
+        var total = sizes.Sum(size => (double)size);
+        return [.. sizes.Where(size => size > 0).OrderDescending().Take(MaxShares).Select(size => (float)(size / total))];
+    }
+
+    private static double Median(IEnumerable<double> values) =>
+        values.Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) / 2] : 0;
+}

@@ -1,0 +1,46 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Capacity;
+
+/// <summary>The charts of the Capacity page.</summary>
+internal static class CapacityCharts
+{
+    public static ChartModel Hours(CapacityReport report)
+    {
+        var times = Stairs(report.Needed.Select(hour => hour.At), TimeSpan.FromHours(1));
+        return Chart(report, "hours", report.Summary, report.Needed.Max(hour => Math.Max(hour.Primaries, hour.Advised))) with
+        {
+            Series =
+            [
+                new ChartSeries("needed", "forecast", "area", times, Twice(report.Needed.Select(hour => hour.Primaries)), 2),
+                new ChartSeries("advised", "after", "line", times, Twice(report.Needed.Select(hour => hour.Advised)), 2, Dashed: true),
+            ],
+        };
+    }
+
+    /// <param name="midnight">The start of a day for the viewer.</param>
+    public static ChartModel Days(CapacityReport report, Func<DateOnly, DateTimeOffset> midnight)
+    {
+        var (days, times) = (report.Days, Stairs(report.Days.Select(day => midnight(day.Day)), TimeSpan.FromDays(1)));
+        var words = $"The busiest of the next {days.Count} days needs {CapacityText.Primaries(days.Max(day => day.Primaries))}.";
+        return Chart(report, "days", words, days.Max(day => day.High)) with
+        {
+            Bands = [new ChartBand("80 % interval", "forecast", times, Twice(days.Select(d => d.Low)), Twice(days.Select(d => d.High)))],
+            Series = [new ChartSeries("needed", "forecast", "line", times, Twice(days.Select(day => day.Primaries)), 2)],
+        };
+    }
+
+    private static ChartModel Chart(CapacityReport report, string name, string words, int highest) =>
+        new($"{name} {report.At:O} {report.WhatIf}", words, "count")
+        {
+            Limits = [new ChartLimit(report.Present, $"{report.Present} present", "text2")],
+            Max = Math.Max(highest, report.Present) + 1,
+        };
+
+    // Each value is drawn from the start of its step to just before its end.
+    private static long[] Stairs(IEnumerable<DateTimeOffset> starts, TimeSpan span) =>
+        [.. starts.SelectMany(start => new[] { start.ToUnixTimeMilliseconds(), (start + (0.99 * span)).ToUnixTimeMilliseconds() })];
+
+    private static double?[] Twice(IEnumerable<int> values) => [.. values.SelectMany(value => new double?[] { value, value })];
+}

@@ -1,0 +1,173 @@
+using System.Globalization;
+using System.Net;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Fleets.Provisioning;
+
+/// <summary>Starts and stops the last pods of a StatefulSet through its scale subresource. A server's name is that of its pod.</summary>
+internal sealed class StatefulSetProvisioner : IProvisioner, IDisposable
+{
+    private const int DefaultPort = 6379;
+    private const string ForeignChange = "Keep \"replicas\" out of Git and of other autoscalers.";
+
+    private static readonly string[] PortNames = ["valkey", "redis", "tcp-redis", "client"];
+
+    private readonly string kubeconfig;
+    private readonly string space;
+    private readonly string name;
+    private Kubernetes? client;
+
+    /// <exception cref="StartupException">There are no credentials for Kubernetes.</exception>
+    public StatefulSetProvisioner(ScalingOptions options)
+    {
+        (kubeconfig, space, name) = (options.Kubeconfig, options.StatefulSet.Split('/')[0], options.StatefulSet.Split('/')[1]);
+        try
+        {
+            client = Connect();
+        }
+        catch (ProvisionException e)
+        {
+            throw new StartupException(e.Message);
+        }
+    }
+
+    public async Task<string> PrepareAsync(CancellationToken cancellation) =>
+        (await ReadAsync(cancellation)).Count.ToString(CultureInfo.InvariantCulture);
+
+    public async Task<Delivery> StartAsync(ServerRequest request, CancellationToken cancellation)
+    {
+        var (set, before) = (await ReadAsync(cancellation), int.Parse(request.Ticket, CultureInfo.InvariantCulture));
+        if (set.Count == before)
+        {
+            await ScaleAsync(set, before + request.Count, cancellation);
+        }
+        else if (set.Count != before + request.Count)
+        {
+            throw new ProvisionException($"Another tool scaled StatefulSet {space}/{name} from {before} to {set.Count}. {ForeignChange}");
+        }
+
+        return new Delivery([.. Enumerable.Range(set.First + before, request.Count).Select(PodOf)]);
+    }
+
+    public async Task<string?> LocateAsync(string name, CancellationToken cancellation)
+    {
+        if (!(await StopOrderAsync(cancellation))!.Contains(name))
+        {
+            throw new ProvisionException($"Another tool scaled StatefulSet {space}/{this.name} below pod {name}. {ForeignChange}");
+        }
+
+        // Readiness is not awaited, since some charts become ready only after they have joined.
+        var pod = await CallAsync(
+            "get pods", api => api.CoreV1.ReadNamespacedPodAsync(name, space, cancellationToken: cancellation), mayBeMissing: true);
+        if (pod is not { Metadata.DeletionTimestamp: null, Status.PodIP: { Length: > 0 } ip })
+        {
+            return null;
+        }
+
+        var ports = pod.Spec.Containers.SelectMany(container => container.Ports ?? []).ToList();
+        var port = (ports.Find(p => PortNames.Contains(p.Name)) ?? ports.Find(p => p.ContainerPort == DefaultPort)
+            ?? ports.FirstOrDefault())?.ContainerPort ?? DefaultPort;
+        return new IPEndPoint(IPAddress.Parse(ip), port).ToString();
+    }
+
+    public async Task<IReadOnlyList<string>?> StopOrderAsync(CancellationToken cancellation) =>
+        await ReadAsync(cancellation) is var set ? [.. Enumerable.Range(set.First, set.Count).Reverse().Select(PodOf)] : null;
+
+    public async Task StopAsync(IReadOnlyList<string> names, CancellationToken cancellation)
+    {
+        var set = await ReadAsync(cancellation);
+        var pods = Enumerable.Range(set.First, set.Count).Select(PodOf).ToList();
+        var kept = pods.TakeWhile(pod => !names.Contains(pod)).Count();
+        if (pods.Skip(kept).FirstOrDefault(pod => !names.Contains(pod)) is { } other)
+        {
+            throw new ProvisionException($"Scaling StatefulSet {space}/{name} to {kept} would also delete pod {other}.");
+        }
+
+        await (kept < set.Count ? ScaleAsync(set, kept, cancellation) : Task.CompletedTask);
+    }
+
+    public void Dispose() => client?.Dispose();
+
+    private string PodOf(int ordinal) => string.Create(CultureInfo.InvariantCulture, $"{name}-{ordinal}");
+
+    private async Task<SetSize> ReadAsync(CancellationToken cancellation)
+    {
+        var set = (await CallAsync(
+            "get statefulsets", api => api.AppsV1.ReadNamespacedStatefulSetAsync(name, space, cancellationToken: cancellation)))!;
+        return set.Metadata.OwnerReferences is [var owner, ..]
+            ? throw new ProvisionException(
+                $"StatefulSet {space}/{name} belongs to {owner.Kind} {owner.Name}, whose operator would undo a resize. Scale that instead.")
+            : new SetSize(set.Spec.Ordinals?.Start ?? 0, set.Spec.Replicas ?? 0, set.Metadata.ResourceVersion);
+    }
+
+    // The version makes the API server refuse the patch if anyone has changed the set since it was read.
+    private Task<V1Scale?> ScaleAsync(SetSize set, int count, CancellationToken cancellation) => CallAsync(
+        "patch statefulsets/scale", api => api.AppsV1.PatchNamespacedStatefulSetScaleAsync(
+            new V1Patch(
+                new { metadata = new { resourceVersion = set.Version }, spec = new { replicas = count } }, V1Patch.PatchType.MergePatch),
+            name, space, cancellationToken: cancellation));
+
+    private async Task<T?> CallAsync<T>(string right, Func<Kubernetes, Task<T>> call, bool mayBeMissing = false, bool isRetry = false)
+        where T : class
+    {
+        try
+        {
+            return await call(client ??= Connect());
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound && mayBeMissing)
+        {
+            return null;
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Unauthorized && !isRetry)
+        {
+            // The token may have been rotated.
+            client?.Dispose();
+            client = null;
+            return await CallAsync(right, call, mayBeMissing, isRetry: true);
+        }
+        catch (HttpOperationException e)
+        {
+            var status = e.Response.StatusCode;
+            throw new ProvisionException(status switch
+            {
+                HttpStatusCode.Forbidden => $"Kubernetes denies \"{right}\" in namespace {space}. Add that to ShardConsole's Role.",
+                HttpStatusCode.NotFound => $"There is no StatefulSet {space}/{name}. Check --provision-statefulset.",
+                HttpStatusCode.Unauthorized => "Kubernetes refuses ShardConsole's credentials. Renew its token.",
+                _ => $"Kubernetes answered \"{right}\" on {space}/{name} with status {(int)status}.",
+            })
+            {
+                IsTransient = status is HttpStatusCode.Conflict or HttpStatusCode.TooManyRequests or HttpStatusCode.Unauthorized
+                    or >= HttpStatusCode.InternalServerError,
+            };
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or TimeoutException or TaskCanceledException)
+        {
+            throw new ProvisionException($"Kubernetes does not respond: {e.GetBaseException().Message}") { IsTransient = true };
+        }
+    }
+
+    private Kubernetes Connect()
+    {
+        try
+        {
+            var configuration = kubeconfig.Length > 0
+                ? KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig) : KubernetesClientConfiguration.InClusterConfig();
+            configuration.HttpClientTimeout = TimeSpan.FromSeconds(10);
+            return new Kubernetes(configuration);
+        }
+        catch (Exception e) when (e is k8s.Exceptions.KubeConfigException or IOException or UnauthorizedAccessException
+            or YamlDotNet.Core.YamlException or FormatException or System.Security.Cryptography.CryptographicException)
+        {
+            throw new ProvisionException(kubeconfig.Length > 0
+                ? $"Scaling:Kubeconfig {kubeconfig} cannot be read: {e.Message}"
+                : "--provision-statefulset needs a service account in a pod, or a file in Scaling:Kubeconfig.");
+        }
+    }
+
+    private sealed record SetSize(int First, int Count, string Version);
+}

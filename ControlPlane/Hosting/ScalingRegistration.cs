@@ -1,0 +1,31 @@
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Provisioning;
+using ShardConsole.ControlPlane.Sharding.Capacity;
+using ShardConsole.ControlPlane.Sharding.Scaling;
+
+namespace ShardConsole.ControlPlane.Hosting;
+
+/// <summary>Adds the capacity advice and, if it is allowed, scaling.</summary>
+internal static class ScalingRegistration
+{
+    public static IServiceCollection AddScaling(this IServiceCollection services, ScalingOptions options)
+    {
+        services.AddSingleton(options).AddSingleton<ScalingJournal>()
+            .AddSingleton<IScalingStatus>(provider => provider.GetRequiredService<ScalingJournal>())
+            .AddSingleton<CapacityAdvisor>().AddSingleton<ICapacityQueries>(provider => provider.GetRequiredService<CapacityAdvisor>())
+            .AddHostedService(provider => provider.GetRequiredService<CapacityAdvisor>());
+        if (!options.Allow)
+        {
+            return services;
+        }
+
+        services.TryAddSingleton<IMembership, NodeMembership>();
+        services.TryAddSingleton<IProvisioner>(provider => options.Command.Length > 0
+            ? new CommandProvisioner(options, provider.GetRequiredService<TimeProvider>()) : new StatefulSetProvisioner(options));
+        return services.AddSingleton<OwnServers>().AddSingleton<ResizePlanner>().AddSingleton<ResizeProposer>().AddSingleton<ServerSteps>()
+            .AddSingleton<MoveSteps>().AddSingleton<ResizeDriver>().AddHostedService<ScalingJob>();
+    }
+}

@@ -1,0 +1,93 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Load.History;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Prediction.Scores;
+
+namespace ShardConsole.ControlPlane.Sharding.Capacity;
+
+/// <summary>Computes capacity reports on request, and keeps a current one for metrics and webhooks.</summary>
+internal sealed class CapacityAdvisor(
+    IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
+    ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log)
+    : BackgroundService, ICapacityQueries
+{
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
+
+    private readonly SemaphoreSlim one = new(1, 1);
+    private readonly DailyTotals totals = new(history, forecasting.Zone);
+    private volatile CapacityReport? latest;
+    private Cached? cached;
+
+    public CapacityReport? Latest => latest;
+
+    public async Task<CapacityReport?> ReportAsync(CapacityWhatIf? whatIf, CancellationToken cancellation)
+    {
+        await one.WaitAsync(cancellation);
+        try
+        {
+            var inputs = new Inputs(
+                whatIf, settings.Now, forecasts.Latest(LoadMetric.Cpu)?.MadeAt, CapacityBasis.SizeOf(fleet.State, fleet.Capabilities),
+                history.ReadSourcesVersion());
+            if (cached?.Inputs != inputs || realTime.GetElapsedTime(cached.At) > Period / 2)
+            {
+                var report = await ComputeThreads.RunAsync(() => ComputeAsync(whatIf, cancellation), cancellation);
+                cached = report is null ? null : new Cached(inputs, report, realTime.GetTimestamp());
+                latest = whatIf is null ? report : latest;
+            }
+
+            return cached is null ? null : cached.Report with { NoResize = scaling.NoResize };
+        }
+        finally
+        {
+            one.Release();
+        }
+    }
+
+    public override void Dispose()
+    {
+        one.Dispose();
+        base.Dispose();
+    }
+
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(Period, realTime);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            // The weeks ahead change only with a forecast or a setting, and a large cluster's report takes a second.
+            if (latest is not { HasForecast: true } report || report.At < forecasts.Latest(LoadMetric.Cpu)?.MadeAt.AddMinutes(1)
+                || cached?.Inputs.Settings != settings.Now || report.Present != CapacityBasis.SizeOf(fleet.State, fleet.Capabilities))
+            {
+                await ReportAsync(null, stopping);
+            }
+        }
+    }
+
+    private async Task<CapacityReport?> ComputeAsync(CapacityWhatIf? whatIf, CancellationToken cancellation)
+    {
+        var values = settings.Now.Values;
+        if (CapacityBasis.Of(fleet, intake, scores, values, scaling) is not { } basis)
+        {
+            return null;
+        }
+
+        var events = await calendar.EventsAsync(cancellation);
+        var past = await totals.ReadAsync(basis.Board.MadeAt, events, cancellation);
+        return new CapacityReporter(basis, past, events, totals, whatIf).Report(values.ServerHourPrice) with
+        {
+            TimeZone = forecasting.Zone.Id,
+            ScalingAllowed = scaling.IsAllowed,
+        };
+    }
+
+    private sealed record Inputs(CapacityWhatIf? WhatIf, SettingsSnapshot Settings, DateTimeOffset? ForecastAt, int Size, long Sources);
+
+    private sealed record Cached(Inputs Inputs, CapacityReport Report, long At);
+}

@@ -1,0 +1,126 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Sharding.Capacity;
+
+/// <summary>Computes one capacity report.</summary>
+/// <param name="calendar">Converts between days and times. Nothing is read through it.</param>
+internal sealed class CapacityReporter(
+    CapacityBasis basis, IReadOnlyList<DayTotals> past, IReadOnlyList<FleetEvent> events, DailyTotals calendar, CapacityWhatIf? whatIf)
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private readonly DateTimeOffset now = basis.Board.MadeAt;
+    private readonly SizeRules rules = basis.Rules;
+
+    /// <summary>Other days are assumed to spread over the segments like the next peak.</summary>
+    private readonly StepDemand peak = basis.Steps.MaxBy(step => step.Cpu.Total)!;
+
+    public CapacityReport Report(double price)
+    {
+        double Traffic(int step) => whatIf?.On(calendar.DayOf(basis.Steps[step].Start)) ?? 1;
+
+        var schedule = SizeSchedule.Of([.. basis.Steps.Select((step, k) => step.Times(Traffic(k)))], rules);
+        var weeks = new WeeklyForecast([.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))]);
+        var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead)).ToList();
+        CapacityEnd EndOf(CapacityLimit resource) => new(
+            resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),
+            FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.High))));
+
+        var report = new CapacityReport(
+            now, rules.Present, [.. Hours(schedule)], days.ConvertAll(day => day.Row),
+            [EndOf(CapacityLimit.Cpu), EndOf(CapacityLimit.Memory)])
+        {
+            HasForecast = basis.Board.Reactive is null,
+            Covers = [.. basis.Steps.Select(step => calendar.DayOf(step.Start)).Union(days.Select(day => day.Row.Day))],
+            HistoryDays = weeks.HistoryDays,
+            LeadMinutes = rules.Lead.TotalMinutes,
+            Savings = Savings(price),
+            PrimaryLoss = PrimaryLoss.Worst(basis.Board, Traffic),
+            WhatIf = whatIf,
+        };
+        return report with { Summary = CapacityText.Summary(report) };
+    }
+
+    private IEnumerable<CapacityHour> Hours(SizeSchedule schedule)
+    {
+        var first = now.AddTicks(-(now.UtcTicks % Hour.Ticks));
+        for (var at = first; at < schedule.Steps[^1].End && at < first.AddDays(1); at += Hour)
+        {
+            var steps = Enumerable.Range(0, schedule.Steps.Count)
+                .Where(k => schedule.Steps[k].Start < at + Hour && schedule.Steps[k].End > at).ToList();
+            var need = steps.Select(k => schedule.Needs[k]).MaxBy(n => (n.Primaries, n.LimitedBy));
+            yield return new CapacityHour(at, need.Primaries, rules.Present, need.LimitedBy, steps.Max(k => schedule.Sizes[k]));
+        }
+    }
+
+    private (CapacityDay Row, StepDemand Expected, StepDemand High) DayOf(WeeklyForecast weeks, int ahead)
+    {
+        var day = calendar.DayOf(now).AddDays(ahead);
+        var (start, end) = (calendar.TimeOf(day), calendar.TimeOf(day.AddDays(1)));
+        var announced = EventColumns.Announced(events, start, end);
+        var shares = announced.Select(e => ShareOf(e.Segments?.Select(segment => (int)segment.Value))).ToList();
+        var cpu = weeks.PeakOf(day, hour => announced.Zip(shares)
+            .Where(e => e.First.From < calendar.TimeOf(day, hour) + Hour && e.First.To > calendar.TimeOf(day, hour))
+            .Aggregate(whatIf?.On(day) ?? 1, (factor, e) => factor * (1 + (e.Second * (e.First.Factor - 1)))));
+
+        // The size is that of the day's end. Shrinking data are not counted on.
+        var stored = basis.SegmentBytes.Sum();
+        var data = stored > 0 ? 1 + (Math.Max(0, weeks.BytesPerDay) * (end - now).TotalDays / stored) : 1;
+        StepDemand At(double load) => Like(load, data, hasMargin: false) with { Start = start, Span = end - start };
+
+        var (need, low, high) = (At(cpu.Expected).Need(rules.Minimum), At(cpu.Low).Need(rules.Minimum), At(cpu.High).Need(rules.Minimum));
+        return (
+            new CapacityDay(
+                day, need.Primaries, low.Primaries, high.Primaries, need.LimitedBy, [.. announced.Select(e => e.Name).Distinct()]),
+            At(cpu.Expected), At(cpu.High));
+    }
+
+    private double ShareOf(IEnumerable<int>? segments)
+    {
+        var (field, step) = (basis.Board.Field, basis.Steps.Index().MaxBy(s => s.Item.Cpu.Total).Index);
+        return segments is null || peak.Cpu.Total <= 0 ? 1
+            : segments.Where(s => s < field.SegmentCount).Sum(s => field.Means(LoadRole.Lead, s)[step]) / peak.Cpu.Total;
+    }
+
+    /// <summary>The demand at a total CPU load, and at a multiple of today's data.</summary>
+    /// <param name="hasMargin">Whether it gets the safety margin of the next hour's forecast.</param>
+    private StepDemand Like(double cpu, double data, bool hasMargin)
+    {
+        var near = basis.Steps.LastOrDefault(step => step.Start < now + Hour, basis.Steps[0]);
+        var traffic = peak.Times(peak.Cpu.Total > 0 ? cpu / peak.Cpu.Total : 0).Resources;
+        var first = traffic[0] with
+        {
+            Total = cpu,
+            OwnMargin = hasMargin ? near.Cpu.OwnMargin : 0,
+            SharedMargin = hasMargin ? near.Cpu.SharedMargin : 0,
+        };
+
+        // A cache's memory is counted in whole servers, and does not grow.
+        var memory = basis.Steps[0].Resources.Where(d => d.Resource == CapacityLimit.Memory).Select(d => d.Times(d.Room > 1 ? data : 1));
+        return peak with { Resources = [first, .. memory, .. traffic.Skip(1).Where(demand => demand.Resource != CapacityLimit.Memory)] };
+    }
+
+    private DateTimeOffset? FirstShort(CapacityLimit resource, IEnumerable<StepDemand> steps) => steps
+        .Where(step => step.Resources.Any(demand => demand.Resource == resource && demand.Primaries() > rules.Present))
+        .Select(step => (DateTimeOffset?)(step.Start > now ? step.Start : now)).FirstOrDefault();
+
+    private CapacitySavings? Savings(double price)
+    {
+        var hours = past.SelectMany(day => day.Measured).Where(hour => hour.Hour >= now.AddDays(-7)).DistinctBy(hour => hour.Hour)
+            .Select(hour => Like(hour.Cpu, 1, hasMargin: true) with { Start = hour.Hour, Span = Hour }).ToList();
+        if (hours.Count < 24)
+        {
+            return null;
+        }
+
+        // At this resolution, any lead time would start each scale-out a whole hour early. It is added exactly instead.
+        var advised = SizeSchedule.Of(hours, rules with { Present = hours[0].Need(rules.Minimum).Primaries, Lead = TimeSpan.Zero });
+        var used = advised.ServerHours + (advised.Changes.Sum(change => Math.Max(0, change.To - change.From)) * rules.Lead.TotalHours);
+        var size = Math.Max(rules.Present, advised.Sizes.Max());
+        var saved = Math.Max(0, (size * hours.Count) - used) * (1 + basis.Replicas);
+        return new CapacitySavings(hours.Count, size, Math.Min(size, used / hours.Count), saved, price > 0 ? saved * price : null);
+    }
+}

@@ -1,0 +1,105 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
+
+/// <summary>Which servers a resize asks for, and which it may remove.</summary>
+/// <param name="hasPrimaries">Servers come and go as whole shards. Otherwise they do one by one.</param>
+internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
+{
+    /// <summary>The share of the load for which the forecast may be in doubt, if servers are to be removed on it.</summary>
+    private const double MaxDoubt = 0.4;
+
+    /// <summary>Why the outlook is too uncertain for a scale-in; null if it is not.</summary>
+    public static string? WhyUncertain(ScoreBoard board, double historyDays, Demand cpu)
+    {
+        var doubt = Enumerable.Range(0, board.Field.SegmentCount)
+            .Sum(segment => board.Field.Means(LoadRole.Lead, segment)[0] * (1.0 - board.Outlook.Trust[segment]));
+        return board.Reactive is not null || historyDays < 1 ? "A scale-in needs a forecast from at least a day of history."
+            : board.Segments.Any(segment => double.IsNaN(segment.Now)) ? "A scale-in needs the measured load of every segment."
+            : doubt > MaxDoubt * Math.Max(cpu.Total, cpu.Room) ? "The forecast has been too unreliable for a scale-in."
+            : null;
+    }
+
+    /// <summary>A zone for each new server: the emptiest, and another for each server of a shard. Empty if there are no zones.</summary>
+    public IReadOnlyList<string> Zones(int primaries, int replicas)
+    {
+        var counts = state.Nodes.Where(node => node.Member.Zone.Length > 0).CountBy(node => node.Member.Zone).ToDictionary();
+        var zones = new List<string>();
+        for (var i = 0; counts.Count > 0 && i < primaries * (1 + replicas); i++)
+        {
+            var siblings = zones.TakeLast(i % (1 + replicas)).ToList();
+            zones.Add(counts.Keys.OrderBy(siblings.Contains).ThenBy(zone => counts[zone]).ThenBy(z => z, StringComparer.Ordinal).First());
+            counts[zones[^1]]++;
+        }
+
+        return zones;
+    }
+
+    /// <summary>The sets of servers that a scale-in may remove, by the number of primaries in them, ascending.</summary>
+    /// <param name="own">The members that were added or handed over, newest first.</param>
+    /// <param name="stopOrder">See <see cref="IProvisioner.StopOrderAsync"/>.</param>
+    public IReadOnlyList<(int Primaries, IReadOnlyList<NamedServer> Servers)> Removable(
+        IReadOnlyList<NamedServer> own, IReadOnlyList<string>? stopOrder)
+    {
+        var byNode = own.DistinctBy(server => server.Node).ToDictionary(server => server.Node);
+        var ordered = stopOrder?.Select(name => own.FirstOrDefault(server => server.Name == name)).TakeWhile(server => server is not null)
+            ?? own;
+        var (sets, taken, primaries) = (new List<(int, IReadOnlyList<NamedServer>)>(), new List<NamedServer>(), 0);
+        foreach (var unit in ordered.Select(server => UnitOf(server!.Node)).DistinctBy(unit => unit[0]))
+        {
+            if (!unit.All(byNode.ContainsKey) || (hasPrimaries && !state.Map.Shards.Any(shard => shard.Replicas.Contains(unit[0]))))
+            {
+                continue;
+            }
+
+            taken.AddRange(unit.Select(node => byNode[node]));
+            primaries++;
+            if (stopOrder is null || stopOrder.Take(taken.Count).All(name => taken.Exists(server => server.Name == name)))
+            {
+                sets.Add((primaries, [.. taken]));
+            }
+        }
+
+        return sets;
+    }
+
+    /// <summary>The shards of some servers; empty where servers share their shards.</summary>
+    public IReadOnlyList<ShardId> ShardsOf(IEnumerable<NodeId> nodes) =>
+        [.. state.Map.Shards.Where(shard => hasPrimaries && shard.Replicas.Intersect(nodes).Any()).Select(shard => shard.Id)];
+
+    public IReadOnlyList<ShardCopies> CopiesBeside(IReadOnlyList<ShardId> leaving) =>
+    [
+        .. state.Map.Shards.Where(shard => hasPrimaries && !leaving.Contains(shard.Id))
+            .Select(shard => new ShardCopies(shard.Id, shard.Replicas.Count(node => state.Find(node) is { IsServing: true }))),
+    ];
+
+    /// <summary>Why the servers of a scale-in are no longer whole shards of their own; null if they are.</summary>
+    public string? WhyNotRemovable(IReadOnlyList<NodeId> nodes, int primaries) =>
+        nodes.Where(node => state.Find(node) is not { IsServing: true }).Select(node => $"{NameOf(node)} is down.").FirstOrDefault()
+        ?? nodes.Where(node => UnitOf(node).Except(nodes).Any())
+            .Select(node => $"{NameOf(node)} now serves a shard with {NameOf(UnitOf(node).Except(nodes).First())}, which is to stay.")
+            .FirstOrDefault()
+        ?? (hasPrimaries && ShardsOf(nodes).Count != primaries ? "The servers no longer form the shards that were to be removed." : null);
+
+    /// <summary>The nodes that lead the shards of a resize now. A failover changes them.</summary>
+    public IReadOnlyList<NodeId> Leaders(Resize resize) => hasPrimaries
+        ? [.. resize.Shards.Select(state.Map.Find).OfType<ShardInfo>().Select(shard => shard.PreferredLeader)]
+        : [.. resize.Servers.Select(server => server.Node).Where(node => state.Find(node) is not null)];
+
+    /// <summary>The servers of a resize whose shards own no segment.</summary>
+    public IReadOnlyList<NamedServer> Empty(Resize resize)
+    {
+        var holding = state.Map.Shards.Where(shard => state.Map.Owners.Contains(shard.Id))
+            .SelectMany(shard => !hasPrimaries ? [shard.PreferredLeader] : resize.Shards.Contains(shard.Id) ? shard.Replicas : [])
+            .ToHashSet();
+        return [.. resize.Servers.Where(server => !holding.Contains(server.Node))];
+    }
+
+    private IReadOnlyList<NodeId> UnitOf(NodeId node) =>
+        hasPrimaries && state.Map.Shards.FirstOrDefault(shard => shard.Replicas.Contains(node)) is { } own ? own.Replicas : new[] { node };
+
+    private string NameOf(NodeId node) => state.Find(node)?.Member.Name ?? node.ToString();
+}

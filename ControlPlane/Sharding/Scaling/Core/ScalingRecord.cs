@@ -1,0 +1,97 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
+
+/// <summary>The step that a resize is in. A scale-out that fails goes on to the last two with the servers that hold nothing.</summary>
+/// <remarks>Persisted by name, append-only.</remarks>
+internal enum ResizeStep
+{
+    Starting,
+    Inspecting,
+    Joining,
+    Filling,
+    Draining,
+    Removing,
+    Stopping,
+}
+
+/// <summary>A server by the provisioner's name for it.</summary>
+/// <param name="Node">Absent until it has passed its inspection.</param>
+internal sealed record NamedServer(string Name, NodeId Node = default);
+
+/// <summary>The resize in progress. A step is stored before it is carried out.</summary>
+/// <param name="Since">The start of the step, in real time. A hold restarts it.</param>
+/// <param name="Servers">The servers that the step works on. Those that must not be touched are dropped from it.</param>
+internal sealed record Resize(string Plan, ResizeStep Step, DateTimeOffset Since, IReadOnlyList<NamedServer> Servers)
+{
+    /// <summary>Null for a scale-in.</summary>
+    public ServerRequest? Request { get; init; }
+
+    /// <summary>The members before a scale-out.</summary>
+    public IReadOnlyList<NodeId> Members { get; init; } = [];
+
+    /// <summary>The shards of the servers, where each server belongs to one.</summary>
+    public IReadOnlyList<ShardId> Shards { get; init; } = [];
+
+    /// <summary>The working servers of every other shard at the start.</summary>
+    public IReadOnlyList<ShardCopies> Copies { get; init; } = [];
+
+    /// <summary>The hash of the latest plan that fills or drains the servers.</summary>
+    public string? Moves { get; init; }
+
+    /// <summary>Plans or calls that the step has tried.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>Why the resize failed; null while it has not.</summary>
+    public string? Failure { get; init; }
+
+    /// <summary>Real seconds in the steps before the fill; NaN after a hold, which says nothing about the next time.</summary>
+    public double StartSeconds { get; init; }
+
+    public Resize Enter(ResizeStep step, DateTimeOffset now) => this with
+    {
+        Step = step,
+        Since = now,
+        Attempts = 0,
+        StartSeconds = StartSeconds + (Step < ResizeStep.Filling ? (now - Since).TotalSeconds : 0),
+    };
+
+    public Resize Fail(string reason) => this with { Failure = Failure is null ? reason : $"{Failure} {reason}" };
+}
+
+internal sealed record ShardCopies(ShardId Shard, int Servers);
+
+/// <summary>How long a scale-out took, in real seconds.</summary>
+/// <param name="Bytes">The data that each new primary received.</param>
+internal sealed record ResizeTiming(double StartSeconds, double FillSeconds, double Bytes);
+
+/// <summary>The latest resize, if it failed.</summary>
+/// <param name="At">Model time.</param>
+internal sealed record ResizeFailure(string Plan, string Reason, DateTimeOffset At);
+
+/// <summary>All that scaling remembers. Persisted as JSON: add fields, never rename one.</summary>
+internal sealed record ScalingRecord
+{
+    private const int KeptTimings = 5;
+
+    /// <summary>The share of a measured lead time that is added to it.</summary>
+    private const double Reserve = 0.25;
+
+    /// <summary>The servers that ShardConsole has added, oldest first.</summary>
+    public IReadOnlyList<NamedServer> Added { get; init; } = [];
+
+    public Resize? Active { get; init; }
+
+    public IReadOnlyList<ResizeTiming> Timings { get; init; } = [];
+
+    public ResizeFailure? Failure { get; init; }
+
+    public ScalingRecord With(ResizeTiming timing) => this with { Timings = [.. Timings.TakeLast(KeptTimings - 1), timing] };
+
+    /// <summary>Real seconds until a new primary carries load, by the slowest recent scale-out.</summary>
+    /// <param name="startSeconds">With <paramref name="bytesPerSecond"/>, what is assumed before the first.</param>
+    public double LeadSeconds(double bytes, double startSeconds, double bytesPerSecond) => (1 + Reserve) * (Timings.Count == 0
+        ? startSeconds + (bytes / bytesPerSecond)
+        : Timings.Max(t => t.StartSeconds) + Timings.Max(t => t.FillSeconds + (Math.Max(0, bytes - t.Bytes) / bytesPerSecond)));
+}

@@ -1,0 +1,141 @@
+using System.Globalization;
+using System.Net;
+using StackExchange.Redis;
+
+namespace ShardConsole.Bench;
+
+/// <summary>Days of a Valkey Cluster under CPU quotas, on a fast clock, resized through the example provisioner.</summary>
+internal sealed class ScaleDay(int days)
+{
+    private const int Clock = 180;
+    private const int HistoryDays = 8;
+    private const int StepsPerDay = 288;
+    private const double LeadInSeconds = 45;
+    private const double PricingSeconds = 12;
+
+    /// <summary>The load at night and at the peak, in multiples of one primary's capacity.</summary>
+    private const double Trough = 0.9, Peak = 3.1;
+
+    private static readonly string Script = Path.GetFullPath("deploy/scaling/local-servers");
+
+    private readonly PeakSettings settings = new() { ListLength = 40_000, Connections = 16, PeakRatio = 1.4, OthersRatio = 0.25, Clock = Clock };
+    private readonly string folder = Path.Combine(Peer.Folder, "added");
+    private readonly Dictionary<int, CpuQuota> quotas = [];
+
+    private IEnumerable<string> PidFiles => Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(d => Path.Combine(d, "pid")) : [];
+
+    public async Task<int> RunAsync()
+    {
+        if (PeakCluster.ReportMissing("valkey"))
+        {
+            return 1;
+        }
+
+        using var cleanup = new Cleanup();
+        var cluster = PeakCluster.Start(settings, watched: true, cleanup);
+        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength);
+        var gauge = await CapacityGauge.StartAsync(settings, cleanup);
+        cleanup.Add(cluster.Limit(settings));
+        cleanup.Add(new Leftovers(this));
+        var ports = string.Join(' ', Peer.FreePorts(16).Chunk(2).Select(pair => $"{pair[0]}@{pair[1]}"));
+        Environment.SetEnvironmentVariable("SERVERS_DIR", folder);
+        Environment.SetEnvironmentVariable("SERVERS_PORTS", ports);
+        var console = await PeakConsole.BalanceAsync(
+            cluster, settings, cleanup, "--allow-scaling", "--scale-in", "--provision-command", Script, "--max-primaries", "8");
+
+        var timeline = new Timeline(console.NextBucket(LeadInSeconds));
+        await using var client = await cluster.ConnectAsync();
+        var load = new ClientLoad(client.GetDatabase(), tenants);
+        var running = load.RunAsync(timeline, days * 86_400.0 / Clock, at => LoadAt(at * Clock / 3600) * gauge.Capacity);
+        var (path, capacity) = (Path.Combine(Peer.Folder, "history.csv"), await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds)));
+        double[] history = [.. Enumerable.Range(0, HistoryDays * StepsPerDay).Select(step => LoadAt((step + 0.5) / 12) / 3)];
+        var amplify = HistoryLog.Write(
+            path, [history, history, history], tenants, 2 * capacity * PeakSeries.StepSeconds / Clock, console.Clock.ToModel(timeline.Start));
+        await console.ImportAsync(path, amplify);
+        await timeline.UntilAsync(0);
+        await console.ApproveAllAsync();
+        await console.StartPlanningAsync();
+
+        var samples = await WatchAsync(cluster, client, timeline);
+        await running;
+        foreach (var plan in await console.PlansAsync())
+        {
+            Console.WriteLine($"hour {(plan.ApprovedAt - console.Clock.ToModel(timeline.Start)).TotalHours:0.0}: {plan.Reason} {plan.State}");
+        }
+
+        foreach (var (error, count) in load.Errors)
+        {
+            Console.WriteLine($"{count} requests failed: {error}");
+        }
+
+        var members = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!.Nodes.Count;
+        var (lost, left) = (await tenants.CountLostAsync(cluster, load.Acknowledged), Math.Max(PidFiles.Count(), members - 3));
+        var (down, late) = (load.Errors.GetValueOrDefault("CLUSTERDOWN"), samples.Count(sample => sample.Load > 0.9 * sample.Primaries));
+        Console.WriteLine(
+            $"RESULT scale engine=valkey primaries=3..{samples.Max(s => s.Primaries)}..{samples[^1].Primaries} "
+            + $"servers_mean={samples.Average(s => s.Servers):0.00} short_min={5 * late} writes={load.Acknowledged.Cast<long>().Sum()} "
+            + $"lost={lost} clusterdown={down} errors={load.Errors.Values.Sum()} left_over={left}");
+        return lost + left + down + late == 0 && samples.Max(sample => sample.Primaries) >= 5 ? 0 : 1;
+    }
+
+    // One peak, from hour 6 to hour 16 of each day.
+    private static double LoadAt(double hour) =>
+        Trough + (hour % 24 is > 6 and < 16 ? (Peak - Trough) * Math.Pow(Math.Sin(((hour % 24) - 6) * Math.PI / 10), 2) : 0);
+
+    /// <summary>Puts new servers under the quota, and samples the cluster every five model minutes.</summary>
+    private async Task<List<(double Load, int Primaries, int Servers)>> WatchAsync(
+        PeakCluster cluster, ConnectionMultiplexer client, Timeline timeline)
+    {
+        var (samples, used) = (new List<(double, int, int)>(), new Dictionary<int, double>());
+        Console.WriteLine("hour  load  primaries  servers  busiest");
+        for (var step = 0; step < days * StepsPerDay; step++)
+        {
+            await timeline.UntilAsync((step + 1.0) * PeakSeries.StepSeconds / Clock);
+            LimitNewServers();
+            var nodes = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!.Nodes;
+            samples.Add((LoadAt((step + 1) / 12.0), nodes.Count(node => node.Slots.Count > 0), 3 + quotas.Count));
+            if (step % 12 == 11)
+            {
+                var now = cluster.Servers.Select(server => server.Id).Concat(quotas.Keys).ToDictionary(id => id, Native.CpuSeconds);
+                var busiest = now.Max(server => server.Value - used.GetValueOrDefault(server.Key, server.Value)) * Clock / 3.6;
+                var (load, primaries, servers) = samples[^1];
+                Console.WriteLine($"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %");
+                used = now;
+            }
+        }
+
+        return samples;
+    }
+
+    private void LimitNewServers()
+    {
+        var alive = new List<int>();
+        foreach (var file in PidFiles)
+        {
+            try
+            {
+                alive.Add(int.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture));
+                _ = quotas.ContainsKey(alive[^1]) || quotas.TryAdd(alive[^1], CpuQuota.Apply([alive[^1]], settings.QuotaMillicores, null));
+            }
+            catch (Exception e) when (e is IOException or FormatException)
+            {
+                // The server is starting or stopping.
+            }
+        }
+
+        foreach (var id in quotas.Keys.Except(alive).ToList())
+        {
+            quotas[id].Dispose();
+            quotas.Remove(id);
+        }
+    }
+
+    private sealed class Leftovers(ScaleDay day) : IDisposable
+    {
+        public void Dispose()
+        {
+            day.quotas.Values.ToList().ForEach(quota => quota.Dispose());
+            Peer.Run(Script, ["stop", .. day.PidFiles.Select(file => $"127.0.0.1:{Path.GetFileName(Path.GetDirectoryName(file))}")]);
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Globalization;
+using System.IO.Compression;
+using ShardConsole.ControlPlane.Fleets.Demo;
+using ShardConsole.ControlPlane.Fleets.Simulated.Core;
+using ShardConsole.Unit.ControlPlane.WholeLoop;
+using ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
+
+namespace ShardConsole.Bench;
+
+/// <summary>A real series as the load of a cluster. Its last days are replayed, and up to two weeks before them are the history.</summary>
+internal sealed class ScaleSeries
+{
+    /// <summary>The size that holds the highest replayed load at <see cref="Comfort"/>.</summary>
+    public const int FixedPrimaries = 12;
+
+    private const double Comfort = 0.7;
+    private const int Segments = 128;
+    private const int StepsPerDay = 288;
+    private const int MaxHistoryDays = 14;
+
+    /// <summary>The standard deviation of the logarithm of the segments' weights.</summary>
+    private const double Skew = 0.5;
+
+    private readonly double[] totals;
+    private readonly DateTimeOffset first;
+    private readonly DemoProfile noise;
+
+    private ScaleSeries(string name, DateTimeOffset begin, double[] values, int days)
+    {
+        var known = Math.Min(values.Length - (days * StepsPerDay), MaxHistoryDays * StepsPerDay);
+        var skipped = values.Length - known - (days * StepsPerDay);
+        var room = FixedPrimaries * ((Comfort * ScalingSetup.Millicores) - SimulatedLoad.BaseMillicores);
+        var peak = values[(skipped + known)..].Max();
+        totals = Array.ConvertAll(values[skipped..], value => Math.Max(0, value) * room / peak);
+
+        // Forecasts are made on the quarter hour, so the series starts on one.
+        first = begin.AddMinutes(5 * skipped);
+        first = first.AddTicks(-(first.AddMinutes(5 * known).UtcTicks % TimeSpan.FromMinutes(15).Ticks));
+        noise = new DemoProfile(Segments, first, 0, 0, seed: 1);
+
+        var random = new Random(1);
+        double[] weights = [.. Enumerable.Range(0, Segments).Select(_ => MathNet.Numerics.Distributions.LogNormal.Sample(random, 0, Skew))];
+        (Name, Days, Shares) = (name, days, Array.ConvertAll(weights, weight => weight / weights.Sum()));
+        var size = (int)Math.Max(3, Math.Ceiling(totals[known] / room * FixedPrimaries));
+        Setup = new ScalingSetup(first.AddMinutes(5 * known), (double)known / StepsPerDay, size, LoadAt);
+    }
+
+    public string Name { get; }
+
+    public int Days { get; }
+
+    /// <summary>Each segment's share of the load.</summary>
+    public double[] Shares { get; }
+
+    public ScalingSetup Setup { get; }
+
+    /// <summary>Every five-minute series of the manifest that has a daily pattern, and a day more than is replayed.</summary>
+    public static List<ScaleSeries> Read(string folder, int days)
+    {
+        var rows = File.ReadLines(Path.Combine(folder, "manifest.csv")).Select(line => line.Split(',')).ToList();
+        var (step, daily) = (Array.IndexOf(rows[0], "step_seconds"), Array.IndexOf(rows[0], "acf_day"));
+        var sets = rows.Where(row => row[step] == "300" && row[daily].Length > 0 && Number(row[daily]) >= DecisionCluster.SeasonalFrom)
+            .GroupBy(row => row[0], row => row[1]);
+        return
+        [
+            .. from set in sets
+               from series in Rows(Path.Combine(folder, $"{set.Key}.csv.gz")).Where(row => set.Contains(row[0])).GroupBy(row => row[0])
+               where series.Count() >= (days + 1) * StepsPerDay
+               let begin = DateTimeOffset.Parse(series.First()[1], CultureInfo.InvariantCulture)
+               select new ScaleSeries(series.Key, begin, [.. series.Select(row => Number(row[2]))], days),
+        ];
+    }
+
+    private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
+
+    private static IEnumerable<string[]> Rows(string path)
+    {
+        using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
+        while (reader.ReadLine() is { } line)
+        {
+            yield return line.Split(',');
+        }
+    }
+
+    // Each segment's five-minute mean also varies by 4 %, independently of the others.
+    private double[] LoadAt(DateTimeOffset at)
+    {
+        var step = (int)((at - first).TotalSeconds / SimulatedHistory.FrameSeconds);
+        return [.. Shares.Select((share, segment) => totals[step] * share * noise.NoiseOf(segment, (step * Segments) + segment))];
+    }
+}
