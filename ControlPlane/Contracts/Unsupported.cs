@@ -10,7 +10,7 @@ internal static class Unsupported
         "This cluster offers no digests of its data, so ShardConsole cannot compare or repair its replicas.";
 
     public const string Membership =
-        "ShardConsole does not add, remove or promote nodes in this cluster. Use the cluster's own tools; changes appear here.";
+        "Add, remove or promote single nodes with the cluster's own tools; changes appear here. See Capacity for resizes.";
 
     public const string Doctor = "The doctor checks the setup of Valkey and Redis servers. This cluster's nodes need no such setup.";
 

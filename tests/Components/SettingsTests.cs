@@ -260,8 +260,9 @@ public sealed class SettingsTests : ConsoleContext
         var page = RenderAs<SettingsPage>("administrator");
         string[] Ticked() => [.. page.FindAll(".checks label").Where(l => l.QuerySelector("input")!.HasAttribute("checked")).Select(l => l.TextContent.Trim())];
         void Tick(string kind, bool on) => page.FindAll(".checks label").Single(l => l.TextContent.Trim() == kind).QuerySelector("input")!.Change(on);
-        Assert.Equal(["leader transfers", "moves", "swaps", "co-access groups", "replica changes"], Ticked());
+        Assert.Equal(["leader transfers", "moves", "swaps", "co-access groups", "replica changes", "resizes"], Ticked());
 
+        Tick("resizes", false);
         Tick("swaps", false);
         Tick("replica changes", false);
         Assert.Equal(["leader transfers", "moves", "co-access groups"], Ticked());

@@ -41,7 +41,7 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
                     null or { Fault: ServerFault.Unreachable } => ProgressState.Silent,
                     _ => ProgressState.Refused,
                 },
-                $"{name}: {reader.Error?.Message}");
+                $"{(name == address ? name : $"{name} at {address}")}: {reader.Error?.Message}");
     }
 
     public async Task<Progress> JoinAsync(IReadOnlyList<IReadOnlyList<Newcomer>> shards, CancellationToken cancellation)

@@ -26,7 +26,9 @@ internal sealed record CapacityBasis(
 
         long[] bytes = [.. live.Now(LoadMetric.DataBytes).Select(size => size > 0 ? (long)size : 0)];
         var (present, copies) = (SizeOf(state, fleet.Capabilities), ResourcePrices.Replicas(state.Map));
-        var minimum = fleet.Capabilities.HasPrimaries ? settings.MinPrimaries : Math.Max(settings.MinPrimaries, copies);
+
+        // No group of our own nodes can have more replicas than there are nodes.
+        var minimum = Math.Max(settings.MinPrimaries, fleet.Capabilities.HasPrimaries ? 0 : Math.Max(copies, state.MetaReplicas.Count));
         var rules = new SizeRules(present, minimum, int.MaxValue, scaling.LeadTime(bytes.Sum() / (present + 1.0)));
         return CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0) is { Count: > 0 } steps
             ? new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0) : null;

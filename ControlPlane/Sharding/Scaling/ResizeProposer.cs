@@ -132,8 +132,9 @@ internal sealed class ResizeProposer(
         var outlook = new ScalingOutlook(ShortAt(schedule, rules.Present), note);
         var share = 1 - ((double)next.From / next.To);
         var facts = PolicyFacts.OfResize((int)(share * state.Map.SegmentCount), (long)(share * basis.SegmentBytes.Sum()), 1);
-        var isScheduled = resizes.Exists(plan => plan is { State: PlanState.Scheduled, Plan.Resize.Change: > 0 });
-        return next.StartAt > now && (isScheduled || AutoApply.Decide(values, facts, next.StartAt).Approves) ? await NoneAsync(outlook)
+        var isScheduled = resizes.Exists(plan => plan is { State: PlanState.Scheduled, Plan.Resize.Change: > 0 }
+            && (next.StartAt > now || plan.StartAt <= now + ForecastInput.Bucket));
+        return isScheduled || (next.StartAt > now && AutoApply.Decide(values, facts, next.StartAt).Approves) ? await NoneAsync(outlook)
             : await GrowAsync(basis, schedule, next, waiting, cancellation) is { } useless ? await NoneAsync(new(NoResize: useless))
             : outlook with { GrowthAt = next.StartAt <= now ? outlook.GrowthAt : null };
     }
@@ -148,8 +149,7 @@ internal sealed class ResizeProposer(
             ?? (refused is not null
                 ? $"Resize {refused.Id[..4]} is {Show.Word(refused.State)}, so the next waits until "
                     + $"{Words.Time(refused.Log[^1].At + Backoff, now)}."
-                : down is not null && fleet.Capabilities.HasPrimaries ? $"{down.Member.Name} is down, so no slots can move."
-                : state.Draining.Count > 0 ? "A node is being drained." : null);
+                : down is not null && fleet.Capabilities.HasPrimaries ? $"{down.Member.Name} is down, so no slots can move." : null);
     }
 
     private string? WhyNoShrink(CapacityBasis basis, int removable) =>
@@ -157,7 +157,7 @@ internal sealed class ResizeProposer(
         : removable == 0 ? "No primary can be removed: it and its replicas have to be servers that ShardConsole added or was handed, "
             + "and in a StatefulSet they have to be the last pods."
         : basis.State.Nodes.FirstOrDefault(node => !node.IsServing) is { } down ? $"{down.Member.Name} is down, so no server is removed."
-        : null;
+        : basis.State.Draining.Count > 0 ? "A node is being drained, so no other is removed." : null;
 
     /// <summary>Why the scale-out would not help; null if it is proposed.</summary>
     private async Task<string?> GrowAsync(

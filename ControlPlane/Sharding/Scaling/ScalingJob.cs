@@ -21,8 +21,11 @@ internal sealed class ScalingJob(
 
     private bool MayAct => fleet.State is { AnsweredAt: not null, Map.SegmentCount: > 0 } && term?.IsHeld != false;
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) => Task.WhenAll(
-        SteadyWork.KeepAsync(ProposeAsync, log, realTime, stoppingToken), SteadyWork.KeepAsync(DriveAsync, log, realTime, stoppingToken));
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
+
+    // Each is restarted alone, so that a fault of the proposer does not interrupt a provisioner's call.
+    private Task WorkAsync(CancellationToken stopping) => Task.WhenAll(
+        SteadyWork.KeepAsync(ProposeAsync, log, realTime, stopping), SteadyWork.KeepAsync(DriveAsync, log, realTime, stopping));
 
     private async Task ProposeAsync(CancellationToken stopping)
     {

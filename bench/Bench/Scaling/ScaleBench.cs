@@ -76,10 +76,10 @@ internal static class ScaleBench
             {
                 foreach (var plan in (await loop.PlansAsync()).Reverse().Where(p => p.MadeAt > loop.Now.AddHours(-1) && p.DecidedBy is not null && p.PartOf is null))
                 {
-                    Console.WriteLine($"   {plan.MadeAt:HH:mm} {plan.State} {plan.Reason}");
+                    Console.WriteLine($"{series.Name}   {plan.MadeAt:HH:mm} {plan.State} {plan.Reason}");
                 }
 
-                Console.WriteLine($"{loop.Now.AddHours(-1):dd HH:mm} " + string.Join(' ', loop.Minutes.TakeLast(60).Chunk(5).Select(m => $"{series.Setup.Load(m[0].At).Sum() / 660:0.0}/{m[0].Servers}@{m.Max(x => x.Busiest):0.00}")) + " " + loop.Plane.Get<IScalingStatus>().NoResize);
+                Console.WriteLine($"{series.Name} {loop.Now.AddHours(-1):dd HH:mm} " + string.Join(' ', loop.Minutes.TakeLast(60).Chunk(5).Select(m => $"{series.Setup.Load(m[0].At).Sum() / 660:0.0}/{m[0].Servers}@{m.Max(x => x.Busiest):0.00}")) + " " + loop.Plane.Get<IScalingStatus>().NoResize);
             }
         }
 

@@ -69,11 +69,17 @@ public sealed partial class InstallTests(Installation installation)
     {
         File.CreateSymbolicLink(Path.Combine(folder, "valkey-server"), EnginePrograms.Require(Engine.Valkey));
         string[] command = [installation.Command(InstallKind.Tool), "--demo", "--fleet", "redis", "--port", "0"];
+
+        // The block covers the three client ports, and their bus ports 100 above.
+        var first = FreePorts.Take(104)[0];
+        command = [.. command, "--base-port", $"{first}"];
         using var program = Installation.Start(folder, command, new() { ["SHARDCONSOLE_Demo__Days"] = "1" });
         using var console = await ConsoleSession.OpenAsync(program);
 
         await program.UntilAsync("keys on all primaries", async () => await console.OfAllShardsAsync("keys") is [> 0, > 0, > 0]);
 
+        using var third = await RespConnection.OpenAsync(first + 3);
+        Assert.Contains($":{first + 3}@{first + 103}", (await third.ExecuteAsync("CLUSTER", "NODES")).Text, StringComparison.Ordinal);
         var servers = Directory.GetFiles(folder, "pid", SearchOption.AllDirectories).Select(f => File.ReadLines(f).First()).ToList();
         Assert.Equal((3, 0), (servers.Count, await program.StopAsync()));
         Assert.DoesNotContain(servers, id => Directory.Exists($"/proc/{id}"));

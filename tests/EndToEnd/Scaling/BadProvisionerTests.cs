@@ -18,13 +18,14 @@ public sealed class BadProvisionerTests
         await used.RunAsync("CLUSTER ADDSLOTSRANGE 0 16383");
         await Eventually.TrueAsync("it takes a key", async () => !(await used.TryAsync("SET", "precious", "1")).IsError);
         await used.RunAsync("CLUSTER DELSLOTSRANGE 0 16383");
+        var never = new TaskCompletionSource<string[]>().Task;
         (string Reason, Func<string[], Task<string[]>> Answer)[] cases =
         [
             ("exited with code 3: quota exceeded", _ => throw new InvalidOperationException("quota exceeded")),
-            ("did not finish within 20 s", _ => new TaskCompletionSource<string[]>().Task),
+            ("did not finish within 20 s", _ => never),
             ("which is not HOST:PORT", names => Task.FromResult<string[]>(["Creating instances...", .. names])),
             ("delivered 1 of 2 servers", names => Task.FromResult(names[..1])),
-            ($"{used.Name} has 1 key", names => Task.FromResult<string[]>([names[0], used.Name])),
+            ($"{used.Name} has 1\u00A0key", names => Task.FromResult<string[]>([names[0], used.Name])),
             ($"{other.B.Name} belongs to another cluster", names => Task.FromResult<string[]>([names[0], other.B.Name])),
             ($"{scene.Cluster.B.Name} is already a member", names => Task.FromResult<string[]>([names[0], scene.Cluster.B.Name])),
         ];

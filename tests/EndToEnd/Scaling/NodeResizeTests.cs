@@ -30,7 +30,7 @@ public sealed class NodeResizeTests
         var folder = Path.Combine(console.Process.Folder, "added");
         using var added = new NodeProcess("added", ports, folder, [.. NodeProcess.Flags("added", ports, folder), .. JoinFlags(console)]);
         started.SetResult(added);
-        await console.Rest.PatchAsync("/api/v1/limits", new { retainSeconds = 1, reason = "test" });
+        await console.Rest.PatchAsync("/api/v1/limits", new { retainSeconds = 1 });
         var writer = LoadWriter.Start([.. founders.Select(node => node.Port)], Enumerable.Range(0, 200).Select(i => $"k{i}"), 2);
 
         await console.ResizeAsync(4);

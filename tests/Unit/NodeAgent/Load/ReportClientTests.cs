@@ -8,6 +8,7 @@ using ShardConsole.NodeAgent.Hosting.Node;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Load;
 
@@ -34,6 +35,26 @@ public sealed class ReportClientTests
         await client.StopAsync(default);
 
         Assert.Equal(["a 1", "a 2", "a 3", "a 4", "b 1", "b 2", "b 3", "b 4", "b 5"], posts);
+    }
+
+    [Theory]
+    [InlineData("a 1", 0)]
+    [InlineData("a 2", 1)]
+    public async Task A_control_plane_that_is_still_starting_causes_no_warning(string fails, int warnings)
+    {
+        var (options, time, buffer, log) = (new LoadOptions(), new FakeTimeProvider(), new ReportBuffer(10), new SaidLog<ReportClient>());
+        var instances = new Instances { Fails = fails };
+        using var http = new HttpClient(instances);
+        using var client = new ReportClient(
+            options, buffer, new ExpectedLoad(options, time), http, [new Uri("http://a/"), new Uri("http://b/")], time, log);
+        buffer.Add(new LoadReport("cluster", new(1), 1, 1, 0, 1000, [], [], Status));
+        buffer.Add(new LoadReport("cluster", new(1), 1, 2, 0, 1000, [], [], Status));
+
+        await client.StartAsync(default);
+        await instances.Posts.Reader.ReadAllAsync().FirstAsync(post => post == "b 2");
+        await client.StopAsync(default);
+
+        Assert.Equal(warnings, log.Sentences.Count(sentence => sentence.Contains("ServiceUnavailable", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -20,8 +20,9 @@ internal static class MemberRules
     {
         var primaries = cluster.Servers.Where(s => cluster.Owners.Contains(s.Id)).Select(s => s.Latest?.Info).OfType<ServerInfo>().ToList();
         return cluster.Servers.Any(s => s.Id == server.Self.Id) ? $"{name} is already a member of the cluster."
-            : server.View.Length > 1 || server.Self.Slots.Count > 0 ? $"{name} belongs to another cluster, or did and has its nodes.conf."
-            : server.Info.Keys > 0 ? $"{name} has {Show.Of(server.Info.Keys, "key")}."
+            : server.View.Length > 1 ? $"{name} belongs to another cluster, or did and has its nodes.conf."
+            : server.Info.Keys > 0 ? $"{name} has {Show.Of(server.Info.Keys, "key")}. A new server needs an empty data folder."
+            : server.Self.Slots.Count > 0 ? $"{name} owns slots. A new server needs an empty data folder."
             : primaries.Find(info => info.IsValkey != server.Info.IsValkey || info.Release > server.Info.Release) is { } other
                 ? $"{name} runs {server.Info.Version}, and the cluster {other.Version}."
             : primaries.Exists(info => info["aof_enabled"] == "1") && server.Info["aof_enabled"] != "1"

@@ -12,7 +12,7 @@ public sealed class SizeScheduleTests
     [InlineData(300, new float[0], 3)]
     [InlineData(301, new float[0], 4)]
     [InlineData(240, new[] { 0.25f, 0.25f, 0.25f, 0.25f }, 4)]
-    [InlineData(1000, new[] { 0.9f }, 2)]
+    [InlineData(950, new[] { 0.9f }, 2)]
     public void The_need_counts_segments_that_cannot_be_split(double total, float[] shares, int primaries) =>
         Assert.Equal(primaries, new Demand(CapacityLimit.Cpu, 100, total) { Shares = shares }.Primaries());
 

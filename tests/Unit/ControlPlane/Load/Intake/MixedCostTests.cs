@@ -19,4 +19,16 @@ public sealed class MixedCostTests
 
         Assert.InRange(cost.Current().Read, least, most);
     }
+
+    [Fact]
+    public void Ten_reports_of_a_node_price_a_few_costly_reads()
+    {
+        var cost = new OperationCost();
+        for (var report = 0; report < 10; report++)
+        {
+            cost.Add(50, 1, 50 * 1000);
+        }
+
+        Assert.InRange(cost.Current().Read, 350, 1000);
+    }
 }

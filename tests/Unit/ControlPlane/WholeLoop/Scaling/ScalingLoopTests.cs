@@ -50,7 +50,7 @@ public sealed class ScalingLoopTests
 
         await loop.RunAsync(TimeSpan.FromHours(2));
 
-        Assert.True(loop.Minutes.Single(minute => minute.At == Midnight.AddHours(11.6)).Busiest < 0.75, await DescribeAsync(loop));
+        Assert.True(loop.Minutes.Single(minute => minute.At == Midnight.AddHours(11).AddMinutes(36)).Busiest < 0.75, await DescribeAsync(loop));
         Assert.True(Assert.Single(await ResizesAsync(loop)).Resize!.Change > 0);
         Assert.Equal("A scale-in needs a forecast from at least a day of history.", (await ReportAsync(loop)).NoResize);
     }
@@ -104,6 +104,16 @@ public sealed class ScalingLoopTests
 
         Assert.All((await ReportAsync(loop)).Needed, hour => Assert.Equal((5, CapacityLimit.Memory), (hour.Primaries, hour.LimitedBy)));
         Assert.Empty(await ResizesAsync(loop));
+    }
+
+    [Fact]
+    public async Task No_scale_in_leaves_fewer_nodes_than_the_meta_group_has_replicas()
+    {
+        await using var loop = await ScalingLoop.StartAsync(new(Midnight, 2, 6, _ => Spread(300)) { Gigabytes = 1, MetaReplicas = 5 });
+
+        await loop.RunAsync(TimeSpan.FromMinutes(20));
+
+        Assert.Equal((5, PlanState.Done), (loop.Servers.Paid, Assert.Single(await ResizesAsync(loop)).State));
     }
 
     [Fact]

@@ -19,6 +19,8 @@ internal sealed record ScalingSetup(DateTimeOffset Start, double HistoryDays, in
     /// <summary>The time from a request until its servers run.</summary>
     public TimeSpan Provisioning { get; init; } = TimeSpan.FromMinutes(10);
 
+    public int MetaReplicas { get; init; } = 3;
+
     public int ForecastMinutes { get; init; } = 15;
 
     /// <summary>The primary of each segment, if the largest always goes to the emptiest one.</summary>
@@ -57,7 +59,11 @@ internal sealed record ScalingSetup(DateTimeOffset Start, double HistoryDays, in
         }
 
         var shards = fleet.Genesis.Map.Shards;
-        fleet.Begin(fleet.Keep() with { Owners = [.. Balance(loads, Primaries).Select(primary => shards[primary].Id.Value)] });
+        fleet.Begin(fleet.Keep() with
+        {
+            Owners = [.. Balance(loads, Primaries).Select(primary => shards[primary].Id.Value)],
+            MetaReplicas = [.. fleet.Members.Take(MetaReplicas).Select(member => member.Id)],
+        });
         return fleet;
     }
 }
