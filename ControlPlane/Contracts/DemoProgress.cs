@@ -12,6 +12,7 @@ internal enum DemoStage
     NextPlanWaiting,
     SaleAnnounced,
     ScaleOutWaiting,
+    ResizeScheduled,
     Resizing,
     ScaledOut,
     ScaleInWaiting,

@@ -48,6 +48,9 @@ internal interface IMembership
     /// <param name="shards">Each a primary, then its replicas.</param>
     Task<Progress> JoinAsync(IReadOnlyList<IReadOnlyList<Newcomer>> shards, CancellationToken cancellation);
 
+    /// <summary>Done once the servers can give up their last segment without disturbing the others.</summary>
+    Task<Progress> PrepareDrainAsync(IReadOnlyList<NodeId> servers, CancellationToken cancellation) => Task.FromResult(Progress.Done);
+
     /// <summary>Done once the cluster has forgotten the servers. Refused if one holds data that the cluster needs.</summary>
     /// <param name="copies">The servers that each remaining shard has to keep.</param>
     Task<Progress> RemoveAsync(IReadOnlyList<Newcomer> servers, IReadOnlyDictionary<ShardId, int> copies, CancellationToken cancellation);

@@ -45,11 +45,13 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
                 6, "The next plan is ready", "Another peak is predicted. Policies under Settings can approve such plans for you.", "plan",
                 path == Urls.Plan(progress.NextPlan!) ? null : ("Review the next plan", Urls.Plan(progress.NextPlan!))),
             DemoStage.SaleAnnounced => new(
-                6, "A sale is announced", $"From {peak}, it needs more primaries than there are.", "",
+                6, "A sale is announced", $"It starts at {peak}. The next forecast includes it.", "",
                 path == Urls.Capacity ? null : ("See the capacity", Urls.Capacity)),
             DemoStage.ScaleOutWaiting => new(
                 7, "A scale-out is proposed", $"It adds primaries for the sale at {peak}. The clock is slowed until you decide.",
                 "plan reason approve", ToPlan("Review the plan")),
+            DemoStage.ResizeScheduled => new(
+                8, "The resize is scheduled", "Its servers start no earlier than they have to.", "", ToPlan("Open the plan")),
             DemoStage.Resizing => new(
                 8, "The cluster is being resized", "Clients keep reading and writing.", "", ToPlan("Follow its steps")),
             DemoStage.ScaledOut => new(

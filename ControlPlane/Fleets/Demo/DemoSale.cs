@@ -9,7 +9,7 @@ internal sealed record DemoSale(DateTimeOffset PeakHour)
 {
     public const string Name = "Sale (demo)";
 
-    private const double Factor = 1.6;
+    private const double Factor = 2.5;
 
     private static readonly TimeSpan Length = TimeSpan.FromHours(3);
 
@@ -33,7 +33,8 @@ internal sealed record DemoSale(DateTimeOffset PeakHour)
         {
             (PlanState.Approved or PlanState.Running, _) => DemoStage.Resizing,
             _ when now >= From + Length + Epilogue => DemoStage.Ended,
-            (null or PlanState.Scheduled, _) when now < From => DemoStage.SaleAnnounced,
+            (null, _) when now < From => DemoStage.SaleAnnounced,
+            (PlanState.Scheduled, _) => DemoStage.ResizeScheduled,
             (PlanState.Proposed, true) when now < From => DemoStage.ScaleOutWaiting,
             (PlanState.Proposed, false) => DemoStage.ScaleInWaiting,
             (PlanState.Done, true) => DemoStage.ScaledOut,

@@ -10,11 +10,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, TimeProvider time) : IMembership, IDisposable
 {
     private const int MaxRemoved = 256;
+    private const string ReplicaMigration = "cluster-allow-replica-migration";
 
-    /// <summary>
-    /// A reset server answers CLUSTERDOWN, so it first has to have redirected no client for this long. That is less than the five seconds
-    /// after which the receiver of its last slots would fork to sync it.
-    /// </summary>
+    /// <summary>A reset server answers CLUSTERDOWN, so it first has to have redirected no client for this long.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan MaxLinger = TimeSpan.FromSeconds(60);
@@ -72,6 +70,35 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
 
         await MarkAsync(polled.Values.Select(server => server.Self.Id));
         return await SendAsync(work.Commands, cluster) ?? work.Progress;
+    }
+
+    // With replica migration, a primary that loses its last slot announces itself as a replica. A member that hears of that before it
+    // hears of the slots' new owner has slots without an owner, and answers CLUSTERDOWN.
+    public async Task<Progress> PrepareDrainAsync(IReadOnlyList<NodeId> servers, CancellationToken cancellation)
+    {
+        if (await SurveyAsync(cancellation) is not { } cluster)
+        {
+            return Progress.Waiting("The cluster does not respond.");
+        }
+
+        foreach (var server in cluster.Servers.Where(server => server.Now is not null && servers.Contains(server.NodeId)))
+        {
+            try
+            {
+                var (setting, _) = await client!.To(server).AskAsync("CONFIG", "GET", ReplicaMigration).OrErrorAsync();
+                if (setting?.Texts().ContainsValue("no") != true)
+                {
+                    await client.To(server).AskAsync("CONFIG", "SET", ReplicaMigration, "no");
+                }
+            }
+            catch (ServerException e)
+            {
+                var reason = $"{server.Name} needs {ReplicaMigration} no before it is drained ({e.Message}). Set it, or allow CONFIG SET.";
+                return e.Fault == ServerFault.Unreachable ? Progress.Waiting(reason) : Progress.Refused(reason);
+            }
+        }
+
+        return Progress.Done;
     }
 
     public async Task<Progress> RemoveAsync(

@@ -11,8 +11,8 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
 /// <summary>The steps of a resize that fill or drain. The moves are a plan of their own, which the rollout runs like any other.</summary>
 internal sealed class MoveSteps(
-    IFleet fleet, PlanStore plans, ResizePlanner planner, ScalingJournal journal, IMemberDesk members, ScalingOptions options,
-    ModelClock clock, TimeProvider realTime)
+    IFleet fleet, PlanStore plans, ResizePlanner planner, ScalingJournal journal, IMemberDesk members, IMembership membership,
+    ScalingOptions options, ModelClock clock, TimeProvider realTime)
 {
     /// <summary>A failover, or another plan's move, can end a plan early. The rest is then planned again.</summary>
     private const int MaxPlans = 3;
@@ -53,7 +53,13 @@ internal sealed class MoveSteps(
         Resize resize, StoredPlan plan, FleetState state, ResizeRules rules, CancellationToken cancellation)
     {
         var (leaders, drains) = (rules.Leaders(resize), resize.Step == ResizeStep.Draining);
-        var obstacle = leaders.Count == 0 ? "The primaries have left the cluster." : null;
+        var prepared = drains ? await membership.PrepareDrainAsync([.. resize.Servers.Select(s => s.Node)], cancellation) : Progress.Done;
+        if (prepared.State == ProgressState.Refused)
+        {
+            return await EndAsync(resize.Fail(prepared.Reason), rules, cancellation);
+        }
+
+        var obstacle = leaders.Count == 0 ? "The primaries have left the cluster." : prepared == Progress.Done ? null : prepared.Reason;
         foreach (var node in leaders.Where(node => drains && !state.Draining.Contains(node)))
         {
             obstacle = (await ChangeAsync(node, MemberChange.Retire, resize, cancellation)).Detail ?? "The drain is starting.";

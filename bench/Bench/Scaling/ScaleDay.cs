@@ -86,7 +86,7 @@ internal sealed class ScaleDay(int days)
     private async Task<List<(double Load, int Primaries, int Servers)>> WatchAsync(
         PeakCluster cluster, ConnectionMultiplexer client, Timeline timeline)
     {
-        var (samples, used) = (new List<(double, int, int)>(), new Dictionary<int, double>());
+        var (samples, used) = (new List<(double, int, int)>(), cluster.Servers.ToDictionary(s => s.Id, s => Native.CpuSeconds(s.Id)));
         Console.WriteLine("hour  load  primaries  servers  busiest");
         for (var step = 0; step < days * StepsPerDay; step++)
         {
@@ -97,7 +97,7 @@ internal sealed class ScaleDay(int days)
             if (step % 12 == 11)
             {
                 var now = cluster.Servers.Select(server => server.Id).Concat(quotas.Keys).ToDictionary(id => id, Native.CpuSeconds);
-                var busiest = now.Max(server => server.Value - used.GetValueOrDefault(server.Key, server.Value)) * Clock / 3.6;
+                var busiest = now.Max(server => server.Value - used.GetValueOrDefault(server.Key)) * Clock / 3.6;
                 var (load, primaries, servers) = samples[^1];
                 Console.WriteLine($"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %");
                 used = now;

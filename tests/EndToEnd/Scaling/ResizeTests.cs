@@ -30,7 +30,26 @@ public sealed class ResizeTests
 
         await scene.AssertUnharmedAsync();
         Assert.Equal(copies, scene.Pool.Servers.Count);
+        foreach (var founder in scene.Cluster.Servers.Take(3))
+        {
+            // No emptied server has become its replica.
+            Assert.Equal(copies - 1, (await founder.InfoAsync("stats")).Number("sync_full"));
+        }
+
         await scene.Console.ShowsAsync("/api/v1/audit?limit=200", "resize-step");
+    }
+
+    [Fact]
+    [Trait("Tier", "Slow")]
+    public async Task A_primary_that_would_become_a_replica_is_not_drained()
+    {
+        await using var scene = await ScalingScene.StartAsync(Engine.Valkey, settings: ["user default on nopass ~* &* +@all -config|set"]);
+        await scene.Console.ResizeAsync(4);
+
+        await scene.Console.LimitAsync(3, 3);
+
+        Assert.Contains("needs cluster-allow-replica-migration no", await scene.Console.FailureAsync(), StringComparison.Ordinal);
+        await scene.ListsAsync(4, 4);
     }
 
     [Fact]

@@ -63,8 +63,6 @@ internal sealed class ServerPool : IAsyncDisposable
         {
             foreach (var server in Running.Where(server => names.Contains(server.Name)))
             {
-                // As a shutdown does by default. Otherwise a former replica would load its primary's keys again.
-                await server.RunAsync("SAVE");
                 await server.KillAsync();
                 stopped.Enqueue(server);
             }
