@@ -15,7 +15,8 @@ public sealed class MigrationChecksTests : ConsoleContext
 
         card.Find("button").Click();
 
-        Assert.Equal(["passes", "not checked: CONFIG GET is denied"], card.FindAll("tbody td:last-child").Select(td => td.TextContent.Trim()));
+        Assert.Equal(
+            ["passes", "not checked: CONFIG GET is denied"], card.FindAll("tbody td:last-child").Select(td => td.TextContent.Trim()));
     }
 
     private sealed class Guard : IMoveGuard

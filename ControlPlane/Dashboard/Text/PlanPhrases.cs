@@ -42,7 +42,8 @@ internal static class PlanPhrases
     }
 
     /// <summary>"7 of 8 done, 1 rolled back".</summary>
-    public static string Progress(PlanSummary plan) => plan.Resize is { } resize ? CapacityText.Of(resize) : $"{plan.MovesDone} of {plan.ActionCount} done"
+    public static string Progress(PlanSummary plan) =>
+        plan.Resize is { } resize ? CapacityText.Of(resize) : $"{plan.MovesDone} of {plan.ActionCount} done"
         + (plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "")
         + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
 

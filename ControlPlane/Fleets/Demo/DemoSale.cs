@@ -19,7 +19,8 @@ internal sealed record DemoSale(DateTimeOffset PeakHour)
     public DateTimeOffset AnnouncedAt => PeakHour.AddHours(2.5);
 
     public EventInput Event => new(
-        Name, string.Create(CultureInfo.InvariantCulture, $"once {From.UtcDateTime:yyyy-MM-dd HH:mm}"), Length.TotalMinutes, "UTC", "all", Factor);
+        Name, string.Create(CultureInfo.InvariantCulture, $"once {From.UtcDateTime:yyyy-MM-dd HH:mm}"), Length.TotalMinutes, "UTC", "all",
+        Factor);
 
     private DateTimeOffset From => PeakHour.AddHours(11);
 

@@ -121,7 +121,8 @@ internal sealed class DemoCluster(string dataFolder, int basePort) : IProvisione
 
     private async Task LaunchAsync(int[] numbers)
     {
-        var ports = basePort == 0 ? FreePorts(2 * numbers.Length).Chunk(2) : numbers.Select(n => new[] { basePort + n, basePort + n + 100 });
+        var ports = basePort == 0 ? FreePorts(2 * numbers.Length).Chunk(2)
+            : numbers.Select(n => new[] { basePort + n, basePort + n + 100 });
         foreach (var (number, pair) in numbers.Zip(ports))
         {
             await LaunchAsync(number, FolderOf(number), pair[0], pair[1]);

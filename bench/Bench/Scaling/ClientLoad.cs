@@ -41,7 +41,8 @@ internal sealed class ClientLoad(IDatabase database, Tenants tenants)
         }
         catch (Exception e) when (e is RedisException or TimeoutException)
         {
-            var cause = e.Message.Contains("CLUSTERDOWN", StringComparison.Ordinal) ? "CLUSTERDOWN" : e.Message[..Math.Min(40, e.Message.Length)];
+            var cause = e.Message.Contains("CLUSTERDOWN", StringComparison.Ordinal) ? "CLUSTERDOWN"
+                : e.Message[..Math.Min(40, e.Message.Length)];
             Errors.AddOrUpdate(cause, 1, (_, count) => count + 1);
         }
     }

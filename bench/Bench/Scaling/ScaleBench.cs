@@ -54,7 +54,8 @@ internal static class ScaleBench
 
         Print("ahead", ours);
         Console.WriteLine(
-            $"RESULT scale servers_fixed={sized.Servers:0.00} servers_reactive={(asSafe.Target == 0 ? "n/a" : $"{asSafe.Result.Servers:0.00}")} "
+            $"RESULT scale servers_fixed={sized.Servers:0.00} "
+            + $"servers_reactive={(asSafe.Target == 0 ? "n/a" : $"{asSafe.Result.Servers:0.00}")} "
             + $"servers_ahead={ours.Servers:0.00} overload_min_reactive={asCheap.Result.OverloadMinutes:0.0} "
             + $"overload_min_ahead={ours.OverloadMinutes:0.0} resizes_per_day={ours.ResizesPerDay:0.0}");
         return 0;
@@ -71,16 +72,6 @@ internal static class ScaleBench
             {
                 resizes[plan.Id] = plan.State;
             }
-
-            if (Environment.GetEnvironmentVariable("TRACE") is not null)
-            {
-                foreach (var plan in (await loop.PlansAsync()).Reverse().Where(p => p.MadeAt > loop.Now.AddHours(-1) && p.DecidedBy is not null && p.PartOf is null))
-                {
-                    Console.WriteLine($"{series.Name}   {plan.MadeAt:HH:mm} {plan.State} {plan.Reason}");
-                }
-
-                Console.WriteLine($"{series.Name} {loop.Now.AddHours(-1):dd HH:mm} " + string.Join(' ', loop.Minutes.TakeLast(60).Chunk(5).Select(m => $"{series.Setup.Load(m[0].At).Sum() / 660:0.0}/{m[0].Servers}@{m.Max(x => x.Busiest):0.00}")) + " " + loop.Plane.Get<IScalingStatus>().NoResize);
-            }
         }
 
         if (resizes.Count(resize => resize.Value == PlanState.Failed) is > 0 and var failed)
@@ -94,7 +85,8 @@ internal static class ScaleBench
     private static async Task<int> TimeAnswerAsync()
     {
         static double[] Load(DateTimeOffset at) =>
-            [.. Enumerable.Range(0, 1024).Select(s => (10 + (s % 40)) * (1.2 + Math.Sin((at.TimeOfDay.TotalHours + (s % 3)) * Math.PI / 12)))];
+            [.. Enumerable.Range(0, 1024)
+                .Select(s => (10 + (s % 40)) * (1.2 + Math.Sin((at.TimeOfDay.TotalHours + (s % 3)) * Math.PI / 12)))];
 
         await using var loop = await ScalingLoop.StartAsync(new(new DateTimeOffset(2026, 3, 4, 0, 0, 0, TimeSpan.Zero), 28, 100, Load));
         await loop.ChangeAsync(values => values with { Policies = [] });

@@ -18,11 +18,13 @@ internal sealed class ScaleDay(int days)
 
     private static readonly string Script = Path.GetFullPath("deploy/scaling/local-servers");
 
-    private readonly PeakSettings settings = new() { ListLength = 40_000, Connections = 16, PeakRatio = 1.4, OthersRatio = 0.25, Clock = Clock };
+    private readonly PeakSettings settings =
+        new() { ListLength = 40_000, Connections = 16, PeakRatio = 1.4, OthersRatio = 0.25, Clock = Clock };
     private readonly string folder = Path.Combine(Peer.Folder, "added");
     private readonly Dictionary<int, CpuQuota> quotas = [];
 
-    private IEnumerable<string> PidFiles => Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(d => Path.Combine(d, "pid")) : [];
+    private IEnumerable<string> PidFiles =>
+        Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(d => Path.Combine(d, "pid")) : [];
 
     public async Task<int> RunAsync()
     {
@@ -50,7 +52,8 @@ internal sealed class ScaleDay(int days)
         var (path, capacity) = (Path.Combine(Peer.Folder, "history.csv"), await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds)));
         double[] history = [.. Enumerable.Range(0, HistoryDays * StepsPerDay).Select(step => LoadAt((step + 0.5) / 12) / 3)];
         var amplify = HistoryLog.Write(
-            path, [history, history, history], tenants, 2 * capacity * PeakSeries.StepSeconds / Clock, console.Clock.ToModel(timeline.Start));
+            path, [history, history, history], tenants, 2 * capacity * PeakSeries.StepSeconds / Clock,
+            console.Clock.ToModel(timeline.Start));
         await console.ImportAsync(path, amplify);
         await timeline.UntilAsync(0);
         await console.ApproveAllAsync();
@@ -60,7 +63,8 @@ internal sealed class ScaleDay(int days)
         await running;
         foreach (var plan in await console.PlansAsync())
         {
-            Console.WriteLine($"hour {(plan.ApprovedAt - console.Clock.ToModel(timeline.Start)).TotalHours:0.0}: {plan.Reason} {plan.State}");
+            Console.WriteLine(
+                $"hour {(plan.ApprovedAt - console.Clock.ToModel(timeline.Start)).TotalHours:0.0}: {plan.Reason} {plan.State}");
         }
 
         foreach (var (error, count) in load.Errors)
@@ -99,7 +103,8 @@ internal sealed class ScaleDay(int days)
                 var now = cluster.Servers.Select(server => server.Id).Concat(quotas.Keys).ToDictionary(id => id, Native.CpuSeconds);
                 var busiest = now.Max(server => server.Value - used.GetValueOrDefault(server.Key)) * Clock / 3.6;
                 var (load, primaries, servers) = samples[^1];
-                Console.WriteLine($"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %");
+                Console.WriteLine(
+                    $"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %");
                 used = now;
             }
         }

@@ -57,7 +57,8 @@ internal sealed class TargetTracking(ScaleSeries series)
                 MinPrimaries, MaxPrimaries);
             if (minute >= doneAt && size != serving)
             {
-                var (start, copy) = (minute + 1 + (size > serving ? series.Setup.Provisioning.TotalMinutes : 0), CopyMinutes(serving, size));
+                var (start, copy) =
+                    (minute + 1 + (size > serving ? series.Setup.Provisioning.TotalMinutes : 0), CopyMinutes(serving, size));
                 (wanted, paid, resizes) = (size, Math.Max(size, serving), resizes + 1);
                 (switchAt, doneAt, shrinksFrom) = (start + (copy / 2), start + copy, start + copy + CooldownMinutes);
             }

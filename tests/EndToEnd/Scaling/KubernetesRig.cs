@@ -7,7 +7,7 @@ using ShardConsole.EndToEnd.Install;
 
 namespace ShardConsole.EndToEnd.Scaling;
 
-/// <summary>A real API server and controller manager on loopback, with the StatefulSet "valkey" and the shipped RBAC. It has no kubelet.</summary>
+/// <summary>A real API server and controller manager on loopback, with a StatefulSet and the shipped RBAC, but no kubelet.</summary>
 internal sealed class KubernetesRig : IAsyncDisposable
 {
     public const string Space = "default";
@@ -79,8 +79,9 @@ internal sealed class KubernetesRig : IAsyncDisposable
 
     private string In(string name) => Path.Combine(folder.FullName, name);
 
-    private void Run(string program, string arguments) => processes.Add(Process.Start(
-        new ProcessStartInfo("sh", ["-c", $"exec '{Programs}/{program}' {arguments} > {program}.log 2>&1"]) { WorkingDirectory = folder.FullName })!);
+    private void Run(string program, string arguments) =>
+        processes.Add(
+            Process.Start("sh", ["-c", $"cd '{folder.FullName}' && exec '{Programs}/{program}' {arguments} > {program}.log 2>&1"]));
 
     private void WriteConfig(string path, string token) => File.WriteAllText(path, $$$"""
         apiVersion: v1
@@ -109,7 +110,8 @@ internal sealed class KubernetesRig : IAsyncDisposable
             "the API server is ready",
             async () => await Record.ExceptionAsync(() => Admin.CoreV1.ReadNamespaceAsync(Space)) is null,
             () => File.ReadAllText(In("kube-apiserver.log")));
-        Run("kube-controller-manager", "--kubeconfig admin.yaml --secure-port 0 --leader-elect=false --controllers statefulset,serviceaccount");
+        Run("kube-controller-manager",
+            "--kubeconfig admin.yaml --secure-port 0 --leader-elect=false --controllers statefulset,serviceaccount");
     }
 
     private async Task CreateAsync(int replicas, int port)
@@ -129,7 +131,10 @@ internal sealed class KubernetesRig : IAsyncDisposable
                   template:
                     metadata: {labels: {app: valkey}}
                     spec:
-                      containers: [{name: valkey, image: valkey, ports: [{name: bus, containerPort: 1}, {name: valkey, containerPort: {{{port}}} }]}]
+                      containers:
+                        - name: valkey
+                          image: valkey
+                          ports: [{name: bus, containerPort: 1}, {name: valkey, containerPort: {{{port}}} }]
                 """),
             Space);
     }

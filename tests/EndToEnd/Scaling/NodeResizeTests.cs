@@ -50,7 +50,8 @@ public sealed class NodeResizeTests
         return
         [
             .. (await console.Rest.GetAsync("/api/v1/nodes")).EnumerateArray().Select(node => (
-                int.Parse(node.GetProperty("address").GetString()!.Split(':')[^1], null), shards[node.GetProperty("id").GetString()].Sum())),
+                int.Parse(node.GetProperty("address").GetString()!.Split(':')[^1], null),
+                shards[node.GetProperty("id").GetString()].Sum())),
         ];
     }
 

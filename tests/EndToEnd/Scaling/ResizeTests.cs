@@ -64,7 +64,8 @@ public sealed class ResizeTests
             ["SERVERS_PROGRAM"] = EnginePrograms.Require(Engine.Valkey),
         };
         var command = Path.Combine(Checkout.Root, "deploy", "scaling", "local-servers");
-        await using var scene = await ScalingScene.StartAsync(Engine.Valkey, environment: environment, flags: ["--provision-command", command]);
+        await using var scene = await ScalingScene.StartAsync(
+            Engine.Valkey, environment: environment, flags: ["--provision-command", command]);
         try
         {
             await scene.Console.ResizeAsync(5);
@@ -176,7 +177,8 @@ public sealed class ResizeTests
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, hasReplicas: true, [StaysEmpty]);
         await scene.Console.ResizeAsync(4);
         var entry = (await scene.Cluster.A.NodesAsync()).Single(n => !n.IsPrimary && scene.Pool.Running.Exists(s => s.Id == n.Id));
-        var (moved, primary) = (scene.Pool.Running.Single(server => server.Id == entry.Id), scene.Pool.Running.Single(s => s.Id != entry.Id));
+        var (moved, primary) =
+            (scene.Pool.Running.Single(server => server.Id == entry.Id), scene.Pool.Running.Single(s => s.Id != entry.Id));
 
         await primary.RunAsync("CONFIG SET rdb-key-save-delay 1000000");
         await scene.Console.LimitAsync(3, 3);

@@ -3,7 +3,7 @@ using ShardConsole.EndToEnd.Harness;
 
 namespace ShardConsole.EndToEnd.Scaling;
 
-/// <summary>A control plane that may resize its cluster, with a policy that approves every plan. Sizes are set through its limits.</summary>
+/// <summary>A control plane that may resize its cluster, and approves every resize. Sizes are set through its limits.</summary>
 internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : IAsyncDisposable
 {
     private readonly HashSet<string> seen = [];
@@ -19,9 +19,10 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
         environment.TryAdd("SHARDCONSOLE_Intake__LiveSeconds", "2");
         var process = await ConsoleProcess.StartAsync(environment, ["--allow-scaling", "--scale-in", .. flags]);
         var rest = await RestClient.SignInAsync(process);
+        string[] kinds = ["resize"];
         await rest.PutAsync(
             "/api/v1/policies/resizes",
-            new { enabled = true, maxMoves = 1024, maxBytes = 1L << 40, minConfidence = 0, minGainMinutes = 0, kinds = (string[])["resize"] });
+            new { enabled = true, maxMoves = 1024, maxBytes = 1L << 40, minConfidence = 0, minGainMinutes = 0, kinds });
         return new ScalingConsole(process, rest);
     }
 
@@ -87,7 +88,8 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
                     .Select(plan => Text(plan, "id")).LastOrDefault(id => !seen.Contains(id));
                 found = id is null ? ("", []) : (id, [.. (await rest.GetAsync($"/api/v1/plans/{id}")).GetProperty("log").EnumerateArray()
                     .Select(entry => (Text(entry, "state"), Text(entry, "reason")))]);
-                evidence = string.Join('\n', [.. plans.Select(plan => $"{Text(plan, "state")} {Text(plan, "reason")}"), .. found.Log.Select(e => $"{e}")]);
+                evidence = string.Join(
+                    '\n', [.. plans.Select(plan => $"{Text(plan, "state")} {Text(plan, "reason")}"), .. found.Log.Select(e => $"{e}")]);
                 return condition(found.Log);
             },
             () => $"{evidence}\n{process.Output}");

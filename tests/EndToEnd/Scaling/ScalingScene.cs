@@ -30,7 +30,8 @@ internal sealed class ScalingScene(EngineCluster cluster, ServerPool pool) : IAs
 
             string[] command = flags.Any(flag => flag.StartsWith("--provision", StringComparison.Ordinal))
                 ? [] : ["--provision-command", scene.Pool.Command];
-            scene.Console = await ScalingConsole.StartAsync(environment ?? [], ["--fleet", "redis", "--redis", cluster.A.Name, .. command, .. flags]);
+            scene.Console = await ScalingConsole.StartAsync(
+                environment ?? [], ["--fleet", "redis", "--redis", cluster.A.Name, .. command, .. flags]);
             return scene;
         }
         catch

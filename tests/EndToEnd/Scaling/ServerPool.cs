@@ -39,7 +39,8 @@ internal sealed class ServerPool : IAsyncDisposable
     private async Task<string[]> StartAsync(string[] words)
     {
         var servers = await requests.GetOrAdd(
-            words[1], new Lazy<Task<EngineServer[]>>(() => Task.WhenAll(Enumerable.Range(0, int.Parse(words[2], null)).Select(LaunchAsync))))
+            words[1],
+            new Lazy<Task<EngineServer[]>>(() => Task.WhenAll(Enumerable.Range(0, int.Parse(words[2], null)).Select(LaunchAsync))))
             .Value;
         return await OnStart(Array.ConvertAll(servers, server => server.Name));
     }

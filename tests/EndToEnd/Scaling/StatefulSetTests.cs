@@ -80,20 +80,23 @@ public sealed class StatefulSetTests
         await writing;
         Assert.True(conflict.IsTransient && conflict.Message.Contains("409", StringComparison.Ordinal), conflict.Message);
 
-        await Eventually.TrueAsync("it starts", async () => await Record.ExceptionAsync(() => provisioner.StartAsync(request, Cancellation)) is null);
+        await Eventually.TrueAsync(
+            "it starts", async () => await Record.ExceptionAsync(() => provisioner.StartAsync(request, Cancellation)) is null);
         Assert.Equal(["valkey-3", "valkey-4"], (await provisioner.StartAsync(request, Cancellation)).Names);
         await RefusesAsync("would also delete pod valkey-4", () => provisioner.StopAsync(["valkey-3"], Cancellation));
         Assert.Equal(5, await rig.ReplicasAsync());
 
         await rig.PatchSetAsync(new { spec = new { replicas = 4 } });
-        await RefusesAsync("Another tool scaled StatefulSet default/valkey from 3 to 4", () => provisioner.StartAsync(request, Cancellation));
+        await RefusesAsync(
+            "Another tool scaled StatefulSet default/valkey from 3 to 4", () => provisioner.StartAsync(request, Cancellation));
         await RefusesAsync("below pod valkey-4", () => provisioner.LocateAsync("valkey-4", Cancellation));
 
         var owner = new { apiVersion = "valkey.io/v1alpha1", kind = "ValkeyCluster", name = "shop", uid = "1" };
         await rig.PatchSetAsync(new { metadata = new { ownerReferences = new[] { owner } } });
         await RefusesAsync("belongs to ValkeyCluster shop", () => provisioner.PrepareAsync(Cancellation));
 
-        await rig.Admin.RbacAuthorizationV1.DeleteNamespacedRoleAsync(KubernetesRig.Role, KubernetesRig.Space, cancellationToken: Cancellation);
+        await rig.Admin.RbacAuthorizationV1.DeleteNamespacedRoleAsync(
+            KubernetesRig.Role, KubernetesRig.Space, cancellationToken: Cancellation);
         await RefusesAsync("denies \"get statefulsets\"", () => provisioner.PrepareAsync(Cancellation));
     }
 

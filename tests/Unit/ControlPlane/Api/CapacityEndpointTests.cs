@@ -18,7 +18,8 @@ public sealed class CapacityEndpointTests(ApiServer server) : IClassFixture<ApiS
         var noon = report.GetProperty("needed")[12];
         Assert.Equal(
             (FakeCapacity.Midnight.AddHours(12), 5, "Cpu"),
-            (noon.GetProperty("at").GetDateTimeOffset(), noon.GetProperty("primaries").GetInt32(), noon.GetProperty("limitedBy").GetString()));
+            (noon.GetProperty("at").GetDateTimeOffset(), noon.GetProperty("primaries").GetInt32(),
+                noon.GetProperty("limitedBy").GetString()));
         Assert.Equal(Summary, report.GetProperty("summary").GetString());
     }
 
@@ -39,12 +40,14 @@ public sealed class CapacityEndpointTests(ApiServer server) : IClassFixture<ApiS
     [Fact]
     public async Task A_viewer_asks_what_if_on_the_command_line()
     {
-        var result = await new CommandRun(server) { Key = server.KeyOf(Roles.Viewer) }.RunAsync("capacity", "--factor", "2", "--day", "2026-03-06");
+        var result = await new CommandRun(server) { Key = server.KeyOf(Roles.Viewer) }.RunAsync(
+            "capacity", "--factor", "2", "--day", "2026-03-06");
 
         Assert.Equal((0, ""), (result.ExitCode, result.Error));
         Assert.Contains(Summary, result.Output, StringComparison.Ordinal);
         Assert.Contains("302 server-hours (151", result.Output, StringComparison.Ordinal);
-        Assert.Equal(["2026-03-06\t10"], result.Lines.Where(line => line.Contains("\t10\t", StringComparison.Ordinal)).Select(line => line[..13]));
+        Assert.Equal(
+            ["2026-03-06\t10"], result.Lines.Where(line => line.Contains("\t10\t", StringComparison.Ordinal)).Select(line => line[..13]));
     }
 
     [Fact]

@@ -23,7 +23,8 @@ internal sealed class FakeCapacity : ICapacityQueries
                     ? new CapacityHour(Midnight.AddHours(hour), Peak(today), 3, CapacityLimit.Cpu, Peak(today))
                     : new CapacityHour(Midnight.AddHours(hour), 3, 3, CapacityLimit.Memory, 3)),
             ],
-            [.. Enumerable.Range(1, 7).Select(today.AddDays).Select(day => new CapacityDay(day, Peak(day), 4, 20, CapacityLimit.Cpu, ["<b>Sale"]))],
+            [.. Enumerable.Range(1, 7).Select(today.AddDays)
+                .Select(day => new CapacityDay(day, Peak(day), 4, 20, CapacityLimit.Cpu, ["<b>Sale"]))],
             [new(CapacityLimit.Cpu, Midnight.AddHours(12), Midnight.AddHours(12)), new(CapacityLimit.Memory, null, null)])
         {
             HasForecast = true,

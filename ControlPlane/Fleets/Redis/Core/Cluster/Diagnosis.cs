@@ -94,7 +94,8 @@ internal static class Diagnosis
             now.Setup.Dialect != MigrationDialect.None ? null : new(
                 FindingLevel.Note, $"{now.Info.Version} has no atomic slot migration (Valkey 9, Redis 8.4), so plans are advice."),
             !now.Setup.SyncsWhenEmptied ? null : new(
-                FindingLevel.Note, "This server allows replica migration. A scale-in has to turn that off on it, and needs +config|set for that.",
+                FindingLevel.Note,
+                "This server allows replica migration. A scale-in has to turn that off on it, and needs +config|set for that.",
                 server.Run("CONFIG SET cluster-allow-replica-migration no")),
             .. now.Setup.Denied.Select(right => Right(server, user, right, LevelOf(right, now.Setup))),
             now.Setup is not { Dialect: MigrationDialect.Export, DeniedJobList: null } ? null : now.Setup.MayCancel switch

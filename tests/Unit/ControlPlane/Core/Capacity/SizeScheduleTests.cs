@@ -23,7 +23,8 @@ public sealed class SizeScheduleTests
 
         Assert.Equal(
             [5, 6, 6],
-            new[] { demand with { SharedMargin = 0.2 }, demand with { OwnMargin = 0.2 }, demand with { Followers = 0.5 } }.Select(d => d.Primaries()));
+            new[] { demand with { SharedMargin = 0.2 }, demand with { OwnMargin = 0.2 }, demand with { Followers = 0.5 } }.Select(
+                d => d.Primaries()));
     }
 
     [Theory]

@@ -11,7 +11,8 @@ public sealed class WeeklyForecastTests
     [InlineData(7, 7)]
     [InlineData(20, 20)]
     [InlineData(40, 28)]
-    public void It_reaches_as_far_as_the_history(int days, int reach) => Assert.Equal(reach, new WeeklyForecast(Days(days, _ => 100)).Reach);
+    public void It_reaches_as_far_as_the_history(int days, int reach) =>
+        Assert.Equal(reach, new WeeklyForecast(Days(days, _ => 100)).Reach);
 
     [Fact]
     public void A_day_with_large_gaps_does_not_count()

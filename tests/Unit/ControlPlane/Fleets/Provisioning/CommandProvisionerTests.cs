@@ -16,7 +16,8 @@ public sealed class CommandProvisionerTests : IDisposable
     {
         Environment.SetEnvironmentVariable("SHARDCONSOLE_PROVISIONER_TEST_SECRET", "secret");
 
-        var delivery = await StartAsync("""echo "$1-$2-${SHARDCONSOLE_ZONES/,/-}$SHARDCONSOLE_PROVISIONER_TEST_SECRET:$3"; echo; echo '[::1]:7'""");
+        var delivery = await StartAsync(
+            """echo "$1-$2-${SHARDCONSOLE_ZONES/,/-}$SHARDCONSOLE_PROVISIONER_TEST_SECRET:$3"; echo; echo '[::1]:7'""");
 
         Environment.SetEnvironmentVariable("SHARDCONSOLE_PROVISIONER_TEST_SECRET", null);
         Assert.Equal(["start-abc-a-b:2", "[::1]:7"], delivery.Names);
@@ -57,7 +58,8 @@ public sealed class CommandProvisionerTests : IDisposable
 
     [Fact]
     public void A_command_line_is_refused_at_the_start() => Assert.Contains(
-        "without arguments", Assert.Throws<StartupException>(() => new CommandProvisioner(new() { Command = "/bin/sh -c x" }, TimeProvider.System)).Message,
+        "without arguments",
+        Assert.Throws<StartupException>(() => new CommandProvisioner(new() { Command = "/bin/sh -c x" }, TimeProvider.System)).Message,
         StringComparison.Ordinal);
 
     private Task<Delivery> StartAsync(string script) =>

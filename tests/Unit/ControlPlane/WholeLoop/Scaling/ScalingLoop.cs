@@ -85,7 +85,8 @@ internal sealed class ScalingLoop : IAsyncDisposable
 
     public async Task ChangeAsync(Func<SettingsValues, SettingsValues> change)
     {
-        if (await Plane.Get<SettingsStore>().ChangeAsync(now => (change(now.Values), null), "root", "", null, default) is { Done: false } no)
+        if (await Plane.Get<SettingsStore>()
+            .ChangeAsync(now => (change(now.Values), null), "root", "", null, default) is { Done: false } no)
         {
             throw new InvalidOperationException(no.Detail);
         }

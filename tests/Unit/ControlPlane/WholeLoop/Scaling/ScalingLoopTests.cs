@@ -50,7 +50,8 @@ public sealed class ScalingLoopTests
 
         await loop.RunAsync(TimeSpan.FromHours(2));
 
-        Assert.True(loop.Minutes.Single(minute => minute.At == Midnight.AddHours(11).AddMinutes(36)).Busiest < 0.75, await DescribeAsync(loop));
+        Assert.True(
+            loop.Minutes.Single(minute => minute.At == Midnight.AddHours(11).AddMinutes(36)).Busiest < 0.75, await DescribeAsync(loop));
         Assert.True(Assert.Single(await ResizesAsync(loop)).Resize!.Change > 0);
         Assert.Equal("A scale-in needs a forecast from at least a day of history.", (await ReportAsync(loop)).NoResize);
     }
@@ -58,7 +59,8 @@ public sealed class ScalingLoopTests
     [Fact]
     public async Task Noise_around_the_limit_of_a_size_resizes_nothing()
     {
-        await using var loop = await StartAsync(11, 3, at => 1950 * (0.9 + (0.2 * new Random((int)(at.ToUnixTimeSeconds() / 300)).NextDouble())), 4);
+        await using var loop = await StartAsync(
+            11, 3, at => 1950 * (0.9 + (0.2 * new Random((int)(at.ToUnixTimeSeconds() / 300)).NextDouble())), 4);
 
         await loop.RunAsync(TimeSpan.FromHours(2));
 
@@ -150,7 +152,8 @@ public sealed class ScalingLoopTests
         var plan = Assert.Single(await ResizesAsync(loop));
         Assert.Equal((PlanState.Proposed, 0), (plan.State, loop.Servers.Requests));
         Assert.InRange(plan.StartAt!.Value, Midnight.AddHours(11.25), Midnight.AddHours(11.8));
-        Assert.Matches(@"^The load needs \d primaries at 1[23]:\d\d, limited by CPU\. The plan adds \d primaries, and the busiest", plan.Reason);
+        Assert.Matches(
+            @"^The load needs \d primaries at 1[23]:\d\d, limited by CPU\. The plan adds \d primaries, and the busiest", plan.Reason);
         var outcome = await loop.Plane.Get<IPlanBench>().ScheduleAsync(plan.Id, null, PlanTiming.Trough, null, "ops", "", default);
         Assert.True(outcome.Done, outcome.Detail);
         await loop.RunAsync(TimeSpan.FromMinutes(65));
@@ -207,9 +210,11 @@ public sealed class ScalingLoopTests
         Assert.All(report.Days, day => Assert.InRange(day.Primaries, day.Low, day.High));
 
         // The peak of 1440 millicores grows by 2 % a day.
-        Assert.InRange(report.RunsOut.Single(end => end.Resource == CapacityLimit.Cpu).At!.Value, Midnight.AddDays(12), Midnight.AddDays(17));
+        Assert.InRange(
+            report.RunsOut.Single(end => end.Resource == CapacityLimit.Cpu).At!.Value, Midnight.AddDays(12), Midnight.AddDays(17));
         Assert.Null(report.RunsOut.Single(end => end.Resource == CapacityLimit.Memory).At);
-        Assert.Equal([(friday, 5)], doubled.Days.Except(report.Days).Where(day => day.Primaries > 4).Select(day => (day.Day, day.Primaries)));
+        Assert.Equal(
+            [(friday, 5)], doubled.Days.Except(report.Days).Where(day => day.Primaries > 4).Select(day => (day.Day, day.Primaries)));
         Assert.Equal(LossOutcome.Unavailable, report.PrimaryLoss!.Outcome);
     }
 
@@ -229,7 +234,8 @@ public sealed class ScalingLoopTests
 
     private static double Noon(DateTimeOffset at) => at.Hour is 12 or 13 ? 3600 : 900;
 
-    private static double[] Spread(double total) => [.. Enumerable.Range(0, Segments).Select(s => total * (1 + (s % 4)) / (2.5 * Segments))];
+    private static double[] Spread(double total) =>
+        [.. Enumerable.Range(0, Segments).Select(s => total * (1 + (s % 4)) / (2.5 * Segments))];
 
     private static Task<ScalingLoop> StartAsync(double hour, int historyDays, Func<DateTimeOffset, double> total, int primaries = 3) =>
         ScalingLoop.StartAsync(new(Midnight.AddHours(hour), historyDays, primaries, at => Spread(total(at))) { Gigabytes = 12 });
