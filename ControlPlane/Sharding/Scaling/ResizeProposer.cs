@@ -94,7 +94,7 @@ internal sealed class ResizeProposer(
         }
 
         var noShrink = WhyNoShrink(basis, removable.Count);
-        var uncertain = ResizeRules.WhyUncertain(basis.Board, forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays ?? 0, basis.Steps[0].Cpu);
+        var uncertain = ResizeRules.WhyUncertain(basis.Board, forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays ?? 0);
         var rested = resizes.Where(plan => plan.Log.Any(entry => entry.State == PlanState.Running))
             .Select(plan => plan.Log[^1].At + Rest).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
         var rules = basis.Rules with
@@ -111,7 +111,14 @@ internal sealed class ResizeProposer(
             : schedule.Changes.FirstOrDefault();
         if (next?.To < rules.Present)
         {
-            if (next.StartAt <= now && (noShrink = await ShrinkAsync(basis, next, removable, waiting, cancellation)) is null)
+            if (rules.Present <= rules.Maximum && ResizeRules.Headroom(basis.Board, basis.Steps[0].Cpu) is > 1 and var headroom)
+            {
+                next = SizeSchedule.Of([.. basis.Steps.Select(step => step.Times(headroom))], rules).Changes.FirstOrDefault();
+                uncertain = $"The forecast has been unreliable, so a scale-in has to leave room for {Words.Percent(headroom)} of the load.";
+            }
+
+            if (next?.To < rules.Present && next.StartAt <= now
+                && (noShrink = await ShrinkAsync(basis, next, removable, waiting, cancellation)) is null)
             {
                 return new ScalingOutlook();
             }

@@ -117,6 +117,13 @@ internal sealed class PeakConsole(ConsoleClient client)
             .Max(peak => (double?)peak.GetDouble());
     }
 
+    /// <summary>The primaries needed in this hour, and why the control plane proposes no resize, if it says.</summary>
+    public async Task<(int Needed, string? NoResize)> CapacityAsync()
+    {
+        var report = await client.GetAsync("/api/v1/capacity");
+        return (report.GetProperty("needed")[0].GetProperty("primaries").GetInt32(), report.GetProperty("noResize").GetString());
+    }
+
     /// <summary>The number of shards whose load the control plane knows.</summary>
     public async Task<int> MeasuredShardsAsync() => MeasuredShards(await client.GetAsync("/api/v1/shards"));
 

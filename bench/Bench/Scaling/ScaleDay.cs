@@ -59,7 +59,7 @@ internal sealed class ScaleDay(int days)
         await console.ApproveAllAsync();
         await console.StartPlanningAsync();
 
-        var samples = await WatchAsync(cluster, client, timeline);
+        var samples = await WatchAsync(cluster, client, console, timeline);
         await running;
         foreach (var plan in await console.PlansAsync())
         {
@@ -88,10 +88,10 @@ internal sealed class ScaleDay(int days)
 
     /// <summary>Puts new servers under the quota, and samples the cluster every five model minutes.</summary>
     private async Task<List<(double Load, int Primaries, int Servers)>> WatchAsync(
-        PeakCluster cluster, ConnectionMultiplexer client, Timeline timeline)
+        PeakCluster cluster, ConnectionMultiplexer client, PeakConsole console, Timeline timeline)
     {
         var (samples, used) = (new List<(double, int, int)>(), cluster.Servers.ToDictionary(s => s.Id, s => Native.CpuSeconds(s.Id)));
-        Console.WriteLine("hour  load  primaries  servers  busiest");
+        Console.WriteLine("hour  load  primaries  servers  busiest  needed");
         for (var step = 0; step < days * StepsPerDay; step++)
         {
             await timeline.UntilAsync((step + 1.0) * PeakSeries.StepSeconds / Clock);
@@ -102,9 +102,10 @@ internal sealed class ScaleDay(int days)
             {
                 var now = cluster.Servers.Select(server => server.Id).Concat(quotas.Keys).ToDictionary(id => id, Native.CpuSeconds);
                 var busiest = now.Max(server => server.Value - used.GetValueOrDefault(server.Key)) * Clock / 3.6;
-                var (load, primaries, servers) = samples[^1];
+                var ((load, primaries, servers), (needed, noResize)) = (samples[^1], await console.CapacityAsync());
                 Console.WriteLine(
-                    $"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %");
+                    $"{(step + 1) / 12,4}{load,6:0.0}{primaries,11}{servers,9}{100 * busiest / settings.QuotaMillicores,7:0} %"
+                    + $"{needed,8}  {noResize}");
                 used = now;
             }
         }

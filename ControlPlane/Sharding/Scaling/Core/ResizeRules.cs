@@ -9,18 +9,22 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 /// <param name="hasPrimaries">Servers come and go as whole shards. Otherwise they do one by one.</param>
 internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
 {
-    /// <summary>The share of the load for which the forecast may be in doubt, if servers are to be removed on it.</summary>
+    /// <summary>The share of the load for which the forecast may be in doubt before a scale-in needs more headroom.</summary>
     private const double MaxDoubt = 0.4;
 
-    /// <summary>Why the outlook is too uncertain for a scale-in; null if it is not.</summary>
-    public static string? WhyUncertain(ScoreBoard board, double historyDays, Demand cpu)
+    /// <summary>Why too little is known for a scale-in; null if enough is.</summary>
+    public static string? WhyUncertain(ScoreBoard board, double historyDays) =>
+        board.Reactive is not null || historyDays < 1 ? "A scale-in needs a forecast from at least a day of history."
+        : board.Segments.Any(segment => double.IsNaN(segment.Now)) ? "A scale-in needs the measured load of every segment."
+        : null;
+
+    /// <summary>The factor on the traffic that a scale-in leaves room for: 1, or up to 2 after unreliable forecasts.</summary>
+    public static double Headroom(ScoreBoard board, Demand cpu)
     {
         var doubt = Enumerable.Range(0, board.Field.SegmentCount)
-            .Sum(segment => board.Field.Means(LoadRole.Lead, segment)[0] * (1.0 - board.Outlook.Trust[segment]));
-        return board.Reactive is not null || historyDays < 1 ? "A scale-in needs a forecast from at least a day of history."
-            : board.Segments.Any(segment => double.IsNaN(segment.Now)) ? "A scale-in needs the measured load of every segment."
-            : doubt > MaxDoubt * Math.Max(cpu.Total, cpu.Room) ? "The forecast has been too unreliable for a scale-in."
-            : null;
+            .Sum(segment => board.Field.Means(LoadRole.Lead, segment)[0] * (1.0 - board.Outlook.Trust[segment]))
+            / Math.Max(cpu.Total, cpu.Room);
+        return doubt > MaxDoubt ? 1 + doubt : 1;
     }
 
     /// <summary>A zone for each new server: the emptiest, and another for each server of a shard. Empty if there are no zones.</summary>

@@ -68,6 +68,20 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    public async Task An_unreliable_forecast_allows_only_a_scale_in_with_much_headroom()
+    {
+        // The last 14 hours swing far outside the intervals of the quiet days before them.
+        double Swinging(DateTimeOffset at) =>
+            1600 + ((at > Midnight.AddHours(-14) ? 200 : 2) * (new Random((int)(at.ToUnixTimeSeconds() / 300)).NextDouble() - 0.5));
+        await using var loop = await StartAsync(0, 3, Swinging, 9);
+
+        await loop.RunAsync(TimeSpan.FromMinutes(40));
+
+        Assert.True(loop.Servers.Paid is > 3 and < 9, await DescribeAsync(loop));
+        Assert.Contains("has been unreliable", (await ReportAsync(loop)).NoResize, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_surge_cancels_a_drain()
     {
         var surgeAt = DateTimeOffset.MaxValue;
