@@ -28,7 +28,9 @@ internal sealed record DemoSale(DateTimeOffset PeakHour)
 
     public DemoProgress Of(IEnumerable<PlanSummary> plans, DateTimeOffset now)
     {
+        // A scale-in before the end of the sale only corrects the size, and is not the story's last step.
         var latest = plans.Where(plan => plan.Resize is not null && plan.MadeAt >= AnnouncedAt)
+            .Where(plan => plan.Resize!.Change > 0 || now >= From + Length)
             .Where(plan => plan.State is not (PlanState.Expired or PlanState.Stale)).MaxBy(plan => plan.MadeAt);
         var stage = (latest?.State, Grows: latest?.Resize!.Change > 0) switch
         {

@@ -13,6 +13,7 @@ public sealed class DemoSaleTests
     [InlineData("Proposed", 5, 4, "ScaleOutWaiting")]
     [InlineData("Running", 5, 4, "Resizing")]
     [InlineData("Done", 5, 12, "ScaledOut")]
+    [InlineData("Proposed", 3, 10, "SaleAnnounced")]
     [InlineData("Proposed", 3, 15, "ScaleInWaiting")]
     [InlineData("Proposed", 3, 23, "Ended")]
     [InlineData("Done", 3, 16, "Ended")]
