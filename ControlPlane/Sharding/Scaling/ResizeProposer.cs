@@ -6,7 +6,6 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
-using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 namespace ShardConsole.EndToEnd.Scaling;
 
 /// <summary>A provisioning command that passes its arguments to the test, and prints the test's answer.</summary>
+[System.Diagnostics.CodeAnalysis.SuppressMessage("Interoperability", "CA1416", Justification = "These tests run on Linux.")]
 internal sealed class ProvisionScript : IDisposable
 {
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-provision-");

@@ -12,7 +12,6 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Scaling;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
-using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;

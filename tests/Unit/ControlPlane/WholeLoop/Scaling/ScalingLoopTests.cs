@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 using ShardConsole.Shared.Contracts;
