@@ -46,6 +46,14 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
         return reason;
     }
 
+    /// <summary>Waits for the next resize to end.</summary>
+    public async Task<(string State, string Reason)> EndAsync()
+    {
+        var (id, log) = await UntilAsync("the resize has ended", log => log.Exists(entry => entry.State is "Done" or "Failed" or "Halted"));
+        seen.Add(id);
+        return log.Find(entry => entry.State is "Done" or "Failed" or "Halted");
+    }
+
     /// <summary>Waits until the next resize has entered a step.</summary>
     public Task StepAsync(string step) => UntilAsync($"the resize is {step}", log => log.Exists(entry =>
         entry.Reason.StartsWith(step, StringComparison.Ordinal) || entry.State is "Failed" or "Done"));
@@ -67,13 +75,6 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
     }
 
     private static string Text(JsonElement item, string name) => item.GetProperty(name).GetString()!;
-
-    private async Task<(string State, string Reason)> EndAsync()
-    {
-        var (id, log) = await UntilAsync("the resize has ended", log => log.Exists(entry => entry.State is "Done" or "Failed" or "Halted"));
-        seen.Add(id);
-        return log.Find(entry => entry.State is "Done" or "Failed" or "Halted");
-    }
 
     private async Task<(string Id, List<(string State, string Reason)> Log)> UntilAsync(
         string what, Func<List<(string State, string Reason)>, bool> condition)
