@@ -59,7 +59,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<ICapacityQueries>(new Unit.ControlPlane.Api.FakeCapacity());
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);
         Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorRunner>(p => new MonitorRunner(Servers, p.GetRequiredService<AuditTrail>()));
-        Services.AddSingleton<IMoveGuard>(p =>
+        Services.AddSingleton(p => MoveGuard ??
             new ControlPlane.Sharding.Approval.MoveGuard(Servers, p.GetRequiredService<IPlanDesk>(), p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton<HeatmapSource>();
         Services.AddScoped<DisplayZone>();
@@ -118,6 +118,9 @@ public abstract class ConsoleContext : BunitContext
             parameters?.Invoke(p);
         });
     }
+
+    /// <summary>Replaces the real guard, if it is set before the first render.</summary>
+    private protected IMoveGuard? MoveGuard { get; set; }
 
     /// <summary>Text of everything rendered, with plain spaces.</summary>
     protected static string TextOf(IRenderedComponent<IComponent> rendered) =>

@@ -1,5 +1,4 @@
 using Bunit;
-using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Pages.Migrations;
 
@@ -10,7 +9,7 @@ public sealed class MigrationChecksTests : ConsoleContext
     [Fact]
     public void A_check_that_could_not_be_made_is_not_shown_as_passed()
     {
-        Services.AddSingleton<IMoveGuard>(new Guard());
+        MoveGuard = new Guard();
         var card = RenderAs<MigrationChecks>("viewer");
 
         card.Find("button").Click();
