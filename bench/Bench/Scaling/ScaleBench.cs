@@ -43,7 +43,7 @@ internal static class ScaleBench
         var (ours, sized) = (ScaleResult.Mean(ahead), ScaleResult.Mean(peers.ConvertAll(peer => peer.Fixed())));
         var tracked = Enumerable.Range(40, 36)
             .Select(target => (Target: target, Result: ScaleResult.Mean(peers.ConvertAll(peer => peer.Track(target / 100.0))))).ToList();
-        var asSafe = tracked.Where(t => t.Result.OverloadMinutes <= ours.OverloadMinutes).OrderBy(t => t.Result.Servers).FirstOrDefault();
+        var asSafe = tracked.MinBy(t => (Math.Max(t.Result.OverloadMinutes, ours.OverloadMinutes), t.Result.Servers));
         var asCheap = tracked.MinBy(t => Math.Abs(t.Result.Servers - ours.Servers));
         Console.WriteLine($"\nthe mean of {all.Count} series, {days} days each");
         Print("fixed for the peak", sized);
@@ -53,9 +53,13 @@ internal static class ScaleBench
         }
 
         Print("ahead", ours);
+        if (asSafe.Result.OverloadMinutes > ours.OverloadMinutes)
+        {
+            Console.WriteLine($"No target has as little overload, so servers_reactive is that of the safest, {asSafe.Target} %.");
+        }
+
         Console.WriteLine(
-            $"RESULT scale servers_fixed={sized.Servers:0.00} "
-            + $"servers_reactive={(asSafe.Target == 0 ? "n/a" : $"{asSafe.Result.Servers:0.00}")} "
+            $"RESULT scale servers_fixed={sized.Servers:0.00} servers_reactive={asSafe.Result.Servers:0.00} "
             + $"servers_ahead={ours.Servers:0.00} overload_min_reactive={asCheap.Result.OverloadMinutes:0.0} "
             + $"overload_min_ahead={ours.OverloadMinutes:0.0} resizes_per_day={ours.ResizesPerDay:0.0}");
         return 0;
