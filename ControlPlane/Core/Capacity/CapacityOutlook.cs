@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Capacity;
 
-/// <summary>Converts the planner's outlook into demand that no longer depends on today's placement.</summary>
+/// <summary>Converts the planner's outlook into demand that is independent of the placement.</summary>
 internal static class CapacityOutlook
 {
     private const int MaxShares = 512;

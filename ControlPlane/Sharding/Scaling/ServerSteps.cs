@@ -61,7 +61,7 @@ internal sealed class ServerSteps(
                 : Progress.Done with { Node = server.Node };
             var isTwice = found.State == ProgressState.Done && servers.Exists(other => other.Node == found.Node);
 
-            // A server that answers and has not proved to be new may be somebody's. One that never came up is only stopped.
+            // A server that responds but has not passed inspection may be in use. One that never started is only stopped.
             if (isTwice || found.State == ProgressState.Refused || (isLate && found.State == ProgressState.Waiting))
             {
                 next = next.Fail(isTwice ? $"{server.Name} was delivered twice." : $"{found.Reason} It was not touched.");
