@@ -9,13 +9,15 @@ namespace ShardConsole.EndToEnd.Harness;
 /// </summary>
 internal sealed class NetworkCut : IDisposable
 {
-    private readonly string table = string.Create(CultureInfo.InvariantCulture, $"shardconsole_{Environment.ProcessId}");
+    private readonly string table;
 
     /// <param name="one">A node with a <see cref="NodeProcess.SystemGroup"/>.</param>
     /// <param name="others">The nodes that it loses.</param>
     public NetworkCut(NodeProcess one, params NodeProcess[] others)
     {
-        Assert.True(Run("add", "table", "inet", table));
+        // Tests run in parallel, and deleting a shared table would end the others' cuts. "create" fails if the table exists.
+        table = string.Create(CultureInfo.InvariantCulture, $"shardconsole_{Environment.ProcessId}_{one.PeerPort}");
+        Assert.True(Run("create", "table", "inet", table));
         Assert.True(Run("add", "chain", "inet", table, "out", "{ type filter hook output priority 0; }"));
         foreach (var other in others)
         {
