@@ -21,7 +21,7 @@ internal static partial class SoakBench
         var rounds = Given.Whole("--rounds", 100, "Kills of each role in each phase of migrations");
         var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator");
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
-        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "scenarios", "seeds", "matrices");
+        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "scenarios", "scaling", "seeds", "matrices");
         var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, seed, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(seed), given.GetValue(only)));
         return command;
@@ -36,6 +36,8 @@ internal static partial class SoakBench
             new("upgrade", 1, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
+            new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
+            new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),
             new("seeds", seeds, "Simulation", ["-method", "*.Fresh_seeds_of_all_profiles_hold"], [("SIM_SEED", seed), ("SIM_COUNT", seeds)]),
             new("matrices", 1, "Unit", ["-trait", "Soak=Matrix"], [("SHARDCONSOLE_SOAK_FULL", 1)]),

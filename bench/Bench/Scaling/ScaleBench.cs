@@ -14,13 +14,14 @@ internal static class ScaleBench
         var data = Given.Text("--data", Path.Combine("..", "shared", "data"), "The folder of series, with manifest.csv");
         var days = Given.Whole("--days", 0, "Days that are replayed; 0: four simulated days, or one on real servers", least: 0);
         var series = Given.Text("--series", "", "Only the series whose ids contain this");
+        var noise = new Option<bool>("--noise") { Description = "On real servers: noise instead of a daily peak" };
         var only = Given.Only("answer: only the time of a capacity report for 100 primaries", "answer");
         var command = new Command("scale", "Servers and overload when scaling ahead, when reacting, and at a fixed size.")
         {
-            engine, data, days, series, only,
+            engine, data, days, series, noise, only,
         };
         command.SetAction((given, _) => given.GetValue(only) is not null ? TimeAnswerAsync()
-            : given.GetValue(engine) == "valkey" ? new ScaleDay(Math.Max(1, given.GetValue(days))).RunAsync()
+            : given.GetValue(engine) == "valkey" ? new ScaleDay(Math.Max(1, given.GetValue(days)), given.GetValue(noise)).RunAsync()
             : ReplayAsync(given.GetValue(data)!, given.GetValue(days) is > 0 and var count ? count : 4, given.GetValue(series)!));
         return command;
     }

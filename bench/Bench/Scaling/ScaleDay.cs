@@ -5,7 +5,8 @@ using StackExchange.Redis;
 namespace ShardConsole.Bench;
 
 /// <summary>Days of a Valkey Cluster under CPU quotas, on a fast clock, resized through the example provisioner.</summary>
-internal sealed class ScaleDay(int days)
+/// <param name="isNoise">The load has no daily peak, only noise around the limit of a size.</param>
+internal sealed class ScaleDay(int days, bool isNoise)
 {
     private const int Clock = 180;
     private const int HistoryDays = 8;
@@ -14,7 +15,7 @@ internal sealed class ScaleDay(int days)
     private const double PricingSeconds = 12;
 
     /// <summary>The load at night and at the peak, in multiples of one primary's capacity.</summary>
-    private const double Trough = 0.9, Peak = 3.1;
+    private const double Trough = 0.9, Peak = 3.1, NoiseLevel = 2.1;
 
     private static readonly string Script = Path.GetFullPath("deploy/scaling/local-servers");
 
@@ -22,6 +23,7 @@ internal sealed class ScaleDay(int days)
         new() { ListLength = 40_000, Connections = 16, PeakRatio = 1.4, OthersRatio = 0.25, Clock = Clock };
     private readonly string folder = Path.Combine(Peer.Folder, "added");
     private readonly Dictionary<int, CpuQuota> quotas = [];
+    private readonly double[] noise = new Random(1).GetItems([0, 0.25, 0.5, 0.75, 1], (HistoryDays + days + 1) * StepsPerDay);
 
     private IEnumerable<string> PidFiles =>
         Directory.Exists(folder) ? Directory.GetDirectories(folder).Select(d => Path.Combine(d, "pid")) : [];
@@ -50,7 +52,8 @@ internal sealed class ScaleDay(int days)
         var load = new ClientLoad(client.GetDatabase(), tenants);
         var running = load.RunAsync(timeline, days * 86_400.0 / Clock, at => LoadAt(at * Clock / 3600) * gauge.Capacity);
         var (path, capacity) = (Path.Combine(Peer.Folder, "history.csv"), await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds)));
-        double[] history = [.. Enumerable.Range(0, HistoryDays * StepsPerDay).Select(step => LoadAt((step + 0.5) / 12) / 3)];
+        double[] history =
+            [.. Enumerable.Range(0, HistoryDays * StepsPerDay).Select(step => LoadAt(((step + 0.5) / 12) - (24 * HistoryDays)) / 3)];
         var amplify = HistoryLog.Write(
             path, [history, history, history], tenants, 2 * capacity * PeakSeries.StepSeconds / Clock,
             console.Clock.ToModel(timeline.Start));
@@ -73,18 +76,28 @@ internal sealed class ScaleDay(int days)
         }
 
         var members = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!.Nodes.Count;
-        var (lost, left) = (await tenants.CountLostAsync(cluster, load.Acknowledged), Math.Max(PidFiles.Count(), members - 3));
+        var lost = await tenants.CountLostAsync(cluster, load.Acknowledged);
+        var left = Math.Max(PidFiles.Count() + 3, members) - samples[^1].Primaries;
         var (down, late) = (load.Errors.GetValueOrDefault("CLUSTERDOWN"), samples.Count(sample => sample.Load > 0.9 * sample.Primaries));
+        int[] changes = [.. samples.Zip(samples.Skip(1), (a, b) => Math.Sign(b.Primaries - a.Primaries)).Where(sign => sign != 0)];
+        var flaps = changes.Zip(changes.Skip(1)).Count(pair => pair is ( < 0, > 0));
         Console.WriteLine(
             $"RESULT scale engine=valkey primaries=3..{samples.Max(s => s.Primaries)}..{samples[^1].Primaries} "
             + $"servers_mean={samples.Average(s => s.Servers):0.00} short_min={5 * late} writes={load.Acknowledged.Cast<long>().Sum()} "
-            + $"lost={lost} clusterdown={down} errors={load.Errors.Values.Sum()} left_over={left}");
-        return lost + left + down + late == 0 && samples.Max(sample => sample.Primaries) >= 5 ? 0 : 1;
+            + $"lost={lost} clusterdown={down} errors={load.Errors.Values.Sum()} left_over={left} out_after_in={flaps}");
+        var followsLoad = isNoise
+            ? flaps == 0
+            : samples.Chunk(StepsPerDay).All(day => day.Max(sample => sample.Primaries) >= 5 && day[^1].Primaries == 3);
+        return lost + left + down + late == 0 && followsLoad ? 0 : 1;
     }
 
-    // One peak, from hour 6 to hour 16 of each day.
-    private static double LoadAt(double hour) =>
-        Trough + (hour % 24 is > 6 and < 16 ? (Peak - Trough) * Math.Pow(Math.Sin(((hour % 24) - 6) * Math.PI / 10), 2) : 0);
+    // One peak from hour 6 to hour 16 of each day, or 15 % of noise that changes every five minutes.
+    private double LoadAt(double hour)
+    {
+        var ofDay = (hour + (24 * HistoryDays)) % 24;
+        return isNoise ? NoiseLevel * (0.85 + (0.3 * noise[(int)((hour + (24 * HistoryDays)) * 12)]))
+            : Trough + (ofDay is > 6 and < 16 ? (Peak - Trough) * Math.Pow(Math.Sin((ofDay - 6) * Math.PI / 10), 2) : 0);
+    }
 
     /// <summary>Puts new servers under the quota, and samples the cluster every five model minutes.</summary>
     private async Task<List<(double Load, int Primaries, int Servers)>> WatchAsync(
