@@ -82,6 +82,9 @@ internal static class ApiRegistration
         InstanceEndpoints.Map(api);
         LoadEndpoints.Map(api);
         CapacityEndpoints.Map(api);
+        KeyGroupEndpoints.Map(api);
+        ClientEndpoints.Map(api);
+        PrometheusEndpoints.Map(api);
         PlanEndpoints.Map(api);
         MigrationEndpoints.Map(api);
         PolicyEndpoints.Map(api);

@@ -24,7 +24,8 @@ internal static class ImportCommand
     public static Command Create()
     {
         var file = FileFlags.Log();
-        var data = new Option<string>("--data") { Description = "Data folder of the control plane", DefaultValueFactory = _ => "data" };
+        file.Arity = ArgumentArity.ZeroOrOne;
+        var data = new Option<string>("--data") { Description = "Data folder of the control plane; with --prometheus the default is data/redis", DefaultValueFactory = _ => "data" };
         var shift = new Option<ImportShift>("--shift") { Description = "None keeps the log's times; EndNow makes it end now; Auto shifts it by whole weeks if it is outside the retained history", DefaultValueFactory = _ => ImportShift.Auto };
         var amplify = new Option<int>("--amplify") { Description = "Count each request this many times", DefaultValueFactory = _ => 1 };
         var spread = new Option<double>("--spread") { Description = "Log seconds over which an amplified request is spread" };
@@ -33,9 +34,14 @@ internal static class ImportCommand
         var (columns, zone, timeFormat) = (FileFlags.LogColumns(), FileFlags.LogZone(), FileFlags.TimeFormat());
         var clock = new Option<double?>("--clock") { Description = "Model seconds per real second that rates are imported at. Default: the data folder's" };
         var segments = new Option<int>("--segments") { Description = "The cluster's segment count, if the data folder does not know it yet", DefaultValueFactory = _ => DefaultSegments };
-        var command = new Command("import", "Imports a historical query log, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments };
+        var command = new Command("import", "Imports a query log or the history in Prometheus, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments };
         var flags = new DatabaseFlags(command);
-        command.SetAction((parsed, cancellation) => flags.RunAsync(parsed, database => RunAsync(
+        var prometheus = new PrometheusFlags(command, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments);
+
+        // A control plane that watches a Valkey or Redis Cluster has its own default folder.
+        string Watching(ParseResult parsed) => parsed.GetResult(data) is { Implicit: false } ? parsed.GetValue(data)! : Path.Combine("data", "redis");
+        command.SetAction((parsed, cancellation) => flags.RunAsync(parsed, database => prometheus.IsGiven(parsed)
+            ? prometheus.RunAsync(parsed, Watching(parsed), database, cancellation) : RunAsync(
             parsed.GetValue(file)!, parsed.GetValue(data)!, database, new ImportSettings(
                 parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!,
                 parsed.GetValue(zone)!, parsed.GetValue(timeFormat)),

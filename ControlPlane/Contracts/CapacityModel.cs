@@ -72,6 +72,9 @@ internal sealed record CapacityReport(
     /// <summary>Why a resize that the advice calls for is not proposed; otherwise null.</summary>
     public string? NoResize { get; init; }
 
+    /// <summary>Why the history's split among slots is only estimated; null if it is not.</summary>
+    public string? HistoryEstimated { get; init; }
+
     /// <summary>The days that the report reaches, ascending.</summary>
     public IReadOnlyList<DateOnly> Covers { get; init; } = [];
 

@@ -69,7 +69,12 @@ internal sealed record ClusterSummary(
     /// <summary>p99 service time over the last minute, in ms; NaN without traffic.</summary>
     public double ClientP99Ms { get; init; } = double.NaN;
 
+    /// <summary>Why the history's split among slots is only estimated; null if it is not.</summary>
+    public string? HistoryEstimated { get; init; }
+
     internal bool IsStarting { get; init; }
+
+    internal ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
 }
 
 /// <summary>A node's utilisation of one resource, as ratios of its capacity; NaN if unknown.</summary>
@@ -215,5 +220,5 @@ internal sealed record SegmentDetail(
 /// <summary>A key seen often in the sampled query log. Share is of the segment's samples, 0..1.</summary>
 internal sealed record HotKey(string Key, double Share, long Samples);
 
-/// <summary>A search result. Kind: "key", "slot", "segment", "shard", "node", "plan", "page".</summary>
+/// <summary>A search result. Kind: "key", "tag", "prefix", "slot", "segment", "shard", "node", "plan", "page".</summary>
 internal sealed record SearchHit(string Kind, string Title, string Detail, string Link);

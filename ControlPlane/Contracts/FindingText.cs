@@ -1,3 +1,4 @@
+using System.Globalization;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -8,44 +9,56 @@ namespace ShardConsole.ControlPlane.Contracts;
 internal static class FindingText
 {
     /// <summary>What is wrong without the plan, when, and how badly. One sentence.</summary>
-    public static string Problem(PlanFinding finding, DateTimeOffset now)
+    public static string Problem(PlanFinding finding, DateTimeOffset now, ClusterTerms terms)
     {
-        var (name, before) = (finding.Subject, Load(finding, finding.Before));
+        var (name, before) = (Subject(finding, terms), Load(finding, finding.Before, terms));
         return finding switch
         {
             { Kind: FindingKind.Saturation } => $"{name} is saturated: its estimated demand is {before}.",
-            { Kind: FindingKind.HotSegment } => $"Segment {name} alone needs {before}, and no move can split it.",
+            { Kind: FindingKind.HotSegment } => $"{Show.Sentence(name)} alone needs {before}, and no move can split it.",
             { Kind: FindingKind.Imbalance } =>
                 $"Low priority: load is uneven; {name} peaks at {before}, and the average node at {Words.Percent(finding.Limit)}.",
             { Kind: FindingKind.SplitGroups } =>
                 $"Low priority: split co-access groups cause {Words.Number(finding.Before)} cross-shard accesses a second.",
             { FullAt: { } full } => $"The memory of {name} is predicted to be full at about {Words.Time(full, now)}.",
-            _ => $"{name} {Reaches(finding, now)}.",
+            _ => $"{name} {Reaches(finding, now, terms)}.",
         };
     }
 
-    /// <summary>"is predicted to reach 83 % of its CPU at 09:00 (comfort zone 70 %)", without the plan.</summary>
-    public static string Reaches(PlanFinding finding, DateTimeOffset now)
+    /// <summary>"n3", "s-07", "slot 4128 ({tenant-3})" or "segment 258".</summary>
+    public static string Subject(PlanFinding finding, ClusterTerms terms)
     {
-        var (load, limit) = (Load(finding, finding.Before), Value(finding, finding.Limit));
+        if (finding.Kind != FindingKind.HotSegment)
+        {
+            return finding.SubjectKind == SubjectKind.Node ? finding.Subject : terms.Shard(finding.Subject);
+        }
+
+        var segment = int.Parse(finding.Subject, CultureInfo.InvariantCulture);
+        return terms.KeyGroups().Segments.GetValueOrDefault(segment) is { } slot
+            ? $"slot {slot.Slot}{(slot.Name is null ? "" : $" ({slot.Name})")}" : terms.Segment(segment);
+    }
+
+    /// <summary>"is predicted to reach 83 % of its CPU at 09:00 (comfort zone 70 %)", without the plan.</summary>
+    public static string Reaches(PlanFinding finding, DateTimeOffset now, ClusterTerms terms)
+    {
+        var (load, limit) = (Load(finding, finding.Before, terms), Value(finding, finding.Limit, terms));
         var peak = finding.Basis == FindingBasis.Measured && finding.PeakAt <= now ? $"is at {load}"
             : $"is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
-        return finding.SubjectKind == SubjectKind.Node
-            ? $"{peak} (comfort zone {limit})"
-            : $"{peak} (threshold {Words.Number(finding.Limit)})";
+        return finding.SubjectKind == SubjectKind.Node ? $"{peak} (comfort zone {limit})"
+            : terms.HasPrimaries ? $"{peak} (load limit {limit})" : $"{peak} (threshold {Words.Number(finding.Limit)})";
     }
 
     /// <summary>"83 %", "137 millicores".</summary>
-    public static string Value(PlanFinding finding, double value) => finding.SubjectKind switch
+    public static string Value(PlanFinding finding, double value, ClusterTerms terms) => finding.SubjectKind switch
     {
         SubjectKind.Node => Words.Percent(value),
         SubjectKind.Cluster => Words.Number(value),
-        _ => Words.Millicores(value),
+        _ => terms.PlainLoad(value),
     };
 
     /// <summary>"83 % of its CPU", "137 millicores".</summary>
-    public static string Load(PlanFinding finding, double value) =>
-        Value(finding, value) + (finding.SubjectKind == SubjectKind.Node ? $" of its {Of(finding.Resource)}" : "");
+    public static string Load(PlanFinding finding, double value, ClusterTerms terms) => Value(finding, value, terms)
+        + (finding.SubjectKind == SubjectKind.Node ? $" of its {Of(finding.Resource)}" : terms.HasPrimaries ? " of a primary's CPU" : "");
 
     public static string Of(FindingResource resource) => Words.Of(resource switch
     {

@@ -181,6 +181,12 @@ internal sealed record PlanDetail(
     /// <summary>Set while the plan would lower the redundancy of slots. It then needs an override before it can be approved.</summary>
     public FewerCopies? FewerCopies { get; init; }
 
+    /// <summary>What the clients of its nodes saw before, during and after it; empty until it runs.</summary>
+    public IReadOnlyList<ClientEffect> Clients { get; init; } = [];
+
+    /// <summary>On a Valkey or Redis Cluster, the address of each shard's primary by the shard's name; otherwise null.</summary>
+    public IReadOnlyDictionary<string, string>? Primaries { get; init; }
+
     /// <summary>The full caches among its targets.</summary>
     public IReadOnlyList<PlanEviction> Evictions { get; init; } = [];
 
@@ -250,11 +256,14 @@ internal sealed record ImportRow(
     /// <summary>What was assumed about the file.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>Whether it came from Prometheus. It then has no file, and its split among the slots is estimated.</summary>
+    public bool IsEstimated { get; init; }
+
     /// <summary>Progress, 0..1. The first half is reading the file, the second writing the history.</summary>
     public double Progress => State is "done" or "taken back" ? 1 : ((BytesTotal > 0 ? Math.Min(1, BytesRead / (double)BytesTotal) : 0) + Written) / 2;
 
     /// <summary>Whether the history was generated, in which case it has no file, bytes or rows.</summary>
-    public bool IsGenerated => BytesTotal == 0 && State is ("done" or "taken back");
+    public bool IsGenerated => BytesTotal == 0 && !IsEstimated && State is ("done" or "taken back");
 }
 
 /// <summary>The result of a request. Code is null on success, otherwise an error code such as "stale", "not-found", "conflict", "invalid", "halted" or "unavailable".</summary>

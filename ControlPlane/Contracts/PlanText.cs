@@ -14,31 +14,33 @@ internal static class PlanText
 
     /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
     /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
-    public static PlanningResult Write(PlanningResult result, DateTimeOffset now, string? headline = null)
+    public static PlanningResult Write(PlanningResult result, DateTimeOffset now, string? headline = null, ClusterTerms? terms = null)
     {
+        terms ??= ClusterTerms.OwnNodes;
         if (result.Plan is not { } plan)
         {
-            var (verdict, detail) = WithoutPlan(result, now);
+            var (verdict, detail) = WithoutPlan(result, now, terms);
             return result with { Headline = verdict, Reason = $"{verdict} {detail}".TrimEnd() };
         }
 
         var main = result.Findings is [var first, ..] && first.After < first.Before ? first : null;
         var isProblem = headline is null && main is not null;
-        headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now);
-        var reason = $"{headline} {Effect(result, plan, main, isProblem ? "it" : main?.Subject)}";
+        headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now, terms);
+        var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}";
         var worded = new Plan(
-            plan.Kind, plan.MadeAt, plan.Epoch, reason, [.. plan.Moves.Select(m => m with { Reason = Cause(result.Causes[m.Number - 1]) })],
-            plan.Preconditions, [.. plan.Transfers.Select(t => t with { Reason = Cause(result.Causes[t.Number - 1]) })]);
+            plan.Kind, plan.MadeAt, plan.Epoch, reason,
+            [.. plan.Moves.Select(m => m with { Reason = KeysOf(m, terms) + Cause(result.Causes[m.Number - 1], terms) })],
+            plan.Preconditions, [.. plan.Transfers.Select(t => t with { Reason = Cause(result.Causes[t.Number - 1], terms) })]);
         return result with { Plan = worded, Headline = headline, Reason = reason };
     }
 
-    private static string Effect(PlanningResult result, Plan plan, PlanFinding? main, string? subject)
+    private static string Effect(PlanningResult result, Plan plan, PlanFinding? main, string subject, ClusterTerms terms)
     {
         var copied = plan.Moves.Length == 0 ? "no data copied" : Words.Bytes(result.Figures.Bytes);
-        var (work, s) = ($"{Words.Actions(plan)} ({copied})", plan.ActionCount == 1 ? "s" : "");
+        var (work, s) = ($"{Words.Actions(plan)}{NamesOf(plan, terms)} ({copied})", plan.ActionCount == 1 ? "s" : "");
         if (main is null)
         {
-            return $"It has {work}{Remainder(result.Findings, null)}.";
+            return $"It has {work}{Remainder(result.Findings, null, terms)}.";
         }
 
         var what = main.Kind switch
@@ -50,24 +52,25 @@ internal static class PlanText
         };
         var others = result.Findings.Count(f => f != main && IsOverload(f) && f.Before > f.Limit && f.After <= f.Limit);
         var also = others == 0 ? "" : $", and resolve{s} {others} other hot {(others == 1 ? "spot" : "spots")}";
-        return $"{work} lower{s} {what} to {FindingText.Value(main, main.After)}{also}{Remainder(result.Findings, main)}.";
+        return $"{work} lower{s} {what} to {FindingText.Value(main, main.After, terms)}{also}{Remainder(result.Findings, main, terms)}.";
     }
 
     // What the plan makes worse comes before what it cannot mend.
-    private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main)
+    private static string Remainder(IReadOnlyList<PlanFinding> findings, PlanFinding? main, ClusterTerms terms)
     {
         var left = findings.Where(f => f != main && IsOverload(f) && f.After > f.Limit).MaxBy(f => (f.After > f.Before, f.After / f.Limit));
         if (!(left?.After > left?.Before) && findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
         {
-            return $"; segment {hot.Subject} alone needs {Words.Millicores(hot.Before)}, and no move can split it";
+            return $"; {FindingText.Subject(hot, terms)} alone needs {FindingText.Load(hot, hot.Before, terms)}, and no move can split it";
         }
 
         return left is null ? ""
-            : $"; {left.Subject} {(left.After > left.Before ? "rises to" : "stays at")} {FindingText.Load(left, left.After)}";
+            : $"; {FindingText.Subject(left, terms)} {(left.After > left.Before ? "rises to" : "stays at")} "
+                + $"{FindingText.Load(left, left.After, terms)}";
     }
 
     // The verdict has no figures, so that repeated results are recognisably the same.
-    private static (string Verdict, string Detail) WithoutPlan(PlanningResult result, DateTimeOffset now)
+    private static (string Verdict, string Detail) WithoutPlan(PlanningResult result, DateTimeOffset now, ClusterTerms terms)
     {
         var calm = result.Reactive is null ? "No overload is predicted." : "No limit is exceeded.";
         if (result.Findings is not [var main, ..])
@@ -78,10 +81,10 @@ internal static class PlanText
         if (result.NoPlan is NoPlan.NoOverload or null)
         {
             var kind = main.SubjectKind == SubjectKind.Node ? "node" : "shard";
-            return (calm, $"The busiest {kind}, {main.Subject}, {FindingText.Reaches(main, now)}.");
+            return (calm, $"The busiest {kind}, {FindingText.Subject(main, terms)}, {FindingText.Reaches(main, now, terms)}.");
         }
 
-        var problem = FindingText.Problem(main, now);
+        var problem = FindingText.Problem(main, now, terms);
         if (result.NoPlan == NoPlan.Unlikely)
         {
             return ("An overload is too unlikely to justify a migration.", problem);
@@ -89,23 +92,36 @@ internal static class PlanText
 
         if (result.Findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
         {
-            return ($"Segment {hot.Subject} is too hot, and no move can split it: spread its keys or cache them.", problem);
+            var name = Show.Sentence(FindingText.Subject(hot, terms));
+            return ($"{name} is too hot, and no move can split it: spread its keys or cache them.", problem);
         }
 
         var remedy = result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
             : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
-        return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {main.Subject}{remedy}."
-            : $"No plan lowers the peak of {main.Subject} enough to be worth it{remedy}.", problem);
+        return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {FindingText.Subject(main, terms)}{remedy}."
+            : $"No plan lowers the peak of {FindingText.Subject(main, terms)} enough to be worth it{remedy}.", problem);
     }
 
-    private static string Cause(ActionCause cause)
+    // " of {tenant-3}, {tenant-7} and other keys", the hottest first.
+    private static string NamesOf(Plan plan, ClusterTerms terms)
+    {
+        var names = plan.Moves.OrderByDescending(move => move.PeakMillicores).Select(move => terms.NameOf(move.Segment.Value)).ToList();
+        var named = names.OfType<string>().Distinct().Take(2).ToList();
+        return named.Count == 0 ? "" : names.TrueForAll(name => named.Contains(name!))
+            ? $" of {string.Join(" and ", named)}" : $" of {string.Join(", ", named)} and other keys";
+    }
+
+    private static string KeysOf(Move move, ClusterTerms terms) =>
+        terms.NameOf(move.Segment.Value) is null ? "" : $"{terms.Keys(move.Segment.Value)}: ";
+
+    private static string Cause(ActionCause cause, ClusterTerms terms)
     {
         var (source, target) = (cause.Source, cause.Target);
         var use = source.Resource == FindingResource.Cpu ? "load" : $"{FindingText.Of(source.Resource)} use";
         var why = cause.MakesRoomFor is { } other ? $"Makes room for action {other}"
-            : $"{Words.Percent(cause.Share)} of {source.Subject}'s peak {use}";
-        var bound = cause.Constraint is { } name ? $" Constraint “{name}” keeps it with other segments." : "";
-        return $"{why}; {target.Subject} then peaks at {FindingText.Value(target, target.After)}.{bound}";
+            : $"{Words.Percent(cause.Share)} of {FindingText.Subject(source, terms)}'s peak {use}";
+        var bound = cause.Constraint is { } name ? $" Constraint “{name}” keeps it with {terms.Say("other segments")}." : "";
+        return $"{why}; {FindingText.Subject(target, terms)} then peaks at {FindingText.Value(target, target.After, terms)}.{bound}";
     }
 
     private static bool IsOverload(PlanFinding finding) => finding.Kind is FindingKind.Overload or FindingKind.Saturation;

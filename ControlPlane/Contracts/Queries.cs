@@ -68,6 +68,11 @@ internal interface IClusterQueries
 
     /// <summary>Copy rate and client latency of the last ten minutes, the oldest first.</summary>
     IReadOnlyList<MoveRate> MoveRates();
+
+    KeyGroupReport KeyGroups();
+
+    /// <summary>Each node's clients, with the samples of the last <paramref name="span"/> of real time.</summary>
+    IReadOnlyList<ServerClients> Clients(TimeSpan span);
 }
 
 /// <summary>Plans: what is kept of them, and what a person may do with them.</summary>

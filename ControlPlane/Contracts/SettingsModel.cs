@@ -66,7 +66,11 @@ internal sealed record WindowRule(
 /// <param name="Segments">At least one for pin, at least two for apart and together, and at most 1024. Unknown segments are ignored.</param>
 /// <param name="Nodes">The node names of an exclude constraint; at least one.</param>
 /// <param name="Why">The reason, up to 500 characters.</param>
-internal sealed record ConstraintRule(string Name, ConstraintKind Kind, bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "");
+internal sealed record ConstraintRule(string Name, ConstraintKind Kind, bool Enabled, IReadOnlyList<int> Segments, IReadOnlyList<string> Nodes, string Why = "")
+{
+    /// <summary>Hash tags such as "{tenant-3}". Each counts as the segment that holds its slot.</summary>
+    public IReadOnlyList<string> Tags { get; init; } = [];
+}
 
 /// <summary>The settings that an administrator can change at runtime. Times are model time.</summary>
 /// <remarks>Persisted as JSON, append-only.</remarks>

@@ -182,6 +182,10 @@ internal static class Show
         return ranges.Length == 0 ? Nothing : string.Join(", ", ranges.Take(most)).Replace('-', '–') + (ranges.Length > most ? ", …" : "");
     }
 
+    /// <summary>A percentage with a decimal below 10 %, where single slots are: "0.4 %".</summary>
+    public static string FinePercent(double ratio) =>
+        ratio is > 0 and < 0.0995 ? FormattableString.Invariant($"{100 * ratio:0.0}\u00A0%") : Percent(ratio);
+
     /// <summary>A state as pages and REST spell it: "alive", "leader".</summary>
     public static string Word(Enum state) => state.ToString().ToLowerInvariant();
 

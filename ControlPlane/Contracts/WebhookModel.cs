@@ -2,7 +2,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>A webhook, without its secret and its URL's path.</summary>
 /// <param name="Target">Scheme and host of its URL.</param>
-/// <param name="Form">"json" or "slack".</param>
+/// <param name="Form">"json", "slack", "alertmanager" or "pagerduty".</param>
 /// <param name="Events">The events that it receives.</param>
 /// <param name="Waiting">Queued deliveries.</param>
 /// <param name="Last">The latest attempted delivery; null before the first.</param>
@@ -18,7 +18,9 @@ internal sealed record DeliveryView(
     long Id, string Event, string Title, string State, int Attempts, int Status, string Error, DateTimeOffset CreatedAt, DateTimeOffset? TriedAt, DateTimeOffset? NextAt);
 
 /// <summary>Creates or updates a webhook. In an update, null fields are unchanged.</summary>
-internal sealed record WebhookInput(string? Name = null, string? Url = null, string? Form = null, IReadOnlyList<string>? Events = null, bool? Enabled = null) : IBody;
+/// <param name="RoutingKey">The integration key, for the form pagerduty. It is never returned.</param>
+internal sealed record WebhookInput(
+    string? Name = null, string? Url = null, string? Form = null, IReadOnlyList<string>? Events = null, bool? Enabled = null, string? RoutingKey = null) : IBody;
 
 /// <summary>An answer that carries a secret for the only time.</summary>
 internal sealed record WebhookSecret(Outcome Outcome, WebhookView? Webhook, string Secret);

@@ -23,6 +23,7 @@ using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Import;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -178,7 +179,7 @@ internal static class ControlPlaneHost
         services.AddPatterns(settings.Patterns);
         services.AddCalendar();
         services.AddJobs(settings.Jobs, folder.Postgres);
-        services.AddImport(settings.Import);
+        services.AddImport(settings.Import).AddPrometheusImport();
         services.AddDemo(settings.ControlPlane, settings.Demo);
         services.AddSecurity(settings.Security, folder);
         services.AddApproval(settings.Approval, settings.Planning);

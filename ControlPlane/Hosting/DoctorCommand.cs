@@ -52,7 +52,9 @@ internal static class DoctorCommand
         var topology = await client.SurveyAsync([], PollDepth.Jobs | PollDepth.Rights, cancellation)
             ?? throw new StartupException(client.Problem);
         var nodes = ClusterDoctor.Diagnose(topology, options.PolicyFor(access.User), new HashSet<SlotSet>());
-        foreach (var line in nodes.SelectMany(Lines))
+        var shared = SharedFinding.Of(nodes);
+        var repeated = shared.SelectMany(s => Lines(s.Finding).Prepend($"On {s.Nodes.Count} nodes ({string.Join(", ", s.Nodes)})"));
+        foreach (var line in nodes.SelectMany(node => Lines(node, shared)).Concat(repeated))
         {
             await output.WriteLineAsync(string.Concat(line.Select(c => char.IsControl(c) ? ' ' : c)));
         }
@@ -63,10 +65,13 @@ internal static class DoctorCommand
         return faulty == 0 && !hasPooler ? 0 : 1;
     }
 
-    private static IEnumerable<string> Lines(NodeDiagnosis node) => node.Findings
-        .SelectMany(f => new[] { $"  {Label(f.Level)}: {f.Problem}", f.Fix is null ? null : $"    {f.Fix}" }).OfType<string>()
+    private static IEnumerable<string> Lines(Finding finding) =>
+        (finding.Fix?.Split('\n') ?? []).Select(fix => $"    {fix}").Prepend($"  {Label(finding.Level)}: {finding.Problem}");
+
+    private static IEnumerable<string> Lines(NodeDiagnosis node, IReadOnlyList<SharedFinding> shared) => SharedFinding.Own(node, shared)
+        .SelectMany(Lines)
         .Prepend($"{node.Node} ({node.Role}, {(node.Version.Length > 0 ? node.Version : "no response")})"
-            + (node.Findings.Count == 0 ? ": ok" : ""));
+            + (node.Findings.Count == 0 ? ": ok" : SharedFinding.Own(node, shared).Any() ? "" : ": see below"));
 
     private static string Label(FindingLevel level) => level switch
     {

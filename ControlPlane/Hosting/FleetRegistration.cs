@@ -4,7 +4,9 @@ using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Fleets.Simulated;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -29,6 +31,7 @@ internal static class FleetRegistration
         // Registered before the fleet's driver, so it stops after it and its last flush has every report.
         services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
             .AddSingleton<IntakeWriter>().AddHostedService(provider => provider.GetRequiredService<IntakeWriter>());
+        services.AddSingleton<KeyGroupKeeper>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>();
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {
@@ -68,6 +71,8 @@ internal static class FleetRegistration
             provider.GetRequiredService<TimeProvider>(), provider.GetRequiredService<ILogger<AgentFleet>>()));
         services.AddSingleton<IFleet>(provider => provider.GetRequiredService<AgentFleet>()).AddHostedService<AgentFleetDriver>()
             .AddSingleton<IJoinDesk, JoinDesk>();
+        services.AddHostedService(provider =>
+            ActivatorUtilities.CreateInstance<AgentKeySampler>(provider, new AgentClient(Http(options, provider), key, options)));
     }
 
     private static HttpClient Http(FleetOptions options, IServiceProvider provider)

@@ -111,6 +111,7 @@ internal sealed record HostSettings(
 
         settings.Scaling.HasOwnServers = settings is { ControlPlane.Demo: true, Fleet.IsRedis: true };
         settings.Redis.AllowsScaling = settings.Scaling.Allow;
+        settings.Redis.NoKeyNames = settings.Intake.NoKeyNames;
         settings.Intake.HasNominalCapacities = settings.ControlPlane.Demo;
         var problems = settings.Problems().ToList();
         return problems.Count == 0 ? settings : throw new StartupException(string.Join(' ', problems));

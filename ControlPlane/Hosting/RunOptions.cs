@@ -20,6 +20,7 @@ internal sealed class RunOptions
         Add<string>(command, "--tls-certificate", "ControlPlane:TlsCertificate", "PEM file with the console's certificate chain; turns on HTTPS");
         Add<string>(command, "--tls-key", "ControlPlane:TlsKey", "PEM file with the certificate's key, not encrypted");
         Add<string>(command, "--trusted-proxies", "Security:TrustedProxies", "Comma-separated addresses and networks of reverse proxies whose X-Forwarded-* headers are trusted. Default: none");
+        Add<bool>(command, "--no-key-names", "Intake:NoKeyNames", "Never read key names from the cluster");
         Add<bool>(command, "--protect-metrics", "Api:ProtectMetrics", "Require an API key for /metrics");
         Add<string>(command, "--path-base", "ControlPlane:PathBase", "Path under which a reverse proxy serves the console, such as /console. Default: none");
         Add<string>(command, "--admin-name", "Security:AdminName", "Name of the first administrator. Default: admin");

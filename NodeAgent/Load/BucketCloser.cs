@@ -75,7 +75,7 @@ internal sealed class BucketCloser : BackgroundService, ILoadView, IMetricsSourc
                 // The clock says when the bucket is to end, but not that it has: somebody may set it meanwhile.
                 var length = EndAfter(start, options.BucketMs) - start;
                 await PassAsync(began, length * random.NextDouble() * 0.8, stoppingToken);
-                recorder.OpenSampling(options.SamplesPerBucket);
+                recorder.OpenSampling(buffer.RefusesSamples ? 0 : options.SamplesPerBucket);
                 await PassAsync(began, length, stoppingToken);
                 var (now, ended) = (time.GetUtcNow(), time.GetTimestamp());
                 var counts = tally.Take();

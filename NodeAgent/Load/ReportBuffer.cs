@@ -13,6 +13,10 @@ internal sealed class ReportBuffer(int limit)
     private readonly LinkedList<LoadReport> waiting = new();
     private readonly SemaphoreSlim arrived = new(0, 1);
     private long dropped;
+    private volatile bool refusesSamples;
+
+    /// <summary>The control plane has asked for reports without sampled requests.</summary>
+    public bool RefusesSamples { get => refusesSamples; set => refusesSamples = value; }
 
     /// <summary>Reports that wait.</summary>
     public int Count

@@ -167,6 +167,7 @@ internal sealed partial class ReportClient(
         try
         {
             using var answer = await http.PostAsync(new Uri(Address, AdminRoutes.LoadIntake.TrimStart('/')), content, limit.Token);
+            buffer.RefusesSamples = answer.IsSuccessStatusCode ? answer.Headers.Contains(AdminRoutes.NoKeyNamesHeader) : buffer.RefusesSamples;
             if (answer.StatusCode == HttpStatusCode.OK && JsonSerializer.Deserialize(await answer.Content.ReadAsByteArrayAsync(limit.Token), ReportJson.Default.LoadOutlook) is { } outlook)
             {
                 expected.Note(outlook);

@@ -72,6 +72,9 @@ public static class AdminRoutes
     /// <summary>Control plane, POST <see cref="LoadReport"/>: 200 with a <see cref="LoadOutlook"/>, 204 where there is no forecast yet, 409 for a foreign cluster.</summary>
     public const string LoadIntake = "/intake/v1/load";
 
+    /// <summary>In the response to a load report: the node is to sample no requests, because they hold key names.</summary>
+    public const string NoKeyNamesHeader = "X-ShardConsole-No-Key-Names";
+
     /// <summary>Header that carries the cluster key between nodes and control plane, on every admin and intake call but health and metrics.</summary>
     public const string KeyHeader = "X-ShardConsole-Key";
 }

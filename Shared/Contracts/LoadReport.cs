@@ -34,7 +34,13 @@ public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
 {
     /// <summary>CPU time in scripts that the server charged to no slot.</summary>
     public double UnattributedMicros { get; init; }
+
+    /// <summary>The slots of a primary, outside the gaps; empty for a replica.</summary>
+    public ImmutableArray<SlotLoad> Slots { get; init; } = [];
 }
+
+/// <summary>A slot's CPU load in one bucket, and its size. What is not measured is estimated.</summary>
+public readonly record struct SlotLoad(int Slot, double Millicores, long Keys, long Bytes, bool LoadMeasured, bool MemoryMeasured);
 
 /// <summary>One sampled query.</summary>
 public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key);

@@ -32,6 +32,8 @@ const plain = { write: short, suffix: "", step: smallest, idle: 1 };
 const units = {
   percent: { ...plain, write: (v) => `${short(Math.round(v * 100))} %`, step: 0.01 },
   bytes: { ...plain, write: (v) => quantity(v, "B/s").join(" "), step: 1, idle: 1000 },
+  size: { ...plain, write: (v) => quantity(v, "B").join(" "), step: 1, idle: 1000 },
+  rate: { ...plain, suffix: "/s" },
   count: { ...plain, step: 1 },
   cores: { ...plain, suffix: " cores" },
   mcore: { ...plain, suffix: " millicores" },

@@ -2,7 +2,7 @@
 import { dayAndClock } from "./time-axis.js";
 import { nodeColour, nodeColours, onTheme } from "./tokens.js";
 import { decode, mediaType, noData } from "./heatmap-frame.js";
-import { gutter, layout } from "./heatmap-layout.js";
+import { gutter, hotShare, layout } from "./heatmap-layout.js";
 import { drawCells, drawFurniture, drawLegend, drawOverlay } from "./heatmap-draw.js";
 
 // Milliseconds after which an answer is not waited for any more.
@@ -104,7 +104,7 @@ export class HeatmapCanvas {
 
   async fetch() {
     if (document.hidden || !this.map.clientHeight) return;
-    const place = Math.max(40, Math.floor((this.map.clientHeight - gutter.top - gutter.bottom) * (window.devicePixelRatio || 1)));
+    const place = Math.max(40, Math.floor((this.map.clientHeight - gutter.top - gutter.bottom) * (1 - hotShare) * (window.devicePixelRatio || 1)));
     const url = `${document.baseURI.replace(/\/$/, "")}/api/v1/heatmap${this.view.query}${this.view.query ? "&" : "?"}height=${Math.min(2048, place)}`;
     // What is under way is not given up for something newer of the same view: where an answer takes longer than the next change, none would ever come.
     if (this.asking === url && performance.now() - this.fetched < patience) return void (this.again = true);
@@ -168,8 +168,8 @@ export class HeatmapCanvas {
   draw() {
     const { frame, view } = this;
     this.place = layout(frame, this.map.clientWidth, this.map.clientHeight, Boolean(view.zoom), view.zoom);
-    this.title.textContent = `${frame.marks.metric} per ${{ Segments: "segment", Shards: "shard", Nodes: "node" }[frame.marks.rows]}`;
-    this.unit.textContent = frame.marks.unit === "mcore" ? "millicores" : frame.marks.unit;
+    this.title.textContent = `${frame.marks.metric} per ${{ Segments: frame.marks.hasPrimaries ? "slot range" : "segment", Shards: "shard", Nodes: "node" }[frame.marks.rows]}`;
+    this.unit.textContent = frame.marks.unit !== "mcore" ? frame.marks.unit : frame.marks.capacity ? "% of a primary" : "millicores";
     this.sliderValue.textContent = view.brightness > 0 ? `+${view.brightness}` : view.brightness < 0 ? `−${-view.brightness}` : "0";
     this.nodes.replaceChildren(...this.nodeNames(frame.marks.nodes));
     drawLegend(this.legend, frame, view.brightness);

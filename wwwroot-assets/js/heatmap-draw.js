@@ -2,7 +2,7 @@
 import { overlaps, placeLabels } from "./chart-labels.js";
 import { quantity } from "./chart-numbers.js";
 import { legend, legendLabels } from "./heatmap-legend.js";
-import { firstSlot } from "./heatmap-slots.js";
+import { firstSlot, rowName, shownUnit } from "./heatmap-slots.js";
 import { clock, ticks } from "./time-axis.js";
 import { fade, fit, hatch, isDark, nodeColour, ramp, sans, token } from "./tokens.js";
 import { colours, noData, word } from "./heatmap-frame.js";
@@ -76,8 +76,17 @@ export function drawFurniture(canvas, frame, place, spots) {
   const times = axis(context, frame, place, nowLine(context, frame, place));
   const taken = captions(context, frame, place);
   moved(context, frame, place, taken);
+  rowNames(context, frame, place, taken);
   hotSpots(context, spots, place, taken);
   return times;
+}
+
+function rowNames(context, frame, { plot, hot, Y }, taken) {
+  const fill = isDark() ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)";
+  for (const r of hot) {
+    const name = rowName(frame, r);
+    if (name && pillWidth(context, name) < plot.w * 0.7) taken.push(pill(context, name, plot.x + 4, plot.y + Y[r], { fill, ink: token("text"), align: "left" }));
+  }
 }
 
 function pillWidth(context, text) {
@@ -183,13 +192,13 @@ function rowLabels(context, frame, { plot, phone, Y }) {
     for (const [a, b, shard] of runs(frame, (r) => frame.shard[r])) {
       const middle = plot.y + (Y[a] + Y[b]) / 2;
       if (middle - last < 13) continue;
-      context.fillText(`s-${String(shard).padStart(2, "0")}`, x, middle);
+      context.fillText((marks.hasPrimaries && marks.nodes[frame.leader[a]]?.name) || `s-${String(shard).padStart(2, "0")}`, x, middle);
       last = middle;
     }
     return;
   }
   const slots = marks.slotsPerSegment;
-  const spoken = marks.order === "Keyspace" ? (r) => firstSlot(marks, frame.segment[r]) : (r) => frame.segment[r];
+  const spoken = marks.order === "Keyspace" || marks.hasPrimaries ? (r) => firstSlot(marks, frame.segment[r]) : (r) => frame.segment[r];
   // In a cluster's own layout, round slot numbers need not be where their rows are: each label is its row's first slot.
   const every = marks.order === "Keyspace" && !marks.slots ? niceStep((frame.segment[frame.rows - 1] - frame.segment[0] + 1) * slots, plot.h) : 0;
   let last = -40;
@@ -205,7 +214,7 @@ function rowLabels(context, frame, { plot, phone, Y }) {
   context.translate(10, plot.y + plot.h / 2);
   context.rotate(-Math.PI / 2);
   context.textAlign = "center";
-  context.fillText(every ? "slot" : marks.order === "Keyspace" ? "first slot" : "segment", 0, 0);
+  context.fillText(every ? "slot" : marks.order === "Keyspace" || marks.hasPrimaries ? "first slot" : "segment", 0, 0);
   context.restore();
 }
 
@@ -238,7 +247,8 @@ function columnSums(context, frame, { plot, X, sums }) {
   context.fillStyle = token("text3");
   context.font = `11px ${sans}`;
   context.textAlign = "right";
-  quantity(most, frame.marks.unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 6 + 12 * i));
+  const [factor, unit] = shownUnit(frame.marks);
+  quantity(most * factor, unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 6 + 12 * i));
   context.fillText("Total", plot.x - 6, sums.y + sums.h - 6);
 }
 
@@ -313,7 +323,7 @@ function moved(context, frame, { plot, X, Y }, taken) {
 
   // After all outlines: one of the next rows would be drawn through the words.
   const labels = marks.filter((m) => m.segments > 0).map((mark) => {
-    const text = `${mark.segments} segment${mark.segments === 1 ? "" : "s"}: ${mark.from} → ${mark.to}`;
+    const text = `${mark.segments} ${frame.marks.hasPrimaries ? "slot range" : "segment"}${mark.segments === 1 ? "" : "s"}: ${mark.from} → ${mark.to}`;
     const [w, y] = [pillWidth(context, text), Math.min(plot.y + Y[mark.row1 + 1] + 2, plot.y + plot.h - 20)];
     return { text, w, h: 19, places: [1, 2, 3].map((column) => [plot.x + plot.w - column * (w + 6), y]) };
   });
@@ -385,5 +395,5 @@ export function drawLegend(canvas, frame, brightness) {
   context.fillStyle = token("text3");
   context.textAlign = "center";
   context.textBaseline = "middle";
-  for (const { text, x, w } of legendLabels(frame.top, brightness, kind === "error", (t) => context.measureText(t).width)) context.fillText(text, x + w / 2, 23);
+  for (const { text, x, w } of legendLabels(frame.top * shownUnit(frame.marks)[0], brightness, kind === "error", (t) => context.measureText(t).width)) context.fillText(text, x + w / 2, 23);
 }

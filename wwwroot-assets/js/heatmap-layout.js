@@ -5,6 +5,17 @@ const sumsHeight = 44;
 // For the peaks of nodes before and after a plan, beside their names.
 const peaksWidth = 46;
 
+// A row that stands far above the others gets this height, out of the share of the plot that is set aside for such rows.
+const hotHeight = 18;
+export const hotShare = 0.25;
+
+function hotRows(frame, height) {
+  if (frame.marks.rows !== "Segments" || height / frame.rows >= hotHeight) return [];
+  const loads = Array.from(frame.rowSum, (v) => (Number.isFinite(v) ? Math.abs(v) : 0));
+  const least = Math.max(loads.reduce((a, b) => a + b, 0) * Math.max(0.02, 4 / frame.rows), 1e-9);
+  return [...loads.keys()].filter((r) => loads[r] >= least).sort((a, b) => loads[b] - loads[a]).slice(0, Math.floor((height * hotShare) / hotHeight));
+}
+
 export function layout(frame, width, height, zoomed, clip) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
@@ -12,15 +23,17 @@ export function layout(frame, width, height, zoomed, clip) {
   const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && isByNode(frame.marks) && !phone ? peaksWidth : 0);
   const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h: Math.max(40, height - gutter.top - gutter.bottom) };
   const X = edges(columnWeights(frame, zoomed, clip), plot.w);
-  const Y = edges(new Array(frame.rows).fill(1), plot.h);
-  return { plot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, sums: { y: plot.y + plot.h + 6, h: sumsHeight }, axisY: plot.y + plot.h + sumsHeight + 12, width, height };
+  const hot = hotRows(frame, plot.h);
+  const rest = (plot.h - hot.length * hotHeight) / Math.max(1, frame.rows - hot.length);
+  const Y = edges(Array.from({ length: frame.rows }, (_, r) => (hot.includes(r) ? hotHeight : rest)), plot.h);
+  return { plot, hot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, sums: { y: plot.y + plot.h + 6, h: sumsHeight }, axisY: plot.y + plot.h + sumsHeight + 12, width, height };
 }
 
 export const isByNode = (marks) => marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");
 
 // Extra room where rows are labelled with long node names.
 function namesWidth(marks) {
-  if (!isByNode(marks)) return 0;
+  if (!isByNode(marks) && !(marks.hasPrimaries && (marks.rows === "Shards" || marks.order === "Shard"))) return 0;
   return Math.min(200, Math.max(0, ...marks.nodes.map((node) => 8 * node.name.length - 46)));
 }
 

@@ -1,5 +1,5 @@
 // Reading the heatmap: the cell under pointer or cursor, its facts, its words and the tip beside it.
-import { firstSlot, slotWords } from "./heatmap-slots.js";
+import { firstSlot, rowName, shownUnit, slotWords } from "./heatmap-slots.js";
 import { clock, span } from "./time-axis.js";
 import { nodeColour, ramp, token } from "./tokens.js";
 import { colours, exactly, noData } from "./heatmap-frame.js";
@@ -15,20 +15,25 @@ export class HeatmapReading extends HeatmapCanvas {
 
   rowWord(r) {
     const { marks, segment, shard, leader } = this.frame;
-    if (marks.rows === "Nodes") return marks.nodes[leader[r]]?.name ?? "none";
+    if (marks.rows === "Nodes" || (marks.rows === "Shards" && marks.hasPrimaries)) return marks.nodes[leader[r]]?.name ?? "none";
     if (marks.rows === "Shards") return this.shardName(shard[r]);
-    return marks.order === "Keyspace" ? firstSlot(marks, segment[r]) : segment[r];
+    return marks.order === "Keyspace" || marks.hasPrimaries ? firstSlot(marks, segment[r]) : segment[r];
   }
 
   shardName(shard) { return `s-${String(shard).padStart(2, "0")}`; }
 
   amount(v) {
-    return Number.isFinite(v) ? quantity(v, this.frame.marks.unit).join(" ") : "–";
+    return Number.isFinite(v) ? this.quantity(v).join(" ") : "–";
+  }
+
+  quantity(v) {
+    const [factor, unit] = shownUnit(this.frame.marks);
+    return quantity(v * factor, unit);
   }
 
   // Both ends in full where their units differ: "800 millicores – 1.2 cores".
   interval(band) {
-    const [[low, lowUnit], [high, unit]] = band.map((v) => quantity(v, this.frame.marks.unit));
+    const [[low, lowUnit], [high, unit]] = band.map((v) => this.quantity(v));
     return `${low}${lowUnit === unit ? "" : ` ${lowUnit}`} – ${high} ${unit}`;
   }
 
@@ -116,10 +121,13 @@ export class HeatmapReading extends HeatmapCanvas {
     row("Time", span(columnStart(frame, this.cell.c), (columnEnd(frame, this.cell.c) - columnStart(frame, this.cell.c)) / 1000));
     if (facts.band) row("80 % interval", this.interval(facts.band));
     if (Number.isFinite(facts.before)) row("Same time yesterday", this.amount(facts.before));
-    if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
+    if (rowName(frame, this.cell.r)) row("Keys", rowName(frame, this.cell.r));
+    if (frame.marks.hasPrimaries) {
+      if (frame.marks.rows === "Segments") row("Slots", [...this.rowSegments(this.cell.r)].slice(0, 3).map((s) => slotWords(frame.marks, s)).join(", ") + (facts.count > 3 ? " …" : ""));
+    } else if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
     else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${slotWords(frame.marks, facts.segment)}`);
     else row("Segments", `${this.listed(this.rowSegments(this.cell.r))} (maximum)`);
-    const owner = row(frame.marks.rows === "Nodes" ? "Node" : frame.marks.hasPrimaries ? "Shard, primary" : "Shard, leader", frame.marks.rows === "Nodes" ? "" : `${this.shardName(facts.shard)} · `);
+    const owner = row(frame.marks.rows === "Nodes" ? "Node" : frame.marks.hasPrimaries ? "Primary" : "Shard, leader", frame.marks.rows === "Nodes" || frame.marks.hasPrimaries ? "" : `${this.shardName(facts.shard)} · `);
     make("i", "dot", owner).style.background = nodeColour(facts.leader);
     owner.append(node + (facts.move ? `, moved from ${facts.move.from}` : ""));
     if (facts.spot) row("Hot spot", facts.spot.brief, "warn");

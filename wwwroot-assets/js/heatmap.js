@@ -3,6 +3,7 @@ import { duration, span } from "./time-axis.js";
 import { noData } from "./heatmap-frame.js";
 import { columnEnd, columnStart, find } from "./heatmap-layout.js";
 import { short } from "./chart-numbers.js";
+import { slotWords } from "./heatmap-slots.js";
 import { make } from "./heatmap-canvas.js";
 import { HeatmapReading } from "./heatmap-reading.js";
 
@@ -48,7 +49,7 @@ class Heatmap extends HeatmapReading {
   pinWords(cell) {
     const { frame } = this;
     const { code, v, band, segment } = this.facts(cell);
-    const row = frame.marks.rows === "Segments" ? `segment ${segment}` : this.rowWord(cell.r);
+    const row = frame.marks.rows === "Segments" ? frame.marks.hasPrimaries ? `slots ${slotWords(frame.marks, segment)}` : `segment ${segment}` : this.rowWord(cell.r);
     return `${row}, ${span(columnStart(frame, cell.c), (columnEnd(frame, cell.c) - columnStart(frame, cell.c)) / 1000)}: ${code === noData ? "no data" : this.amount(v)}${band ? ` (${this.interval(band)})` : ""}`;
   }
 
@@ -148,7 +149,7 @@ class Heatmap extends HeatmapReading {
     if (!this.brush) return;
     const chosen = this.brushed();
     this.bar.replaceChildren();
-    make("b", "", this.bar).textContent = `${chosen.segments.length} segment${chosen.segments.length === 1 ? "" : "s"} · ${duration((chosen.t1 - chosen.t0) / 1000)}`;
+    make("b", "", this.bar).textContent = `${chosen.segments.length} ${this.frame.marks.hasPrimaries ? "slot range" : "segment"}${chosen.segments.length === 1 ? "" : "s"} · ${duration((chosen.t1 - chosen.t0) / 1000)}`;
     const button = (text, action, name = "btn") => {
       const item = make("button", name, this.bar);
       item.type = "button";
@@ -238,7 +239,7 @@ class Heatmap extends HeatmapReading {
     const f = this.facts(cell);
     const node = frame.marks.nodes[f.leader]?.name ?? "no node";
     const band = f.band ? `, 80 % interval ${this.interval(f.band)}` : "";
-    this.spoken.textContent = `Segment ${f.segment}, ${this.shardName(f.shard)} on ${node}, ${span(columnStart(frame, cell.c), frame.span[cell.c])}, ${frame.kind[cell.c] ? "forecast" : "measured"} ${f.code === noData ? "no data" : this.amount(f.v)}${band}.`;
+    this.spoken.textContent = `${frame.marks.hasPrimaries ? `Slots ${slotWords(frame.marks, f.segment)}` : `Segment ${f.segment}, ${this.shardName(f.shard)}`} on ${node}, ${span(columnStart(frame, cell.c), frame.span[cell.c])}, ${frame.kind[cell.c] ? "forecast" : "measured"} ${f.code === noData ? "no data" : this.amount(f.v)}${band}.`;
   }
 
   nextHotSpot() {

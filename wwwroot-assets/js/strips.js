@@ -29,8 +29,9 @@ class Strips {
     this.links.replaceChildren(...(model.plain ? [] : model.rows).map((row) => {
       const link = document.createElement("a");
       link.href = row.link;
-      link.setAttribute("aria-label", `${row.name} on ${row.node}, peak ${row.peak} ${when(row)}`);
-      link.title = `${row.name} on ${row.node}: peak ${row.peak} of its threshold ${when(row)}`;
+      const name = row.node ? `${row.name} on ${row.node}` : row.name;
+      link.setAttribute("aria-label", `${name}, peak ${row.peak} ${when(row)}`);
+      link.title = `${name}: peak ${row.peak} of its ${row.node ? "threshold" : "CPU"} ${when(row)}`;
       return link;
     }));
     this.draw();

@@ -18,12 +18,16 @@ export function fade(hex, alpha) {
   return `rgba(${parseInt(hex.slice(1, 3), 16)}, ${parseInt(hex.slice(3, 5), 16)}, ${parseInt(hex.slice(5, 7), 16)}, ${alpha})`;
 }
 
-// Calls back when the theme changes; answers a function that stops it.
-export function onTheme(callback) {
-  const observer = new MutationObserver(() => { cache.clear(); callback(); });
+// One observer for the cache, so that it is cleared even while no canvas is listening.
+const watch = (callback) => {
+  const observer = new MutationObserver(callback);
   observer.observe(document.documentElement, { attributes: true, attributeFilter: ["data-theme"] });
   return () => observer.disconnect();
-}
+};
+watch(() => cache.clear());
+
+// Calls back when the theme changes; answers a function that stops it.
+export const onTheme = watch;
 
 const heat = {
   dark: "#11161E #1C2140 #342465 #55277D #7D2C86 #A63784 #CB4776 #E76360 #F68A47 #FCB648 #FBE27A #FFFBE0",

@@ -63,7 +63,7 @@ internal static class ConstraintEndpoints
             return refusal;
         }
 
-        var rule = new ConstraintRule(name, body.Kind!.Value, body.Enabled ?? true, body.Segments ?? [], body.Nodes ?? [], body.Why ?? "");
+        var rule = new ConstraintRule(name, body.Kind!.Value, body.Enabled ?? true, body.Segments ?? [], body.Nodes ?? [], body.Why ?? "") { Tags = body.Tags ?? [] };
         if (ConstraintRules.Problem(rule) is { } problem)
         {
             return Refusals.Of(new Outcome("invalid", problem));

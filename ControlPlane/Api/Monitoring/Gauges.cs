@@ -16,12 +16,15 @@ internal sealed class Gauges(IMetricFactory factory)
 
     public void Add(string name, string help, bool value) => Add(name, help, value ? 1 : 0);
 
-    public void Add(string name, string help, string label, IEnumerable<(string Label, double Value)> samples)
+    public void Add(string name, string help, string label, IEnumerable<(string Label, double Value)> samples) =>
+        Add(name, help, [label], samples.Select(sample => (new[] { sample.Label }, sample.Value)));
+
+    public void Add(string name, string help, string[] labels, IEnumerable<(string[] Labels, double Value)> samples)
     {
-        var gauge = factory.CreateGauge(name, help, [label]);
+        var gauge = factory.CreateGauge(name, help, labels);
         foreach (var sample in samples.Where(sample => double.IsFinite(sample.Value)))
         {
-            gauge.WithLabels(sample.Label).Set(sample.Value);
+            gauge.WithLabels(sample.Labels).Set(sample.Value);
         }
     }
 }

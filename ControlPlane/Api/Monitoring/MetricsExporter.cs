@@ -31,6 +31,7 @@ internal sealed partial class MetricsExporter(
         cluster.AddHealth(queries.Nodes());
         cluster.AddForecast(forecasts.LatestResult(LoadMetric.Cpu)?.Skill, schedule.Interval);
         cluster.AddShards(queries.Shards());
+        ServerGauges.Add(gauges, queries.Summary(), queries.Nodes(), queries.Clients(TimeSpan.Zero));
         cluster.AddCapacity(capacity.Latest);
         cluster.AddPlans(await CountPlansAsync());
         cluster.AddMigrations(queries.Migrations());

@@ -41,7 +41,7 @@ internal sealed record PolicyBody(
 /// <param name="Nodes">The node names of an exclude constraint.</param>
 /// <param name="Why">The reason, recorded in the audit log; up to 500 characters.</param>
 /// <param name="Name">Optional. Must match the name in the URL.</param>
-internal sealed record ConstraintBody(ConstraintKind? Kind, bool? Enabled, IReadOnlyList<int>? Segments, IReadOnlyList<string>? Nodes, string? Why, string? Name = null) : IBody;
+internal sealed record ConstraintBody(ConstraintKind? Kind, bool? Enabled, IReadOnlyList<int>? Segments, IReadOnlyList<string>? Nodes, string? Why, string? Name = null, IReadOnlyList<string>? Tags = null) : IBody;
 
 /// <summary>Edits a plan. List either the moves to drop or the moves to keep.</summary>
 /// <param name="Drop">Numbers of the moves to drop.</param>

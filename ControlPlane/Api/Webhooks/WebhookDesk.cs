@@ -55,6 +55,11 @@ internal sealed class WebhookDesk(
             return new Outcome("invalid", $"{field}: {problem[0]}");
         }
 
+        if (input is { Form: WebhookForms.PagerDuty, RoutingKey: null } && (await ListAsync(cancellation)).Any(w => w.Id == id && w.Form != input.Form))
+        {
+            return new Outcome("invalid", $"routingKey: {WebhookCheck.NeedsRoutingKey}");
+        }
+
         return await WithAsync(id, "webhook-changed", by, (_, row) => Take(row, input), Words, row => $"Updated webhook \"{row.Name}\".", cancellation);
     }
 
@@ -115,7 +120,12 @@ internal sealed class WebhookDesk(
     private void Take(WebhookRow row, WebhookInput input)
     {
         row.Name = input.Name?.Trim() ?? row.Name;
-        row.Url = input.Url is { } url ? vault.Protect(url.Trim()) : row.Url;
+        var stored = row.Url.Length > 0 ? vault.TryUnprotect(row.Url) : null;
+        if ((input.Url?.Trim() ?? stored) is { } url)
+        {
+            row.Url = vault.Protect(WebhookForms.Stored(url, input.RoutingKey?.Trim() ?? WebhookForms.RoutingKey(stored ?? "")));
+        }
+
         row.Form = input.Form ?? row.Form;
         row.Events = input.Events is { } events ? string.Join(' ', WebhookKinds.All.Select(k => k.Kind).Where(events.Contains)) : row.Events;
         row.Enabled = input.Enabled ?? row.Enabled;
@@ -133,5 +143,5 @@ internal sealed class WebhookDesk(
         new(row.Id, row.Name, Target(row), row.Form, row.Events.Split(' '), row.Enabled, row.CreatedBy, row.CreatedAt, waiting, last is null ? null : View(last));
 
     private static DeliveryView View(WebhookDeliveryRow row) =>
-        new(row.Id, row.Kind, WebhookStore.EventOf(row).Title, row.State, row.Attempts, row.Status, row.Error, row.CreatedAt, row.TriedAt, row.NextAt);
+        new(row.Id, row.Kind, WebhookBody.TitleOf(WebhookStore.EventOf(row)), row.State, row.Attempts, row.Status, row.Error, row.CreatedAt, row.TriedAt, row.NextAt);
 }

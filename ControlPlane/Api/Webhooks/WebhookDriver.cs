@@ -6,6 +6,7 @@ using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
@@ -13,7 +14,7 @@ namespace ShardConsole.ControlPlane.Api.Webhooks;
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
     WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log,
-    LeaseTerm? term = null, ICapacityQueries? capacity = null) : BackgroundService
+    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null) : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
 
@@ -110,7 +111,7 @@ internal sealed partial class WebhookDriver(
     {
         var state = fleet.State;
         return state.AnsweredAt is null ? null
-            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead, capacity?.Latest);
+            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead, capacity?.Latest, plans?.Overload);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": delivery of {Kind} failed permanently after {Attempts} attempts. {Error}")]

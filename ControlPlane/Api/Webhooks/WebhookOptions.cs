@@ -36,7 +36,7 @@ internal sealed class WebhookOptions
     /// <summary>How far below 0 forecast skill has to fall before it is reported as lost, 0..1.</summary>
     public double SkillMargin { get; set; } = 0.05;
 
-    /// <summary>External address of the console, for links in events. If it is empty, links are paths.</summary>
+    /// <summary>External address of the console, for links in events. If it is empty, JSON links are paths, and the other formats use the listening address.</summary>
     public string PublicUrl { get; set; } = "";
 
     /// <summary>All that is wrong with these options, one sentence each.</summary>

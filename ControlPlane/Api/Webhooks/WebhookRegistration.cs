@@ -1,9 +1,8 @@
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Election;
-using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
@@ -16,10 +15,12 @@ internal static class WebhookRegistration
         .AddSingleton(options).AddSingleton<WebhookStore>().AddSingleton(p => new WebhookVault(p.GetRequiredService<IDataProtectionProvider>()))
         .AddSingleton(p => new WebhookSender(
             LeaseHandler.Around(WebhookSender.NewHandler(), p.GetService<LeaseTerm>()),
-            p.GetRequiredService<WebhookVault>(), options, cluster, TimeProvider.System))
+            p.GetRequiredService<WebhookVault>(), options, cluster, TimeProvider.System, () => Listening(p.GetRequiredService<IServer>())))
         .AddSingleton<IWebhookDesk, WebhookDesk>()
-        .AddHostedService(p => new WebhookDriver(
-            p.GetRequiredService<WebhookStore>(), p.GetRequiredService<WebhookSender>(), p.GetRequiredService<IFleet>(), p.GetRequiredService<HealthMonitor>(), p.GetRequiredService<ForecastStore>(), options, TimeProvider.System,
-            new Random(System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue)),
-            p.GetRequiredService<ILogger<WebhookDriver>>(), p.GetService<LeaseTerm>()));
+        .AddHostedService(p => ActivatorUtilities.CreateInstance<WebhookDriver>(
+            p, TimeProvider.System, new Random(System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue))));
+
+    private static string Listening(IServer server) =>
+        Uri.TryCreate(server.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault(), UriKind.Absolute, out var url)
+            ? $"{url.Scheme}://{(url.Host is "0.0.0.0" or "[::]" ? Environment.MachineName : url.Host)}:{url.Port}" : "";
 }

@@ -1,8 +1,7 @@
-using System.Net;
-using System.Net.Sockets;
 using System.Text;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
@@ -16,7 +15,9 @@ internal sealed record Attempt(int Status, string Error, TimeSpan? RetryAfter)
 }
 
 /// <summary>Sends one delivery once. Redirections are not followed: what is signed for one address is not for another.</summary>
-internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vault, WebhookOptions options, string cluster, TimeProvider time) : IDisposable
+/// <param name="listening">The address that the console listens on, for links while no public one is set.</param>
+internal sealed class WebhookSender(
+    HttpMessageHandler handler, WebhookVault vault, WebhookOptions options, string cluster, TimeProvider time, Func<string>? listening = null) : IDisposable
 {
     private readonly HttpClient client = new(handler, disposeHandler: true) { Timeout = Timeout.InfiniteTimeSpan };
 
@@ -24,10 +25,7 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
     private const int MaxWords = 100;
 
     /// <summary>The handler that is used outside of tests.</summary>
-    public static HttpMessageHandler NewHandler() => new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5), MaxResponseHeadersLength = 16, ConnectCallback = ConnectAsync,
-    };
+    public static HttpMessageHandler NewHandler() => OutboundHttp.NewHandler();
 
     /// <summary>One attempt. It throws nothing but the cancellation of its caller.</summary>
     public async Task<Attempt> SendAsync(WebhookRow webhook, WebhookDeliveryRow delivery, CancellationToken cancellation)
@@ -37,8 +35,9 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
             return new Attempt(0, "The URL and secret cannot be decrypted, because the data folder's keys have changed. Enter the URL again and rotate the secret.", null);
         }
 
-        var body = WebhookBody.Of(webhook.Form, WebhookStore.EventOf(delivery), delivery.Id, cluster, options.PublicUrl);
-        using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+        var site = options.PublicUrl.Length > 0 || webhook.Form == WebhookBody.JsonForm ? options.PublicUrl : listening?.Invoke() ?? "";
+        var body = WebhookBody.Of(webhook.Form, WebhookStore.EventOf(delivery), delivery.Id, cluster, site, WebhookForms.RoutingKey(url));
+        using var request = new HttpRequestMessage(HttpMethod.Post, WebhookForms.Target(webhook.Form, url)) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
         request.Headers.TryAddWithoutValidation("User-Agent", "ShardConsole");
         request.Headers.TryAddWithoutValidation("X-ShardConsole-Event", delivery.Kind);
         request.Headers.TryAddWithoutValidation("X-ShardConsole-Delivery", delivery.Id.ToString(System.Globalization.CultureInfo.InvariantCulture));
@@ -69,28 +68,6 @@ internal sealed class WebhookSender(HttpMessageHandler handler, WebhookVault vau
     }
 
     private static string Shortened(string words) => words.Length > MaxWords ? words[..MaxWords] + "…" : words;
-
-    // An address is looked at when it is entered; what a name stands for, only here.
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
-    {
-        var addresses = await Dns.GetHostAddressesAsync(context.DnsEndPoint.Host, cancellation);
-        if (addresses.Any(WebhookCheck.IsLinkLocal))
-        {
-            throw new IOException(WebhookCheck.LinkLocal);
-        }
-
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(addresses, context.DnsEndPoint.Port, cancellation);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 
     /// <inheritdoc/>
     public void Dispose() => client.Dispose();

@@ -54,7 +54,15 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             memory = after;
         }
 
-        memory = memory with { Audit = rows.Count > 0 ? rows[^1].Id : memory.Audit };
+        var waiting = events.Concat(memory.Open.Values.Select(i => i.Event)).Any(e => e.Kind == WebhookKinds.PlanProposed)
+            ? await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).Select(p => p.Hash).ToListAsync(cancellation) : [];
+        (events, var open) = Incidents.Track(events, memory.Open, e => EventFinder.Holds(e, memory, sight, waiting), now);
+        memory = memory with
+        {
+            Audit = rows.Count > 0 ? rows[^1].Id : memory.Audit,
+            Open = open,
+            NeededPrimaries = open.ContainsKey(WebhookKinds.CapacityShort) ? memory.NeededPrimaries : 0,
+        };
         var text = JsonSerializer.Serialize(memory, Json);
         if (events.Count == 0 && kept?.Value == text)
         {
@@ -130,13 +138,13 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
         {
             var kinds = webhook.Events.Split(' ');
             var room = options.MaxWaiting - await db.WebhookDeliveries.CountAsync(d => d.WebhookId == webhook.Id && d.State == Waiting, cancellation);
-            foreach (var e in events.Where(e => kinds.Contains(e.Kind)))
+            foreach (var e in events.Where(e => WebhookForms.Receives(webhook.Form, kinds, e)))
             {
                 var fits = room-- > 0;
                 queued += fits ? 1 : 0;
                 db.WebhookDeliveries.Add(new WebhookDeliveryRow
                 {
-                    WebhookId = webhook.Id, Kind = e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
+                    WebhookId = webhook.Id, Kind = e.Phase == EventPhase.Resolved ? WebhookKinds.Resolved : e.Kind, Event = JsonSerializer.Serialize(e, Json), CreatedAt = now, State = fits ? Waiting : Failed, NextAt = fits ? now : null,
                     Error = fits ? "" : $"Dropped: {options.MaxWaiting} deliveries were already queued, which is the limit (Webhooks:MaxWaiting).",
                 });
             }

@@ -23,6 +23,7 @@ internal static class PlanViews
     public static void Detail(Printer print, PlanDetail detail)
     {
         var plan = detail.Summary;
+        var terms = detail.Primaries is null ? ClusterTerms.OwnNodes : new ClusterTerms(detail.Primaries, double.NaN);
         var benefit = $"{Show.Seconds(60 * plan.MinutesOverBefore)} -> {Show.Seconds(60 * plan.MinutesOverAfter)}";
         print.Fields(
         [
@@ -36,10 +37,17 @@ internal static class PlanViews
         ]);
         print.Table(
             ["#", "ACTION", "FROM", "TO", "SIZE", "STATE", "REASON"],
-            [.. detail.Moves.Select(Row), .. detail.Transfers.Select(Row), .. detail.Replacements.Select(Row)]);
+            [.. detail.Moves.Select(move => Row(move, terms)), .. detail.Transfers.Select(Row), .. detail.Replacements.Select(Row)]);
         print.Table(
             ["TIME", "STATE", "BY", "REASON"],
             detail.Log.Select(entry => new Cell[] { entry.At, State(entry.State), entry.By, entry.Reason }));
+        if (ClientText.Known([.. detail.Clients.SelectMany(ClientText.Periods).Select(period => period.Figures)]) is [_, ..] figures)
+        {
+            print.Table(
+                ["SERVER", "PERIOD", .. figures.Select(figure => figure.Name.ToUpperInvariant())],
+                detail.Clients.SelectMany(ClientText.Periods, Cell[] (server, seen) =>
+                    [server.Node, seen.Period, .. figures.Select(figure => (Cell)figure.Text(seen.Figures))]));
+        }
     }
 
     public static WaitItem Progress(PlanSummary plan)
@@ -65,10 +73,11 @@ internal static class PlanViews
         _ => null,
     });
 
-    private static Cell[] Row(PlanMove row) =>
+    private static Cell[] Row(PlanMove row, ClusterTerms terms) =>
     [
-        row.Move.Number, $"segment {row.Move.Segment}", row.Move.From.ToString(), row.Move.To.ToString(), Show.Bytes(row.Move.Bytes),
-        row.Outcome ?? row.Phase?.Label().ToLowerInvariant(), row.Move.Reason,
+        row.Move.Number, terms.HasPrimaries ? $"slots {Show.Slots(row.Slots, 2)}" : $"segment {row.Move.Segment}", terms.Shard(row.Move.From),
+        terms.Shard(row.Move.To), Show.Bytes(row.Move.Bytes), row.Outcome ?? (row.Phase is { } phase ? terms.Phase(phase).ToLowerInvariant() : null),
+        row.Move.Reason,
     ];
 
     private static Cell[] Row(PlanTransfer row) =>

@@ -34,6 +34,9 @@ internal sealed class Printer(CommandHost host, bool asJson)
     private static readonly JsonSerializerOptions Indented = new(JsonSerializerDefaults.Web) { WriteIndented = true };
     private bool hasPrinted;
 
+    /// <summary>A script reads a pipe, so its columns and units stay as they were released.</summary>
+    public bool IsTerminal => host.OutputTerminal is not null;
+
     /// <summary>Prints the JSON if it was requested, and otherwise calls <paramref name="text"/>.</summary>
     public void Result(object json, Action text)
     {

@@ -44,6 +44,7 @@ internal static class StatusCommand
             ("Planning", cluster.PlanningReactive is { } cause
                 ? $"from current load: {cause}"
                 : $"from the forecast{(cluster.YoungForecast is { } young ? $". {young}" : "")}"),
+            ("History", cluster.HistoryEstimated),
             ("Time", cluster.Now),
             .. cluster.Alerts.Select(alert => ("Alert", new Cell($"{alert.Title}. {alert.Detail}", Color.Yellow))),
         ]));

@@ -5,14 +5,14 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Cli.Operator;
 
-/// <summary>"top": the hottest segments and keys.</summary>
+/// <summary>"top": the hottest slots, segments and keys.</summary>
 internal static class TopCommand
 {
     private const string NotTracked = "This cluster does not track hot keys.";
 
     public static Command Create(Func<CommandHost> host)
     {
-        var verb = new Verb("top", "Lists the hottest segments and keys.", host);
+        var verb = new Verb("top", "Lists the hottest slots and keys, and whose they are.", host);
         var limit = Verb.Limit(10);
         var peak = new Option<bool>("--peak") { Description = "Order the segments by forecast peak instead of current load" };
         verb.Command.With(limit, peak);
@@ -28,22 +28,63 @@ internal static class TopCommand
             .Take(limit).ToList();
         var keys = (await run.Api.ListAsync("patterns/hot-keys", run.Cancellation, enough: limit)).EnumerateArray().Take(limit).ToList();
         var unknown = cluster.HotKeysUnknown ?? (cluster.Capabilities.ServesClients ? null : NotTracked);
-        run.Print.Result(new { Segments = segments.Select(segment => segment.Json), HotKeys = keys, HotKeysUnknown = unknown }, () =>
+        var slots = (await SlotsAsync(run, limit)).Take(limit).ToList();
+        var result = new { Segments = segments.Select(segment => segment.Json), HotKeys = keys, HotKeysUnknown = unknown, Slots = slots };
+        run.Print.Result(result, () =>
         {
-            run.Print.Table(
-                ["SEGMENT", "SLOTS", "SHARD", "LOAD", "PEAK", "READS/S", "WRITES/S", "KEYS", "SIZE"],
-                segments.Select(segment => Row(segment.Row)));
+            // On a terminal, a Valkey or Redis Cluster is shown by its slots alone.
+            var bySlots = cluster.Capabilities.HasPrimaries && run.Print.IsTerminal && slots.Count > 0 && !byPeak;
+            void PrintSlots() => run.Print.Table(
+                ["KEYS", "SLOT", cluster.Capabilities.HasPrimaries ? "PRIMARY" : "LEADER", "CPU", "COUNT", "SIZE"],
+                slots.Select(slot => Row(slot.Read<HotSlot>())));
+
+            if (bySlots)
+            {
+                PrintSlots();
+            }
+            else
+            {
+                run.Print.Table(
+                    ["SEGMENT", "SLOTS", "SHARD", "LOAD", "PEAK", "READS/S", "WRITES/S", "KEYS", "SIZE"],
+                    segments.Select(segment => Row(segment.Row)));
+            }
+
             if (keys.Count > 0)
             {
                 run.Print.Table(["KEY", "SEGMENT", "SHARE OF SEGMENT"], keys.Select(Row));
             }
-            else
+            else if (!bySlots)
             {
                 run.Print.Note(unknown ?? "No hot keys have been sampled.");
+            }
+
+            if (!bySlots && slots.Count > 0)
+            {
+                PrintSlots();
             }
         });
         return ExitCodes.Ok;
     }
+
+    private static async Task<IEnumerable<JsonElement>> SlotsAsync(Invocation run, int limit)
+    {
+        try
+        {
+            return (await run.Api.ListAsync("key-groups/slots", run.Cancellation, enough: limit)).EnumerateArray();
+        }
+        catch (RemoteException e) when (e.Status is 403 or 404)
+        {
+            // The control plane is older, or the key's scopes are.
+            run.Print.Note($"The slots are left out. {e.Message}");
+            return [];
+        }
+    }
+
+    private static Cell[] Row(HotSlot slot) =>
+    [
+        slot.Name, slot.Slot is { } number ? number : default(Cell), slot.Node,
+        (slot.LoadMeasured ? "" : "~") + Show.FinePercent(slot.Utilisation), slot.Keys, Show.Bytes(slot.Bytes),
+    ];
 
     private static Cell[] Row(SegmentRow segment) =>
     [

@@ -18,13 +18,15 @@ internal static class TopologyCommands
         });
 
     public static Command Shards(Func<CommandHost> host) =>
-        new Verb("shards", "Lists the shards with their leaders, and their current and forecast load.", host).Runs(async run =>
+        new Verb("shards", "Lists the shards with their leaders or primaries, and their current and forecast load.", host).Runs(async run =>
         {
             var shards = await run.GetAsync("shards");
             var nodes = (await run.GetAsync("nodes")).Read<NodeRow[]>();
+            var terms = ClusterTerms.Of(nodes);
+            Cell Load(double millicores) => terms.HasPrimaries && run.Print.IsTerminal ? terms.Load(millicores) : Cell.Load(millicores);
             run.Print.Result(shards, () => run.Print.Table(
-                ["SHARD", "LEADER", "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"],
-                shards.Read<ShardRow[]>().Select(shard => Row(shard, nodes))));
+                ["SHARD", terms.HasPrimaries ? "PRIMARY" : "LEADER", "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"],
+                shards.Read<ShardRow[]>().Select(shard => Row(shard, nodes, Load))));
             return ExitCodes.Ok;
         });
 
@@ -48,7 +50,7 @@ internal static class TopologyCommands
         Cell Utilisation(double? ratio) => new(Show.Percent(ratio ?? double.NaN), ratio > cpu?.ComfortZone ? Color.Yellow : null);
     }
 
-    private static Cell[] Row(ShardRow shard, NodeRow[] nodes)
+    private static Cell[] Row(ShardRow shard, NodeRow[] nodes, Func<double, Cell> load)
     {
         var up = nodes.Where(node => node.State == NodeHealth.Alive && shard.Replicas.Contains(node.Id)).ToList();
         return
@@ -59,9 +61,9 @@ internal static class TopologyCommands
             shard.SlotCount,
             shard.Keys,
             Show.Bytes(shard.DataBytes),
-            Cell.Load(shard.Now) with { Color = shard.Now > shard.Threshold ? Color.Red : null },
-            Cell.Load(shard.Peak) with { Color = shard.Peak > shard.Threshold ? Color.Yellow : null },
-            Cell.Load(shard.Threshold),
+            load(shard.Now) with { Color = shard.Now > shard.Threshold ? Color.Red : null },
+            load(shard.Peak) with { Color = shard.Peak > shard.Threshold ? Color.Yellow : null },
+            load(shard.Threshold),
             shard.CrossesAt,
         ];
     }

@@ -116,6 +116,9 @@ internal sealed record FleetNode(
     /// <summary>The node's 40-digit id in a Valkey or Redis Cluster; empty for our nodes.</summary>
     public string ServerId { get; init; } = "";
 
+    /// <summary>The run_id of a Valkey or Redis server, which changes with each start; empty for our nodes.</summary>
+    public string RunId { get; init; } = "";
+
     /// <summary>What gossip says of it at the nodes that answer, itself included.</summary>
     public IReadOnlyList<MemberOpinion> Opinions { get; init; } = [];
 

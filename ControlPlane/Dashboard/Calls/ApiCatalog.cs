@@ -12,6 +12,10 @@ internal sealed record ApiOperation(string Area, string Method, string Path, str
 {
     /// <summary>The call, with the path's parameters as they are named.</summary>
     public ApiCall Call => new(Method, Path, Method is "POST" or "PUT" or "PATCH" ? "{}" : null);
+
+    /// <summary>A Valkey or Redis Cluster refuses it.</summary>
+    public bool NeedsOwnNodes => Path.Split('/')[3..] is ["join-tokens" or "replicas" or "integrity", ..] or ["shards", _, "leader" or "replicas"]
+        or ["members", "join"] or ["members", _, "leave" or "remove"] or ["migrations", _, "rollback" or "finish"] || (Method, Path) is ("POST", "/api/v1/members");
 }
 
 /// <summary>Reads the operations of REST from the endpoints of the running program.</summary>

@@ -3,7 +3,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Controls;
 /// <summary>A chart in the console's terms; js/chart.js makes the ECharts option from it. Colours are token names. Times are Unix milliseconds.</summary>
 /// <param name="Key">The chart is drawn again when this changes.</param>
 /// <param name="Words">One sentence that says what the chart shows, for people who do not see it.</param>
-/// <param name="Unit">"percent", "cores", "mcore", "bytes" (per second), "ops", "ms" or "count" (whole numbers): how the axis writes numbers.</param>
+/// <param name="Unit">"percent", "cores", "mcore", "bytes" (per second), "size" (bytes), "rate" (per second), "ops", "ms" or "count" (whole numbers): how the axis writes numbers.</param>
 public sealed record ChartModel(string Key, string Words, string Unit)
 {
     /// <summary>Lines and bars, drawn in this order.</summary>

@@ -29,10 +29,27 @@ internal static class ChartModels
         };
     }
 
+    /// <summary>Cuts the forecast to twice the measured time while that is under three hours, so that the measurements can be seen.</summary>
+    public static LoadSeries WithShortForecast(LoadSeries series, DateTimeOffset now)
+    {
+        if (series.Times is not [var first, ..] || now - first >= TimeSpan.FromHours(3))
+        {
+            return series;
+        }
+
+        var steps = Math.Max(2, series.ForecastTimes.Count(at => at <= now + (2 * (now - first))));
+        IReadOnlyList<T> Cut<T>(IReadOnlyList<T> values) => [.. values.Take(steps)];
+        return series with
+        {
+            ForecastTimes = Cut(series.ForecastTimes), Q05 = Cut(series.Q05), Q10 = Cut(series.Q10), Q25 = Cut(series.Q25),
+            Q50 = Cut(series.Q50), Q75 = Cut(series.Q75), Q90 = Cut(series.Q90), Q95 = Cut(series.Q95),
+        };
+    }
+
     /// <summary>The time for which the first shard to pass its threshold is over it; empty where none does.</summary>
-    public static IReadOnlyList<ChartSpan> FirstOver(IReadOnlyList<ShardRow> shards) =>
+    public static IReadOnlyList<ChartSpan> FirstOver(IReadOnlyList<ShardRow> shards, ClusterTerms? terms = null) =>
         ThresholdWords.Crossing(shards) is [{ CrossesAt: { } from, OverUntil: { } until } shard, ..]
-            ? [new ChartSpan(from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), $"{shard.Id} over threshold", "warn")] : [];
+            ? [new ChartSpan(from.ToUnixTimeMilliseconds(), until.ToUnixTimeMilliseconds(), terms?.HasPrimaries == true ? $"{terms.Shard(shard.Id)} over its limit" : $"{shard.Id} over threshold", "warn")] : [];
 
     /// <summary>Unix milliseconds.</summary>
     public static IReadOnlyList<long> Millis(IReadOnlyList<DateTimeOffset> times) => [.. times.Select(t => t.ToUnixTimeMilliseconds())];

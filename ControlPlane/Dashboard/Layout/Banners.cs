@@ -28,6 +28,11 @@ internal static class Banners
             yield return new Banner("warn", "Load is estimated.", Show.Sentence(estimated));
         }
 
+        if (summary.HistoryEstimated is { } history)
+        {
+            yield return new Banner("accent", "Estimated history.", history);
+        }
+
         if (summary.AdviceOnly is { } advice)
         {
             yield return new Banner("accent", "Watch only.", Show.Sentence(advice));

@@ -103,7 +103,7 @@ public sealed partial class SegmentDrawer
 
     private static string PinName(SegmentId segment) => $"segment {segment}";
 
-    private IEnumerable<ConstraintRule> Constraining(SegmentId segment) => Settings.Current().Values.Constraints.Where(c => c.Enabled && c.Segments.Contains(segment.Value));
+    private IEnumerable<ConstraintRule> Constraining(SegmentId segment) => Settings.Current().Values.Constraints.Where(c => c.Enabled && Administration.Settings.Core.ConstraintRules.SegmentsOf(c, Queries.Map().SegmentCount, Queries.OwnLayout()).Contains(segment));
 
     // A pin has a name that this drawer finds again; those of the settings page have names of their own.
     private async Task PinAsync(bool pin)

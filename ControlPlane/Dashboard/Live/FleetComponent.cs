@@ -28,7 +28,7 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Why there is no forecast to show: none was ever made, the first one is on its way, or the next one after a restart.</summary>
     private protected string NoForecast => Queries.Summary().ForecastAt is not null ? "The first forecast since the restart is being computed."
         : Trigger.LearntShare is var share and < 1 ? $"No forecast yet: the models are training on the history ({Show.Percent(share)} done)."
-        : "No forecast yet: it needs a few minutes of load or an imported query log.";
+        : "No forecast yet: it needs a few minutes of load or imported history.";
 
     /// <summary>Takes nodes and shards of this moment.</summary>
     private protected void TakeFleet()

@@ -38,6 +38,9 @@ public abstract class LiveComponent : ComponentBase, IDisposable
     /// <summary>What the cluster can measure and how it moves data. Constant for the life of the process.</summary>
     private protected FleetCapabilities Can => capabilities ??= Queries.Summary().Capabilities;
 
+    /// <summary>Names things as this cluster's operators do.</summary>
+    private protected ClusterTerms Terms => Queries.Summary().Terms;
+
     /// <summary>Shortest time between two loads.</summary>
     private protected virtual TimeSpan Throttle => TimeSpan.FromSeconds(1);
 

@@ -1,23 +1,29 @@
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 
 /// <summary>A term and its definition.</summary>
-public sealed record GlossaryEntry(string Name, string Definition);
+/// <param name="WithPrimaries">The definition on a Valkey or Redis Cluster, where it differs.</param>
+public sealed record GlossaryEntry(string Name, string Definition, string? WithPrimaries = null);
 
 /// <summary>The terms that have a tooltip. <c>docs/concepts.md</c> defines them at length.</summary>
 public static class Glossary
 {
     /// <summary>The unit of placement.</summary>
-    public static readonly GlossaryEntry Segment = new("segment", "A group of hash slots: the unit that is measured, forecast and moved.");
+    public static readonly GlossaryEntry Segment = new(
+        "segment", "A group of hash slots: the unit that is measured, forecast and moved.",
+        "A few hash slots that are forecast and moved together.");
 
     /// <summary>The unit of ownership.</summary>
-    public static readonly GlossaryEntry Shard = new("shard", "The owner of a set of segments: a leader or primary with its replicas.");
+    public static readonly GlossaryEntry Shard = new(
+        "shard", "The owner of a set of segments: a leader or primary with its replicas.", "A primary with its replicas.");
 
     /// <summary>The measure of load.</summary>
     public static readonly GlossaryEntry LoadScore =
-        new("load score", "The CPU load of a segment, shard or node in millicores. 1,000 millicores are one core.");
+        new("load score", "The CPU load of a segment, shard or node in millicores. 1,000 millicores are one core.",
+            "The share of a primary's CPU that is in use.");
 
     /// <summary>A shard's limit.</summary>
-    public static readonly GlossaryEntry ShardingThreshold = new("sharding threshold", "The highest load score that a shard should reach.");
+    public static readonly GlossaryEntry ShardingThreshold = new(
+        "sharding threshold", "The highest load score that a shard should reach.", "The most CPU that a primary's slots should use.");
 
     /// <summary>A node's limit.</summary>
     public static readonly GlossaryEntry ComfortZone =
@@ -25,7 +31,8 @@ public static class Glossary
 
     /// <summary>The copy phase of a migration.</summary>
     public static readonly GlossaryEntry Shadowing =
-        new("shadowing", "The target copies the segment and receives every new write, while the source still serves it.");
+        new("shadowing", "The target copies the segment and receives every new write, while the source still serves it.",
+            "The target copies the slots and receives every new write, while the source still serves them.");
 
     /// <summary>A violated limit.</summary>
     public static readonly GlossaryEntry HotSpot = new("hot spot", "A shard or node that exceeds its limit, or is predicted to.");

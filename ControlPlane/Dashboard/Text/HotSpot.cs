@@ -26,6 +26,8 @@ internal sealed record HotSpot(
     /// <summary>The load of each forecast step with the newest open plan; empty without one.</summary>
     public IReadOnlyList<double> StepsAfterPlan { get; private init; } = [];
 
+    public string LimitName { get; private init; } = Glossary.ComfortZone.Name;
+
     public bool IsOverNow => Now > Limit;
 
     public bool IsHot => IsOverNow || ExceedsAt is not null;
@@ -46,10 +48,11 @@ internal sealed record HotSpot(
     /// </summary>
     public static IReadOnlyList<HotSpot> Rank(IReadOnlyList<NodeRow> nodes, IEnumerable<ShardRow> shards)
     {
+        var terms = ClusterTerms.Of(nodes);
         var alive = nodes.Where(node => node.State == NodeHealth.Alive).ToList();
         var ranked = ByUrgency(alive
             .SelectMany(node => ByUrgency(node.Dimensions.Where(use => !use.Evicts).Select(use => Of(node, use))).Take(1))
-            .Concat(shards.Select(Of))).ToList();
+            .Concat(shards.Select(shard => Of(shard, terms)))).ToList();
         var hotNodes = ranked.Where(spot => spot is { Resource: "CPU", IsHot: true }).ToLookup(spot => spot.Name);
         var soleLeaders = alive.Where(node => node.Leads.Count == 1)
             .SelectMany(node => hotNodes[node.Name], (node, spot) => (Shard: node.Leads[0], Spot: spot))
@@ -65,14 +68,21 @@ internal sealed record HotSpot(
         return ranked;
     }
 
-    public static HotSpot Of(ShardRow shard) => new(
-        shard.Id.ToString(), Urls.HeatmapOf(shard.Id), shard.Now / shard.Threshold, shard.Peak / shard.Threshold, shard.PeakAt, 1,
-        shard.CrossesAt)
+    /// <summary>A primary's load is a ratio of its CPU, as everywhere else.</summary>
+    public static HotSpot Of(ShardRow shard, ClusterTerms? terms = null)
     {
-        Shard = shard.Id,
-        PeakAfterPlan = shard.PeakAfterPlan / shard.Threshold,
-        StepsAfterPlan = [.. shard.PerStepAfterPlan.Select(load => load / shard.Threshold)],
-    };
+        terms ??= ClusterTerms.OwnNodes;
+        var whole = terms.HasPrimaries ? terms.Capacity : shard.Threshold;
+        return new(
+            terms.Shard(shard.Id), Urls.HeatmapOf(shard.Id), shard.Now / whole, shard.Peak / whole, shard.PeakAt, shard.Threshold / whole,
+            shard.CrossesAt)
+        {
+            Shard = shard.Id,
+            LimitName = terms.Say(Glossary.ShardingThreshold.Name),
+            PeakAfterPlan = shard.PeakAfterPlan / whole,
+            StepsAfterPlan = [.. shard.PerStepAfterPlan.Select(load => load / whole)],
+        };
+    }
 
     /// <summary>The sentence after the limit's name. Measured load takes precedence over the forecast.</summary>
     public string Ending(DateTimeOffset now, DisplayZone zone) =>
@@ -81,7 +91,7 @@ internal sealed record HotSpot(
         : double.IsFinite(Now) ? $" shortly ({Show.Percent(Now)} now)" : " shortly";
 
     /// <summary>"s-07 is predicted to exceed its sharding threshold at 08:55". Only for one that <see cref="IsHot"/>.</summary>
-    public string Describe(DateTimeOffset now, DisplayZone zone) => $"{Opening} {LimitTerm.Name}{Ending(now, zone)}";
+    public string Describe(DateTimeOffset now, DisplayZone zone) => $"{Opening} {LimitName}{Ending(now, zone)}";
 
     private static HotSpot Of(NodeRow node, DimensionUse use)
     {

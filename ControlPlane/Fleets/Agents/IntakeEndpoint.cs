@@ -53,6 +53,11 @@ internal static class IntakeEndpoint
             return refusal!;
         }
 
+        if (http.RequestServices?.GetService<IntakeOptions>() is { NoKeyNames: true })
+        {
+            http.Response.Headers[AdminRoutes.NoKeyNamesHeader] = "1";
+        }
+
         var answer = await intake.AcceptAsync(report, http.RequestAborted);
         return answer.Verdict switch
         {

@@ -44,8 +44,8 @@ internal sealed class KeySizes(ClusterClient client)
             var server = client.To(primary);
             async Task SampleAsync(SlotCounters slot)
             {
-                var (keys, bytes) = await SlotKeys.WeighAsync(server, slot.Slot, KeysPerSlot, ElementsPerKey);
-                sizes.Record(info, slot, now, keys > 0 ? bytes / (double)keys : null);
+                var keys = await SlotKeys.SampleAsync(server, slot.Slot, KeysPerSlot, ElementsPerKey);
+                sizes.Record(info, slot, now, keys.Average(key => (double?)key.Bytes));
             }
 
             // One slot first, so that a missing right costs one refusal.

@@ -10,7 +10,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Reports the difference between two polls of each server to the sink. One caller at a time.</summary>
 internal sealed partial class LoadPoller(
-    ILoadSink sink, KeySizes sizes, HotKeyTracker hotKeys, MonitorWindow monitor, RedisOptions options, ILogger<LoadPoller> log)
+    ILoadSink sink, KeySizes sizes, KeyNameSampler names, HotKeyTracker hotKeys, MonitorWindow monitor, RedisOptions options,
+    ILogger<LoadPoller> log)
 {
     private const int MostAlerts = 3;
 
@@ -51,6 +52,7 @@ internal sealed partial class LoadPoller(
 
         tracked = next;
         disturbed.Clear();
+        await names.SampleAsync(view);
         var reports = next.Where(t => t.Value.Report is not null).ToDictionary(t => t.Key, t => t.Value.Report!);
         return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports))
         {

@@ -7,6 +7,7 @@ using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -82,7 +83,8 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
         var (samples, slots, bytes, error) = (new List<QuerySample>(), new List<int>(), 0L, (string?)null);
         try
         {
-            var address = shard.Primary.Now?.Address ?? throw new ServerException(ServerFault.Unreachable, shard.Primary.Error);
+            var address = access.NoKeyNames ? throw new ServerException(ServerFault.Refused, IntakeOptions.KeyNamesOff)
+                : shard.Primary.Now?.Address ?? throw new ServerException(ServerFault.Unreachable, shard.Primary.Error);
             using var connection = await LineConnection.OpenAsync(address, access, cancellation);
             using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(limits.Seconds), time);
             using var window = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.Shared.Cluster;
@@ -8,7 +9,9 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
-internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadIntake intake, TimeProvider time, LeaseTerm? term = null)
+internal sealed class MoveDriver(
+    RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, RedisOptions options, TimeProvider time,
+    LeaseTerm? term = null)
 {
     private readonly MoveMeter meter = new(client, time);
 
@@ -26,10 +29,14 @@ internal sealed class MoveDriver(RedisFleet fleet, ClusterClient client, LoadInt
         await FollowAsync(view);
         var measured = await meter.TakeAsync();
         var schedule = await fleet.UpdateAsync((ledger, _) =>
-            new JobScheduler(ledger, view, fleet.Policy, measured, Estimate).Run() is var next ? (next.Ledger, next) : default);
+            new JobScheduler(ledger, view, fleet.Policy, measured, Estimate) { TrendOf = TrendOf }.Run() is var next
+                ? (next.Ledger, next) : default);
         await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
         return await meter.StartAsync(schedule.Measure, cancellation);
     }
+
+    private ClientTrend? TrendOf(Server server, DateTimeOffset start, bool isSource) =>
+        ClientTrend.Of(server, clients.Of(server.NodeId), start, isSource, options.NodeCpuMillicores);
 
     private long Estimate(SegmentId segment) => intake.Live?.Levels.TryGet(segment.Value, out _, out var bytes) == true ? bytes : 0;
 

@@ -17,8 +17,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>The one loop that talks to the cluster: it polls, reports the load and runs the moves.</summary>
 internal sealed partial class RedisFleetDriver(
-    RedisFleet fleet, ClusterClient client, LoadPoller load, MoveDriver moves, RedisOptions options, DataFolder folder, TimeProvider time,
-    ILogger<RedisFleetDriver> log) : BackgroundService
+    RedisFleet fleet, ClusterClient client, LoadPoller load, ClientPoller clients, MoveDriver moves, RedisOptions options,
+    DataFolder folder, TimeProvider time, ILogger<RedisFleetDriver> log) : BackgroundService
 {
     private const int Segments = 1024;
 
@@ -92,6 +92,7 @@ internal sealed partial class RedisFleetDriver(
         }
 
         await ForgetAsync(topology);
+        clients.Record(view);
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
         if (withLoad)
         {

@@ -57,6 +57,9 @@ internal sealed class RedisOptions
     /// <summary>Follows Scaling:Allow, so that the doctor checks what scaling needs.</summary>
     internal bool AllowsScaling { get; set; }
 
+    /// <summary>Follows Intake:NoKeyNames.</summary>
+    internal bool NoKeyNames { get; set; }
+
     public MovePolicy PolicyFor(string user) =>
         new(AllowMoves, AllowIoThreads, user, TimeSpan.FromSeconds(MoveDeadlineSeconds)) { EvictionShare = AllowEvictionPercent / 100 };
 

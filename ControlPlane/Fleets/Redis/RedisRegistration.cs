@@ -14,6 +14,7 @@ internal static class RedisRegistration
             options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System, provider.GetService<TlsCertificates>()))
         .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySizes>()
         .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
+        .AddSingleton<KeyNameSampler>().AddSingleton<ClientPoller>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())
         .AddSingleton<IMembership, RedisMembership>().AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>();
 }

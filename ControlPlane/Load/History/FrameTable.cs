@@ -88,10 +88,13 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     }
 
     /// <summary>Writes frames over those of the same key, and the state of the intake with them: both or neither.</summary>
-    public async Task WriteAsync(IReadOnlyCollection<FrameRow> frames, IReadOnlyCollection<IntakeRow> intakes, CancellationToken cancellation)
+    /// <param name="first">Runs in the same transaction, before the frames are written.</param>
+    public async Task WriteAsync(
+        IReadOnlyCollection<FrameRow> frames, IReadOnlyCollection<IntakeRow> intakes, CancellationToken cancellation, Func<ControlPlaneDb, Task>? first = null)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
         await using var transaction = await db.Database.BeginTransactionAsync(cancellation);
+        await (first?.Invoke(db) ?? Task.CompletedTask);
         var connection = db.Database.GetDbConnection();
         await using (var command = connection.CreateCommand())
         {

@@ -163,7 +163,8 @@ internal sealed partial class ImportQueue(
         }
     }
 
-    private void Forecast()
+    /// <summary>Starts a forecast now.</summary>
+    public void Forecast()
     {
         if (JobSchedule.TryTrigger(jobs, JobSchedule.ForecastId) is { } reason)
         {

@@ -156,9 +156,10 @@ internal sealed class ImportStore(IDbContextFactory<ControlPlaneDb> databases)
             row.FirstRejected.Length == 0 ? [] : row.FirstRejected.Split('\n'), row.From, row.To, row.Error, row.CreatedAt)
         {
             Summary = report?.Summary,
+            IsEstimated = report?.IsEstimated == true,
             Warnings = report?.Warnings is [_, ..] warnings ? warnings : [],
         };
     }
 
-    private sealed record Report(string? Summary, string[]? Warnings);
+    private sealed record Report(string? Summary, string[]? Warnings, bool IsEstimated);
 }

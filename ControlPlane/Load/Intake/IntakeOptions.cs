@@ -6,6 +6,9 @@ internal sealed class IntakeOptions
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Intake";
 
+    /// <summary>The answer to whatever needs key names while <see cref="NoKeyNames"/> is set.</summary>
+    public const string KeyNamesOff = "Key names are not read, because ShardConsole runs with --no-key-names.";
+
     /// <summary>Maximum size of a report, 64 KiB..64 MiB.</summary>
     public int MaxBodyBytes { get; set; } = 8 << 20;
 
@@ -20,6 +23,9 @@ internal sealed class IntakeOptions
 
     /// <summary>Node starts whose report numbers are tracked to drop duplicates, 16..100000.</summary>
     public int MaxBoots { get; set; } = 1024;
+
+    /// <summary>Never read key names: no key groups, hot keys, MONITOR or weighing of keys.</summary>
+    public bool NoKeyNames { get; set; }
 
     /// <summary>Leaves a node's own overhead out of its CPU use. Set by the demo, whose nodes are so small that starting would overload them.</summary>
     internal bool CountsRequestsOnly { get; set; }

@@ -80,6 +80,7 @@ internal sealed class LoadIntake(
             return new IntakeAnswer(IntakeVerdict.Invalid, problem);
         }
 
+        report = options.NoKeyNames ? report with { Samples = [] } : report;
         var key = (report.Node.ToString(), report.Boot.ToString("x16", System.Globalization.CultureInfo.InvariantCulture));
         if (!TryTake(key, report.Sequence, now))
         {

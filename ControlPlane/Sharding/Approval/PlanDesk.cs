@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -21,6 +22,7 @@ internal sealed class PlanDesk(
         await plans.FindAsync(id, cancellation) is not { } plan ? null
             : PlanViews.Detail(plan, fleet.State, settings.Now, clock.GetUtcNow()) with
             {
+                Primaries = TermsSource.PrimariesOf(fleet),
                 FewerCopies = PlanStates.IsEnded(plan.State) ? null : MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan),
                 Evictions = MoveGuard.EvictionsOf(fleet.State, plan.Id, plan.Plan),
             };

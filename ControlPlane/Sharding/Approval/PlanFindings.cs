@@ -72,6 +72,12 @@ internal sealed record PlanFindings(
     /// <summary>Hash of the resize whose primaries this plan fills or drains.</summary>
     public string? PartOf { get; init; }
 
+    /// <summary>What the clients of its nodes saw around its moves; empty until it runs.</summary>
+    public IReadOnlyList<ClientEffect> Clients { get; init; } = [];
+
+    /// <summary>It rests on history whose split among the slots was estimated.</summary>
+    public bool IsEstimated { get; init; }
+
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)
     {

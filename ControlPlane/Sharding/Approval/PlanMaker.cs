@@ -9,6 +9,8 @@ using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
+using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -21,12 +23,16 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Gathers what the planner needs, runs it, and keeps what it found. One at a time.</summary>
 internal sealed class PlanMaker(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns, ApprovalOptions options, ModelClock clock,
-    IScalingStatus? scaling = null)
+    IScalingStatus? scaling = null, TermsSource? terms = null, EstimateKeeper? estimates = null)
 {
     /// <summary>The answer before the cluster has reported.</summary>
     public static readonly Outcome NothingMeasured = new("unavailable", "The cluster has not reported any load yet. Try again in a few seconds.");
 
     private readonly SemaphoreSlim one = new(1, 1);
+    private volatile OverloadVerdict? overload;
+
+    /// <summary>Null before the first run for all segments.</summary>
+    public OverloadVerdict? Overload => overload;
 
     /// <summary>Makes a plan for all segments, or for those named. Id of the outcome is the plan's (or of the entry that says why there is none).</summary>
     /// <param name="refreshes">Id of the plan that this one is a newer look at.</param>
@@ -75,7 +81,7 @@ internal sealed class PlanMaker(
             var until = from.Findings.PlannedUntil > input.Now ? from.Findings.PlannedUntil : null;
             var part = (IsLowPriority(from) ? RebalancePlanner.Part(input, inForce.Planning, from.Plan, moves, transfers) : null)
                 ?? Planner.Evaluate(input, inForce.Planning, moves, transfers, until);
-            var result = PlanText.Write(part, input.Now, headline);
+            var result = PlanText.Write(part, input.Now, headline, terms?.Current);
             if (result.Plan is not { } plan)
             {
                 return new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
@@ -86,7 +92,7 @@ internal sealed class PlanMaker(
                 return new Outcome("invalid", $"drop: {PlanCheck.Named(forbidden, fleet.State)}.");
             }
 
-            await plans.ProposeAsync(plan, PlanFindings.Of(result, "", input.Now) with { MadeFrom = from.Id, Only = from.Findings.Only, Basis = from.Findings.Basis, CutFrom = from.Largest, ForecastAt = input.Scores.ForecastAt }, by, cancellation);
+            await plans.ProposeAsync(plan, PlanFindings.Of(result, "", input.Now) with { MadeFrom = from.Id, Only = from.Findings.Only, Basis = from.Findings.Basis, CutFrom = from.Largest, IsEstimated = from.Findings.IsEstimated, ForecastAt = input.Scores.ForecastAt }, by, cancellation);
             return new Outcome(null, plan.Reason, plan.Hash);
         }
         finally
@@ -102,7 +108,7 @@ internal sealed class PlanMaker(
 
     /// <summary>What operators have forbidden, as the planner takes it: the rules given, or those in force.</summary>
     public IReadOnlyList<PlanConstraint> ConstraintsOf(IReadOnlyList<ConstraintRule>? rules) => ConstraintRules.For(
-        rules ?? settings.Now.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id);
+        rules ?? settings.Now.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
 
     /// <summary>Everything that the planner needs at this moment; null until something was measured.</summary>
     public async Task<PlanningInput?> InputAsync(ScoringOptions scoring, IReadOnlyList<SegmentId>? only, CancellationToken cancellation)
@@ -192,10 +198,12 @@ internal sealed class PlanMaker(
         }
 
         var result = await ComputeThreads.RunAsync(
-            () => PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(Planner.Run(input, inForce.Planning), input.Now), inForce.Planning), cancellation);
+            () => PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(Planner.Run(input, inForce.Planning), input.Now, terms: terms?.Current), inForce.Planning), cancellation);
+        overload = only is null ? new OverloadVerdict(UnrelievedOverload.Of(result, terms?.Current ?? ClusterTerms.OwnNodes)) : overload;
+        var isEstimated = estimates?.IsGuessed == true && result.Basis is { IsMeasured: false };
         var verdict = AutoApply.Decide(
             inForce.Values,
-            result.Plan is { } made ? PolicyFacts.Of(made, result.Figures.Bytes, result.Figures.Confidence, result.Figures.GainMinutes) : PolicyFacts.Nothing, input.Now);
+            result.Plan is { } made ? PolicyFacts.Of(made, result.Figures.Bytes, result.Figures.Confidence, result.Figures.GainMinutes) with { IsEstimated = isEstimated } : PolicyFacts.Nothing, input.Now);
 
         if (result.Plan is null && only is null && await KeepLowPriorityAsync(input, by, refreshes, cancellation) is { } lowPriority)
         {
@@ -210,7 +218,7 @@ internal sealed class PlanMaker(
             return new Outcome(null, $"Plan {kept.Id[..4]} is still awaiting approval, and a new plan would not be clearly better.", kept.Id);
         }
 
-        var findings = PlanFindings.Of(result, verdict.Verdict, input.Now) with { Only = only is null ? null : [.. only.Select(s => (int)s.Value)], MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
+        var findings = PlanFindings.Of(result, verdict.Verdict, input.Now) with { Only = only is null ? null : [.. only.Select(s => (int)s.Value)], MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt, IsEstimated = isEstimated };
         if (result.Plan is not { } plan)
         {
             return new Outcome(null, result.Reason, await plans.NothingToDoAsync(input.Now, input.Scores.Map.Epoch, result.Reason, findings, by.Name, cancellation));
@@ -263,7 +271,7 @@ internal sealed class PlanMaker(
             return null;
         }
 
-        var result = PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(found, input.Now), inForce.Planning);
+        var result = PlanVerifier.WithoutBrokenPlan(input, PlanText.Write(found, input.Now, terms: terms?.Current), inForce.Planning);
         var findings = PlanFindings.Of(result, "", input.Now) with { MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt };
         if (result.Plan is not { } plan)
         {

@@ -32,7 +32,7 @@ internal static class PlanViews
             Replacements = plan.Plan.Replacements.Length,
             Resize = plan.Plan.Resize,
             PartOf = f.PartOf,
-            Held = plan.Held,
+            Held = plan.Held ?? WhyNoJob(plan, fleet),
             DecidedBy = plan.Log.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
             RequestedBy = plan.RequestedBy,
             MadeFrom = f.MadeFrom,
@@ -65,6 +65,7 @@ internal static class PlanViews
         string NameOf(NodeId node) => fleet.Find(node)?.Member.Name ?? node.ToString();
         return new PlanDetail(Summary(plan, fleet, settings, now), plan.Plan, plan.Etag, [.. moves], [.. Nodes(plan.Findings.Nodes, fleet)], plan.Findings.Refused, plan.Log)
         {
+            Clients = plan.Findings.Clients,
             Transfers = [.. plan.Plan.Transfers.Select(t => (Transfer: t, Row: plan.Moves.FirstOrDefault(m => m.Number == t.Number)))
                 .Select(t => new PlanTransfer(t.Transfer, NameOf(t.Transfer.From), NameOf(t.Transfer.To), t.Row?.StartedAt is not null, t.Row?.Outcome) { BeginsAt = t.Row?.StartedAt ?? plan.DueOf(t.Transfer.StartAt) })],
             Replacements = [.. plan.Plan.Replacements.Select(r => (Replacement: r, Row: plan.Moves.FirstOrDefault(m => m.Number == r.Number)))
@@ -73,6 +74,11 @@ internal static class PlanViews
             RefusedTransfers = [.. plan.Findings.RefusedTransfers.Select(r => new RefusedTransfer(r.Shard, NameOf(r.From), NameOf(r.To), r.Reason))],
         };
     }
+
+    // Why the cluster starts none of the moves that it has queued for a running plan.
+    private static string? WhyNoJob(StoredPlan plan, FleetState fleet) =>
+        plan.State == PlanState.Running && fleet.Migrations.Where(m => m.PlanHash == plan.Id && !m.Phase.IsEnded()).ToList() is var open
+        && open.TrueForAll(m => m.Phase == MigrationPhase.Preparing) ? open.Select(m => m.WaitingFor).FirstOrDefault(why => why is not null) : null;
 
     private static IEnumerable<NodeEffect> Nodes(IEnumerable<NodeFinding> nodes, FleetState fleet) => nodes.Select(n =>
     {

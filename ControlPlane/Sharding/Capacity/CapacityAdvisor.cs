@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Scores;
@@ -13,7 +14,8 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 /// <summary>Computes capacity reports on request, and keeps a current one for metrics and webhooks.</summary>
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
-    ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log)
+    ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
+    EstimateKeeper? estimates = null)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -40,7 +42,7 @@ internal sealed class CapacityAdvisor(
                 latest = whatIf is null ? report : latest;
             }
 
-            return cached is null ? null : cached.Report with { NoResize = scaling.NoResize };
+            return cached is null ? null : cached.Report with { NoResize = scaling.NoResize, HistoryEstimated = estimates?.Notice };
         }
         finally
         {

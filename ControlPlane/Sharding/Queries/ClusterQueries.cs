@@ -3,8 +3,11 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
+using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
@@ -20,9 +23,11 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>Answers what console and REST ask about the cluster, from fleet, load, history, forecasts and scores. Safe for concurrent use.</summary>
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
-    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling) : IClusterQueries
+    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
+    TermsSource terms, ClientHistory clients, EstimateKeeper? estimates = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);
     private static readonly TimeSpan OverviewKept = TimeSpan.FromSeconds(1);
     private readonly KeptAnswer<IReadOnlyList<NodeRow>> nodeRows = new(realTime, FleetKept);
     private readonly KeptAnswer<IReadOnlyList<ShardRow>> shardRows = new(realTime, FleetKept);
@@ -68,6 +73,8 @@ internal sealed class ClusterQueries(
             HaltedAt = state.HaltedAt is { } halted ? clock.ToModel(halted) : null,
             Capabilities = fleet.Capabilities,
             Controls = Controls,
+            Terms = terms.Current,
+            HistoryEstimated = estimates?.Notice,
             AdviceOnly = state.AdviceOnly,
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
@@ -140,6 +147,15 @@ internal sealed class ClusterQueries(
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         var built = OverviewBuilder.Build(
             fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
+
+        // Columns of five minutes would leave a young cluster's chart empty.
+        if (history.Oldest is { } oldest && now - oldest < YoungHistory)
+        {
+            var step = TimeSpan.FromSeconds(now - oldest < TimeSpan.FromMinutes(30) ? 10 : 60);
+            var fine = await history.ReadAsync(LoadMetric.Cpu, oldest, now - (step / 2), step, cancellation);
+            built = built with { Fleet = built.Fleet with { Times = fine.Starts, Measured = [.. fine.Values.Select(OverviewBuilder.Known)] } };
+        }
+
         return monitor.Current.IsTotalOutage
             ? built with { OpsPerSecond = 0, ReadRatio = double.NaN, BytesOutPerSecond = 0, ClientP99Ms = double.NaN } : built;
     }
@@ -162,7 +178,7 @@ internal sealed class ClusterQueries(
     public async Task<IReadOnlyList<SearchHit>> SearchAsync(string text, CancellationToken cancellation)
     {
         text = text.Trim();
-        var hits = ClusterSearch.Find(text, fleet.State, fleet.Capabilities, Controls).ToList();
+        var hits = ClusterSearch.Find(text, fleet.State, fleet.Capabilities, Controls, terms.Current).ToList();
         if (text.Length >= 4 && text.All(char.IsAsciiHexDigitLower))
         {
             await using var db = await databases.CreateDbContextAsync(cancellation);
@@ -181,6 +197,12 @@ internal sealed class ClusterQueries(
 
     /// <inheritdoc/>
     public IReadOnlyList<MoveRate> MoveRates() => rates.All;
+
+    /// <inheritdoc/>
+    public KeyGroupReport KeyGroups() => terms.Current.KeyGroups();
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ServerClients> Clients(TimeSpan span) => ClientRows.Of(Nodes(), clients, span, realTime.GetUtcNow(), clock);
 
     /// <summary>Keeps how moves and clients do at this moment.</summary>
     public void KeepRates()
@@ -223,7 +245,7 @@ internal sealed class ClusterQueries(
             found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "View import", null));
         }
 
-        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || scaling.GrowthAt is not null || forecasts.Latest(LoadMetric.Cpu) is null));
+        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || scaling.GrowthAt is not null || forecasts.Latest(LoadMetric.Cpu) is null, terms.Current));
         var learned = db.EventProposals.AsNoTracking().Where(p => p.State == EventDesk.Open);
         found.AddRange(Needs.OfEvents(await learned.CountAsync(cancellation), await learned.OrderByDescending(p => p.Id).FirstOrDefaultAsync(cancellation)));
         var soon = realTime.GetUtcNow().AddDays(7);

@@ -13,9 +13,10 @@ internal static partial class ClusterSearch
     private const string SlotPrefix = "slot:";
 
     /// <summary>The hits, the likeliest first; empty for an empty text or before the cluster is known.</summary>
-    public static IEnumerable<SearchHit> Find(string text, FleetState state, FleetCapabilities capabilities, FleetControls controls)
+    public static IEnumerable<SearchHit> Find(string text, FleetState state, FleetCapabilities capabilities, FleetControls controls, ClusterTerms? terms = null)
     {
         var map = state.Map;
+        terms ??= ClusterTerms.OwnNodes;
         if (text.Length == 0)
         {
             yield break;
@@ -43,24 +44,32 @@ internal static partial class ClusterSearch
                 : $"{map.Owners.Count(o => o == shard)} segments, {info.Replicas.Length} replicas", Urls.HeatmapOf(shard));
         }
 
+        foreach (var group in terms.KeyGroups().Groups.Where(g => g.Name.Contains(text, StringComparison.OrdinalIgnoreCase)).OrderBy(g => g.Name.Length).Take(5))
+        {
+            var place = group.Slot is null ? "" : $"slot {group.Slot} on {group.Node}, ";
+            yield return new SearchHit(
+                group.Kind, group.Name, $"{place}{Show.Percent(group.ShareOfLoad)} of the load, {Show.Bytes(group.Bytes)}",
+                group.Segment is { } segment ? Urls.Segment(new SegmentId((ushort)segment)) : Urls.Patterns);
+        }
+
         var isSlot = text.StartsWith(SlotPrefix, StringComparison.OrdinalIgnoreCase);
         if (int.TryParse(isSlot ? text[SlotPrefix.Length..] : text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            if (!isSlot && number < map.SegmentCount)
+            if (!isSlot && number < map.SegmentCount && !terms.HasPrimaries)
             {
-                yield return Segment("segment", $"Segment {number}", new SegmentId((ushort)number), state);
+                yield return Segment("segment", $"Segment {number}", new SegmentId((ushort)number), state, terms);
             }
 
             if (number < Slot.Count)
             {
-                yield return Segment("slot", $"Slot {number}", state.Layout.SegmentOf(number), state);
+                yield return Segment("slot", $"Slot {number}", state.Layout.SegmentOf(number), state, terms);
             }
         }
 
         // A key may be called so too.
         var none = isSlot && number >= Slot.Count ? $"slot {number} is out of range (0–{Slot.Count - 1}); as a key: " : "";
         var slot = Slot.Of(Encoding.UTF8.GetBytes(text));
-        yield return Segment("key", $"Key {text}", state.Layout.SegmentOf(slot), state, $"{none}slot {slot.ToString(CultureInfo.InvariantCulture)}, ");
+        yield return Segment("key", $"Key {text}", state.Layout.SegmentOf(slot), state, terms, $"{none}slot {slot.ToString(CultureInfo.InvariantCulture)}, ");
     }
 
     // "n3" is "n003".
@@ -69,9 +78,14 @@ internal static partial class ClusterSearch
     [GeneratedRegex(@"(?<!\d)0+(?=\d)")]
     private static partial Regex LeadingNoughts();
 
-    private static SearchHit Segment(string kind, string title, SegmentId segment, FleetState state, string before = "")
+    private static SearchHit Segment(string kind, string title, SegmentId segment, FleetState state, ClusterTerms terms, string before = "")
     {
         var shard = state.Map.OwnerOf(segment);
+        if (terms.HasPrimaries)
+        {
+            return new(kind, title, $"{before}on {terms.Shard(shard)}", Urls.Segment(segment));
+        }
+
         var slots = state.OwnLayout is null ? "" : $" (slots {Show.Slots(SegmentSlots.Of(state, segment).Text, 3)})";
         return new(kind, title, $"{before}segment {segment}{slots} of shard {shard}", Urls.Segment(segment));
     }

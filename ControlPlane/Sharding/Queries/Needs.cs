@@ -35,9 +35,10 @@ internal static class Needs
 
     /// <summary>Nodes that are away, replicas that differ and orphans, what is over a limit and no plan answers, and segments heated by one key.</summary>
     /// <param name="isPlanned">A plan waits, or the planner has yet to look for the first time: what is over a limit is its to answer, and not a person's.</param>
-    public static IEnumerable<NeedsYou> Of(FleetState state, LiveLoad? live, ScoreBoard? board, bool isPlanned)
+    public static IEnumerable<NeedsYou> Of(FleetState state, LiveLoad? live, ScoreBoard? board, bool isPlanned, ClusterTerms? terms = null)
     {
         var c = CultureInfo.InvariantCulture;
+        terms ??= ClusterTerms.OwnNodes;
         foreach (var node in state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown))
         {
             yield return new NeedsYou("node", $"Node {node.Member.Name} is down", node.HeardAt is { } seen ? string.Create(c, $"Last seen {seen.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.") : "It has not responded since the control plane started.", Urls.Node(node.Member.Name), "View node", null);
@@ -75,14 +76,15 @@ internal static class Needs
         foreach (var shard in board.Shards.Where(s => s.CrossesAt is not null && hot.Contains(s.Shard.ToString())).OrderBy(s => s.CrossesAt).ThenByDescending(s => s.Peak).Take(3))
         {
             yield return new NeedsYou(
-                "threshold", $"Shard {shard.Shard} {Exceeds(board, shard.Now > board.ThresholdMillicores)} its sharding threshold", NoPlan, Urls.Plans, "View plans", shard.CrossesAt);
+                "threshold", $"{(terms.HasPrimaries ? "Primary" : "Shard")} {terms.Shard(shard.Shard)} {Exceeds(board, shard.Now > board.ThresholdMillicores)} its {terms.Say("sharding threshold")}",
+                NoPlan + Hottest(terms, state.Find(state.LeaderOf(shard.Shard))?.Member.Name), Urls.Plans, "View plans", shard.CrossesAt);
         }
 
         foreach (var (node, member) in board.Nodes.Zip(board.Members).Where(n => n.First.CrossesAt is not null && hot.Contains(n.Second.Member.Name)).OrderBy(n => n.First.CrossesAt).Take(3))
         {
             var isOver = node.Now > board.ComfortZone * member.Member.Capacity.CpuMillicores;
             yield return new NeedsYou(
-                "comfort", $"Node {member.Member.Name} {Exceeds(board, isOver)} its CPU comfort zone", NoPlan, Urls.Plans, "View plans", node.CrossesAt);
+                "comfort", $"Node {member.Member.Name} {Exceeds(board, isOver)} its CPU comfort zone", NoPlan + Hottest(terms, member.Member.Name), Urls.Plans, "View plans", node.CrossesAt);
         }
 
         foreach (var course in board.Resources.Where(r => r.FullAt is not null).OrderBy(r => r.FullAt).Take(3))
@@ -91,7 +93,7 @@ internal static class Needs
             yield return new NeedsYou(
                 "memory", $"Node {name} is running out of memory",
                 $"At its current growth, it is full at about {Words.Time(course.FullAt!.Value, board.MadeAt)} UTC. "
-                + (isPlanned ? "Check whether the open plan relieves it." : "Raise its memory limit, add a node, or stop the growth."),
+                + (isPlanned ? "Check whether the open plan relieves it." : "Raise its memory limit, add a node, or stop the growth.") + Largest(terms, name),
                 Urls.Node(name), "View node", course.FullAt);
         }
 
@@ -99,7 +101,7 @@ internal static class Needs
         {
             yield return new NeedsYou(
                 "comfort", $"Node {member.Member.Name} exceeds its {Words.Of(resource)} comfort zone",
-                string.Create(c, $"Utilisation is {ratio:0 %} (limit {board.ComfortZone:0 %}). {NoPlan} You may need to add a node."), Urls.Node(member.Member.Name), "View node", null);
+                string.Create(c, $"Utilisation is {ratio:0 %} (limit {board.ComfortZone:0 %}). {NoPlan} You may need to add a node.") + (resource == NodeResource.Memory ? Largest(terms, member.Member.Name) : ""), Urls.Node(member.Member.Name), "View node", null);
         }
 
         foreach (var segment in board.Segments.Where(s => s.Now > board.ThresholdMillicores / 2).OrderByDescending(s => s.Now).Take(3))
@@ -107,18 +109,24 @@ internal static class Needs
             if (state.HotKeys?.FirstOrDefault(k => k.Segment == segment.Segment.Value) is { ShareOfSegment: > HotKeySketch.HotShare } measured)
             {
                 yield return new NeedsYou(
-                    "hot-key", $"Hot key in segment {segment.Segment}",
-                    string.Create(c, $"{measured.Key} (slot {measured.Slot}) causes about {measured.ShareOfSegment:0 %} of the segment's load. A migration cannot split that load."),
+                    "hot-key", $"Hot key in {terms.Segment(segment.Segment.Value)}",
+                    string.Create(c, $"{measured.Key} (slot {measured.Slot}) causes about {measured.ShareOfSegment:0 %} of {terms.Say("the segment's load")}. A migration cannot split that load."),
                     Urls.Segment(segment.Segment), "View hot keys", null);
             }
             else if (live?.HotKeys(segment.Segment, 1) is [{ Share: > HotKeySketch.HotShare } key])
             {
                 yield return new NeedsYou(
-                    "hot-key", $"Hot key in segment {segment.Segment}", string.Create(c, $"{key.Key} receives {key.Share:0 %} of the segment's requests. A migration cannot split that load."),
+                    "hot-key", $"Hot key in {terms.Segment(segment.Segment.Value)}", string.Create(c, $"{key.Key} receives {key.Share:0 %} of {terms.Say("the segment's requests")}. A migration cannot split that load."),
                     Urls.Segment(segment.Segment), "View hot keys", null);
             }
         }
     }
+
+    private static string Hottest(ClusterTerms terms, string? node) =>
+        terms.KeyGroups().HotSlots.FirstOrDefault(slot => slot.Node == node) is { Slot: not null } hot ? $" Hottest: {hot.Description}." : "";
+
+    private static string Largest(ClusterTerms terms, string node) =>
+        terms.KeyGroups().Largest.FirstOrDefault(slot => slot.Node == node) is { Slot: not null } large ? $" Largest: {large.Label}, {Show.Bytes(large.Bytes)}." : "";
 
     // An overload that is too unlikely for a plan is no reason for an alert either.
     private static HashSet<string> HotSpots(ScoreBoard board) =>

@@ -74,7 +74,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
             ForecastMaxAgeMinutes = options.ForecastMinutes + 15,
         };
         var pinned = change.Pinned.Select(s => new SegmentId((ushort)s)).ToHashSet();
-        var constraints = ConstraintRules.For(values.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id);
+        var constraints = ConstraintRules.For(values.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
         var draining = fleet.State.Draining.ToHashSet();
         PlannedPolicy Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, forecasts is null ? 60 : 300, forecasts)
         {

@@ -17,6 +17,8 @@ namespace ShardConsole.NodeAgent.Hosting.Admin;
 [JsonSerializable(typeof(SetHalt))]
 [JsonSerializable(typeof(MigrationLimits))]
 [JsonSerializable(typeof(ShardPartRequest))]
+[JsonSerializable(typeof(KeySampleRequest))]
+[JsonSerializable(typeof(IReadOnlyList<KeySample>))]
 [JsonSerializable(typeof(NodeState))]
 [JsonSerializable(typeof(ClusterState))]
 [JsonSerializable(typeof(IEnumerable<MigrationStatus>))]

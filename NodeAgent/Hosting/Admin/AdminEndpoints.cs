@@ -32,6 +32,7 @@ internal static class AdminEndpoints
         locked.MapPost(AdminRoutes.Shards + "/{group}/replicas", ReplaceAsync);
         locked.MapPost(AdminRoutes.Shards + "/{shard}/leader", TransferAsync);
         locked.MapPost(AdminRoutes.Shards + "/{shard}/snapshot", SnapshotEndpoint.StreamAsync);
+        locked.MapPost(KeySampleRequest.Route, KeySampleEndpoint.SampleAsync);
         locked.MapPost(AdminRoutes.Replicas + "/{id}/cancel", CancelReplicasAsync);
         locked.MapPost(AdminRoutes.Nodes + "/{id}/{verb}", ChangeMemberAsync);
         locked.MapGet(AdminRoutes.Integrity, (IAdminBackend backend) => Json(backend.Integrity()));

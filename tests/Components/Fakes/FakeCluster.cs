@@ -166,6 +166,14 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
 
     public List<MoveRate> Rates { get; } = [];
 
+    public KeyGroupReport Groups { get; set; } = KeyGroupReport.Empty;
+
+    public IReadOnlyList<ServerClients> ServerClients { get; set; } = [];
+
+    public KeyGroupReport KeyGroups() => Groups;
+
+    public IReadOnlyList<ServerClients> Clients(TimeSpan span) => ServerClients;
+
     public IReadOnlyList<MoveRate> MoveRates() => Rates;
 
     public Task<SegmentMatrix> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation)

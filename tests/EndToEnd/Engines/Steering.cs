@@ -5,8 +5,10 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis;
 using ShardConsole.ControlPlane.Hosting.Jobs;
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
@@ -66,7 +68,8 @@ internal sealed class Steering : IAsyncDisposable
             .AddModelClock(
             new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
-            .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>()).AddRedisFleet(Options, new FleetOptions());
+            .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
+            .AddSingleton<KeyGroupKeeper>().AddSingleton<ClientHistory>().AddRedisFleet(Options, new FleetOptions());
         _ = Term is null ? null : builder.Services.AddSingleton(Term);
         host = builder.Build();
         Get<ILoadSink>().Taken += Reports.Enqueue;

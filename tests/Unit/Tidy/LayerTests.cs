@@ -16,7 +16,7 @@ public sealed class LayerTests
             "Core.Forecasting", "Core.Scoring", "Core.Planning", "Core.Capacity", "Core.Patterns",
             "Contracts", "Contracts.Fleet",
             "Administration.Audit", "Administration.Identity", "Administration.Settings",
-            "Load.History", "Load.Intake", "Load.AccessLog", "Load.Import",
+            "Load.History", "Load.Intake", "Load.KeyGroups", "Load.Clients", "Load.AccessLog", "Load.Import", "Load.Prometheus",
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
             "Sharding.Health", "Sharding.Members", "Sharding.Capacity", "Sharding.Approval", "Sharding.Rollout", "Sharding.Scaling",
             "Sharding.WhatIf", "Sharding.Queries",

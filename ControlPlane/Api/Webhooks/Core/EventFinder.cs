@@ -23,6 +23,9 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
 
     public DateTimeOffset NeededAt { get; init; }
 
+    /// <summary>By <see cref="Incidents.KeyOf"/>.</summary>
+    public IReadOnlyDictionary<string, OpenIncident> Open { get; init; } = new Dictionary<string, OpenIncident>();
+
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
 }
@@ -30,7 +33,7 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
 /// <summary>How the cluster stands.</summary>
 /// <param name="Away">Names of members that neither answer nor report.</param>
 /// <param name="Skill">1 − error ÷ error of repeating yesterday, one hour ahead; null or NaN while unknown.</param>
-internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, CapacityReport? Capacity = null);
+internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, CapacityReport? Capacity = null, OverloadVerdict? Overload = null);
 
 /// <summary>Finds what webhooks tell of: in the rows of the audit, and in how the cluster stands now against what was told before.</summary>
 internal static class EventFinder
@@ -48,12 +51,29 @@ internal static class EventFinder
             "plan-approved" => (WebhookKinds.PlanApproved, $"Plan {plan} was approved"),
             "plan-scheduled" => (WebhookKinds.PlanApproved, $"Plan {plan} was scheduled"),
             "plan-failed" when row.By == ResizeDriver.By => (WebhookKinds.ResizeFailed, $"Resize {plan} failed"),
+            "plan-done" => (WebhookKinds.PlanFinished, $"Plan {plan} is done"),
+            "plan-failed" => (WebhookKinds.PlanFinished, $"Plan {plan} failed"),
             "move-ended" when BeganAndFailed(row.Detail) => (WebhookKinds.MigrationFailed, $"{Sentence(row.Subject)} of plan {plan} did not complete"),
             _ => ("", ""),
         };
         return kind.Length == 0 ? null
-            : new WebhookEvent(kind, row.At, title, row.Detail, row.By, row.Subject, row.Plan, kind == WebhookKinds.MigrationFailed ? $"{Urls.Migrations}?state=failed" : Urls.Plan(row.Plan));
+            : new WebhookEvent(kind, row.At, title, row.Detail, row.By, row.Subject, row.Plan, kind == WebhookKinds.MigrationFailed ? $"{Urls.Migrations}?state=failed" : Urls.Plan(row.Plan))
+            {
+                Severity = row.Action is "plan-failed" or "move-ended" ? EventSeverity.Warning : EventSeverity.Info,
+            };
     }
+
+    /// <summary>Whether the condition of an open incident holds; null if that is unknown.</summary>
+    /// <param name="waiting">The plans that await approval.</param>
+    public static bool? Holds(WebhookEvent e, WebhookMemory memory, WebhookSight? sight, IReadOnlyCollection<string> waiting) => e.Kind switch
+    {
+        WebhookKinds.PlanProposed => waiting.Contains(e.Plan),
+        WebhookKinds.ClusterStatus => memory.Status != ClusterStatus.Ok,
+        WebhookKinds.NodeLost => memory.Lost.Contains(e.Subject),
+        WebhookKinds.SkillLost => memory.SkillLost,
+        WebhookKinds.CapacityShort => sight?.Capacity?.IsShort,
+        _ => sight is null ? null : LoadEvents.Holds(e, sight),
+    };
 
     /// <summary>What has come to be since <paramref name="before"/>, and what is to be remembered. A node counts as lost when it was away for as long as the options say.</summary>
     public static (IReadOnlyList<WebhookEvent> Events, WebhookMemory After) Of(WebhookSight sight, WebhookMemory before, DateTimeOffset now, WebhookOptions options)
@@ -92,6 +112,7 @@ internal static class EventFinder
             before = before with { NeededPrimaries = capacity.Peak.Primaries, NeededAt = now };
         }
 
+        events = [.. events.Select(e => e with { Severity = EventSeverity.Warning }), .. LoadEvents.New(sight, before.Open, now)];
         return (events, before with { Away = away, Lost = lost, SkillLost = skillLost });
     }
 

@@ -10,5 +10,13 @@ internal static class StatusEvents
     public static WebhookEvent Of(ClusterHealth health, DateTimeOffset now) => new(
         WebhookKinds.ClusterStatus, now, $"The cluster is {(health.Status == ClusterStatus.Ok ? "healthy" : Show.Word(health.Status))}",
         health.Status == ClusterStatus.Ok ? ClusterHealth.Recovered : $"{health.Reason} {health.Remedy}".TrimEnd(),
-        "system", Show.Word(health.Status), "", Urls.Overview);
+        "system", Show.Word(health.Status), "", Urls.Overview)
+    {
+        Severity = health.Status switch
+        {
+            ClusterStatus.Ok => EventSeverity.Info,
+            ClusterStatus.Degraded => EventSeverity.Warning,
+            _ => EventSeverity.Critical,
+        },
+    };
 }

@@ -20,23 +20,42 @@ internal static class WebhookBody
     /// <param name="delivery">Number of the delivery: the same at each attempt, for receivers that must not act twice.</param>
     /// <param name="cluster">Name of the cluster, for people.</param>
     /// <param name="site">Address of the console; empty where it is not known, then pages are paths.</param>
-    public static string Of(string form, WebhookEvent e, long delivery, string cluster, string site)
+    public static string Of(string form, WebhookEvent e, long delivery, string cluster, string site, string routingKey = "")
     {
-        var link = site.TrimEnd('/') + Urls.Rooted(e.Page);
-        return form == SlackForm
-            ? JsonSerializer.Serialize(new { text = Text(e, cluster, site.Length > 0 ? link : "") }, Json)
-            : JsonSerializer.Serialize(new { id = delivery, @event = e.Kind, at = e.At, cluster, title = e.Title, detail = e.Detail, by = e.By, subject = e.Subject, plan = e.Plan.Length > 0 ? e.Plan : null, link }, Json);
+        var (link, isResolved) = (site.TrimEnd('/') + Urls.Rooted(e.Page), e.Phase == EventPhase.Resolved);
+        return JsonSerializer.Serialize(
+            form switch
+            {
+                SlackForm => new { text = Text(e, cluster, site.Length > 0 ? link : "") },
+                WebhookForms.Alertmanager => PagerBodies.Alertmanager(e, cluster, link),
+                WebhookForms.PagerDuty => PagerBodies.PagerDuty(e, cluster, link, routingKey),
+                _ => new
+                {
+                    id = delivery, @event = isResolved ? WebhookKinds.Resolved : e.Kind, at = e.At, cluster, title = TitleOf(e), detail = e.Detail, by = e.By,
+                    subject = e.Subject, plan = e.Plan.Length > 0 ? e.Plan : null, link, severity = Show.Word(e.Severity),
+                    incident = e.Since is null ? null : PagerBodies.IncidentId(e, cluster), resolves = isResolved ? e.Kind : null,
+                },
+            },
+            Json);
     }
+
+    /// <summary>The title, marked if the incident is over or repeated.</summary>
+    public static string TitleOf(WebhookEvent e) => e.Phase == EventPhase.Raised ? e.Title : $"{e.Phase}: {e.Title}";
 
     private static string Text(WebhookEvent e, string cluster, string link)
     {
-        var text = new StringBuilder().Append('*').Append(Escaped(e.Title)).Append("* · ").Append(Escaped(cluster));
+        var text = new StringBuilder().Append('*').Append(Escaped(TitleOf(e))).Append("* · ").Append(Escaped(cluster));
         if (e.By.Length > 0)
         {
             text.Append(" · ").Append(Escaped(e.By));
         }
 
-        if (e.Detail.Length > 0)
+        if (e is { Phase: EventPhase.Raised, Severity: not EventSeverity.Info })
+        {
+            text.Append(" · ").Append(Show.Word(e.Severity));
+        }
+
+        if (e.Detail.Length > 0 && e.Phase == EventPhase.Raised)
         {
             text.Append('\n').Append(Escaped(e.Detail));
         }

@@ -1,13 +1,13 @@
 using System.Net;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
 /// <summary>What is wrong with a webhook, and how much of its address may be shown.</summary>
 internal static class WebhookCheck
 {
-    /// <summary>Why a link-local address is refused.</summary>
-    public const string LinkLocal = "Link-local addresses (169.254.0.0/16, fe80::/10) are not allowed. Use a routable address.";
+    public const string NeedsRoutingKey = "PagerDuty needs the integration key of an Events API v2 integration: 32 letters and digits.";
 
     private const int MaxName = 64;
     private const int MaxUrl = 2000;
@@ -27,9 +27,14 @@ internal static class WebhookCheck
             problems["url"] = [UrlProblem(input.Url ?? "")!];
         }
 
-        if (input.Form is { } form ? form is not (WebhookBody.JsonForm or WebhookBody.SlackForm) : false)
+        if (input.Form is { } form && WebhookForms.All.All(known => known.Form != form))
         {
-            problems["form"] = [$"\"{input.Form}\" is not a payload format. Use json or slack."];
+            problems["form"] = [$"\"{input.Form}\" is not a payload format. Use json, slack, alertmanager or pagerduty."];
+        }
+
+        if (input.RoutingKey is { } key ? key.Trim().Length is 0 or > MaxName || !key.Trim().All(char.IsAsciiLetterOrDigit) : isNew && input.Form == WebhookForms.PagerDuty)
+        {
+            problems["routingKey"] = [NeedsRoutingKey];
         }
 
         if (input.Events is { } events ? events.Count == 0 : isNew)
@@ -47,16 +52,12 @@ internal static class WebhookCheck
     /// <summary>The address with everything after the host left out: the path of such addresses is often a secret by itself.</summary>
     public static string Shown(string url) => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? $"{uri.Scheme}://{uri.Authority}{(uri.PathAndQuery.Length > 1 ? "/…" : "")}" : "";
 
-    /// <summary>Whether an address is only good on its own link. Cloud machines answer there with their credentials, and no receiver lives there.</summary>
-    public static bool IsLinkLocal(IPAddress address) =>
-        address.IsIPv6LinkLocal || (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).GetAddressBytes() is [169, 254, _, _];
-
     private static string Kinds => string.Join(", ", WebhookKinds.All.Select(k => k.Kind));
 
     private static string? UrlProblem(string url) =>
         url.Length > MaxUrl ? $"The URL has {url.Length} characters; the limit is {MaxUrl}."
         : !Uri.TryCreate(url.Trim(), UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0 ? "Invalid URL. Use https://host/path, or http:// within a trusted network."
         : uri.UserInfo.Length > 0 ? "The URL must not contain credentials. Authenticate deliveries by their signature."
-        : IPAddress.TryParse(uri.DnsSafeHost, out var address) && IsLinkLocal(address) ? LinkLocal
+        : IPAddress.TryParse(uri.DnsSafeHost, out var address) && OutboundHttp.IsLinkLocal(address) ? OutboundHttp.LinkLocal
         : null;
 }

@@ -12,6 +12,12 @@ internal static class WebhookKinds
     public const string ClusterStatus = "cluster-status";
     public const string CapacityShort = "capacity-short";
     public const string ResizeFailed = "resize-failed";
+    public const string PlanFinished = "plan-finished";
+    public const string Overload = "overload";
+    public const string CapacityRunsOut = "capacity-runs-out";
+
+    /// <summary>The end of any other event that the webhook receives. Only the JSON format has to ask for it.</summary>
+    public const string Resolved = "resolved";
 
     /// <summary>Sent by hand only; every webhook gets it.</summary>
     public const string Test = "test";
@@ -23,7 +29,8 @@ internal static class WebhookKinds
         (MigrationFailed, "A migration fails or is cancelled"), (NodeLost, "A node is down"), (SkillLost, "The forecast is worse than the "
             + "baseline"),
         (ClusterStatus, "The cluster's status changes"), (CapacityShort, "More primaries are needed within a day"),
-        (ResizeFailed, "A resize fails"),
+        (ResizeFailed, "A resize fails"), (PlanFinished, "A plan finishes or fails"), (Overload, "No plan relieves an overload"),
+        (CapacityRunsOut, "CPU or memory runs out within four weeks"), (Resolved, "One of these conditions ends"),
     ];
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>

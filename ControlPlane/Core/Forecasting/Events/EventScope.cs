@@ -3,7 +3,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
 
-/// <summary>Which segments an event concerns: "all", "segments 3,7-9", or "keys {sale}*".</summary>
+/// <summary>Which segments an event concerns: "all", "segments 3,7-9", a hash tag such as "{sale}", or "keys {sale}*".</summary>
 /// <param name="Text">As it was given.</param>
 /// <param name="Segments">Null: all.</param>
 internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segments)
@@ -19,6 +19,7 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
         var words = text.Trim().Split(' ', 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return words switch
         {
+            _ when KeyName.SlotOfTag(text.Trim()) is { } slot => (OfSlot(text.Trim(), slot, segmentCount, layout), ""),
             ["all"] => (All, ""),
             ["segments", var list] => OfList(text.Trim(), list, segmentCount),
             ["keys", var pattern] => OfPattern(text.Trim(), pattern, segmentCount, layout),
@@ -57,7 +58,9 @@ internal sealed record EventScope(string Text, IReadOnlyList<SegmentId>? Segment
             return (null, $"keys like '{pattern}' lie in every segment; fix the hash tag, as in 'keys {{sale}}*', or give the scope 'all'");
         }
 
-        var slot = Slot.Of(Encoding.UTF8.GetBytes(decisive));
-        return (new EventScope(text, [layout?.SegmentOf(slot) ?? new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]), "");
+        return (OfSlot(text, Slot.Of(Encoding.UTF8.GetBytes(decisive)), segmentCount, layout), "");
     }
+
+    private static EventScope OfSlot(string text, int slot, int segmentCount, SlotLayout? layout) =>
+        new(text, [layout?.SegmentOf(slot) ?? new SegmentId((ushort)(slot / (Slot.Count / segmentCount)))]);
 }

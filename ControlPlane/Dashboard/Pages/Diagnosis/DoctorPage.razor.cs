@@ -1,6 +1,4 @@
 using Microsoft.AspNetCore.Components;
-using Microsoft.JSInterop;
-using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Diagnosis;
@@ -14,12 +12,6 @@ public sealed partial class DoctorPage
 
     [Inject]
     private IDoctor Doctor { get; set; } = null!;
-
-    [Inject]
-    private IJSRuntime Js { get; set; } = null!;
-
-    [Inject]
-    private ISnackbar Snackbar { get; set; } = null!;
 
     private IEnumerable<NodeDiagnosis> ShownNodes => report!.Nodes.OrderByDescending(n => n.Findings.Max(f => (int?)f.Level) ?? -1);
 
@@ -56,20 +48,6 @@ public sealed partial class DoctorPage
         isChecking = false;
     }
 
-    private async Task CopyAsync(string fix)
-    {
-        var copied = await Js.InvokeAsync<bool>("shardConsole.copy", fix);
-        Snackbar.Tell(copied ? "Copied" : "The browser blocked copying", copied ? Severity.Normal : Severity.Warning);
-    }
-
     private string Affected(FindingLevel level) =>
         $"{report!.Nodes.Count(n => n.Findings.Any(f => f.Level == level))} of {Show.Of(report.Nodes.Count, "node")} affected";
-
-    private static (string Text, string Tone) LevelOf(Finding finding) => finding.Level switch
-    {
-        FindingLevel.Clients => ("affects clients", "err"),
-        FindingLevel.Watching => ("affects monitoring", "err"),
-        FindingLevel.Moves => ("blocks migrations", "warn"),
-        _ => ("note", "plain"),
-    };
 }

@@ -10,6 +10,8 @@ internal static class HeatmapBuilder
     /// <summary>Leader index of a row that nobody leads.</summary>
     public const ushort NoLeader = ushort.MaxValue;
 
+    private const int MostNames = 100;
+
     /// <summary>The frame of this input.</summary>
     public static HeatmapFrame Build(HeatmapInput input) => Build(input, out _);
 
@@ -217,6 +219,9 @@ internal static class HeatmapBuilder
         {
             Slots = input.Layout is { } layout ? [.. Enumerable.Range(0, layout.SegmentCount).Select(s => layout.SlotsOf(new SegmentId((ushort)s)).Brief())] : null,
             HasPrimaries = input.Capabilities.HasPrimaries,
+            Capacity = double.IsFinite(input.Terms.Capacity) ? input.Terms.Capacity : 0,
+            Names = input.Terms.KeyGroups().Segments.Values is var named && named.Any()
+                ? named.OrderByDescending(s => s.Millicores).Take(MostNames).Union(named.OrderByDescending(s => s.Bytes).Take(MostNames)).ToDictionary(s => s.Segment, s => s.Label) : null,
         };
     }
 }

@@ -32,6 +32,14 @@ internal sealed record HeatmapMarks(
     /// <summary>Shards have primaries instead of leaders; left out if not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPrimaries { get; init; }
+
+    /// <summary>A primary's CPU in millicores, for percentages; left out without primaries.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Capacity { get; init; }
+
+    /// <summary>By segment, the keys that dominate it: "{tenant-3}, slot 4128". Only the hottest and largest; left out if none is known.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<int, string>? Names { get; init; }
 }
 
 /// <summary>A cell whose value or 90th percentile is above the scale's top, where a byte says no more than "at least": what it is.</summary>

@@ -26,6 +26,8 @@ internal sealed record HeatmapInput(
     /// <summary>Decides the terms in the frame.</summary>
     public FleetCapabilities Capabilities { get; init; } = FleetCapabilities.All;
 
+    public ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
+
     /// <summary>Most rows that are sent.</summary>
     public const int MaxHeight = 2048;
 }

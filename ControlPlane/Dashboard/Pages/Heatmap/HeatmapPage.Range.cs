@@ -7,7 +7,9 @@ public sealed partial class HeatmapPage
 
     private bool choosingRange;
 
-    private static string RangeText(string word) => word == CustomRange ? "Custom…" : word[..^1] + "\u00A0" + word[^1];
+    private static string RangeText(string word) => word == CustomRange ? "Custom…" : word[..^1] + "\u00A0" + (word[^1] == 'm' ? "min" : word[^1]);
+
+    private HeatmapView Opening => HeatmapView.Fitting(Queries.Summary().Now - History.Oldest ?? TimeSpan.Zero);
 
     // What is shown, as the form's first answer.
     private (DateTimeOffset From, DateTimeOffset To) Span =>

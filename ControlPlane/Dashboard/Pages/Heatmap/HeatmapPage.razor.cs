@@ -16,7 +16,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 {
     private const string NoneAhead = "No forecast";
 
-    private static readonly string[] RangeItems = ["6h", "24h", "48h", "7d", "4w", CustomRange];
+    private static readonly string[] RangeItems = ["5m", "30m", "2h", "6h", "24h", "48h", "7d", "4w", CustomRange];
     private static readonly string[] AheadItems = ["24 h ahead", "6 h ahead", "1 h ahead", NoneAhead];
     private static readonly string[] LeadItems = ["1 h lead time", "24 h lead time"];
     private static readonly string[] RowItems = ["By slot", "By shard", "By node", "Hottest first", "One row per shard", "One row per node"];
@@ -156,7 +156,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private protected override async Task LoadAsync(CancellationToken cancellation)
     {
         TakeFleet();
-        hotSpots = HotSpotText.Of(Shards, Queries.Summary().Now, Zone);
+        hotSpots = HotSpotText.Of(Shards, Queries.Summary().Now, Zone, Terms);
         patterns = Queries.Map().SegmentCount == 0 ? [] : await Source.PatternsAsync(View.Metric, cancellation);
         planId = (await Plans.ListAsync(cancellation)).Where(p => p.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running)
             .OrderBy(p => p.UsefulUntil ?? DateTimeOffset.MaxValue).FirstOrDefault()?.Id;
@@ -299,7 +299,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private void Go(HeatmapView view, bool replace = false)
     {
-        var query = view.ToQuery();
+        var query = view.ToQuery(Opening);
         var segments = Shell is { Narrow: true } && view.Rows == HeatmapRows.Segments ? (query.Length == 0 ? "?" : "&") + "rows=seg" : "";
 
         // The segment's drawer lies over the view and stays where it is.
@@ -336,6 +336,12 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         }
 
         View = view ?? HeatmapView.Default;
+        if (!query.ContainsKey("range"))
+        {
+            var fitsAhead = !query.ContainsKey("ahead") && View is { From: null, Mode: not HeatmapMode.AfterPlan };
+            View = View with { Range = Opening.Range, AheadHours = fitsAhead ? Opening.AheadHours : View.AheadHours };
+        }
+
         if (Shell is { Narrow: true } && !query.ContainsKey("rows"))
         {
             // A phone has the height for shards, not for segments.

@@ -178,7 +178,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         return new HeatmapInput(
             view, Math.Clamp(maxRows, 1, HeatmapInput.MaxHeight), summary.Now, SequenceOf(view, summary.Now, summary.ClockFactor), queries.Map(),
             [.. queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)], queries.Shards(), columns, first, values, low, high,
-            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan) { Layout = queries.OwnLayout(), Capabilities = summary.Capabilities };
+            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan) { Layout = queries.OwnLayout(), Capabilities = summary.Capabilities, Terms = summary.Terms };
     }
 
     // About a day at a time: weeks of forecasts an hour ahead are thousands of columns of all segments.
@@ -197,7 +197,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
 
     /// <summary>Number of a view's frame at a moment: a whole view changes with the minute, a zoomed one with its ten-second columns, and on a fast clock neither more often than people look.</summary>
     internal static uint SequenceOf(HeatmapView view, DateTimeOffset now, double clockFactor) =>
-        (uint)(now.ToUnixTimeSeconds() / Math.Max(view.IsZoomed ? 10 : 60, (long)(LeastSeconds * clockFactor)));
+        (uint)(now.ToUnixTimeSeconds() / Math.Max(view.IsZoomed || view.Range.TotalHours < 1 ? 10 : 60, (long)(LeastSeconds * clockFactor)));
 
     private static void Keep<T>(ConcurrentDictionary<string, T> kept, string key, T value)
     {

@@ -20,8 +20,11 @@ internal static class HeatmapTiers
     private const int ZoomedColumns = 480;
 
     // Per range, oldest first: how far back the tier reaches and its step, in minutes.
-    private static readonly Dictionary<TimeSpan, (int Back, int Step)[]> Plans = new()
+    private static readonly Dictionary<TimeSpan, (int Back, double Step)[]> Plans = new()
     {
+        [TimeSpan.FromMinutes(5)] = [(5, 1 / 6.0)],
+        [TimeSpan.FromMinutes(30)] = [(30, 1 / 6.0)],
+        [TimeSpan.FromHours(2)] = [(120, 1)],
         [TimeSpan.FromHours(6)] = [(360, 1)],
         [TimeSpan.FromHours(24)] = [(1440, 5), (120, 1)],
         [TimeSpan.FromHours(48)] = [(2880, 20), (720, 5), (60, 1)],
@@ -36,14 +39,14 @@ internal static class HeatmapTiers
     public static IReadOnlyList<HeatmapTier> Of(HeatmapView view, DateTimeOffset now) =>
         view.From is { } from && view.To is { } to ? Zoomed(from, to, now) : Whole(Plans[view.Range], now);
 
-    private static List<HeatmapTier> Whole((int Back, int Step)[] plan, DateTimeOffset now)
+    private static List<HeatmapTier> Whole((int Back, double Step)[] plan, DateTimeOffset now)
     {
         var tiers = new List<HeatmapTier>(plan.Length);
         for (var i = 0; i < plan.Length; i++)
         {
             // A tier begins on a multiple of its own step that is also one of the tier before, and ends where the next begins.
-            var step = TimeSpan.FromMinutes(plan[i].Step);
-            var start = Floor(now - TimeSpan.FromMinutes(plan[i].Back), TimeSpan.FromMinutes(plan[Math.Max(0, i - 1)].Step));
+            var step = StepOf(plan[i].Step);
+            var start = Floor(now - TimeSpan.FromMinutes(plan[i].Back), StepOf(plan[Math.Max(0, i - 1)].Step));
             var end = i + 1 < plan.Length ? Floor(now - TimeSpan.FromMinutes(plan[i + 1].Back), step) : Floor(now, step);
             if (start < end)
             {
@@ -68,6 +71,8 @@ internal static class HeatmapTiers
         last = last > now ? Floor(now, step) : last;
         return first < last ? [new HeatmapTier(first, last, step)] : [];
     }
+
+    private static TimeSpan StepOf(double minutes) => TimeSpan.FromSeconds(Math.Round(60 * minutes));
 
     private static DateTimeOffset Floor(DateTimeOffset at, TimeSpan step) => new(at.UtcTicks - (at.UtcTicks % step.Ticks), TimeSpan.Zero);
 }

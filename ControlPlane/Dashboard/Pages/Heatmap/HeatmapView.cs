@@ -38,7 +38,7 @@ internal enum HeatmapOrder
 /// <summary>
 /// A view of the heatmap: the same words in the page's URL and in <c>GET /api/v1/heatmap</c>.
 /// </summary>
-/// <param name="Range">Past shown: 6 h, 24 h, 48 h, 7 d or 4 w.</param>
+/// <param name="Range">Past shown, from 5 minutes to 4 weeks.</param>
 /// <param name="AheadHours">Forecast shown: 0, 1, 6 or 24 hours.</param>
 /// <param name="Lead">How long before a moment its forecast was made, in the Error mode: 1 h or 24 h.</param>
 /// <param name="Node">Only what this node leads; null: all.</param>
@@ -60,7 +60,8 @@ internal sealed record HeatmapView(
         null, 0, null, null, 0, -1, 0, null, null);
 
     private static readonly (string Word, TimeSpan Value)[] RangeWords =
-        [("6h", TimeSpan.FromHours(6)), ("24h", TimeSpan.FromHours(24)), ("48h", TimeSpan.FromHours(48)), ("7d", TimeSpan.FromDays(7)), ("4w", TimeSpan.FromDays(28))];
+        [("5m", TimeSpan.FromMinutes(5)), ("30m", TimeSpan.FromMinutes(30)), ("2h", TimeSpan.FromHours(2)),
+        ("6h", TimeSpan.FromHours(6)), ("24h", TimeSpan.FromHours(24)), ("48h", TimeSpan.FromHours(48)), ("7d", TimeSpan.FromDays(7)), ("4w", TimeSpan.FromDays(28))];
 
     private static readonly (string Word, int Value)[] AheadWords = [("0h", 0), ("1h", 1), ("6h", 6), ("24h", 24)];
 
@@ -84,6 +85,11 @@ internal sealed record HeatmapView(
 
     /// <summary>The view that leaves out what zooming and the browser add.</summary>
     public HeatmapView Unzoomed => this with { From = null, To = null, FirstSegment = 0, LastSegment = -1, Brightness = 0, Pin = null };
+
+    /// <summary>The default view, narrowed to the time for which there is history.</summary>
+    public static HeatmapView Fitting(TimeSpan history) =>
+        RangeWords.Select(word => word.Value).First(range => range >= history / 2 || range == Default.Range) is var fitting && fitting.TotalHours < 24
+            ? Default with { Range = fitting, AheadHours = fitting.TotalHours switch { < 2 => 0, < 6 => 1, _ => 6 } } : Default with { Range = fitting };
 
     /// <summary>Reads a query. A word that is not known is an error that names the parameter, its value and what may stand there.</summary>
     /// <param name="get">Value of a parameter; null or empty where it is absent.</param>
@@ -175,7 +181,8 @@ internal sealed record HeatmapView(
     }
 
     /// <summary>The query of this view, without what is as in <see cref="Default"/>; empty or beginning with "?".</summary>
-    public string ToQuery()
+    /// <param name="assumed">The view of a page without a query. What differs from it is written too.</param>
+    public string ToQuery(HeatmapView? assumed = null)
     {
         var text = new StringBuilder();
         void Add(string name, string? value, bool differs)
@@ -189,7 +196,7 @@ internal sealed record HeatmapView(
         static string? Ms(DateTimeOffset? at) => at?.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture);
         static string Int(int value) => value.ToString(CultureInfo.InvariantCulture);
 
-        Add("range", RangeWord, Range != Default.Range);
+        Add("range", RangeWord, Range != Default.Range || Range != (assumed ?? Default).Range);
         Add("ahead", Word(AheadWords, AheadHours), AheadHours != Default.AheadHours);
         Add("metric", Word(MetricWords, Metric), Metric != Default.Metric);
         Add("mode", Word(ModeWords, Mode), Mode != Default.Mode);

@@ -36,7 +36,7 @@ public sealed partial class HeatmapPage
 
             if (!any && Shards.Any(s => double.IsFinite(s.Peak)))
             {
-                yield return ("No hot spots", "all shards stay below the threshold", "ok", Urls.Fleet);
+                yield return ("No hot spots", Can.HasPrimaries ? "all primaries stay below their limit" : "all shards stay below the threshold", "ok", Urls.Fleet);
             }
 
             foreach (var chip in patterns.Select(PatternChip))
@@ -46,7 +46,7 @@ public sealed partial class HeatmapPage
 
             if (View.Shard > 0)
             {
-                yield return ("Filter", new ShardId((ushort)View.Shard).ToString(), "accent", Urls.Heatmap + ResetView().ToQuery());
+                yield return ("Filter", Terms.Shard(new ShardId((ushort)View.Shard)), "accent", Urls.Heatmap + ResetView().ToQuery());
             }
         }
     }
@@ -57,7 +57,7 @@ public sealed partial class HeatmapPage
         var part = View with { From = p.From, To = p.To, FirstSegment = p.FirstSegment, LastSegment = p.LastSegment };
         return p.Kind switch
         {
-            HeatmapPatternKind.HotLine => ("Always hot", $"segment {p.FirstSegment}, {share}", "accent", SegmentUrl(p.FirstSegment)),
+            HeatmapPatternKind.HotLine => ("Always hot", $"{Terms.Keys(p.FirstSegment)}, {share}", "accent", SegmentUrl(p.FirstSegment)),
             HeatmapPatternKind.Sequential => ("Sequential scan", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", Urls.Heatmap + part.ToQuery()),
             HeatmapPatternKind.Periodic => ("Daily cycle", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
             _ => ("Steady", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
@@ -74,6 +74,7 @@ public sealed partial class HeatmapPage
                 return [];
             }
 
+            var unit = Terms.HasPrimaries && View.Metric.Unit() == "mcore" ? 100 / Terms.Capacity : 1;
             var rows = new List<HotRow>(map.SegmentCount);
             for (var s = 0; s < map.SegmentCount; s++)
             {
@@ -84,7 +85,7 @@ public sealed partial class HeatmapPage
                 }
 
                 var peak = ahead.MaxBy(k => frame.Q50[k][s]);
-                rows.Add(new HotRow(s, shard.ToString(), NameOf(LeaderOf(shard)), At(frame, s, now.AddMinutes(5)), At(frame, s, now.AddHours(1)), At(frame, s, now.AddHours(6)), frame.Q50[peak][s], frame.Starts[peak]));
+                rows.Add(new HotRow(s, shard.ToString(), NameOf(LeaderOf(shard)), unit * At(frame, s, now.AddMinutes(5)), unit * At(frame, s, now.AddHours(1)), unit * At(frame, s, now.AddHours(6)), unit * frame.Q50[peak][s], frame.Starts[peak]));
             }
 
             return [.. rows.OrderByDescending(r => r.Peak).ThenBy(r => r.Segment)];

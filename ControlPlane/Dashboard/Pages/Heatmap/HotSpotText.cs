@@ -16,21 +16,26 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
     public bool IsCurrent => Shard.Now > Shard.Threshold;
 
     /// <summary>"s-07 exceeds its threshold: 133 % now".</summary>
-    public string Sentence => $"{Shard.Id} {Before} threshold{After}";
+    public string Sentence => $"{Terms.Shard(Shard.Id)} {Before} {(Terms.HasPrimaries ? "load limit" : "threshold")}{After}";
 
     /// <summary>"s-07: 133 % now".</summary>
-    public string Brief => $"{Shard.Id}: {Figure}";
+    public string Brief => $"{Terms.Shard(Shard.Id)}: {Figure}";
+
+    private ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
 
     /// <summary>The hot spots among the shards: current ones first, then by their highest load.</summary>
-    public static IReadOnlyList<HotSpotText> Of(IEnumerable<ShardRow> shards, DateTimeOffset now, DisplayZone zone) =>
+    public static IReadOnlyList<HotSpotText> Of(
+        IEnumerable<ShardRow> shards, DateTimeOffset now, DisplayZone zone, ClusterTerms? terms = null) =>
     [
-        .. shards.Where(s => s.Threshold > 0 && (s.CrossesAt is not null || s.Now > s.Threshold)).Select(s => Of(s, now, zone))
+        .. shards.Where(s => s.Threshold > 0 && (s.CrossesAt is not null || s.Now > s.Threshold))
+            .Select(s => Of(s, now, zone, terms ??= ClusterTerms.OwnNodes) with { Terms = terms })
             .OrderByDescending(t => t.IsCurrent).ThenByDescending(t => double.MaxNumber(t.Shard.Now, t.Shard.Peak) / t.Shard.Threshold),
     ];
 
-    private static HotSpotText Of(ShardRow shard, DateTimeOffset now, DisplayZone zone)
+    private static HotSpotText Of(ShardRow shard, DateTimeOffset now, DisplayZone zone, ClusterTerms terms)
     {
-        var (measured, peak) = (Show.Percent(shard.Now / shard.Threshold), Show.Percent(shard.Peak / shard.Threshold));
+        string Load(double load) => terms.HasPrimaries ? $"{terms.Load(load)} CPU" : Show.Percent(load / shard.Threshold);
+        var (measured, peak) = (Load(shard.Now), Load(shard.Peak));
 
         // A peak in the forecast step that has begun has no time of its own: "now" would read as measured.
         var at = shard.PeakAt > now ? $" at {zone.When(shard.PeakAt, now)}" : "";
@@ -47,7 +52,8 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
             return new HotSpotText(shard, "is predicted to exceed its", $"{when}, peak {peak}{(at == when ? "" : at)}", figure);
         }
 
-        return double.IsFinite(shard.Now)
+        return terms.HasPrimaries ? new HotSpotText(shard, "is predicted to exceed its", $" shortly, {figure}", figure)
+            : double.IsFinite(shard.Now)
             ? new HotSpotText(shard, $"is at {measured} of its", $" now, predicted peak {peak}{at}", figure)
             : new HotSpotText(shard, $"is predicted to reach {peak} of its", at, figure);
     }

@@ -11,7 +11,7 @@ internal static class HotSpotChart
     public static ChartModel? Of(HotSpot spot, ShardStrips strips, DateTimeOffset now)
     {
         var row = spot.Shard is { } shard ? strips.Shards.ToList().IndexOf(shard) : -1;
-        List<(DateTimeOffset Start, double Load)> history = row < 0 ? [] : [.. strips.Times.Zip(strips.Rows[row])];
+        List<(DateTimeOffset Start, double Load)> history = row < 0 ? [] : [.. strips.Times.Zip(strips.Rows[row].Select(ofLimit => ofLimit * spot.Limit))];
         var measured = history.Take(strips.FirstForecastColumn).ToList();
         var predicted = row < 0 ? [.. spot.Steps] : history.Skip(strips.FirstForecastColumn).ToList();
         var planned = spot.StepsAfterPlan.Count == predicted.Count ? predicted.Select(p => p.Start).Zip(spot.StepsAfterPlan).ToList() : [];
@@ -34,7 +34,7 @@ internal static class HotSpotChart
         {
             Now = measured.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
             Series = series,
-            Limits = [new ChartLimit(spot.Limit, $"{spot.LimitTerm.Name} {Show.Percent(spot.Limit)}", "warn")],
+            Limits = [new ChartLimit(spot.Limit, $"{spot.LimitName} {Show.Percent(spot.Limit)}", "warn")],
         };
     }
 

@@ -53,7 +53,7 @@ public sealed partial class OverviewPage
     private bool PlanWaits => overview is { } o && double.IsFinite(o.BalanceAfterPlan) && o.Needs.Any(n => n.Kind == "plan");
 
     // By name while they fit, as everywhere; else those that will be fullest.
-    private IEnumerable<NodeRow> ShownNodes => Nodes.Count <= MostNodes ? Nodes : Nodes.OrderByDescending(n => Height(CpuOf(n))).Take(MostNodes);
+    private IEnumerable<NodeRow> ShownNodes => Serving.Count() <= MostNodes ? Serving : Serving.OrderByDescending(n => Height(CpuOf(n))).Take(MostNodes);
 
     private string MemoryCapacity => Serving.All(n => n.Capacity.MemoryBytes > 0) ? $"of {Show.Bytes(Serving.Sum(n => (double)n.Capacity.MemoryBytes))}" : "";
 
@@ -98,10 +98,10 @@ public sealed partial class OverviewPage
         var isUnused = !IsForecast && Shards.All(s => s.Keys == 0);
         ranked = [.. HotSpot.Rank(Nodes, Shards).Where(s => !isUnused || s.Resource != "CPU")];
         spotChart = Spot is { } spot ? HotSpotChart.Of(spot, overview.Strips, now) : null;
-        var fleet = overview.Fleet;
+        var fleet = ChartModels.WithShortForecast(overview.Fleet, now);
         fan = ChartModels.Fan(fleet, now, $"{now.ToUnixTimeSeconds() / 30}|{fleet.ForecastTimes.FirstOrDefault().ToUnixTimeSeconds()}|{fleet.Times.Count}", FleetWords(fleet), fleet.Unit == "mcore" ? "cores" : fleet.Unit, fleet.Unit == "mcore" ? 1000 : 1) with
         {
-            Spans = ChartModels.FirstOver(Shards),
+            Spans = [.. ChartModels.FirstOver(Shards, Terms).Where(span => span.From <= fleet.ForecastTimes.LastOrDefault().ToUnixTimeMilliseconds())],
         };
         if (fan.Bands is [var wide])
         {
@@ -179,13 +179,13 @@ public sealed partial class OverviewPage
             // The same rule as for nodes: the highest load from now on is at least the current one.
             var (peak, at) = shard.Now > shard.Peak || double.IsNaN(shard.Peak) ? (shard.Now, now) : (shard.Peak, shard.PeakAt ?? now);
             rows.Add(new StripRow(
-                shard.Id.ToString(), NameOf(shard.Leader), IndexOf(shard.Leader), Show.Percent(peak / shard.Threshold), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
+                Terms.Shard(shard.Id), Terms.HasPrimaries ? "" : NameOf(shard.Leader), IndexOf(shard.Leader), Terms.HasPrimaries ? Terms.Load(peak) : Show.Percent(peak / shard.Threshold), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
                 Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
 
         return new StripModel(
             $"{(source.Times.Count == 0 ? 0 : source.Times[0].ToUnixTimeSeconds())}|{string.Join(',', rows.Select(r => r.Name + r.Node + r.Peak + r.At))}|{source.FirstForecastColumn}/{source.Times.Count}|{Queries.Map().Epoch}|{Queries.Summary().ForecastAt?.ToUnixTimeSeconds()}",
-            $"Load of the hottest shards against the sharding threshold. {ranked.FirstOrDefault(s => s is { IsHot: true, Shard: not null })?.Describe(now, Zone) ?? "No shard exceeds it"}.",
+            $"{Terms.Say("Load of the hottest shards against the sharding threshold.")} {ranked.FirstOrDefault(s => s is { IsHot: true, Shard: not null })?.Describe(now, Zone) ?? "No shard exceeds it"}.",
             ChartModels.Millis(source.Times), source.FirstForecastColumn, now.ToUnixTimeMilliseconds(), rows);
     }
 

@@ -84,6 +84,8 @@ public sealed partial class ImportPage
             var done = rows.Where(r => r is { State: "done", IsGenerated: false }).ToArray();
             return running.Length > 0
                 ? $"Importing {running[0].FileName}: {Show.Percent(running[0].Progress)}, {Show.Count(running[0].Rows)} rows. You can leave this page."
+                : Array.Find(done, r => r.IsEstimated) is { } estimated ? $"From Prometheus: {estimated.Summary}"
+                : rows.Count == 0 && Can.HasPrimaries ? "Import the history in Prometheus, or a query log, so that forecasts work from the first day."
                 : rows.Count == 0 ? "Import a query log so that forecasts have history from the first day."
                 : done.Length == 0 && generated.Length > 0 ? "Forecasts use generated data. Import a query log to use your own."
                 : $"{Show.Of(done.Sum(r => r.Rows), "request")} imported from {Show.Of(done.Length, "log")}.";
@@ -200,7 +202,7 @@ public sealed partial class ImportPage
         {
             { x => x.Verb, "Delete import" },
             { x => x.Happens, [$"The history of {row.FileName} is deleted, {Zone.When(row.From, Queries.Summary().Now)} to {Zone.When(row.To, Queries.Summary().Now)}.", "Measured history applies again where the log overwrote it.", "The forecast is recomputed. Access patterns from the log decay over time."] },
-            { x => x.Clients, "No effect on clients." }, { x => x.Undo, row.IsGenerated ? "Generated history cannot be restored." : "Import the file again." }, { x => x.Call, new ApiCall("DELETE", $"/api/v1/query-logs/{row.Id}") },
+            { x => x.Clients, "No effect on clients." }, { x => x.Undo, row.IsGenerated ? "Generated history cannot be restored." : row.IsEstimated ? "Import from Prometheus again." : "Import the file again." }, { x => x.Call, new ApiCall("DELETE", $"/api/v1/query-logs/{row.Id}") },
             { x => x.AsksReason, false }, { x => x.IsDestructive, true },
             { x => x.Do, async _ => await Imports.TakeBackAsync(row.Id, UserName, Gone) is { Done: false } refused ? refused.Detail : null },
         };

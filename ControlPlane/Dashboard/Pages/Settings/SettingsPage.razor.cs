@@ -159,7 +159,8 @@ public sealed partial class SettingsPage
         _ => $"Keep {Named(rule)} in different shards",
     };
 
-    private static string Named(ConstraintRule rule) =>
+    private static string Named(ConstraintRule rule) => rule.Tags.Count > 0
+        ? string.Join(", ", rule.Tags.Take(12).Concat(rule.Segments.Count > 0 ? [Named(rule with { Tags = [] })] : [])) :
         $"{(rule.Segments.Count == 1 ? "segment" : "segments")} {string.Join(", ", rule.Segments.Take(12))}{(rule.Segments.Count > 12 ? $" and {rule.Segments.Count - 12} more" : "")}";
 
     /// <summary>What was changed and not saved when the page had to be loaded again.</summary>

@@ -124,9 +124,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         // INFO comes last, so that a reset of the counters while they are read shows in it.
         var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned) : null;
         var at = time.GetUtcNow();
-        var info = new ServerInfo(
-            (await (counted?.Stats == SlotStats.Enabled ? server.AskAsync("INFO", "default", "commandstats") : server.AskAsync("INFO")))
-            .ToString());
+        var info = new ServerInfo((await server.AskAsync("INFO", "all")).ToString());
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
         var snapshot = new NodeSnapshot(address, at, info, clusterInfo["cluster_state"] == "ok", view, setup)
         {

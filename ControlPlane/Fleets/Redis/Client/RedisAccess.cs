@@ -28,7 +28,7 @@ internal sealed class RedisAccess
 
         (Seeds, Timeout, map) = ([.. seeds.Select(s => s.Address)], timeout, ParseMap(options.Map));
         User = seeds.Select(s => s.User).Prepend(options.User).FirstOrDefault(user => user.Length > 0) ?? "default";
-        (passwordFile, ChangesMembers) = (options.PasswordFile, options.AllowsScaling);
+        (passwordFile, ChangesMembers, NoKeyNames) = (options.PasswordFile, options.AllowsScaling, options.NoKeyNames);
         Password = options.PasswordFile.Length > 0 ? ReadPassword(options.PasswordFile)
             : seeds.Select(s => s.Password).Append(options.Password).FirstOrDefault(password => password.Length > 0) ?? "";
         certificates ??= new TlsCertificates(time);
@@ -42,6 +42,9 @@ internal sealed class RedisAccess
     public IReadOnlyList<ServerAddress> Seeds { get; }
 
     public string User { get; }
+
+    /// <summary>Commands that return key names are not sent.</summary>
+    public bool NoKeyNames { get; }
 
     /// <summary>Empty if there is none.</summary>
     public string Password { get; private set; }

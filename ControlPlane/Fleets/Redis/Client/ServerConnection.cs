@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Load.Intake;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -38,6 +39,8 @@ internal sealed class ServerConnection : IDisposable
     /// <summary>The connection failed or timed out, and has to be replaced.</summary>
     public bool IsBroken => isBroken;
 
+    private bool NoKeyNames { get; init; }
+
     /// <exception cref="ServerException">The server cannot be reached, or refuses the sign-in.</exception>
     public static async Task<ServerConnection> OpenAsync(ServerAddress address, RedisAccess access, CancellationToken cancellation)
     {
@@ -66,7 +69,7 @@ internal sealed class ServerConnection : IDisposable
         try
         {
             var multiplexer = await ConnectionMultiplexer.ConnectAsync(options);
-            return new ServerConnection(multiplexer, access.User) { RequiresAuth = probe.RequiresAuth };
+            return new ServerConnection(multiplexer, access.User) { RequiresAuth = probe.RequiresAuth, NoKeyNames = access.NoKeyNames };
         }
         catch (RedisConnectionException)
         {
@@ -84,6 +87,11 @@ internal sealed class ServerConnection : IDisposable
     /// <exception cref="ServerException">An error reply, or none.</exception>
     public async Task<RedisResult> AskAsync(string command, params object[] arguments)
     {
+        if (NoKeyNames && (command == "HOTKEYS" || arguments is ["GETKEYSINSLOT", ..]))
+        {
+            throw new ServerException(ServerFault.UnknownCommand, IntakeOptions.KeyNamesOff);
+        }
+
         try
         {
             return await server.ExecuteAsync(Aliases.GetValueOrDefault(command, command), arguments, CommandFlags.NoRedirect);

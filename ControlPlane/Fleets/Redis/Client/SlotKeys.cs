@@ -20,17 +20,12 @@ internal static class SlotKeys
         return keys;
     }
 
-    /// <summary>The number and the memory of the first keys of a slot.</summary>
+    /// <summary>The first keys of a slot with their memory.</summary>
     /// <param name="elements">How many elements of a collection the server inspects.</param>
-    public static async Task<(int Keys, long Bytes)> WeighAsync(ServerConnection server, int slot, int mostKeys, int elements)
+    public static async Task<List<(byte[] Name, long Bytes)>> SampleAsync(ServerConnection server, int slot, int mostKeys, int elements)
     {
-        var (keys, bytes) = ((await server.AskAsync("CLUSTER", "GETKEYSINSLOT", slot, mostKeys)).Items(), 0L);
-        foreach (var batch in keys.Chunk(BatchSize))
-        {
-            var sizes = await Task.WhenAll(batch.Select(key => server.AskAsync("MEMORY", "USAGE", (RedisValue)key, "SAMPLES", elements)));
-            bytes += sizes.Sum(size => size.IsNull ? 0 : (long)size);
-        }
-
-        return (keys.Length, bytes);
+        var keys = (await server.AskAsync("CLUSTER", "GETKEYSINSLOT", slot, mostKeys)).Items();
+        var sizes = await Task.WhenAll(keys.Select(key => server.AskAsync("MEMORY", "USAGE", (RedisValue)key, "SAMPLES", elements)));
+        return [.. keys.Zip(sizes, (key, size) => ((byte[])key!, size.IsNull ? 0 : (long)size))];
     }
 }

@@ -70,6 +70,7 @@ internal static class FleetStates
             new Dictionary<NodeId, int>(), server.Latest?.At)
         {
             ServerId = server.Id,
+            RunId = info?["run_id"] ?? "",
             Evicts = info?.Evicts ?? false,
             RefusesPolls = server.PollError != PollError.None,
         };

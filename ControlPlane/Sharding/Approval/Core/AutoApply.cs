@@ -34,6 +34,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>Actions and bytes of the largest plan that this one was cut out of; 0: none. In slices a large plan stays large.</summary>
     public PlanSize CutFrom { get; init; }
 
+    /// <summary>It rests on history whose split among the slots was estimated.</summary>
+    public bool IsEstimated { get; init; }
+
     /// <summary>The facts of a resize that has no plan yet.</summary>
     public static PolicyFacts OfResize(int moves, long bytes, double confidence) =>
         new(PlanKinds.Resize, moves, bytes, confidence, 0) { Actions = [PlanActions.Move, PlanActions.Resize] };
@@ -108,6 +111,11 @@ internal static class AutoApply
         if (facts.Moves == 0)
         {
             return "the plan has no moves";
+        }
+
+        if (facts.IsEstimated)
+        {
+            return "the history's split among slots is estimated, so a person must approve until a whole day was measured";
         }
 
         // Policies that are older than low-priority plans must not begin to move data for them.

@@ -60,6 +60,14 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
     public IReadOnlyList<MigrationRow> Migrations() => [.. fleet.State.Migrations.Select(m => new MigrationRow(
         m, m.PlanHash, Reports.N1, Reports.N2, double.NaN, double.NaN, "", TestClock.Start, m.Phase.IsEnded() ? TestClock.Start : null))];
 
+    public KeyGroupReport Groups { get; set; } = KeyGroupReport.Empty;
+
+    public IReadOnlyList<ServerClients> ServerClients { get; set; } = [];
+
+    public KeyGroupReport KeyGroups() => Groups;
+
+    public IReadOnlyList<ServerClients> Clients(TimeSpan span) => ServerClients;
+
     public IReadOnlyList<MoveRate> MoveRates() => [new MoveRate(TestClock.Start, 1000, double.NaN)];
 
     public Task<SegmentMatrix> ReadAsync(LoadMetric metric, DateTimeOffset from, DateTimeOffset to, TimeSpan step, CancellationToken cancellation)

@@ -99,12 +99,24 @@ internal sealed class ServerInfo
     /// <summary>The highest database with keys.</summary>
     public long HighestDatabase => Numbered("db").Select(f => Whole(f.Key[2..])).DefaultIfEmpty().Max();
 
+    /// <summary>The bytes by which a primary's slowest online replica is behind; null without one.</summary>
+    public long? ReplicationLag => Numbered("slave").Select(f => Pairs(f.Value)).Where(pairs => pairs.GetValueOrDefault("state") == "online")
+        .Max(pairs => (long?)Math.Max(0, Number("master_repl_offset") - Whole(pairs.GetValueOrDefault("offset"))));
+
+    /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>
+    public IEnumerable<string> Commands =>
+        fields.Keys.Where(name => name.StartsWith("cmdstat_", StringComparison.Ordinal)).Select(name => name["cmdstat_".Length..]);
+
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
     public long Number(string name) => Whole(this[name]);
 
     /// <summary>A number, or the count of a field such as errorstat_OOM.</summary>
     public long Count(string name) => Whole(Pairs(this[name]).GetValueOrDefault("count", this[name]));
+
+    /// <summary>One number of a field such as "calls=3,usec=17"; null if it is missing.</summary>
+    public double? Part(string name, string part) =>
+        double.TryParse(Pairs(this[name]).GetValueOrDefault(part), CultureInfo.InvariantCulture, out var value) ? value : null;
 
     /// <summary>The time in the commands that match, by INFO commandstats. A script's calls count twice.</summary>
     public long CommandMicros(Func<string, bool> matches) => fields

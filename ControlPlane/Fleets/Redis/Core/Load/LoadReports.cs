@@ -43,8 +43,11 @@ internal static class LoadReports
             .Where(slot => view.SlotShards[slot] == shard.Id && view.Topology.SlotOwners[slot] is not null && !steady.Contains(slot))
             .Select(view.Layout.SegmentOf).ToHashSet();
         var isPrimary = shard.Primary.Id == server.Id;
-        var segments = counters.Zip(uses).Where(s => view.SlotShards[s.First.Slot] == shard.Id)
-            .GroupBy(s => view.Layout.SegmentOf(s.First.Slot)).Where(g => !gaps.Contains(g.Key))
+        var own = counters.Zip(uses).Where(s => view.SlotShards[s.First.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(s.First.Slot)))
+            .ToList();
+        var slots = own.Where(_ => isPrimary).Select(s => new SlotLoad(
+            s.First.Slot, s.Second.CpuMicros / milliseconds, s.First.Keys, hints.BytesOf(s.First), isMeasured, s.First.MemoryBytes is not null));
+        var segments = own.GroupBy(s => view.Layout.SegmentOf(s.First.Slot))
             .Select(g => isPrimary
                 ? new SegmentLoad(
                     g.Key, 0, 0, (long)g.Sum(s => s.Second.BytesIn), (long)g.Sum(s => s.Second.BytesOut),
@@ -57,7 +60,7 @@ internal static class LoadReports
             view.Map.Epoch, 0, use, after.Info.Number("connected_clients"), default, false, [RoleOf(server, shard)], []);
         return new LoadReport("", server.NodeId, 0, 0, before.At.ToUnixTimeMilliseconds(), (int)milliseconds, [.. segments], [], status)
         {
-            Polled = new PolledLoad(commands, gaps) { UnattributedMicros = unattributed },
+            Polled = new PolledLoad(commands, gaps) { UnattributedMicros = unattributed, Slots = [.. slots] },
         };
     }
 

@@ -35,6 +35,9 @@ internal sealed class JobScheduler(
     private readonly HashSet<ShardId> busy = [];
     private Ledger next = ledger;
 
+    /// <summary>A primary's clients before and since a moment. The last argument says whether it is a source of the plan.</summary>
+    public Func<Server, DateTimeOffset, bool, ClientTrend?> TrendOf { get; init; } = static (_, _, _) => null;
+
     public Schedule Run()
     {
         var running = next.Jobs.ToList();
@@ -48,6 +51,7 @@ internal sealed class JobScheduler(
             var both = new PairCase(view.Topology, policy, source, target)
             {
                 AcceptsFewerCopies = next.Record.FewerCopiesAccepted.Contains(pair.Key.PlanHash),
+                Clients = ClientsOf(pair.Key.PlanHash),
             };
             if (WhyLater(source, target) is { } later)
             {
@@ -68,6 +72,18 @@ internal sealed class JobScheduler(
 
     private static Obstacle? Silent(RedisShard source, RedisShard target) => new[] { source.Primary, target.Primary }
         .Where(s => s.Now is null).Select(s => new Obstacle(ClusterRules.Silent(s).Reason)).FirstOrDefault();
+
+    // Empty before the plan's first job.
+    private List<ClientTrend> ClientsOf(string plan)
+    {
+        var moves = next.Moves.Values.Where(move => move.PlanHash == plan).ToList();
+        return moves.Min(move => move.Job?.SentUnixMs) is not { } first ? [] :
+        [
+            .. moves.SelectMany(move => new[] { move.From, move.To }).Distinct().Select(view.Find).OfType<RedisShard>()
+                .Select(shard => TrendOf(shard.Primary, DateTimeOffset.FromUnixTimeMilliseconds(first), moves.Exists(m => m.From == shard.Id)))
+                .OfType<ClientTrend>(),
+        ];
+    }
 
     /// <summary>Ends a move that has lost its purpose, and notes why one rests. True if it could start.</summary>
     private bool IsDue(SlotMove move)

@@ -54,6 +54,9 @@ internal sealed record PairCase(Topology Topology, MovePolicy Policy, RedisShard
 
     /// <summary>An operator has accepted that the slots get fewer copies.</summary>
     public bool AcceptsFewerCopies { get; init; }
+
+    /// <summary>The primaries of the job's plan, once that has started a job.</summary>
+    public IReadOnlyList<ClientTrend> Clients { get; init; } = [];
 }
 
 /// <summary>The slots of a job before it starts.</summary>

@@ -44,6 +44,8 @@ internal static class MoveChecks
             "writable", Waits, "the target and its replicas accept writes, the source is not paused, and its replicas have no disk error",
             PairRules.Writable),
         new MoveCheck<PairCase>("forks", Waits, "neither primary runs a fork", PairRules.NoFork),
+        new MoveCheck<PairCase>(
+            "clients", Waits, "errors and latency on the plan's primaries have not risen since its first job", ClientRules.Undisturbed),
 
         new MoveCheck<SlotsCase>("last-slots", Refused, "the source keeps a slot, unless it is being drained", LastSlots),
         new MoveCheck<SlotsCase>(

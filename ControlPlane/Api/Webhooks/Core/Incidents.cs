@@ -1,0 +1,68 @@
+namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
+
+/// <summary>An incident that was raised and has not ended. Persisted as JSON.</summary>
+/// <param name="SentAt">When it was last raised or repeated.</param>
+/// <param name="AbsentSince">Since when its condition has not held; null while it holds.</param>
+internal sealed record OpenIncident(WebhookEvent Event, DateTimeOffset SentAt, DateTimeOffset? AbsentSince = null);
+
+/// <summary>Follows lasting conditions from their first event to their resolution.</summary>
+internal static class Incidents
+{
+    public static readonly TimeSpan RepeatEvery = TimeSpan.FromMinutes(10);
+
+    /// <summary>A forecast condition must stay away for this long, so that one that hovers at its limit is one incident.</summary>
+    public static readonly TimeSpan Settling = TimeSpan.FromMinutes(15);
+
+    private const int MostOpen = 1000;
+
+    /// <summary>Incidents with the same key replace each other. Null for an event that has no end.</summary>
+    public static string? KeyOf(WebhookEvent e) => e.Kind switch
+    {
+        WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut => $"{e.Kind} {e.Subject}",
+        WebhookKinds.SkillLost or WebhookKinds.CapacityShort or WebhookKinds.Overload => e.Kind,
+        WebhookKinds.ClusterStatus when e.Severity != EventSeverity.Info => e.Kind,
+        _ => null,
+    };
+
+    /// <summary>The new events, followed by the resolutions and repetitions that are due.</summary>
+    /// <param name="holds">Whether an incident's condition holds now; null if that is unknown.</param>
+    public static (List<WebhookEvent> Events, Dictionary<string, OpenIncident> Open) Track(
+        IEnumerable<WebhookEvent> raised, IReadOnlyDictionary<string, OpenIncident> before, Func<WebhookEvent, bool?> holds, DateTimeOffset now)
+    {
+        var (events, open) = (new List<WebhookEvent>(), before.ToDictionary());
+        foreach (var e in raised)
+        {
+            if (KeyOf(e) is not { } key || (open.Count >= MostOpen && !open.ContainsKey(key)))
+            {
+                events.Add(e);
+                continue;
+            }
+
+            // Pagers identify an incident by its subject and severity.
+            var old = open.GetValueOrDefault(key)?.Event;
+            var continues = old is not null && (old.Subject, old.Severity) == (e.Subject, e.Severity);
+            events.AddRange(old is null || continues ? [] : [old with { At = now, Phase = EventPhase.Closed }]);
+            events.Add(e with { Since = continues ? old!.Since : e.At });
+            open[key] = new OpenIncident(events[^1], now);
+        }
+
+        foreach (var (key, incident) in open.ToList())
+        {
+            var (e, absent) = (incident.Event, holds(incident.Event) switch { true => null, false => incident.AbsentSince ?? now, _ => incident.AbsentSince });
+            var settling = e.Kind is WebhookKinds.CapacityShort or WebhookKinds.CapacityRunsOut or WebhookKinds.Overload ? Settling : default;
+            var isRepeated = now - incident.SentAt >= RepeatEvery;
+            if (now - absent >= settling)
+            {
+                var hasOwnEnd = e.Kind is WebhookKinds.PlanProposed or WebhookKinds.ClusterStatus;
+                events.Add(e with { At = now, Phase = hasOwnEnd ? EventPhase.Closed : EventPhase.Resolved });
+                open.Remove(key);
+                continue;
+            }
+
+            events.AddRange(isRepeated ? [e with { At = now, Phase = EventPhase.Repeated }] : []);
+            open[key] = new OpenIncident(e, isRepeated ? now : incident.SentAt, absent);
+        }
+
+        return (events, open);
+    }
+}

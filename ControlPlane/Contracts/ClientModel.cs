@@ -1,0 +1,44 @@
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>What one server's clients did and saw. A figure that the server does not report is null.</summary>
+/// <remarks>Persisted as JSON, append-only fields. Latency is the time inside the server, without the network and queueing.</remarks>
+/// <param name="CommandsPerSecond">Without those of monitoring and replication.</param>
+/// <param name="MeanMs">The mean latency of those commands.</param>
+/// <param name="P50Ms">On Valkey and Redis, each command's percentiles since the server's start, weighted by its current rate.</param>
+/// <param name="ErrorsPerSecond">Error replies, without MOVED and ASK.</param>
+/// <param name="RejectedPerSecond">Rejected connections.</param>
+/// <param name="ReplicationLagBytes">How far a primary's slowest replica is behind.</param>
+internal sealed record ClientFigures(
+    double CommandsPerSecond, double? MeanMs, double? P50Ms, double? P99Ms, double? ErrorsPerSecond = null,
+    double? EvictionsPerSecond = null, double? RejectedPerSecond = null, long? ReplicationLagBytes = null)
+{
+    /// <summary>The mean rates and latencies of some samples, and their highest lag; null without a sample.</summary>
+    public static ClientFigures? Of(IReadOnlyCollection<ClientSample> samples)
+    {
+        double? Mean(Func<ClientFigures, double?> figure, Func<ClientSample, double> weight) =>
+            samples.Where(s => figure(s.Figures) is not null).Sum(weight) is > 0 and var total
+                ? samples.Sum(s => figure(s.Figures) * weight(s)) / total : null;
+        double? Rate(Func<ClientFigures, double?> figure) => Mean(figure, s => s.Seconds);
+        double? Latency(Func<ClientFigures, double?> figure) => Mean(figure, s => s.Seconds * s.Figures.CommandsPerSecond);
+
+        return Rate(f => f.CommandsPerSecond) is not { } commands ? null : new(
+            commands, Latency(f => f.MeanMs), Latency(f => f.P50Ms), Latency(f => f.P99Ms), Rate(f => f.ErrorsPerSecond),
+            Rate(f => f.EvictionsPerSecond), Rate(f => f.RejectedPerSecond), samples.Max(s => s.Figures.ReplicationLagBytes));
+    }
+}
+
+/// <summary>The figures of one interval.</summary>
+internal sealed record ClientSample(DateTimeOffset From, DateTimeOffset To, ClientFigures Figures)
+{
+    internal double Seconds => (To - From).TotalSeconds;
+}
+
+/// <summary>The recent past of one server's clients.</summary>
+/// <param name="Role">"primary" or "replica"; null on ShardConsole's own nodes.</param>
+/// <param name="Now">Null if the server does not report.</param>
+/// <param name="Samples">The oldest first, in model time.</param>
+internal sealed record ServerClients(string Node, string? Role, ClientFigures? Now, IReadOnlyList<ClientSample> Samples);
+
+/// <summary>A server's clients in the five minutes before a plan, while it ran, and in the five minutes after it.</summary>
+/// <remarks>Persisted as JSON, append-only fields. A period that was not measured is null.</remarks>
+internal sealed record ClientEffect(string Node, ClientFigures? Before, ClientFigures? During, ClientFigures? After);

@@ -1,0 +1,77 @@
+using System.Text.RegularExpressions;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>
+/// Names things as the cluster's operators do. For Valkey and Redis those are slots, addresses and per cent; for our own nodes they are
+/// segments, shards and millicores.
+/// </summary>
+/// <param name="Primaries">The address of each shard's primary, by the shard's name; null in a cluster without primaries.</param>
+/// <param name="Capacity">A primary's CPU in millicores.</param>
+internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>? Primaries, double Capacity)
+{
+    public static readonly ClusterTerms OwnNodes = new(null, 0);
+
+    private static readonly Dictionary<string, string> Synonyms = new(StringComparer.OrdinalIgnoreCase)
+    {
+        ["segment"] = "slot range", ["segments"] = "slot ranges", ["sharding threshold"] = "load limit", ["load score"] = "CPU load",
+        ["load scores"] = "CPU loads", ["leader"] = "primary", ["leaders"] = "primaries", ["membership"] = "fill or drain",
+        ["skill"] = "gain",
+    };
+
+    public SlotLayout? Layout { get; init; }
+
+    /// <summary>Looked up only on demand, since it is costly.</summary>
+    public Func<KeyGroupReport> KeyGroups { get; init; } = static () => KeyGroupReport.Empty;
+
+    public bool HasPrimaries => Primaries is not null;
+
+    public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";
+
+    /// <summary>The terms of a cluster that is known by its rows alone.</summary>
+    public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes) => !nodes.Any(node => node.Role is not null) ? OwnNodes : new(
+        nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name)).DistinctBy(p => p.Shard).ToDictionary(),
+        nodes.Max(node => node.Capacity.CpuMillicores));
+
+    /// <summary>Translates a fixed text of the product. It must not be given a user's text.</summary>
+    public string Say(string text) => !HasPrimaries ? text : Term().Replace(text, term =>
+        char.IsUpper(term.Value[0]) ? Show.Sentence(Synonyms[term.Value]) : Synonyms[term.Value]);
+
+    /// <summary>"10.0.0.1:6379" or "s-07". A shard that is gone keeps its own name.</summary>
+    public string Shard(string shard) => Primaries?.GetValueOrDefault(shard) ?? shard;
+
+    public string Shard(ShardId shard) => Shard(shard.ToString());
+
+    /// <summary>"32 %" of a primary's CPU, or "320 millicores".</summary>
+    public string Load(double millicores) => HasPrimaries ? Show.FinePercent(millicores / Capacity) : Show.Score(millicores);
+
+    /// <summary>The same for a plan's reason, which has no special spaces.</summary>
+    public string PlainLoad(double millicores) => HasPrimaries ? Words.Percent(millicores / Capacity) : Words.Millicores(millicores);
+
+    /// <summary>"slots 4128–4143" or "segment 258".</summary>
+    public string Segment(int segment) => HasPrimaries && segment < Layout?.SegmentCount
+        ? $"slots {Show.Slots(Layout.SlotsOf(new SegmentId((ushort)segment)).ToString(), 2)}" : $"segment {segment}";
+
+    /// <summary>"4128–4143" or "258", under the heading <see cref="SegmentHeading"/>.</summary>
+    public string SegmentCell(int segment) => Segment(segment).Split(' ', 2)[1];
+
+    /// <summary>"{tenant-3}, slot 4128" if one slot dominates the segment; otherwise as <see cref="Segment"/>.</summary>
+    public string Keys(int segment) => KeyGroups().Segments.GetValueOrDefault(segment)?.Label ?? Segment(segment);
+
+    /// <summary>"{tenant-3}"; null if no name dominates the segment.</summary>
+    public string? NameOf(int segment) => KeyGroups().Segments.GetValueOrDefault(segment)?.Name;
+
+    /// <summary>Valkey and Redis copy and confirm, where our nodes shadow and clean up.</summary>
+    public string Phase(MigrationPhase phase) => (HasPrimaries, phase) switch
+    {
+        (true, MigrationPhase.Shadowing) => "Copying",
+        (true, MigrationPhase.Cleaning) => "Confirming",
+        _ => phase.Label(),
+    };
+
+    [GeneratedRegex(@"\b(segments?|sharding threshold|load scores?|leaders?|membership|skill)\b", RegexOptions.IgnoreCase)]
+    private static partial Regex Term();
+}

@@ -1,0 +1,30 @@
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+using ShardConsole.ControlPlane.Load.Clients;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis;
+
+/// <summary>Records each server's client figures. Unlike the load, they have no gap during a move. One caller at a time.</summary>
+internal sealed class ClientPoller(ClientHistory history)
+{
+    /// <summary>Polls are much more frequent during moves, and a shorter interval would be mostly noise.</summary>
+    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(0.9);
+
+    private Dictionary<string, NodeSnapshot> last = [];
+
+    public void Record(ClusterView view)
+    {
+        var next = new Dictionary<string, NodeSnapshot>();
+        foreach (var server in view.Servers.Where(server => server.Now is not null))
+        {
+            var (before, now) = (last.GetValueOrDefault(server.Id), server.Now!);
+            next[server.Id] = now.At - before?.At < Shortest ? before! : now;
+            if (now.At - before?.At >= Shortest && ClientCounters.Between(before!, now) is { } sample)
+            {
+                history.Add(server.NodeId, sample);
+            }
+        }
+
+        last = next;
+    }
+}

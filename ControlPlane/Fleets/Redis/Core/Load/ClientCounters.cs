@@ -1,0 +1,51 @@
+using System.Collections.Frozen;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>Derives the clients' figures from two replies to INFO.</summary>
+internal static class ClientCounters
+{
+    /// <summary>Monitoring, replication and migration send these. ShardConsole's own probes among them fail on purpose.</summary>
+    private static readonly FrozenSet<string> Administrative = FrozenSet.Create(
+        "acl", "auth", "client", "cluster", "command", "config", "function", "hello", "hotkeys", "info", "latency", "memory", "ping",
+        "psync", "quit", "replconf", "select", "slowlog");
+
+    /// <summary>The share of a command's calls for which each of the server's percentiles stands.</summary>
+    private static readonly (string Name, double Share)[] Percentiles = [("p50", 0.5), ("p99", 0.49), ("p99.9", 0.01)];
+
+    /// <summary>Null if the counters were reset in between.</summary>
+    public static ClientSample? Between(NodeSnapshot before, NodeSnapshot after)
+    {
+        var (old, now, seconds) = (before.Info, after.Info, (after.At - before.At).TotalSeconds);
+        if (seconds <= 0 || old["run_id"] != now["run_id"] || Growth("total_commands_processed") < 0)
+        {
+            return null;
+        }
+
+        long Growth(string field) => now.Count(field) - old.Count(field);
+        double Of(string command, string counter) =>
+            Math.Max(0, (now.Part($"cmdstat_{command}", counter) ?? 0) - (old.Part($"cmdstat_{command}", counter) ?? 0));
+
+        var commands = now.Commands.Where(command => !Administrative.Contains(command.Split('|')[0])).ToList();
+        var calls = commands.Sum(command => Of(command, "calls"));
+
+        // A redirect counts as a rejected call.
+        var errors = commands.Sum(c => Of(c, "failed_calls") + Of(c, "rejected_calls")) - Growth("errorstat_MOVED") - Growth("errorstat_ASK");
+        var latencies = commands.Where(command => Of(command, "calls") > 0)
+            .SelectMany(command => Percentiles, (command, p) =>
+                (Micros: now.Part($"latency_percentiles_usec_{command}", p.Name), Calls: p.Share * Of(command, "calls")))
+            .Where(point => point.Micros is not null).OrderBy(point => point.Micros).ToList();
+        double? Percentile(double share)
+        {
+            var left = (share - 1e-9) * latencies.Sum(point => point.Calls);
+            return latencies.Find(point => (left -= point.Calls) <= 0).Micros / 1000;
+        }
+
+        return new ClientSample(before.At, after.At, new ClientFigures(
+            calls / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
+            Percentile(0.99), Math.Max(0, errors) / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
+            now.ReplicationLag));
+    }
+}

@@ -1,0 +1,25 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Platform.Runtime;
+
+namespace ShardConsole.ControlPlane.Load.KeyGroups;
+
+/// <summary>Provides the terms of the cluster as it is now. Safe for concurrent use.</summary>
+internal sealed class TermsSource(IFleet fleet, KeyGroupKeeper groups, TimeProvider time)
+{
+    private readonly KeptAnswer<ClusterTerms> kept = new(time, TimeSpan.FromMinutes(1));
+
+    public ClusterTerms Current => fleet.State is var state ? kept.Get([state], () => Of(state)) : ClusterTerms.OwnNodes;
+
+    /// <inheritdoc cref="ClusterTerms.Primaries"/>
+    public static IReadOnlyDictionary<string, string>? PrimariesOf(IFleet fleet) => fleet is { Capabilities.HasPrimaries: true, State: var state }
+        ? state.Map.Shards.ToDictionary(s => s.Id.ToString(), s => state.Find(s.PreferredLeader)?.Member.Name ?? s.Id.ToString()) : null;
+
+    private ClusterTerms Of(FleetState state) => !fleet.Capabilities.HasPrimaries
+        ? ClusterTerms.OwnNodes with { KeyGroups = groups.Report }
+        : new ClusterTerms(PrimariesOf(fleet), state.Nodes.Max(node => (double?)node.Member.Capacity.CpuMillicores) ?? double.NaN)
+        {
+            Layout = state.OwnLayout,
+            KeyGroups = groups.Report,
+        };
+}

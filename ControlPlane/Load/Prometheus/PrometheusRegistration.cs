@@ -1,0 +1,11 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Load.Prometheus;
+
+/// <summary>Adds the import from Prometheus.</summary>
+internal static class PrometheusRegistration
+{
+    public static IServiceCollection AddPrometheusImport(this IServiceCollection services) => services
+        .AddSingleton<EstimateStore>().AddSingleton<PrometheusImport>().AddSingleton<IPrometheusDesk, PrometheusDesk>()
+        .AddSingleton<EstimateKeeper>().AddHostedService(provider => provider.GetRequiredService<EstimateKeeper>());
+}
