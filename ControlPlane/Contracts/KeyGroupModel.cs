@@ -39,6 +39,9 @@ internal sealed record HotSlot(
     int? Slot, int Segment, string? Name, string Node, double Millicores, double Utilisation, double ShareOfNode, long Keys, long Bytes,
     bool LoadMeasured)
 {
+    /// <summary>The server measures the memory of each slot. Otherwise it is estimated from a sample of its keys.</summary>
+    public bool MemoryMeasured { get; init; }
+
     /// <summary>"{tenant-3}, slot 4128".</summary>
     internal string Label => (Name is null ? "" : $"{Name}, ") + (Slot is null ? $"segment {Segment}" : $"slot {Slot}");
 

@@ -225,7 +225,7 @@ internal sealed record MigrationRow(
 
     /// <summary>Whether it is of a segment, a shard or a node whose name holds a text; true where there is no text.</summary>
     public bool IsOf(string? find, Func<NodeId, string> nameOf) => string.IsNullOrWhiteSpace(find)
-        || new[] { Status.Segment.ToString(), Status.From.ToString(), Status.To.ToString(), nameOf(FromNode), nameOf(ToNode) }.Any(n => n.Contains(find.Trim(), StringComparison.OrdinalIgnoreCase));
+        || new[] { Status.Segment.ToString(), Status.Slots ?? "", Status.From.ToString(), Status.To.ToString(), nameOf(FromNode), nameOf(ToNode) }.Any(n => n.Contains(find.Trim(), StringComparison.OrdinalIgnoreCase));
 }
 
 /// <summary>A sample of the total copy rate and the client latency.</summary>

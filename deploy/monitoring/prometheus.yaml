@@ -3,6 +3,7 @@ global:
   scrape_interval: 15s
   evaluation_interval: 15s
 
+# For a Valkey or Redis Cluster, load valkey-alerts.yaml instead.
 rule_files:
   - alerts.yaml
 

@@ -27,6 +27,7 @@ public sealed class MonitoringTests : IDisposable
 
         Assert.Contains("SUCCESS", await RunningProgram.RunAsync(monitoring, "promtool", "check", "config", "prometheus.yaml"));
         Assert.Contains("SUCCESS", await RunningProgram.RunAsync(monitoring, "promtool", "test", "rules", "alerts.test.yaml"));
+        Assert.Contains("SUCCESS", await RunningProgram.RunAsync(monitoring, "promtool", "test", "rules", "valkey-alerts.test.yaml"));
     }
 
     [Fact]

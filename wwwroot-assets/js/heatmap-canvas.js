@@ -171,7 +171,7 @@ export class HeatmapCanvas {
     this.title.textContent = `${frame.marks.metric} per ${{ Segments: frame.marks.hasPrimaries ? "slot range" : "segment", Shards: "shard", Nodes: "node" }[frame.marks.rows]}`;
     this.unit.textContent = frame.marks.unit !== "mcore" ? frame.marks.unit : frame.marks.capacity ? "% of a primary" : "millicores";
     this.sliderValue.textContent = view.brightness > 0 ? `+${view.brightness}` : view.brightness < 0 ? `−${-view.brightness}` : "0";
-    this.nodes.replaceChildren(...this.nodeNames(frame.marks.nodes));
+    this.nodes.replaceChildren(...this.nodeNames(frame));
     drawLegend(this.legend, frame, view.brightness);
     drawCells(this.cells, frame, this.place, view.brightness);
     this.times = drawFurniture(this.furniture, frame, this.place, this.hotSpots());
@@ -184,9 +184,10 @@ export class HeatmapCanvas {
   }
 
   // Where nodes share a colour a list of them explains nothing: the cell under the pointer names its node.
-  nodeNames(nodes) {
+  nodeNames({ marks, leader }) {
+    const nodes = [...marks.nodes.entries()].filter(([i]) => !marks.hasPrimaries || leader.includes(i));
     if (nodes.length > nodeColours) return ["Hover to see the node"];
-    return nodes.map((node, i) => {
+    return nodes.map(([i, node]) => {
       const item = document.createElement("span");
       make("i", "dot", item).style.background = nodeColour(i);
       item.append(node.name);

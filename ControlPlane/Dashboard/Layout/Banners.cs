@@ -4,7 +4,8 @@ using ShardConsole.ControlPlane.Dashboard.Text;
 namespace ShardConsole.ControlPlane.Dashboard.Layout;
 
 /// <summary>A line under the bar. Tone is "err", "warn" or "accent".</summary>
-internal sealed record Banner(string Tone, string Title, string Text);
+/// <param name="IsImport">Its link leads to the imports instead of the doctor.</param>
+internal sealed record Banner(string Tone, string Title, string Text, bool IsImport = false);
 
 /// <summary>What the line under the bar says, worst first.</summary>
 internal static class Banners
@@ -30,7 +31,7 @@ internal static class Banners
 
         if (summary.HistoryEstimated is { } history)
         {
-            yield return new Banner("accent", "Estimated history.", history);
+            yield return new Banner("accent", "Estimated history.", history, IsImport: true);
         }
 
         if (summary.AdviceOnly is { } advice)

@@ -92,11 +92,12 @@ public sealed partial class SegmentDrawer
         var series = metric == LoadMetric.Cpu ? d.Series
             : LoadSeries.Of(metric.Unit(), segment, Forecasts.Latest(metric), await Past.ReadAsync(metric, from, now, ForecastInput.Bucket, cancellation));
         var told = await Forecasts.ForecastOfThePastAsync(metric, TimeSpan.FromDays(1), from, now, cancellation);
-        var unit = metric == LoadMetric.Cpu ? series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
+        var scale = metric == LoadMetric.Cpu && Terms.HasPrimaries ? Terms.Capacity : 1;
+        var unit = metric == LoadMetric.Cpu ? Terms.HasPrimaries ? "percent" : series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(
-            series, now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of segment {d.Id}: load score now {Show.Score(d.ScoreNow)}, predicted peak {Show.Score(d.ScorePeak)}.", unit, 1);
-        var before = new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment]))], 1.2, true);
-        return model with { Series = [.. model.Series, before] };
+            ChartModels.WithShortForecast(series, now), now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of {Terms.Segment(segment)}: {Terms.Say("load score")} now {Terms.Load(d.ScoreNow)}, predicted peak {Terms.Load(d.ScorePeak)}.", unit, scale);
+        var before = new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment] / scale))], 1.2, true);
+        return model with { Series = before.Values.Any(v => v is not null) ? [.. model.Series, before] : model.Series };
     }
 
     private double Threshold(SegmentDetail segment) => Shards.FirstOrDefault(s => s.Id == segment.Shard)?.Threshold ?? double.NaN;

@@ -12,7 +12,8 @@ internal static class PlanPhrases
     /// <summary>The label of a plan that is not for predicted load; otherwise null.</summary>
     public static string? Label(PlanSummary plan) => plan.Purpose switch
     {
-        PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
+        PlanKinds.Membership => "fill or drain",
+        PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
         SteeringPlanner.Kind => "leader balancing",
         RebalancePlanner.Kind => "low priority",
         _ => null,

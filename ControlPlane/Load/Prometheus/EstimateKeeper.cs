@@ -30,8 +30,8 @@ internal sealed class EstimateKeeper(
 
     /// <summary>What users are told about the estimate; null without one.</summary>
     public string? Notice => estimate is not { } known || clock.GetUtcNow() > known.To + NoticeFor ? null
-        : "Older history comes from Prometheus, which has the load of each shard. Its split among the slots is estimated from "
-            + (known.IsRefined ? "one measured day." : "the load measured so far, so plans that rest on it need a person's approval.");
+        : "The split of the history from Prometheus among slots is estimated"
+            + (known.IsRefined ? " from one measured day." : ". For the first day, plans that rest on it need a person's approval.");
 
     public async Task TurnAsync(CancellationToken cancellation)
     {

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
@@ -17,7 +18,7 @@ internal static class PlanHotSpots
     ];
 
     /// <summary>Those that the plan changes come first; among them nodes before shards, and the worst first.</summary>
-    public static IReadOnlyList<PlanHotSpot> Of(StoredPlan plan, IEnumerable<NodeEffect> nodes, double comfortZone)
+    public static IReadOnlyList<PlanHotSpot> Of(StoredPlan plan, IEnumerable<NodeEffect> nodes, double comfortZone, FleetState? fleet = null)
     {
         if (plan.Plan.ActionCount == 0 || (plan.Plan.Replacements.Length > 0 && plan.Reverts is null))
         {
@@ -28,10 +29,14 @@ internal static class PlanHotSpots
         var shards = plan.Findings.Shards ?? conditions.ShardsUsed.Zip(conditions.ShardPeaks)
             .Where(s => conditions.ThresholdMillicores > 0 && s.Second > conditions.ThresholdMillicores)
             .Select(s => new ShardFinding(s.First, s.Second, null, conditions.ThresholdMillicores)).Take(MaxListed);
+        var hotNodes = Worst(nodes, n => (n.Before, n.After), comfortZone).ToList();
+
+        // A Valkey or Redis primary is its shard.
+        shards = shards.Where(s => fleet?.Find(fleet.LeaderOf(s.Shard)) is not { ServerId: not "" } primary
+            || !hotNodes.Exists(n => n.Node == primary.Id));
         PlanHotSpot[] all =
         [
-            .. Worst(nodes, n => (n.Before, n.After), comfortZone)
-                .Select(n => new PlanHotSpot(PlanHotSpot.Node, n.Name, n.Before, n.After, comfortZone)),
+            .. hotNodes.Select(n => new PlanHotSpot(PlanHotSpot.Node, n.Name, n.Before, n.After, comfortZone)),
             .. shards.Select(s => new PlanHotSpot(PlanHotSpot.Shard, s.Shard.ToString(), s.Before, s.After ?? double.NaN, s.Threshold)),
         ];
         return

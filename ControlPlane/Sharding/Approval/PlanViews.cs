@@ -46,7 +46,7 @@ internal static class PlanViews
             ReassessedAt = f.ReassessedAt,
             Reverts = plan.Reverts,
             Purpose = plan.Reverts is not null ? PlanKinds.Revert : plan.Plan.Kind == PlanKinds.Membership && f.Only is not null ? PlanKinds.CoLocate : plan.Plan.Kind,
-            HotSpots = PlanHotSpots.Of(plan, Nodes(f.Nodes.Where(n => n.Before > settings.Scoring.ComfortZone || n.After > settings.Scoring.ComfortZone), fleet), settings.Scoring.ComfortZone),
+            HotSpots = PlanHotSpots.Of(plan, Nodes(f.Nodes.Where(n => n.Before > settings.Scoring.ComfortZone || n.After > settings.Scoring.ComfortZone), fleet), settings.Scoring.ComfortZone, fleet),
         };
     }
 

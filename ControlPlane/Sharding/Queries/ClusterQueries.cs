@@ -148,11 +148,8 @@ internal sealed class ClusterQueries(
         var built = OverviewBuilder.Build(
             fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
 
-        // Columns of five minutes would leave a young cluster's chart empty.
-        if (history.Oldest is { } oldest && now - oldest < YoungHistory)
+        if (await YoungPastAsync(now, cancellation) is { } fine)
         {
-            var step = TimeSpan.FromSeconds(now - oldest < TimeSpan.FromMinutes(30) ? 10 : 60);
-            var fine = await history.ReadAsync(LoadMetric.Cpu, oldest, now - (step / 2), step, cancellation);
             built = built with { Fleet = built.Fleet with { Times = fine.Starts, Measured = [.. fine.Values.Select(OverviewBuilder.Known)] } };
         }
 
@@ -170,8 +167,20 @@ internal sealed class ClusterQueries(
         }
 
         var now = clock.GetUtcNow();
-        var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
+        var past = await YoungPastAsync(now, cancellation) ?? await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         return SegmentDetails.Of(segment, state, intake.Live, scores.Newest, forecasts.Latest(LoadMetric.Cpu), past, patterns.HotKeys(segment.Value, SegmentDetails.ShownKeys));
+    }
+
+    // Columns of five minutes would leave a young cluster's charts empty.
+    private async Task<SegmentMatrix?> YoungPastAsync(DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (history.Oldest is not { } oldest || now - oldest >= YoungHistory)
+        {
+            return null;
+        }
+
+        var step = TimeSpan.FromSeconds(now - oldest < TimeSpan.FromMinutes(30) ? 10 : 60);
+        return await history.ReadAsync(LoadMetric.Cpu, oldest, now - (step / 2), step, cancellation);
     }
 
     /// <inheritdoc/>

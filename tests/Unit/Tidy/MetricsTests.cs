@@ -24,6 +24,8 @@ public sealed partial class MetricsTests
     [Theory]
     [InlineData("deploy/monitoring/alerts.yaml")]
     [InlineData("deploy/monitoring/grafana-dashboard.json")]
+    [InlineData("deploy/monitoring/valkey-alerts.yaml")]
+    [InlineData("deploy/monitoring/valkey-dashboard.json")]
     [InlineData("docs/operations/monitoring.md")]
     [InlineData("docs/operations/troubleshooting.md")]
     public void Every_metric_that_is_used_exists(string file)
@@ -34,26 +36,30 @@ public sealed partial class MetricsTests
         Assert.Empty(used.Except(Exported));
     }
 
-    [Fact]
-    public void Every_alert_has_a_test_and_links_to_a_section_that_names_it()
+    [Theory]
+    [InlineData("alerts")]
+    [InlineData("valkey-alerts")]
+    public void Every_alert_has_a_test_and_links_to_a_section_that_names_it(string file)
     {
         var sections = Read("docs/operations/troubleshooting.md").Split("\n## ").Skip(1)
             .ToDictionary(section => section[..section.IndexOf('\n', StringComparison.Ordinal)].ToLowerInvariant().Replace(' ', '-'));
-        var alerts = Read("deploy/monitoring/alerts.yaml").Split("- alert: ").Skip(1).ToList();
+        var alerts = Read($"deploy/monitoring/{file}.yaml").Split("- alert: ").Skip(1).ToList();
 
         Assert.NotEmpty(alerts);
         Assert.All(alerts, alert =>
         {
             var (name, anchor) = (alert[..alert.IndexOf('\n', StringComparison.Ordinal)], Assert.Single(Captures(Runbook(), alert)));
             Assert.Contains($"`{name}`", Assert.Contains(anchor, sections), StringComparison.Ordinal);
-            Assert.Contains($"alertname=\"{name}\"", Read("deploy/monitoring/alerts.test.yaml"), StringComparison.Ordinal);
+            Assert.Contains($"alertname=\"{name}\"", Read($"deploy/monitoring/{file}.test.yaml"), StringComparison.Ordinal);
         });
     }
 
-    [Fact]
-    public void Every_panel_of_the_dashboard_has_a_query_and_its_own_id()
+    [Theory]
+    [InlineData("grafana")]
+    [InlineData("valkey")]
+    public void Every_panel_of_the_dashboard_has_a_query_and_its_own_id(string file)
     {
-        using var dashboard = JsonDocument.Parse(Read("deploy/monitoring/grafana-dashboard.json"));
+        using var dashboard = JsonDocument.Parse(Read($"deploy/monitoring/{file}-dashboard.json"));
         var panels = dashboard.RootElement.GetProperty("panels").EnumerateArray().ToList();
 
         Assert.Distinct(panels.Select(panel => panel.GetProperty("id").GetInt32()));

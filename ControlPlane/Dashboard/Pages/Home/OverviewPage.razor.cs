@@ -173,6 +173,8 @@ public sealed partial class OverviewPage
     private StripModel MakeStrips(ShardStrips source, DateTimeOffset now)
     {
         var rows = new List<StripRow>();
+        var unmeasured = Enumerable.Range(0, Math.Max(0, source.FirstForecastColumn - 1)).TakeWhile(c => source.Rows.All(row => double.IsNaN(row[c]))).Count();
+        source = new ShardStrips([.. source.Times.Skip(unmeasured)], source.FirstForecastColumn - unmeasured, source.Shards, [.. source.Rows.Select(row => row.Skip(unmeasured).ToList())]);
         var places = source.Shards.Index().ToDictionary(s => s.Item, s => s.Index);
         foreach (var shard in Shards.Where(s => places.ContainsKey(s.Id)).OrderByDescending(s => double.MaxNumber(s.Now, s.Peak)).Take(MostRows))
         {

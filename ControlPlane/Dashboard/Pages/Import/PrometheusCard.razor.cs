@@ -12,6 +12,9 @@ public sealed partial class PrometheusCard
     private string? failure;
     private bool isBusy;
 
+    [Parameter]
+    public EventCallback OnImported { get; set; }
+
     [Inject]
     private IPrometheusDesk Desk { get; set; } = null!;
 
@@ -30,6 +33,7 @@ public sealed partial class PrometheusCard
         {
             (var outcome, preview) = await Desk.ImportAsync(source, isDryRun, UserName, Gone);
             failure = outcome.Done ? null : outcome.Detail;
+            await (preview?.Id is null ? Task.CompletedTask : OnImported.InvokeAsync());
         }
         finally
         {

@@ -90,7 +90,7 @@ public sealed partial class MigrationsPage
             // Valkey and Redis move many segments in one job, and a pair of primaries runs one job at a time.
             var jobs = rows.Select(r => r.Status).Where(m => m.Phase is MigrationPhase.Shadowing or MigrationPhase.CuttingOver)
                 .DistinctBy(m => (m.From, m.To)).Count();
-            var running = Can.HasPrimaries && jobs > 0 ? $"{Show.Of(s.MovesRunning, "segment")} running in {Show.Of(jobs, "job")}"
+            var running = Can.HasPrimaries && jobs > 0 ? $"{Show.Of(s.MovesRunning, "slot range")} moving in {Show.Of(jobs, "job")}"
                 : $"{s.MovesRunning} running";
             return $"{running}{string.Concat(others.Where(o => o.Count > 0).Select(o => $", {o.Count} {o.State}"))}."
                 + (s.CopyBytesPerSecond > 0 ? $" Copying at {Show.ByteRate(s.CopyBytesPerSecond)} (limit {Show.ByteRate(s.Limits.ClusterBytesPerSecond)})." : "")
@@ -164,7 +164,7 @@ public sealed partial class MigrationsPage
         var dialog = await Dialogs.ShowAsync<ReasonDialog>(action.Title(m), parameters, Look);
         if (await dialog.Result is { Canceled: false })
         {
-            Snackbar.Tell($"{action.Done} the migration of segment {m.Segment}");
+            Snackbar.Tell($"{action.Done} the migration of {Terms.Segment(m.Segment.Value)}");
         }
 
         await ReloadAsync();
@@ -181,14 +181,14 @@ public sealed partial class MigrationsPage
         {
             { x => x.Verb, title },
             { x => x.IsDestructive, change == MoveChange.Cancel },
-            { x => x.Happens, (string[])[$"Applies to segments {string.Join(", ", rows.Take(12).Select(r => r.Status.Segment))}{(rows.Count > 12 ? " and others" : "")}.", !Can.RetainsCopies ? MoveAction.AtomicEffect(change) : change switch
+            { x => x.Happens, (string[])[$"Applies to {(Terms.HasPrimaries ? "slots" : "segments")} {string.Join(", ", rows.Take(12).Select(r => Terms.SegmentCell(r.Status.Segment.Value)))}{(rows.Count > 12 ? " and others" : "")}.", !Can.RetainsCopies ? MoveAction.AtomicEffect(change) : change switch
                 {
                     MoveChange.Pause => "Copying pauses. Writes are still replicated to the targets.",
                     MoveChange.Resume => "Copying continues where it stopped.",
                     _ => "The targets discard their partial copies, and the sources keep serving. Completed moves stay.",
                 }] },
             { x => x.Clients, "None." },
-            { x => x.Undo, change == MoveChange.Pause ? "Resume all." : change == MoveChange.Resume ? "Pause all." : "Move the segments with a new plan." },
+            { x => x.Undo, change == MoveChange.Pause ? "Resume all." : change == MoveChange.Resume ? "Pause all." : Terms.Say("Move the segments with a new plan.") },
             { x => x.Call, MoveAction.Of(first).First(a => a.Change == change).Call(first) },
             { x => x.Do, async reason =>
                 {
@@ -196,7 +196,7 @@ public sealed partial class MigrationsPage
                     {
                         if (await Rollout.ChangeAsync(rows[i].Status.Id, change, UserName, reason, Gone) is { Done: false } refused)
                         {
-                            return $"Stopped after {i} of {rows.Count}, at segment {rows[i].Status.Segment}: {refused.Detail}";
+                            return $"Stopped after {i} of {rows.Count}, at {Terms.Segment(rows[i].Status.Segment.Value)}: {refused.Detail}";
                         }
                     }
 

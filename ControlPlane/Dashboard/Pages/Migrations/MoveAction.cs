@@ -49,7 +49,7 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
     };
 
     /// <summary>"Pause the migration of segment 427".</summary>
-    public string Title(MigrationStatus m) => $"{Verb} the migration of segment {m.Segment}";
+    public string Title(MigrationStatus m) => $"{Verb} the migration of {(m.Slots is { Length: > 0 } slots ? $"slots {Show.Slots(slots, 2)}" : $"segment {m.Segment}")}";
 
     /// <summary>What happens, in order.</summary>
     public string[] Happens(MigrationStatus m) => IsAtomic ? [AtomicEffect(Change)] : Change switch

@@ -9,9 +9,9 @@ internal static class PrimaryWords
     public static string Roles(IReadOnlyList<NodeRow> nodes) =>
         Show.Of(nodes.Count(n => n.IsPrimary), "primary", "primaries") + ", " + Show.Of(nodes.Count(n => n.Role == "replica"), "replica");
 
-    /// <summary>"primary of s-01", "replica of 10.0.0.1:6379".</summary>
+    /// <summary>"primary", "replica of 10.0.0.1:6379".</summary>
     public static string Role(NodeRow node) =>
-        node.IsPrimary ? $"primary of {string.Join(", ", node.Leads)}"
+        node.IsPrimary ? "primary"
         : node.ReplicaOf is { } primary ? $"replica of {primary}" : node.Role ?? "";
 
     /// <summary>"1.2 GB of 4 GB".</summary>

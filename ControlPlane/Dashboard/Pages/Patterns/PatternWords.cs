@@ -57,7 +57,7 @@ internal static class PatternWords
     public static bool AnyMeasured(IEnumerable<HotKeyView> keys) => keys.Any(k => k.Node is not null);
 
     /// <summary>The heading of the column of <see cref="HotKeyView.Share"/>.</summary>
-    public static string ShareHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Share (est.)" : "Share (min)";
+    public static string ShareHead(IEnumerable<HotKeyView> keys) => AnyMeasured(keys) ? "Estimated share" : "Share, at least";
 
     /// <summary>The tooltip of that column.</summary>
     public static string ShareHint(IEnumerable<HotKeyView> keys) =>

@@ -100,7 +100,7 @@ public sealed partial class PlanPage
         return ChartModels.Fan(cut, now, $"when|{summary.Id}|{summary.State}|{now.ToUnixTimeSeconds() / 60}|{start?.ToUnixTimeSeconds()}", "Forecast cluster load, with the plan's start time.", "cores", 1000) with
         {
             Marks = start > now ? [new ChartMark(start.Value.ToUnixTimeMilliseconds(), $"start {Zone.Clock(start.Value)}", "after")] : [],
-            Spans = ChartModels.FirstOver(Shards),
+            Spans = ChartModels.FirstOver(Shards, Terms),
         };
     }
 }

@@ -102,7 +102,7 @@ public sealed partial class PlanPage
     [
         .. plan!.RefusedTransfers.Select(r => (r.Reason, Name: $"{r.Shard} led by {r.ToName}"))
             .Concat(plan.RefusedReplacements.Select(r => (r.Reason, Name: r.Shard + (r.ToName is { } on ? $" → {on}" : ""))))
-            .Concat(plan.Refused.Select(r => (r.Reason, Name: r.Segment + (r.To is { } to ? $" → {to}" : ""))))
+            .Concat(plan.Refused.Select(r => (r.Reason, Name: (Terms.HasPrimaries ? Terms.Keys(r.Segment.Value) : $"{r.Segment}") + (r.To is { } to ? $" → {Terms.Shard(to)}" : ""))))
             .GroupBy(r => Zone.InText(r.Reason, plan.Summary.MadeAt), r => r.Name).OrderByDescending(g => g.Count()).Select(g => (g.Key, g.ToList())),
     ];
 

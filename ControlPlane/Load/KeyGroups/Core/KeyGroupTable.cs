@@ -52,7 +52,10 @@ internal static class KeyGroupTable
         return new HotSlot(
             parts[0].Slot, cell.Segment, Most(n => n.Tag) ?? Most(n => n.Key) ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*"),
             cell.Node, millicores, Utilisation(millicores, cell), millicores / Math.Max(1e-9, nodeLoads[cell.Node]),
-            Whole(parts.Sum(part => part.Keys)), Whole(parts.Sum(part => part.Bytes)), cell.LoadMeasured);
+            Whole(parts.Sum(part => part.Keys)), Whole(parts.Sum(part => part.Bytes)), cell.LoadMeasured)
+        {
+            MemoryMeasured = cell is { Slot: not null, MemoryMeasured: true },
+        };
     }
 
     // Tags that are equal only after they were cut have different slots.

@@ -1,0 +1,164 @@
+# Each alert must fire for the instance "bad" with its cluster's name, and not for "good". Series have one value a minute.
+rule_files:
+  - valkey-alerts.yaml
+
+evaluation_interval: 1m
+
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_status{status="down",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyClusterDown", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '0x26 1x3 0x30'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyClusterDegraded", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_up{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyServerDown", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_cpu_ratio{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '0.95x60'}
+      - {series: 'shardconsole_server_cpu_ratio{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0.8x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPrimarySaturated", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_predicted_cpu_ratio{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '1.2x60'}
+      - {series: 'shardconsole_server_predicted_cpu_ratio{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0.8x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyOverloadPredicted", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_time_to_memory_full_seconds{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '3600x60'}
+      - {series: 'shardconsole_server_time_to_memory_full_seconds{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '86400x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyMemoryRunsOut", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '50x60'}
+      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '5x60'}
+      - {series: 'shardconsole_server_commands_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '1000x60'}
+      - {series: 'shardconsole_server_commands_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1000x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyErrorsHigh", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_rejected_connections_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '2x60'}
+      - {series: 'shardconsole_server_rejected_connections_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyConnectionsRejected", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '90000000x60'}
+      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1000x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyReplicaLagging", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_capacity_time_to_shortage_seconds{resource="cpu",instance="bad"}', values: '86400x60'}
+      - {series: 'shardconsole_capacity_time_to_shortage_seconds{resource="cpu",instance="good"}', values: '2000000x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyCapacityRunsOut", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_cluster_alerts{instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_alerts{instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyAlertShown", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_plans{state="failed",instance="bad"}', values: '0x30 1x30'}
+      - {series: 'shardconsole_plans{state="failed",instance="good"}', values: '2x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPlanFailed", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_forecast_age_seconds{instance="bad"}', values: '3000x60'}
+      - {series: 'shardconsole_forecast_age_seconds{instance="good"}', values: '200x60'}
+      - {series: 'shardconsole_forecast_interval_seconds{instance="bad"}', values: '300x60'}
+      - {series: 'shardconsole_forecast_interval_seconds{instance="good"}', values: '300x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyForecastStale", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_control_plane_healthy{instance="bad"}', values: '1x10'}
+      - {series: 'shardconsole_control_plane_healthy{instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyUnwatched", alertstate="firing"})
+        eval_time: 45m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}

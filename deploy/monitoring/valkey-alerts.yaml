@@ -1,0 +1,143 @@
+# Prometheus alert rules for a Valkey or Redis Cluster, in place of alerts.yaml. Every alert has the cluster's name as a label.
+# Test them with: promtool test rules valkey-alerts.test.yaml. "runbook" is a path in ShardConsole's repository.
+groups:
+  - name: shardconsole-valkey
+    rules:
+      - alert: ValkeyClusterDown
+        expr: >-
+          (shardconsole_cluster_status{status="down"} == 1)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Some or all keys of {{ $labels.cluster }} are not served."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-down
+
+      - alert: ValkeyClusterDegraded
+        expr: >-
+          (shardconsole_cluster_status{status="degraded"} == 1)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "One more failure may cause an outage of {{ $labels.cluster }}."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-degraded
+
+      - alert: ValkeyServerDown
+        expr: shardconsole_server_up == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} does not respond."
+          runbook: docs/operations/troubleshooting.md#the-cluster-is-degraded
+
+      - alert: ValkeyPrimarySaturated
+        expr: shardconsole_server_cpu_ratio{role="primary"} > 0.9
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its CPU."
+          runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
+
+      - alert: ValkeyOverloadPredicted
+        expr: shardconsole_server_predicted_cpu_ratio{role="primary"} > 0.9
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} is predicted to need {{ $value | humanizePercentage }} of its CPU."
+          runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
+
+      - alert: ValkeyMemoryRunsOut
+        expr: shardconsole_server_time_to_memory_full_seconds{role="primary"} < 4 * 3600
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The memory of {{ $labels.server }} of {{ $labels.cluster }} is predicted to be full within four hours."
+          runbook: docs/operations/troubleshooting.md#memory-runs-out
+
+      - alert: ValkeyErrorsHigh
+        expr: >-
+          shardconsole_server_errors_per_second > 1
+          and shardconsole_server_errors_per_second > 0.01 * shardconsole_server_commands_per_second
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} answers more than 1 % of its commands with an error."
+          runbook: docs/operations/troubleshooting.md#clients-get-errors
+
+      - alert: ValkeyConnectionsRejected
+        expr: shardconsole_server_rejected_connections_per_second > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} rejects connections."
+          runbook: docs/operations/troubleshooting.md#clients-get-errors
+
+      - alert: ValkeyReplicaLagging
+        expr: shardconsole_server_replication_lag_bytes > 32e6
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A replica of {{ $labels.server }} of {{ $labels.cluster }} is {{ $value | humanize }}B behind."
+          runbook: docs/operations/troubleshooting.md#a-replica-lags
+
+      - alert: ValkeyCapacityRunsOut
+        expr: >-
+          (shardconsole_capacity_time_to_shortage_seconds < 7 * 86400)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.cluster }} runs out of {{ $labels.resource }} within a week."
+          runbook: docs/operations/troubleshooting.md#capacity-runs-out
+
+      - alert: ValkeyAlertShown
+        expr: (shardconsole_cluster_alerts > 0) * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The console of {{ $labels.cluster }} shows an alert that needs an operator."
+          runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
+
+      - alert: ValkeyPlanFailed
+        expr: >-
+          (delta(shardconsole_plans{state="failed"}[30m]) > 0)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        labels:
+          severity: warning
+        annotations:
+          summary: "A plan for {{ $labels.cluster }} has failed within the last 30 minutes."
+          runbook: docs/operations/troubleshooting.md#a-plan-failed
+
+      - alert: ValkeyForecastStale
+        expr: >-
+          (shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The newest forecast of {{ $labels.cluster }} is older than three intervals."
+          runbook: docs/operations/troubleshooting.md#the-forecast-is-stale
+
+      - alert: ValkeyUnwatched
+        expr: >-
+          last_over_time(shardconsole_cluster_info[1h])
+          unless on (job, instance) shardconsole_control_plane_healthy == 1
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The control plane of {{ $labels.cluster }} is unhealthy, or cannot be scraped."
+          runbook: docs/operations/troubleshooting.md#a-process-cannot-be-scraped

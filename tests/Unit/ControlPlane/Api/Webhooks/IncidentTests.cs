@@ -1,0 +1,142 @@
+using System.Text.Json;
+using Microsoft.AspNetCore.DataProtection;
+using Microsoft.Extensions.Time.Testing;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Api.Webhooks;
+using ShardConsole.ControlPlane.Api.Webhooks.Core;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Api.Webhooks;
+
+/// <summary>What each payload format receives from the start of a condition to its end.</summary>
+public sealed class IncidentTests : IDisposable
+{
+    private const string Key = "0123456789abcdef0123456789abcdef";
+
+    private static readonly WebhookSight Calm = new([], null, Overload: new(null));
+    private static readonly WebhookSight Overloaded = Calm with { Overload = new(new("10.0.0.1:6379", "It is saturated.", IsSevere: true)) };
+
+    private readonly TestDatabase database = new();
+    private readonly FakeTimeProvider time = TestClock.Real();
+    private readonly Receiver receiver = new();
+    private readonly AuditTrail audit;
+    private readonly WebhookStore store;
+    private readonly WebhookSender sender;
+    private readonly WebhookDesk desk;
+
+    public IncidentTests()
+    {
+        var (options, vault) = (new WebhookOptions { NodeLostSeconds = 0 }, new WebhookVault(new EphemeralDataProtectionProvider()));
+        (audit, store) = (new AuditTrail(database, time), new WebhookStore(database, options));
+        sender = new WebhookSender(receiver, vault, options, "shop", time, () => "http://console:5080");
+        desk = new WebhookDesk(database, store, sender, vault, audit, options, time);
+    }
+
+    public void Dispose()
+    {
+        sender.Dispose();
+        audit.Dispose();
+        database.Dispose();
+    }
+
+    [Fact]
+    public async Task PagerDuty_gets_a_trigger_and_its_resolution_and_a_worse_status_is_a_new_incident()
+    {
+        await AddAsync("pagerduty", "cluster-status");
+
+        var sent = await StepsAsync((0, Calm, ClusterStatus.Degraded), (20, Calm, ClusterStatus.Down), (1, Calm, ClusterStatus.Ok));
+
+        Assert.Equal(
+            ["trigger warning", "resolve warning", "trigger critical", "resolve critical"],
+            sent.Select(e => $"{e.GetProperty("event_action")} {e.GetProperty("payload").GetProperty("severity")}"));
+        Assert.Equal([2, 2], sent.CountBy(e => e.GetProperty("dedup_key").GetString()!).Select(key => key.Value));
+        Assert.All(sent, e => Assert.Equal($"{Key} http://console:5080/", $"{e.GetProperty("routing_key")} {e.GetProperty("client_url")}"));
+        Assert.DoesNotContain(Key, JsonSerializer.Serialize(await desk.ListAsync(default)), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Alertmanager_gets_an_alert_again_until_the_overload_has_stayed_away()
+    {
+        await AddAsync("alertmanager", "overload");
+        var start = time.GetUtcNow();
+
+        var alerts = (await StepsAsync((0, Overloaded, 0), (5, Calm, 0), (5, Overloaded, 0), (5, Calm, 0), (15, Calm, 0))).Select(a => a[0]);
+
+        Assert.Equal([60, 70, 30], alerts.Select(alert => (alert.GetProperty("endsAt").GetDateTimeOffset() - start).TotalMinutes));
+        Assert.All(alerts, alert => Assert.Equal(
+            """{"alertname":"ShardConsoleOverload","severity":"critical","cluster":"shop","subject":"10.0.0.1:6379"}""",
+            alert.GetProperty("labels").GetRawText()));
+    }
+
+    [Fact]
+    public async Task Slack_gets_the_severity_a_link_and_the_resolution()
+    {
+        await AddAsync("slack", "node-lost");
+
+        var texts = (await StepsAsync((0, Calm with { Away = ["n1"] }, 0), (20, Calm, 0))).ConvertAll(e => e.GetProperty("text").GetString()!);
+
+        Assert.Equal(
+            ["*Node n1 is down* · shop · system · warning", "*Resolved: Node n1 is down* · shop · system"], texts.Select(t => t.Split('\n')[0]));
+        Assert.All(texts, text => Assert.EndsWith("<http://console:5080/fleet?node=n1|Open in ShardConsole>", text, StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("node-lost")]
+    [InlineData("node-lost", "resolved")]
+    public async Task Json_gets_a_resolution_only_on_request(params string[] events)
+    {
+        await AddAsync("json", events);
+
+        var sent = await StepsAsync((0, Calm with { Away = ["n1"] }, 0), (20, Calm, 0));
+
+        Assert.Equal(events, sent.Select(e => e.GetProperty("event").GetString()));
+        Assert.Single(sent.Select(e => e.GetProperty("incident").GetString()).OfType<string>().Distinct());
+    }
+
+    [Fact]
+    public async Task A_finished_plan_and_capacity_that_runs_out_are_sent_once()
+    {
+        await AddAsync("json", "plan-finished", "capacity-runs-out");
+        var ending = Calm with { Capacity = FakeCapacity.Report(null) with { RunsOut = [new(CapacityLimit.Memory, FakeCapacity.Midnight, null)] } };
+        await StepsAsync((0, Calm, 0));
+        await audit.AddAsync(new AuditEntry("rollout", "plan-done", "7c1e94", "", "7c1e94"), default);
+
+        var sent = await StepsAsync((0, ending, 0), (60, ending, 0));
+
+        Assert.Equal(["Plan 7c1e is done", "The cluster runs out of memory on 2026-03-04"], sent.Select(e => e.GetProperty("title").GetString()));
+    }
+
+    [Fact]
+    public async Task PagerDuty_needs_a_key_and_keeps_it_when_the_url_changes()
+    {
+        var refused = await desk.AddAsync(new WebhookInput("p", "https://hooks.example", "pagerduty", ["overload"]), "ann", default);
+        await AddAsync("pagerduty", "overload");
+        await desk.ChangeAsync(1, new WebhookInput(Url: "https://eu.hooks.example/v2/enqueue"), "ann", default);
+
+        Assert.StartsWith("routingKey:", refused.Outcome.Detail, StringComparison.Ordinal);
+        Assert.Equal(Key, Assert.Single(await StepsAsync((0, Overloaded, 0))).GetProperty("routing_key").GetString());
+    }
+
+    private Task<WebhookSecret> AddAsync(string form, params string[] events) => desk.AddAsync(
+        new WebhookInput(form, "https://hooks.example", form, events, RoutingKey: form == "pagerduty" ? Key : null), "ann", default);
+
+    private async Task<List<JsonElement>> StepsAsync(params (int Minutes, WebhookSight Sight, ClusterStatus Status)[] steps)
+    {
+        foreach (var (minutes, sight, status) in steps)
+        {
+            time.Advance(TimeSpan.FromMinutes(minutes));
+            await store.GatherAsync(sight, ClusterHealth.Unknown with { Status = status }, time.GetUtcNow(), default);
+            while (await store.HeadsAsync(time.GetUtcNow(), default) is [var (webhook, delivery)])
+            {
+                await sender.SendAsync(webhook, delivery, default);
+                delivery.State = WebhookStore.Delivered;
+                await store.SaveAsync(delivery, default);
+            }
+        }
+
+        return [.. receiver.Taken.Select(request => JsonSerializer.Deserialize<JsonElement>(request.Body))];
+    }
+}

@@ -1,0 +1,47 @@
+using System.Text;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Load.KeyGroups.Core;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.Unit.ControlPlane.Load.KeyGroups;
+
+public sealed class KeyGroupTableTests
+{
+    [Fact]
+    public void A_tag_that_fills_its_slot_is_measured_and_names_its_segment()
+    {
+        var report = KeyGroupTable.Of([Cell(4128, 320, 1000, "{tenant-3}:cart:1", "{tenant-3}:cart:2"), Cell(4129, 80, 10, "other")]);
+
+        var tag = Assert.Single(report.Groups, group => group.Kind == KeyGroup.Tag);
+        Assert.Equal(("{tenant-3}", 4128, 0.8, true, false), (tag.Name, tag.Slot, tag.ShareOfLoad, tag.LoadMeasured, tag.MemoryMeasured));
+        Assert.Equal("{tenant-3}, slot 4128, 32 % of 10.0.0.1:6379", report.Segments[258].Description.Replace('\u00A0', ' '));
+    }
+
+    [Fact]
+    public void Tags_that_share_a_slot_are_estimated_by_their_keys()
+    {
+        var groups = KeyGroupTable.Of([Cell(7, 100, 400, "{a}1", "{a}2", "{a}3", "{b}1")]).Groups;
+
+        Assert.Equal([("{a}", 75, 300, false), ("{b}", 25, 100, false)], groups.Select(g => (g.Name, g.Millicores, g.Bytes, g.LoadMeasured)));
+    }
+
+    [Fact]
+    public void Slots_without_a_sample_count_towards_the_prefixes_of_untagged_keys()
+    {
+        var groups = KeyGroupTable.Of([Cell(1, 10, 100, "session:1", "cart:1"), Cell(2, 30, 300)]).Groups;
+
+        Assert.Equal([("cart:", 20, 200), ("session:", 20, 200)], groups.Select(g => (g.Name, g.Millicores, g.Bytes)).Order());
+    }
+
+    [Fact]
+    public void A_slot_without_a_sample_is_listed_without_a_name() =>
+        Assert.Equal("slot 9", Assert.Single(KeyGroupTable.Of([Cell(9, 50, 10)]).HotSlots).Label);
+
+    private static KeyCell Cell(int slot, double millicores, long bytes, params string[] keys) =>
+        new(slot, slot / 16, "10.0.0.1:6379", 1000, millicores, 100, bytes)
+        {
+            LoadMeasured = true,
+            Stored = KeyMix.Of([.. keys.Select(key => new SampledKey(KeyName.Of(Encoding.UTF8.GetBytes(key)) with { Slot = slot }, 10))]),
+        };
+}
