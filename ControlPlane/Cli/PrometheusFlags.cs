@@ -17,14 +17,18 @@ internal sealed class PrometheusFlags
 {
     private const int MaxFileChars = 1 << 20;
 
-    private readonly Option<string> url = new("--prometheus") { Description = "Read redis_exporter's history from this URL instead of a file" };
-    private readonly Option<string> selector = new("--selector") { Description = "Labels of the cluster's series, such as '{job=\"valkey\"}'" };
-    private readonly Option<int?> days = new("--days") { Description = $"Days to read from Prometheus. Default: {PrometheusSource.DefaultDays}" };
+    private readonly Option<string> url = new(
+        "--prometheus") { Description = "Read redis_exporter's history from this URL instead of a file" };
+    private readonly Option<string> selector = new(
+        "--selector") { Description = "Labels of the cluster's series, such as '{job=\"valkey\"}'" };
+    private readonly Option<int?> days = new(
+        "--days") { Description = $"Days to read from Prometheus. Default: {PrometheusSource.DefaultDays}" };
     private readonly Option<string> user = new("--prometheus-user") { Description = "User for basic authentication" };
     private readonly Option<string> password = new("--prometheus-password-file") { Description = "File with that user's password" };
     private readonly Option<string> token = new("--prometheus-token-file") { Description = "File with a bearer token" };
     private readonly Option<string> ca = new("--prometheus-ca") { Description = "PEM file with the CA of Prometheus" };
-    private readonly Option<string[]> headers = new("--prometheus-header") { Description = "'Name: value', or @FILE with one a line; repeatable" };
+    private readonly Option<string[]> headers = new(
+        "--prometheus-header") { Description = "'Name: value', or @FILE with one a line; repeatable" };
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show which series become which shard, and keep nothing" };
     private readonly Option<bool> yes = new("--yes") { Description = "Keep the history without asking; a pipe is never asked" };
 
@@ -53,10 +57,12 @@ internal sealed class PrometheusFlags
         var source = new PrometheusSource(
             parsed.GetValue(url), parsed.GetValue(selector), parsed.GetValue(days), parsed.GetValue(user), Read(parsed.GetValue(password)),
             Read(parsed.GetValue(token)), Read(parsed.GetValue(ca)),
-            [.. (parsed.GetValue(headers) ?? []).SelectMany(h => h.StartsWith('@') ? Read(h[1..])!.Split('\n', StringSplitOptions.TrimEntries) : [h])]);
+            [.. (parsed.GetValue(headers) ?? [])
+                .SelectMany(h => h.StartsWith('@') ? Read(h[1..])!.Split('\n', StringSplitOptions.TrimEntries) : [h])]);
         if (database is null && !Directory.Exists(data))
         {
-            throw new StartupException($"The data folder {data} does not exist. Give the --data of the control plane that watches the cluster.");
+            throw new StartupException(
+                $"The data folder {data} does not exist. Give the --data of the control plane that watches the cluster.");
         }
 
         using var folder = DatabaseFlags.OpenMigrated(data, database);
@@ -91,7 +97,8 @@ internal sealed class PrometheusFlags
             ["PRIMARY", "MEAN CPU", "PEAK CPU", "SERIES"],
             preview.Shards.Select(shard => new Cell[]
             {
-                shard.Primary, Show.Percent(shard.MeanMillicores / 1000), Show.Percent(shard.PeakMillicores / 1000), string.Join(", ", shard.Series),
+                shard.Primary, Show.Percent(shard.MeanMillicores / 1000), Show.Percent(shard.PeakMillicores / 1000),
+                    string.Join(", ", shard.Series),
             }).Concat(preview.Former.Count == 0 ? [] : [["former primaries", "", "", string.Join(", ", preview.Former)]]));
         preview.Warnings.ToList().ForEach(warning => printer.Note($"warning: {warning}"));
     }

@@ -15,7 +15,8 @@ internal sealed record PrometheusSource(
     public const int DefaultDays = 28, MaxDays = 42;
 
     /// <summary>The host and the selector, without any secret.</summary>
-    public override string ToString() => $"Prometheus {(Uri.TryCreate(Url, UriKind.Absolute, out var url) ? url.Authority : "")} {Selector}";
+    public override string ToString() =>
+        $"Prometheus {(Uri.TryCreate(Url, UriKind.Absolute, out var url) ? url.Authority : "")} {Selector}";
 }
 
 /// <summary>The series that became one shard's history.</summary>

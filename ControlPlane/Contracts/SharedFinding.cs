@@ -12,7 +12,8 @@ internal sealed record SharedFinding(Finding Finding, IReadOnlyList<string> Node
             .Select(same => new SharedFinding(
                 same.Key with
                 {
-                    Fix = string.Join('\n', same.Select(f => f.Finding.Fix).OfType<string>().Distinct()) is { Length: > 0 } fix ? fix : null,
+                    Fix = string.Join('\n', same.Select(f => f.Finding.Fix).OfType<string>().Distinct()) is { Length: > 0 } fix ? fix
+                        : null,
                 },
                 [.. same.Select(found => found.Node).Distinct()]))
             .OrderByDescending(shared => shared.Finding.Level),

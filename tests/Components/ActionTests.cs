@@ -119,11 +119,11 @@ public sealed class ActionTests : ConsoleContext
         Desks.Plans.Add(Desks.Detail.Summary with { Id = "77aa", State = PlanState.Done, Kind = "membership", Reason = "Empties the shards that go with n2" });
         var page = RenderAs<PlansPage>("operator");
         var card = page.Find(".plan-card");
-        Assert.Equal("membership", card.QuerySelector(".card-head .chip")!.TextContent.Trim());
+        Assert.Equal("fill or drain", card.QuerySelector(".card-head .chip")!.TextContent.Trim());
         Assert.Contains("Moves", card.TextContent, StringComparison.Ordinal);
         Assert.DoesNotContain("Imbalance", card.TextContent, StringComparison.Ordinal);
         Assert.DoesNotContain("Confidence", card.TextContent, StringComparison.Ordinal);
-        Assert.Contains("membership", page.FindAll("table tbody tr").Single(r => r.TextContent.Contains("n2", StringComparison.Ordinal)).TextContent, StringComparison.Ordinal);
+        Assert.Contains("fill or drain", page.FindAll("table tbody tr").Single(r => r.TextContent.Contains("n2", StringComparison.Ordinal)).TextContent, StringComparison.Ordinal);
 
         Desks.Detail = Desks.Detail with { Summary = Desks.Plans[0], Nodes = [] };
         var detail = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));

@@ -35,7 +35,7 @@ public sealed class HelpTests : ConsoleContext
     [Fact]
     public void A_term_adds_its_definition_but_no_text_and_no_tab_stop()
     {
-        var term = Render<Term>(p => p.Add(x => x.Of, Glossary.Segment).AddChildContent("segments"));
+        var term = Render<Term>(p => p.Add(x => x.Of, Glossary.Segment).Add(x => x.Text, "segments"));
 
         Assert.Equal("segments", TextOf(term));
         Assert.Equal(Glossary.Segment.Definition, term.Find(".term:not([tabindex])").GetAttribute("aria-description"));

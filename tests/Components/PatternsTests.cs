@@ -24,9 +24,9 @@ public sealed class PatternsTests : ConsoleContext
     }
 
     [Fact]
-    public void Hot_keys_are_the_first_section_and_name_their_shard()
+    public void Hot_keys_follow_the_key_groups_and_name_their_shard()
     {
-        var first = RenderAs<PatternsPage>("viewer").Find("section");
+        var first = RenderAs<PatternsPage>("viewer").FindAll("section")[1];
 
         Assert.Equal("hot-keys", first.Id);
         Assert.Equal(["611", Cluster.CurrentMap.Owners[611].ToString()], first.QuerySelectorAll("tbody td").Skip(1).Take(2).Select(c => c.TextContent));

@@ -288,10 +288,10 @@ public sealed class SettingsTests : ConsoleContext
         Assert.Contains("No constraint", TextOf(page), StringComparison.Ordinal);
         var adding = page.FindAll("button").Single(b => b.TextContent == "Add constraint").ClickAsync(new());
         dialogs.WaitForElement("input[maxlength='64']").Input("billing");
-        dialogs.Find("input[placeholder='414, 611']").Input("414, x");
+        dialogs.Find("input[placeholder='{tenant-3}, 414']").Input("414, x");
         Assert.Contains("“x”", TextOf(dialogs), StringComparison.Ordinal);
         Assert.True(dialogs.Find(".btn.filled").HasAttribute("disabled"));
-        dialogs.Find("input[placeholder='414, 611']").Input("414, 611");
+        dialogs.Find("input[placeholder='{tenant-3}, 414']").Input("414, 611");
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await adding;
 

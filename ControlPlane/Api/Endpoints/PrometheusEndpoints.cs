@@ -9,7 +9,8 @@ internal static class PrometheusEndpoints
 {
     public static void Map(RouteGroupBuilder api) => api.MapPost("/query-logs/prometheus", ImportAsync).WithTags("query-logs")
         .RequireAuthorization(Roles.Administrator).WithName("ImportPrometheus").WithSummary("Import the history of redis_exporter")
-        .WithDescription("It replaces an earlier import from Prometheus. dryRun=true shows which series become which shard, and keeps nothing.")
+        .WithDescription(
+            "It replaces an earlier import from Prometheus. dryRun=true shows which series become which shard, and keeps nothing.")
         .Produces<PrometheusPreview>().ProducesValidationProblem().ProducesProblem(409);
 
     private static async Task<IResult> ImportAsync(

@@ -75,8 +75,10 @@ internal static class PlanViews
 
     private static Cell[] Row(PlanMove row, ClusterTerms terms) =>
     [
-        row.Move.Number, terms.HasPrimaries ? $"slots {Show.Slots(row.Slots, 2)}" : $"segment {row.Move.Segment}", terms.Shard(row.Move.From),
-        terms.Shard(row.Move.To), Show.Bytes(row.Move.Bytes), row.Outcome ?? (row.Phase is { } phase ? terms.Phase(phase).ToLowerInvariant() : null),
+        row.Move.Number, terms.HasPrimaries ? $"slots {Show.Slots(row.Slots, 2)}" : $"segment {row.Move.Segment}",
+        terms.Shard(row.Move.From),
+        terms.Shard(row.Move.To), Show.Bytes(row.Move.Bytes),
+        row.Outcome ?? (row.Phase is { } phase ? terms.Phase(phase).ToLowerInvariant() : null),
         row.Move.Reason,
     ];
 

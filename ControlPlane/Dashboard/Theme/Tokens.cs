@@ -31,12 +31,12 @@ internal static class Tokens
         new("err", "#FF7B72", "#B8272A"),
         new("err-soft", "#351A1B", "#FCE7E6"),
         new("node1", "#6AA9FF", "#1F5FBF"),
-        new("node2", "#F5DC6B", "#A77D61"),
+        new("node2", "#F5DC6B", "#B8860B"),
         new("node3", "#E46B6E", "#810030"),
         new("node4", "#74EBD5", "#2F8A90"),
         new("node5", "#C279AE", "#6C067A"),
         new("node6", "#759D27", "#68930B"),
-        new("node7", "#93F59D", "#7B3800"),
+        new("node7", "#93F59D", "#1B5E20"),
         new("node8", "#9BDAFA", "#604063"),
     ];
 

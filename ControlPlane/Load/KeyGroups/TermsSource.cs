@@ -12,7 +12,8 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupKeeper groups, TimeProvi
     public ClusterTerms Current => fleet.State is var state ? kept.Get([state], () => Of(state)) : ClusterTerms.OwnNodes;
 
     /// <inheritdoc cref="ClusterTerms.Primaries"/>
-    public static IReadOnlyDictionary<string, string>? PrimariesOf(IFleet fleet) => fleet is { Capabilities.HasPrimaries: true, State: var state }
+    public static IReadOnlyDictionary<string, string>? PrimariesOf(IFleet fleet) =>
+        fleet is { Capabilities.HasPrimaries: true, State: var state }
         ? state.Map.Shards.ToDictionary(s => s.Id.ToString(), s => state.Find(s.PreferredLeader)?.Member.Name ?? s.Id.ToString()) : null;
 
     private ClusterTerms Of(FleetState state) => !fleet.Capabilities.HasPrimaries

@@ -14,7 +14,7 @@ internal sealed class EstimateKeeper(
     EstimateStore store, FrameTable table, HistoryStore history, ImportQueue imports, IFleet fleet, ModelClock clock, TimeProvider realTime,
     ILogger<EstimateKeeper> log) : BackgroundService
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(3), RefinePeriod = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(2), RefinePeriod = TimeSpan.FromMinutes(10);
 
     // By then the forecast has two measured weeks, which outweigh the estimate.
     private static readonly TimeSpan NoticeFor = TimeSpan.FromDays(14);
@@ -68,13 +68,12 @@ internal sealed class EstimateKeeper(
         base.Dispose();
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        fleet.Capabilities.HasPrimaries ? SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken) : Task.CompletedTask;
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
     private async Task WorkAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Period, realTime);
-        do
+        while (fleet.Capabilities.HasPrimaries && await timer.WaitForNextTickAsync(stopping))
         {
             try
             {
@@ -85,7 +84,6 @@ internal sealed class EstimateKeeper(
                 // The history's writer reports an outage of the database, and the next turn catches up.
             }
         }
-        while (await timer.WaitForNextTickAsync(stopping));
     }
 
     private async Task RefineAsync(CancellationToken cancellation)
@@ -106,7 +104,8 @@ internal sealed class EstimateKeeper(
         var primaries = shards.Select(shard => state.Find(state.LeaderOf(shard))?.Member.Name).OfType<string>().ToList();
         return shards.Count == 0 || primaries.Count < shards.Count ? null : new WatchedCluster(
             primaries,
-            [.. state.Nodes.Select(n => new WatchedServer(n.Member.Name, n.RunId, n.Replicas is [var own, ..] ? shards.IndexOf(own.Shard) : -1))],
+            [.. state.Nodes.Select(
+                n => new WatchedServer(n.Member.Name, n.RunId, n.Replicas is [var own, ..] ? shards.IndexOf(own.Shard) : -1))],
             [.. state.Map.Owners.Select(shard => shards.IndexOf(shard))]);
     }
 }

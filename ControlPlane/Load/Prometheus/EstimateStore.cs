@@ -42,7 +42,8 @@ internal sealed class EstimateStore(IDbContextFactory<ControlPlaneDb> databases,
 
     /// <summary>The name of an imported query log that overlaps the time; the two would add up.</summary>
     public async Task<string?> FindOverlapAsync(PrometheusPreview preview, CancellationToken cancellation) =>
-        (await new ImportStore(databases).ListLogsAsync(cancellation)).Find(log => log.From < preview.To && preview.From < log.To)?.FileName;
+        (await new ImportStore(databases).ListLogsAsync(cancellation))
+            .Find(log => log.From < preview.To && preview.From < log.To)?.FileName;
 
     /// <summary>Replaces the earlier import in one transaction, and returns the new one's id.</summary>
     public async Task<long> AddAsync(ImportLogRow row, Estimate estimate, List<FrameRow> frames, CancellationToken cancellation)
@@ -52,7 +53,8 @@ internal sealed class EstimateStore(IDbContextFactory<ControlPlaneDb> databases,
             if (await ReadAsync<Estimate>(db, EstimateName, cancellation) is { Import: var old })
             {
                 await db.Frames.Where(frame => frame.Source == old).ExecuteDeleteAsync(cancellation);
-                await db.Imports.Where(i => i.Id == old).ExecuteUpdateAsync(s => s.SetProperty(i => i.State, ImportStore.TakenBack), cancellation);
+                await db.Imports.Where(i => i.Id == old)
+                    .ExecuteUpdateAsync(s => s.SetProperty(i => i.State, ImportStore.TakenBack), cancellation);
             }
 
             db.Imports.Add(row);
@@ -84,7 +86,8 @@ internal sealed class EstimateStore(IDbContextFactory<ControlPlaneDb> databases,
         where T : class => await db.Settings.AsNoTracking().FirstOrDefaultAsync(s => s.Name == name, cancellation) is { } row
             ? JsonSerializer.Deserialize<T>(row.Value) : null;
 
-    private static Task<int> SaveAsync<T>(ControlPlaneDb db, string name, T value, CancellationToken cancellation) => db.Database.ExecuteSqlAsync(
+    private static Task<int> SaveAsync<T>(ControlPlaneDb db, string name, T value, CancellationToken cancellation) =>
+        db.Database.ExecuteSqlAsync(
         $"""
         INSERT INTO settings ("Name", "Value") VALUES ({name}, {JsonSerializer.Serialize(value)})
         ON CONFLICT ("Name") DO UPDATE SET "Value" = excluded."Value"

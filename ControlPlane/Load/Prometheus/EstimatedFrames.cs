@@ -62,7 +62,8 @@ internal sealed class EstimatedFrames(FrameTable table, IReadOnlyList<int> owner
         return [.. Encode(LoadMetric.Cpu, columns, estimate.Import)];
     }
 
-    private async Task<List<(long At, float[] Values)>> MeasuredHoursAsync(LoadMetric metric, DateTimeOffset now, CancellationToken cancellation)
+    private async Task<List<(long At, float[] Values)>> MeasuredHoursAsync(
+        LoadMetric metric, DateTimeOffset now, CancellationToken cancellation)
     {
         var end = now.ToUnixTimeSeconds() + 1;
         var frames = await table.ReadAsync(HistoryTier.Hour, metric, HistoryTier.Hour.StartOf(end - Day), end, cancellation);

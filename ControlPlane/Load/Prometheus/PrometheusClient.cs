@@ -63,7 +63,8 @@ internal sealed class PrometheusClient : IDisposable
             foreach (var point in series.GetProperty("values").EnumerateArray())
             {
                 if (Math.Round((point[0].GetDouble() - from) / Step) - 1 is >= 0 and var step && step < steps
-                    && float.TryParse(point[1].GetString(), CultureInfo.InvariantCulture, out var value) && value is >= 0 and < float.MaxValue)
+                    && float.TryParse(
+                        point[1].GetString(), CultureInfo.InvariantCulture, out var value) && value is >= 0 and < float.MaxValue)
                 {
                     known.Values[(int)step] = value;
                 }
@@ -74,7 +75,8 @@ internal sealed class PrometheusClient : IDisposable
         {
             var (start, end) = (from + ((first + 1) * Step), from + (Math.Min(steps, first + StepsPerQuery) * Step));
             await QueryAsync(
-                "query_range", new() { ["query"] = query, ["start"] = $"{start}", ["end"] = $"{end}", ["step"] = $"{Step}" }, Take, cancellation);
+                "query_range", new() { ["query"] = query, ["start"] = $"{start}", ["end"] = $"{end}", ["step"] = $"{Step}" }, Take,
+                cancellation);
         }
 
         return [.. found.Values];
@@ -96,7 +98,8 @@ internal sealed class PrometheusClient : IDisposable
             using var json = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(cancellation), default, cancellation);
             if (json.RootElement.TryGetProperty("error", out var error))
             {
-                throw new PrometheusException($"{name} rejected a query: {Line(error.ToString())}. Check the selector, or read fewer days.");
+                throw new PrometheusException(
+                    $"{name} rejected a query: {Line(error.ToString())}. Check the selector, or read fewer days.");
             }
 
             foreach (var series in json.RootElement.GetProperty("data").GetProperty("result").EnumerateArray())
@@ -112,7 +115,8 @@ internal sealed class PrometheusClient : IDisposable
         {
             throw new PrometheusException(e.HttpRequestError switch
             {
-                HttpRequestError.SecureConnectionError => $"TLS to {name} failed: {Line(e.GetBaseException().Message)}. Check the scheme and the CA.",
+                HttpRequestError.SecureConnectionError =>
+                    $"TLS to {name} failed: {Line(e.GetBaseException().Message)}. Check the scheme and the CA.",
                 HttpRequestError.ConfigurationLimitExceeded => $"{name} sent more than {MaxResponseBytes >> 20} MiB. Narrow the selector.",
                 _ => $"{name} is unreachable: {Line(e.GetBaseException().Message)}. Check the URL.",
             });
@@ -120,7 +124,8 @@ internal sealed class PrometheusClient : IDisposable
         catch (Exception e) when (e is JsonException or KeyNotFoundException or InvalidOperationException or IndexOutOfRangeException
             or FormatException or InvalidDataException)
         {
-            throw new PrometheusException($"{name} did not answer as the Prometheus API does. Give its base URL, without /api/v1 or /graph.");
+            throw new PrometheusException(
+                $"{name} did not answer as the Prometheus API does. Give its base URL, without /api/v1 or /graph.");
         }
     }
 

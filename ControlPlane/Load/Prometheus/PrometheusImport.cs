@@ -30,7 +30,8 @@ internal sealed class PrometheusImport(EstimateStore store, FrameTable table)
             "This control plane has not seen a Valkey or Redis Cluster. Start it with --redis HOST:PORT, and let it run for a minute.");
         if (clockFactor != 1)
         {
-            throw new PrometheusException($"This control plane's clock runs {clockFactor} times as fast as that of Prometheus. Use --clock 1.");
+            throw new PrometheusException(
+                $"This control plane's clock runs {clockFactor} times as fast as that of Prometheus. Use --clock 1.");
         }
 
         // Matching comes first, so that a wrong selector costs Prometheus one small query.
@@ -46,7 +47,8 @@ internal sealed class PrometheusImport(EstimateStore store, FrameTable table)
         var history = ShardHistory.Of(new ExporterHistory(from, steps, current, series), cluster, selector);
         if (await store.FindOverlapAsync(history.Preview, cancellation) is { } log)
         {
-            throw new PrometheusException($"The imported log {log} covers some of these days, and the two would add up. Delete that import first.");
+            throw new PrometheusException(
+                $"The imported log {log} covers some of these days, and the two would add up. Delete that import first.");
         }
 
         return new PreparedImport(

@@ -18,7 +18,8 @@ internal static class PlanHotSpots
     ];
 
     /// <summary>Those that the plan changes come first; among them nodes before shards, and the worst first.</summary>
-    public static IReadOnlyList<PlanHotSpot> Of(StoredPlan plan, IEnumerable<NodeEffect> nodes, double comfortZone, FleetState? fleet = null)
+    public static IReadOnlyList<PlanHotSpot> Of(
+        StoredPlan plan, IEnumerable<NodeEffect> nodes, double comfortZone, FleetState? fleet = null)
     {
         if (plan.Plan.ActionCount == 0 || (plan.Plan.Replacements.Length > 0 && plan.Reverts is null))
         {

@@ -26,7 +26,8 @@ internal sealed class ClientEffectRecorder(
         foreach (var plan in await plans.ListAsync(cancellation))
         {
             var end = plan.Moves.All(move => move.Outcome is not null) ? plan.Moves.Max(move => move.EndedAt) ?? now : now;
-            if (plan.Plan.Moves.IsEmpty || plan.Damage is not null || plan.Moves.Min(m => m.StartedAt) is not { } start || now > end + window)
+            if (plan.Plan.Moves.IsEmpty || plan.Damage is not null || plan.Moves.Min(
+                m => m.StartedAt) is not { } start || now > end + window)
             {
                 continue;
             }

@@ -32,18 +32,21 @@ internal static class Backfill
             var isPrimary = scrapes[server].Contains("role=\"master\"", StringComparison.Ordinal) ^ (isOld && pair.Contains(server));
             var labels = Regex.Replace(found.Groups[1].Value, "role=\"\\w+\"", $"role=\"{(isPrimary ? "master" : "slave")}\"")
                 .Replace("run_id=\"", isOld ? "run_id=\"old" : "run_id=\"", StringComparison.Ordinal);
-            var series = $"redis_{name}{{{$"job=\"valkey\",instance=\"exporter-{servers.ToList().IndexOf(server)}\",{labels}".TrimEnd(',')}}}";
+            var series =
+                $"redis_{name}{{{$"job=\"valkey\",instance=\"exporter-{servers.ToList().IndexOf(server)}\",{labels}".TrimEnd(',')}}}";
             var counter = 0.0;
             for (long ago = isOld ? days * 86_400 : 86_400 - Step; ago >= (isOld ? 86_400 : 0); ago -= Step)
             {
                 counter += Step * cores(server, isPrimary, ago) / 2;
-                var value = name.EndsWith("_total", StringComparison.Ordinal) ? counter : double.Parse(found.Groups[2].Value, CultureInfo.InvariantCulture);
+                var value = name.EndsWith("_total", StringComparison.Ordinal) ? counter
+                    : double.Parse(found.Groups[2].Value, CultureInfo.InvariantCulture);
                 text.Append(CultureInfo.InvariantCulture, $"{series} {value} {end - ago}\n");
             }
         }
 
         await File.WriteAllTextAsync(Path.Combine(folder, "series"), $"{text}# EOF\n");
-        await RunningProgram.RunAsync(folder, "promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=720h", "series", "data");
+        await RunningProgram.RunAsync(
+            folder, "promtool", "tsdb", "create-blocks-from", "openmetrics", "--max-block-duration=720h", "series", "data");
     }
 
     private static async Task<Dictionary<EngineServer, string>> ScrapeAsync(string folder, IEnumerable<EngineServer> servers)

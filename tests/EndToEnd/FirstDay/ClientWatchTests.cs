@@ -16,9 +16,11 @@ public sealed class ClientWatchTests
         await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: cluster => cluster.FillAsync([16]));
         var (cluster, steering) = (scene.Cluster, scene.Steering);
         async Task<ulong> MoveAsync(int number, int slot) => (await steering.Fleet.StartMovesAsync(
-            [new StartMigration(Plan, number, steering.State.Layout.SegmentOf(slot), steering.ShardOf(cluster.A), steering.ShardOf(cluster.B), "t", "t")],
+            [new StartMigration(
+                Plan, number, steering.State.Layout.SegmentOf(slot), steering.ShardOf(cluster.A), steering.ShardOf(cluster.B), "t", "t")],
             default))[0].Id;
-        double? Errors() => steering.Get<ClientHistory>().Of(steering.Node(cluster.B).Id) is [.., var last] ? last.Figures.ErrorsPerSecond : null;
+        double? Errors() =>
+            steering.Get<ClientHistory>().Of(steering.Node(cluster.B).Id) is [.., var last] ? last.Figures.ErrorsPerSecond : null;
 
         await steering.ReportsAsync(cluster.B, 2);
         await steering.DoneAsync(await MoveAsync(1, 0));

@@ -42,7 +42,8 @@ public sealed class KeyGroupTests
         (string Path, string Selector, string Text)[] pages =
         [
             ("", ".hot-slots tbody tr:first-child", HotTag), ("patterns", "#key-groups", @"{<img src=x onerror=alert(1)>\x1b[2JAAAA"),
-            ("heatmap", "main", $"{HotTag}, slot {HotSlot}"), ("heatmap", ".segmented .on", "5 min"), ("heatmap", ".hm-unit", "% of a primary"),
+            ("heatmap", "main", $"{HotTag}, slot {HotSlot}"), ("heatmap", ".segmented .on", "5 min"),
+            ("heatmap", ".hm-unit", "% of a primary"),
             ("clients", "#clients", cluster.A.Name), ("fleet", "table.nodes", cluster.A.Name), ("migrations", "main", "No migration"),
         ];
         foreach (var (path, selector, text) in pages)
@@ -66,7 +67,8 @@ public sealed class KeyGroupTests
         using var rest = await RestClient.SignInAsync(console);
 
         await FirstAsync(rest, "key-groups/slots", slot => $"{slot.GetProperty("slot")}" == $"{HotSlot}");
-        await Eventually.TrueAsync("it has polled often", async () => (await cluster.A.InfoAsync()).Part("cmdstat_cluster|slot-stats", "calls") > 8);
+        await Eventually.TrueAsync(
+            "it has polled often", async () => (await cluster.A.InfoAsync()).Part("cmdstat_cluster|slot-stats", "calls") > 8);
 
         var groups = await rest.GetAsync("/api/v1/key-groups");
         Assert.Empty(groups.Items());
@@ -84,7 +86,8 @@ public sealed class KeyGroupTests
         using var client = await RespConnection.OpenAsync(port);
         foreach (var key in (string[])["{tenant-3}:cart:1", "{tenant-3}:cart:2", "session:1"])
         {
-            await Eventually.TrueAsync("it is written", async () => !(await client.ExecuteAsync("SET", key, new string('v', 9000))).IsError);
+            await Eventually.TrueAsync(
+                "it is written", async () => !(await client.ExecuteAsync("SET", key, new string('v', 9000))).IsError);
         }
 
         var tag = await FirstAsync(rest, "key-groups?kind=tag", group => group.GetProperty("bytes").GetInt64() >= 18_000);
@@ -97,7 +100,8 @@ public sealed class KeyGroupTests
     {
         List<JsonElement> items = [];
         await Eventually.TrueAsync(
-            $"{path} has the item", async () => (items = [.. (await rest.GetAsync($"/api/v1/{path}")).Items()]).Any(condition), () => string.Join('\n', items));
+            $"{path} has the item", async () => (items = [.. (await rest.GetAsync($"/api/v1/{path}")).Items()]).Any(condition), () =>
+                string.Join('\n', items));
         return items.First(condition);
     }
 }

@@ -23,7 +23,7 @@ public sealed class PrometheusImportTests : IDisposable
         RunningProgram.SkipWithout("prometheus-redis-exporter");
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
         var replica = await cluster.AddReplicaAsync(cluster.A);
-        await cluster.FillAsync([0]);
+        await using var traffic = new SlotTraffic(cluster, Enumerable.Range(0, 24).ToDictionary(i => 200 * i, _ => 1));
         await using var console = await ConsoleProcess.StartAsync(
             new Dictionary<string, string> { ["SHARDCONSOLE_Redis__PollMs"] = "1000" },
             "--fleet", "redis", "--redis", cluster.A.Name);
@@ -39,13 +39,15 @@ public sealed class PrometheusImportTests : IDisposable
         async Task<(int, string)> ImportAsync(params string[] flags)
         {
             using var import = new RunningProgram(folder.FullName, [
-                "dotnet", ConsoleProcess.Program, "import", "--data", console.Folder, "--prometheus", url, "--selector", "{job=\"valkey\"}", .. flags]);
+                "dotnet", ConsoleProcess.Program, "import", "--data", console.Folder, "--prometheus", url, "--selector", "{job=\"valkey\"}",
+                .. flags]);
             return (await import.WaitForExitAsync(), import.Output.Replace(url[8..], "HOST", StringComparison.Ordinal));
         }
 
         string[] signIn = ["--prometheus-ca", "ca.pem", "--prometheus-user", "ann", "--prometheus-password-file", "password"];
         var tried = (Exit: 1, Output: "");
-        await Eventually.TrueAsync("load is stored", async () => (tried = await ImportAsync([.. signIn, "--dry-run"])).Exit == 0, () => tried.Output);
+        await Eventually.TrueAsync(
+            "load is stored", async () => (tried = await ImportAsync([.. signIn, "--dry-run"])).Exit == 0, () => tried.Output);
         Assert.Matches("^\\(1, TLS to Prometheus at HOST failed: .*Nothing was imported.\\)$", $"{await ImportAsync()}");
         Assert.Matches("^\\(1, Prometheus at HOST answered 401\\..*\\)$", $"{await ImportAsync("--prometheus-ca", "ca.pem")}");
         var ca = await File.ReadAllTextAsync(Path.Combine(folder.FullName, "ca.pem"));
@@ -85,10 +87,13 @@ public sealed class PrometheusImportTests : IDisposable
         await File.WriteAllTextAsync(At("password"), $"{Password}\n");
         await File.WriteAllTextAsync(At("prometheus.yml"), "{}");
         await File.WriteAllTextAsync(
-            At("web.yml"), $"tls_server_config: {{cert_file: server.pem, key_file: server.key}}\nbasic_auth_users: {{ann: '{PasswordHash}'}}");
+            At("web.yml"),
+            $"tls_server_config: {{cert_file: server.pem, key_file: server.key}}\nbasic_auth_users: {{ann: '{PasswordHash}'}}");
         var prometheus = new RunningProgram(folder.FullName, [
-            "prometheus", "--config.file=prometheus.yml", "--web.config.file=web.yml", "--storage.tsdb.path=data", $"--web.listen-address={url[8..]}"]);
-        await prometheus.UntilAsync("it is ready", () => Task.FromResult(prometheus.Output.Contains("ready to receive", StringComparison.Ordinal)));
+            "prometheus", "--config.file=prometheus.yml", "--web.config.file=web.yml", "--storage.tsdb.path=data",
+            $"--web.listen-address={url[8..]}"]);
+        await prometheus.UntilAsync(
+            "it is ready", () => Task.FromResult(prometheus.Output.Contains("ready to receive", StringComparison.Ordinal)));
         return prometheus;
     }
 }

@@ -37,7 +37,8 @@ public sealed class OperatorTermsTests
     [InlineData(NoPlan.Unlikely, 1.1, null)]
     internal void An_overload_without_a_plan_is_reported_unless_it_is_slight(NoPlan why, double load, bool? isSevere)
     {
-        var finding = new PlanFinding(FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, default, default, 0.7, load, load, default);
+        var finding = new PlanFinding(
+            FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, default, default, 0.7, load, load, default);
         var result = new PlanningResult(null, null, null!, [], []) { NoPlan = why, Findings = [finding] };
 
         Assert.Equal(isSevere, UnrelievedOverload.Of(result, ClusterTerms.OwnNodes)?.IsSevere);

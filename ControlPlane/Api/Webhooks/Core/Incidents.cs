@@ -27,7 +27,8 @@ internal static class Incidents
     /// <summary>The new events, followed by the resolutions and repetitions that are due.</summary>
     /// <param name="holds">Whether an incident's condition holds now; null if that is unknown.</param>
     public static (List<WebhookEvent> Events, Dictionary<string, OpenIncident> Open) Track(
-        IEnumerable<WebhookEvent> raised, IReadOnlyDictionary<string, OpenIncident> before, Func<WebhookEvent, bool?> holds, DateTimeOffset now)
+        IEnumerable<WebhookEvent> raised, IReadOnlyDictionary<string, OpenIncident> before, Func<WebhookEvent, bool?> holds,
+        DateTimeOffset now)
     {
         var (events, open) = (new List<WebhookEvent>(), before.ToDictionary());
         foreach (var e in raised)
@@ -48,8 +49,10 @@ internal static class Incidents
 
         foreach (var (key, incident) in open.ToList())
         {
-            var (e, absent) = (incident.Event, holds(incident.Event) switch { true => null, false => incident.AbsentSince ?? now, _ => incident.AbsentSince });
-            var settling = e.Kind is WebhookKinds.CapacityShort or WebhookKinds.CapacityRunsOut or WebhookKinds.Overload ? Settling : default;
+            var (e, absent) = (incident.Event,
+                holds(incident.Event) switch { true => null, false => incident.AbsentSince ?? now, _ => incident.AbsentSince });
+            var settling = e.Kind is WebhookKinds.CapacityShort or WebhookKinds.CapacityRunsOut or WebhookKinds.Overload ? Settling
+                : default;
             var isRepeated = now - incident.SentAt >= RepeatEvery;
             if (now - absent >= settling)
             {

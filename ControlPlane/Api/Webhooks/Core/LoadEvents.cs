@@ -19,7 +19,8 @@ internal static class LoadEvents
         if (sight.Overload?.Unrelieved is { } overload)
         {
             yield return new WebhookEvent(
-                WebhookKinds.Overload, now, $"No plan relieves {overload.Subject}", overload.Reason, "system", overload.Subject, "", Urls.Overview)
+                WebhookKinds.Overload, now, $"No plan relieves {overload.Subject}", overload.Reason, "system", overload.Subject, "",
+                Urls.Overview)
             {
                 Severity = overload.IsSevere ? EventSeverity.Critical : EventSeverity.Warning,
             };
@@ -29,7 +30,8 @@ internal static class LoadEvents
         {
             var resource = CapacityText.Of(end.Resource);
             yield return new WebhookEvent(
-                WebhookKinds.CapacityRunsOut, now, FormattableString.Invariant($"The cluster runs out of {resource} on {end.At:yyyy-MM-dd}"),
+                WebhookKinds.CapacityRunsOut, now,
+                FormattableString.Invariant($"The cluster runs out of {resource} on {end.At:yyyy-MM-dd}"),
                 $"Its {CapacityText.Primaries(sight.Capacity!.Present)} will then exceed the comfort zone. Add primaries before that day.",
                 "system", Show.Word(end.Resource), "", Urls.Capacity)
             {

@@ -19,7 +19,8 @@ internal static class PagerBodies
         {
             labels = new Dictionary<string, string>
             {
-                ["alertname"] = "ShardConsole" + CultureInfo.InvariantCulture.TextInfo.ToTitleCase(e.Kind).Replace("-", "", StringComparison.Ordinal),
+                ["alertname"] = "ShardConsole" + CultureInfo.InvariantCulture.TextInfo.ToTitleCase(e.Kind)
+                    .Replace("-", "", StringComparison.Ordinal),
                 ["severity"] = Show.Word(e.Severity),
                 ["cluster"] = cluster,
                 ["subject"] = e.Subject,

@@ -13,18 +13,21 @@ internal static class ClientCharts
     /// <summary>One span for each plan, from its first move to its last.</summary>
     public static IReadOnlyList<ChartSpan> Moves(IEnumerable<MigrationRow> migrations, DateTimeOffset now) =>
     [
-        .. migrations.Where(move => move.Status.Phase != MigrationPhase.Preparing).GroupBy(move => move.PlanId, (plan, moves) => new ChartSpan(
+        .. migrations.Where(move => move.Status.Phase != MigrationPhase.Preparing)
+            .GroupBy(move => move.PlanId, (plan, moves) => new ChartSpan(
             moves.Min(move => move.StartedAt).ToUnixTimeMilliseconds(), moves.Max(move => move.EndedAt ?? now).ToUnixTimeMilliseconds(),
             $"plan {Labels.ShortId(plan)}", "after")),
     ];
 
     /// <param name="placeOf">The place of a server among all, which decides its colour.</param>
-    public static ChartModel Of(ClientFigure figure, IReadOnlyList<ServerClients> servers, IReadOnlyList<ChartSpan> moves, Func<string, int> placeOf)
+    public static ChartModel Of(
+        ClientFigure figure, IReadOnlyList<ServerClients> servers, IReadOnlyList<ChartSpan> moves, Func<string, int> placeOf)
     {
         var lines = servers.Select(server => new ChartSeries(
                 server.Node, $"node{(Math.Max(0, placeOf(server.Node)) % 8) + 1}", "line",
                 ChartModels.Millis([.. server.Samples.Select(s => s.To)]), [.. server.Samples.Select(s => figure.Of(s.Figures))]))
-            .Where(line => line.Values.Any(value => value is not null)).OrderByDescending(line => line.Values.Max()).Take(MostLines).ToList();
+            .Where(line => line.Values.Any(value => value is not null)).OrderByDescending(line => line.Values.Max()).Take(MostLines)
+                .ToList();
         var (first, last) = (lines.Min(line => (long?)line.Times[0]), lines.Max(line => (long?)line.Times[^1]));
         return new ChartModel($"{last}|{moves.Count}", $"{figure.Name} of each server, with the times of moves.", figure.Unit)
         {

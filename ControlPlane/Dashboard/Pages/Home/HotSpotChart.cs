@@ -11,7 +11,8 @@ internal static class HotSpotChart
     public static ChartModel? Of(HotSpot spot, ShardStrips strips, DateTimeOffset now)
     {
         var row = spot.Shard is { } shard ? strips.Shards.ToList().IndexOf(shard) : -1;
-        List<(DateTimeOffset Start, double Load)> history = row < 0 ? [] : [.. strips.Times.Zip(strips.Rows[row].Select(ofLimit => ofLimit * spot.Limit))];
+        List<(DateTimeOffset Start, double Load)> history = row < 0 ? []
+            : [.. strips.Times.Zip(strips.Rows[row].Select(ofLimit => ofLimit * spot.Limit))];
         var measured = history.Take(strips.FirstForecastColumn).ToList();
         var predicted = row < 0 ? [.. spot.Steps] : history.Skip(strips.FirstForecastColumn).ToList();
         var planned = spot.StepsAfterPlan.Count == predicted.Count ? predicted.Select(p => p.Start).Zip(spot.StepsAfterPlan).ToList() : [];

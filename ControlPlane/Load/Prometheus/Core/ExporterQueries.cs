@@ -31,6 +31,8 @@ internal static partial class ExporterQueries
         };
     }
 
-    [GeneratedRegex("""^\{(\s*[a-zA-Z_]\w*\s*(=|!=|=~|!~)\s*("([^"\\\n]|\\.)*"|'([^'\\\n]|\\.)*')\s*,?)*\s*\}\z""", RegexOptions.NonBacktracking)]
+    [GeneratedRegex(
+        """^\{(\s*[a-zA-Z_]\w*\s*(=|!=|=~|!~)\s*("([^"\\\n]|\\.)*"|'([^'\\\n]|\\.)*')\s*,?)*\s*\}\z""",
+        RegexOptions.NonBacktracking)]
     private static partial Regex Matchers();
 }

@@ -19,7 +19,8 @@ internal sealed class ServerMatch
         }
 
         // One exporter pod can scrape many servers. Backfilled data has a restarted server twice, but on one port.
-        byPod = current.GroupBy(s => (s["namespace"], s["pod"])).All(pod => pod.DistinctBy(s => (s["instance"], s["tcp_port"])).Count() == 1);
+        byPod = current.GroupBy(s => (s["namespace"], s["pod"]))
+            .All(pod => pod.DistinctBy(s => (s["instance"], s["tcp_port"])).Count() == 1);
         var found = current.Select(series => (Series: series, Server: Find(series, cluster))).ToList();
         var own = found.FindAll(f => f.Server is not null);
         Shards = own.DistinctBy(f => NameOf(f.Series)).ToDictionary(f => NameOf(f.Series), f => f.Server!.Shard);

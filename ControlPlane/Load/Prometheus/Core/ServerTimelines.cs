@@ -14,10 +14,12 @@ internal sealed class ServerTimelines(ExporterHistory history, ServerMatch match
     private readonly Dictionary<Signal, Dictionary<string, float[]>> signals =
         history.Series.ToDictionary(signal => signal.Key, signal => Merged(signal.Value, match));
 
-    private readonly Dictionary<string, float[]> asPrimary = Merged(history.Series[Signal.Info].Where(s => s["role"] is "master" or "primary"), match);
+    private readonly Dictionary<string,
+        float[]> asPrimary = Merged(history.Series[Signal.Info].Where(s => s["role"] is "master" or "primary"), match);
 
     /// <summary>The primaries whose CPU is known.</summary>
-    public List<string> Primaries(int step) => [.. asPrimary.Keys.Where(name => IsPrimary(name, step) && Value(Signal.Cpu, name, step) >= 0)];
+    public List<string> Primaries(int step) =>
+        [.. asPrimary.Keys.Where(name => IsPrimary(name, step) && Value(Signal.Cpu, name, step) >= 0)];
 
     public int? ClusterSize(int step) => Value(Signal.ClusterSize, "", step) is >= 1 and var size ? (int)size : null;
 

@@ -30,8 +30,10 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
             var size = servers.ClusterSize(step) ?? cluster.Primaries.Count;
             since = since == 0 && size != cluster.Primaries.Count ? at + Step : since;
             Inherit(primaries, shards, cluster.Primaries.Count, since == 0);
-            var holders = primaries.FindAll(name => servers.Value(Signal.Keys, name, step) is not 0 || shards.GetValueOrDefault(name, -1) >= 0);
-            var groups = holders.GroupBy(name => shards.GetValueOrDefault(name, -1) is >= 0 and var shard ? (shard, "") : (-1, name)).ToList();
+            var holders = primaries.FindAll(
+                name => servers.Value(Signal.Keys, name, step) is not 0 || shards.GetValueOrDefault(name, -1) >= 0);
+            var groups = holders.GroupBy(name => shards.GetValueOrDefault(name, -1) is >= 0 and var shard ? (shard, "") : (-1, name))
+                .ToList();
             var isToday = since == 0 && groups.Count == size && groups.TrueForAll(group => group.Key.Item1 >= 0);
             crowded = groups.Count > size && holders.Count(name => !shards.ContainsKey(name)) >= size ? crowded + 1 : 0;
             if (crowded > HourSteps)
@@ -50,7 +52,8 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
             else if (holders.Count >= size && size > 0)
             {
                 // During a failover a shard has two primaries. A server that once had another shard makes only the total known.
-                List<List<string>> parts = groups.Count >= size ? [.. groups.Select(g => g.ToList())] : [.. holders.Select(name => new[] { name }.ToList())];
+                List<List<string>> parts = groups.Count >= size ? [.. groups.Select(g => g.ToList())]
+                    : [.. holders.Select(name => new[] { name }.ToList())];
                 former.UnionWith(holders.Where(name => !shards.ContainsKey(name)));
                 steps.Add(new ShardStep(at, Totals(servers.Values(parts, step))));
             }
@@ -97,7 +100,8 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
 
         var end = history.From + ((long)history.Steps * Step);
         var missing = 1 - (steps.Count * (double)Step / (end - steps[0].At));
-        var (gapAt, gapSeconds) = steps.Zip(steps.Skip(1).Select(s => s.At).Append(end), (s, next) => (At: s.At + Step, Length: next - s.At - Step))
+        var (gapAt, gapSeconds) = steps.Zip(
+            steps.Skip(1).Select(s => s.At).Append(end), (s, next) => (At: s.At + Step, Length: next - s.At - Step))
             .MaxBy(gap => gap.Length);
         var gaps = $"{Show.Percent(missing)} of the history lacks a primary's series, at most for {Show.Number(gapSeconds / 3600.0)} h "
             + $"from {Time(gapAt)}.";
@@ -108,7 +112,8 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
 
         string?[] warnings =
         [
-            gapSeconds >= 3 * Step || missing > 0.02 ? $"{gaps} The forecast skips those times; check the scrape targets if they recur." : null,
+            gapSeconds >= 3 * Step || missing > 0.02 ? $"{gaps} The forecast skips those times; check the scrape targets if they recur."
+                : null,
             since > steps[0].At ? $"Slots moved at about {Time(since)}, so only the cluster's total is used before then." : null,
             end - steps[0].At < 2 * 86_400 ? "A daily pattern needs two days of history or more." : null,
         ];
@@ -123,5 +128,6 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
             [], [.. warnings.OfType<string>()]);
     }
 
-    private static string Time(long seconds) => FormattableString.Invariant($"{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm} UTC");
+    private static string Time(long seconds) =>
+        FormattableString.Invariant($"{DateTimeOffset.FromUnixTimeSeconds(seconds):yyyy-MM-dd HH:mm} UTC");
 }

@@ -22,6 +22,8 @@ internal sealed class FakeServers : IFleet, IDiagnosis, IRequestMonitor
 
     public int Diagnoses { get; private set; }
 
+    public IReadOnlyList<Finding> ReplicaFindings { get; set; } = [];
+
     public List<MonitorLimits> Windows { get; } = [];
 
     public IReadOnlyList<MonitorResult>? Captured { get; set; } = [new("[::1]:7001", 1200, 90_000, null)];
@@ -42,7 +44,7 @@ internal sealed class FakeServers : IFleet, IDiagnosis, IRequestMonitor
         Diagnoses++;
         return Task.FromResult<IReadOnlyList<NodeDiagnosis>>(
         [
-            new("[::1]:7000", "replica", "Valkey 9.1.0", []),
+            new("[::1]:7000", "replica", "Valkey 9.1.0", ReplicaFindings),
             new("[::1]:7001", "primary", "Valkey 9.1.0", [new(FindingLevel.Watching, "Slot statistics are <b>off</b>.", Fix)]),
         ]);
     }

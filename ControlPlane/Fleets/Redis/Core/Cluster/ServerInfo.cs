@@ -100,7 +100,8 @@ internal sealed class ServerInfo
     public long HighestDatabase => Numbered("db").Select(f => Whole(f.Key[2..])).DefaultIfEmpty().Max();
 
     /// <summary>The bytes by which a primary's slowest online replica is behind; null without one.</summary>
-    public long? ReplicationLag => Numbered("slave").Select(f => Pairs(f.Value)).Where(pairs => pairs.GetValueOrDefault("state") == "online")
+    public long? ReplicationLag =>
+        Numbered("slave").Select(f => Pairs(f.Value)).Where(pairs => pairs.GetValueOrDefault("state") == "online")
         .Max(pairs => (long?)Math.Max(0, Number("master_repl_offset") - Whole(pairs.GetValueOrDefault("offset"))));
 
     /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>

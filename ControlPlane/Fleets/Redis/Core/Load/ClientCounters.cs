@@ -32,7 +32,8 @@ internal static class ClientCounters
         var calls = commands.Sum(command => Of(command, "calls"));
 
         // A redirect counts as a rejected call.
-        var errors = commands.Sum(c => Of(c, "failed_calls") + Of(c, "rejected_calls")) - Growth("errorstat_MOVED") - Growth("errorstat_ASK");
+        var errors = commands.Sum(c => Of(c, "failed_calls") + Of(c, "rejected_calls")) - Growth("errorstat_MOVED") - Growth(
+            "errorstat_ASK");
         var latencies = commands.Where(command => Of(command, "calls") > 0)
             .SelectMany(command => Percentiles, (command, p) =>
                 (Micros: now.Part($"latency_percentiles_usec_{command}", p.Name), Calls: p.Share * Of(command, "calls")))

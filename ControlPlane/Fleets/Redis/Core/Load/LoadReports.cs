@@ -43,10 +43,12 @@ internal static class LoadReports
             .Where(slot => view.SlotShards[slot] == shard.Id && view.Topology.SlotOwners[slot] is not null && !steady.Contains(slot))
             .Select(view.Layout.SegmentOf).ToHashSet();
         var isPrimary = shard.Primary.Id == server.Id;
-        var own = counters.Zip(uses).Where(s => view.SlotShards[s.First.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(s.First.Slot)))
+        var own = counters.Zip(uses)
+            .Where(s => view.SlotShards[s.First.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(s.First.Slot)))
             .ToList();
         var slots = own.Where(_ => isPrimary).Select(s => new SlotLoad(
-            s.First.Slot, s.Second.CpuMicros / milliseconds, s.First.Keys, hints.BytesOf(s.First), isMeasured, s.First.MemoryBytes is not null));
+            s.First.Slot, s.Second.CpuMicros / milliseconds, s.First.Keys, hints.BytesOf(s.First), isMeasured,
+            s.First.MemoryBytes is not null));
         var segments = own.GroupBy(s => view.Layout.SegmentOf(s.First.Slot))
             .Select(g => isPrimary
                 ? new SegmentLoad(

@@ -23,7 +23,8 @@ internal sealed record ClientTrend(Server Server, IReadOnlyList<ClientFigures> B
         // Latency is elapsed time, so it includes the time for which a CPU limit holds the server.
         var latest = samples[^1].Figures;
         return new ClientTrend(
-            server, before, latest, isSource && latest.CommandsPerSecond * latest.MeanMs > 0.7 * capacity, isSource && now.Info.IsOutOfMemory);
+            server, before, latest, isSource && latest.CommandsPerSecond * latest.MeanMs > 0.7 * capacity,
+            isSource && now.Info.IsOutOfMemory);
     }
 }
 

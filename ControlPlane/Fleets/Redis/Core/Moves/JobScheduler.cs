@@ -80,7 +80,8 @@ internal sealed class JobScheduler(
         return moves.Min(move => move.Job?.SentUnixMs) is not { } first ? [] :
         [
             .. moves.SelectMany(move => new[] { move.From, move.To }).Distinct().Select(view.Find).OfType<RedisShard>()
-                .Select(shard => TrendOf(shard.Primary, DateTimeOffset.FromUnixTimeMilliseconds(first), moves.Exists(m => m.From == shard.Id)))
+                .Select(
+                    shard => TrendOf(shard.Primary, DateTimeOffset.FromUnixTimeMilliseconds(first), moves.Exists(m => m.From == shard.Id)))
                 .OfType<ClientTrend>(),
         ];
     }

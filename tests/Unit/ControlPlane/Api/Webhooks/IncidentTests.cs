@@ -17,7 +17,8 @@ public sealed class IncidentTests : IDisposable
     private const string Key = "0123456789abcdef0123456789abcdef";
 
     private static readonly WebhookSight Calm = new([], null, Overload: new(null));
-    private static readonly WebhookSight Overloaded = Calm with { Overload = new(new("10.0.0.1:6379", "It is saturated.", IsSevere: true)) };
+    private static readonly WebhookSight Overloaded =
+        Calm with { Overload = new(new("10.0.0.1:6379", "It is saturated.", IsSevere: true)) };
 
     private readonly TestDatabase database = new();
     private readonly FakeTimeProvider time = TestClock.Real();
@@ -63,7 +64,8 @@ public sealed class IncidentTests : IDisposable
         await AddAsync("alertmanager", "overload");
         var start = time.GetUtcNow();
 
-        var alerts = (await StepsAsync((0, Overloaded, 0), (5, Calm, 0), (5, Overloaded, 0), (5, Calm, 0), (15, Calm, 0))).Select(a => a[0]);
+        var alerts = (await StepsAsync((0, Overloaded, 0), (5, Calm, 0), (5, Overloaded, 0), (5, Calm, 0), (15, Calm, 0)))
+            .Select(a => a[0]);
 
         Assert.Equal([60, 70, 30], alerts.Select(alert => (alert.GetProperty("endsAt").GetDateTimeOffset() - start).TotalMinutes));
         Assert.All(alerts, alert => Assert.Equal(
@@ -76,11 +78,14 @@ public sealed class IncidentTests : IDisposable
     {
         await AddAsync("slack", "node-lost");
 
-        var texts = (await StepsAsync((0, Calm with { Away = ["n1"] }, 0), (20, Calm, 0))).ConvertAll(e => e.GetProperty("text").GetString()!);
+        var texts = (await StepsAsync((0, Calm with { Away = ["n1"] }, 0), (20, Calm, 0)))
+            .ConvertAll(e => e.GetProperty("text").GetString()!);
 
         Assert.Equal(
-            ["*Node n1 is down* · shop · system · warning", "*Resolved: Node n1 is down* · shop · system"], texts.Select(t => t.Split('\n')[0]));
-        Assert.All(texts, text => Assert.EndsWith("<http://console:5080/fleet?node=n1|Open in ShardConsole>", text, StringComparison.Ordinal));
+            ["*Node n1 is down* · shop · system · warning", "*Resolved: Node n1 is down* · shop · system"],
+            texts.Select(t => t.Split('\n')[0]));
+        Assert.All(
+            texts, text => Assert.EndsWith("<http://console:5080/fleet?node=n1|Open in ShardConsole>", text, StringComparison.Ordinal));
     }
 
     [Theory]
@@ -100,13 +105,15 @@ public sealed class IncidentTests : IDisposable
     public async Task A_finished_plan_and_capacity_that_runs_out_are_sent_once()
     {
         await AddAsync("json", "plan-finished", "capacity-runs-out");
-        var ending = Calm with { Capacity = FakeCapacity.Report(null) with { RunsOut = [new(CapacityLimit.Memory, FakeCapacity.Midnight, null)] } };
+        var ending =
+            Calm with { Capacity = FakeCapacity.Report(null) with { RunsOut = [new(CapacityLimit.Memory, FakeCapacity.Midnight, null)] } };
         await StepsAsync((0, Calm, 0));
         await audit.AddAsync(new AuditEntry("rollout", "plan-done", "7c1e94", "", "7c1e94"), default);
 
         var sent = await StepsAsync((0, ending, 0), (60, ending, 0));
 
-        Assert.Equal(["Plan 7c1e is done", "The cluster runs out of memory on 2026-03-04"], sent.Select(e => e.GetProperty("title").GetString()));
+        Assert.Equal(
+            ["Plan 7c1e is done", "The cluster runs out of memory on 2026-03-04"], sent.Select(e => e.GetProperty("title").GetString()));
     }
 
     [Fact]

@@ -40,13 +40,14 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
             "/api/v1/segments" => """{"items":[{"id":1,"scoreNow":5,"scorePeak":90},{"id":2,"scoreNow":null}],"cursor":"a+b"}""",
             "/api/v1/segments?cursor=a%2Bb" => """{"items":[{"id":3,"scoreNow":40,"scorePeak":50}]}""",
             "/api/v1/patterns/hot-keys" => """{"items":[{"segment":3,"key":"cart\t\u001b[2J","share":0.5}]}""",
+            "/api/v1/key-groups/slots" => """{"items":[{"slot":4128,"name":"{tenant-3}","node":"n1"}]}""",
             _ => "{}",
         });
 
         var now = await new CommandRun(server) { Handler = handler }.RunAsync("top", "--limit", "2");
         var peak = await new CommandRun(server) { Handler = handler }.RunAsync("top", "--peak", "--json");
 
-        Assert.Equal(["SEGMENT", "3", "1", "KEY", @"cart\x09\x1b[2J"], Columns(now, 0));
+        Assert.Equal(["SEGMENT", "3", "1", "KEY", @"cart\x09\x1b[2J", "KEYS", "{tenant-3}"], Columns(now, 0));
         Assert.Equal([1, 3, 2], peak.Json.GetProperty("segments").EnumerateArray().Select(segment => segment.GetProperty("id").GetInt32()));
     }
 

@@ -23,7 +23,8 @@ public sealed class KeyGroupTableTests
     {
         var groups = KeyGroupTable.Of([Cell(7, 100, 400, "{a}1", "{a}2", "{a}3", "{b}1")]).Groups;
 
-        Assert.Equal([("{a}", 75, 300, false), ("{b}", 25, 100, false)], groups.Select(g => (g.Name, g.Millicores, g.Bytes, g.LoadMeasured)));
+        Assert.Equal(
+            [("{a}", 75, 300, false), ("{b}", 25, 100, false)], groups.Select(g => (g.Name, g.Millicores, g.Bytes, g.LoadMeasured)));
     }
 
     [Fact]

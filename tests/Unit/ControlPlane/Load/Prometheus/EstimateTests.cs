@@ -60,7 +60,8 @@ public sealed class EstimateTests : IDisposable
 
     [Fact]
     public async Task Nothing_is_divided_before_load_was_measured() =>
-        Assert.Contains("No load was measured", (await Assert.ThrowsAsync<PrometheusException>(ImportAsync)).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "No load was measured", (await Assert.ThrowsAsync<PrometheusException>(ImportAsync)).Message, StringComparison.Ordinal);
 
     [Theory]
     [InlineData(false, true)]
@@ -79,16 +80,19 @@ public sealed class EstimateTests : IDisposable
         var frame = new MetricFrame(2);
         frame.Add(0, first, 3600, covers: true);
         frame.Add(1, second, 3600, covers: true);
-        var row = new FrameRow { Tier = (byte)HistoryTier.Hour, Metric = (byte)LoadMetric.Cpu, Start = Day + (3600 * hour), Data = frame.Encode() };
+        var row = new FrameRow { Tier = (byte)HistoryTier.Hour, Metric = (byte)LoadMetric.Cpu, Start = Day + (3600 * hour),
+            Data = frame.Encode() };
         return table.WriteAsync([row], [], default);
     }
 
     private async Task<Estimate> ImportAsync()
     {
-        var steps = Enumerable.Range(0, 288).Select(i => new ShardStep(300 * i, new Dictionary<LoadMetric, double[]> { [LoadMetric.Cpu] = [100] }));
+        var steps = Enumerable.Range(0, 288)
+            .Select(i => new ShardStep(300 * i, new Dictionary<LoadMetric, double[]> { [LoadMetric.Cpu] = [100] }));
         var history = new ShardHistory([.. steps], 0, new PrometheusPreview(At(0), At(1), [], [], []));
         var frames = await new EstimatedFrames(table, Owners).DivideAsync(history, At(1.01), default);
-        await new PrometheusImport(store, table).KeepAsync(new("p", history.Preview, new(0, At(1), Owners, 0, false), frames), "ann", At(1), default);
+        await new PrometheusImport(store, table)
+            .KeepAsync(new("p", history.Preview, new(0, At(1), Owners, 0, false), frames), "ann", At(1), default);
         return (await store.ReadAsync(default))!;
     }
 

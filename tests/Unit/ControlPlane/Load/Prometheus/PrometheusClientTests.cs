@@ -20,7 +20,8 @@ public sealed class PrometheusClientTests
             seen = $"{http.Request.Path} {http.Request.Headers.Authorization} {http.Request.Headers["X-Scope-OrgID"]}";
             return http.Response.WriteAsync("""{"data":{"result":[{"metric":{"pod":"a"},"values":[[600,"7"],[900,"NaN"],[9000,"1"]]}]}}""");
         });
-        var source = new PrometheusSource($"{server.Urls.Single()}/select/0/prometheus/", "", Token: Secret, Headers: ["X-Scope-OrgID: team-a"]);
+        var source = new PrometheusSource(
+            $"{server.Urls.Single()}/select/0/prometheus/", "", Token: Secret, Headers: ["X-Scope-OrgID: team-a"]);
         using var client = new PrometheusClient(source, TimeSpan.FromMinutes(5));
 
         var series = await client.RangeAsync("up", 0, 3, default);
@@ -44,7 +45,8 @@ public sealed class PrometheusClientTests
             http.Response.StatusCode = status == 0 ? 200 : status;
             return status == 0 ? Task.Delay(Timeout.Infinite, http.RequestAborted) : http.Response.WriteAsync(body);
         });
-        using var client = new PrometheusClient(new(server.Urls.Single(), "", Token: Secret), TimeSpan.FromSeconds(status == 0 ? 0.05 : 300));
+        using var client = new PrometheusClient(
+            new(server.Urls.Single(), "", Token: Secret), TimeSpan.FromSeconds(status == 0 ? 0.05 : 300));
 
         var failure = (await Assert.ThrowsAsync<PrometheusException>(() => client.InstantAsync("up", default))).Message;
 

@@ -51,7 +51,8 @@ public sealed class ShardHistoryTests
 
         Assert.Equal([[450], [300, 100]], history.Steps.Skip(29).Take(2).Select(step => step.Values[LoadMetric.Cpu]));
         Assert.Equal((30 * 300, "removed"), (history.LayoutSince, Assert.Single(history.Preview.Former)));
-        Assert.Contains(history.Preview.Warnings, warning => warning.StartsWith("Slots moved at about 1970-01-01 02:30", StringComparison.Ordinal));
+        Assert.Contains(
+            history.Preview.Warnings, warning => warning.StartsWith("Slots moved at about 1970-01-01 02:30", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -113,14 +114,16 @@ public sealed class ShardHistoryTests
     [InlineData("{job=~\"v.*\", env!='a}b'}", "{job=~\"v.*\", env!='a}b'}")]
     [InlineData("{job=valkey}", null)]
     [InlineData("{job=\"a\"} or up{}", null)]
-    public void A_selector_is_a_list_of_label_matchers(string text, string? selector) => Assert.Equal(selector, ExporterQueries.Selector(text));
+    public void A_selector_is_a_list_of_label_matchers(string text, string? selector) =>
+        Assert.Equal(selector, ExporterQueries.Selector(text));
 
     private ShardHistory Read()
     {
         List<ExporterSeries> Of(Func<Life, int, float> value) => lives.ConvertAll(life => new ExporterSeries(
             new Dictionary<string, string>
             {
-                ["pod"] = life.Pod, ["role"] = life.Role, ["run_id"] = $"run-{life.Pod}", ["cluster"] = life.Pod[0] == 'x' ? "other" : "shop",
+                ["pod"] = life.Pod, ["role"] = life.Role, ["run_id"] = $"run-{life.Pod}",
+                    ["cluster"] = life.Pod[0] == 'x' ? "other" : "shop",
             },
             [.. Enumerable.Range(0, Steps).Select(step => step >= life.From && step < life.To ? value(life, step) : float.NaN)]));
 

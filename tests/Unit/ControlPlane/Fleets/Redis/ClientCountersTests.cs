@@ -1,0 +1,32 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
+
+public sealed class ClientCountersTests
+{
+    private const string Busy = """
+        run_id:a
+        total_commands_processed:2000
+        evicted_keys:50
+        rejected_connections:10
+        master_repl_offset:900
+        slave0:ip=10.0.0.2,port=6379,state=online,offset=600,lag=0
+        cmdstat_get:calls=1000,usec=20000,rejected_calls=70,failed_calls=30
+        cmdstat_cluster|info:calls=900,usec=900000,rejected_calls=0,failed_calls=900
+        errorstat_MOVED:count=60
+        latency_percentiles_usec_get:p50=10.000,p99=40.000,p99.9=900.000
+        """;
+
+    [Fact]
+    public void Redirects_and_monitoring_count_neither_as_commands_nor_as_errors() => Assert.Equal(
+        new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300), ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
+
+    [Fact]
+    public void A_restart_is_a_gap() => Assert.Null(ClientCounters.Between(At(0, "run_id:before"), At(10, Busy)));
+
+    private static NodeSnapshot At(int seconds, string info) => new(
+        new("10.0.0.1", 6379), DateTimeOffset.UnixEpoch.AddSeconds(seconds), new ServerInfo(info.ReplaceLineEndings("\r\n")), true,
+        [.. NodeEntry.ParseAll($"{new string('a', 40)} 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-16383")], null!);
+}
