@@ -23,10 +23,15 @@ internal static class TopologyCommands
             var shards = await run.GetAsync("shards");
             var nodes = (await run.GetAsync("nodes")).Read<NodeRow[]>();
             var terms = ClusterTerms.Of(nodes);
-            Cell Load(double millicores) => terms.HasPrimaries && run.Print.IsTerminal ? terms.Load(millicores) : Cell.Load(millicores);
-            run.Print.Result(shards, () => run.Print.Table(
-                ["SHARD", terms.HasPrimaries ? "PRIMARY" : "LEADER", "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"],
-                shards.Read<ShardRow[]>().Select(shard => Row(shard, nodes, Load))));
+            var isBrief = terms.HasPrimaries && run.Print.IsTerminal;
+            Cell Load(double millicores) => isBrief ? Show.Percent(millicores / terms.Capacity) : Cell.Load(millicores);
+
+            // An address names its shard, and all share one limit. The other columns fit into 80 characters.
+            T[] Shown<T>(T[] row) => isBrief ? [.. row[1..^2], row[^1]] : row;
+            string[] columns =
+                ["SHARD", terms.HasPrimaries ? "PRIMARY" : "LEADER", "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"];
+            run.Print.Result(
+                shards, () => run.Print.Table(Shown(columns), shards.Read<ShardRow[]>().Select(s => Shown(Row(s, nodes, Load)))));
             return ExitCodes.Ok;
         });
 

@@ -22,7 +22,7 @@ public sealed partial class FleetPage
 
     private ChartModel MakeSlots(ulong epoch) => new($"slots|{epoch}|{Shards.Count}", "Slots per primary.", "count")
     {
-        Categories = [.. Shards.Select(s => s.Id.ToString())],
+        Categories = [.. Shards.Select(s => Terms.Shard(s.Id))],
         Series = [new ChartSeries("slots", "text3", "bar", [], [.. Shards.Select(s => (double?)s.SlotCount)])],
     };
 

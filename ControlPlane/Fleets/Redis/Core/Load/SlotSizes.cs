@@ -22,11 +22,13 @@ internal sealed class SlotSizes
 
     /// <summary>
     /// The slots to sample in this poll: those whose sample is missing, old or of another key count, and, if the server's dataset has
-    /// changed since their sample, those that received bytes. Unsampled slots come first, then those that received the most.
+    /// changed since their sample, those that received bytes. Unsampled slots come first, the probably largest among them, and
+    /// then those that received the most.
     /// </summary>
     public List<SlotCounters> Due(ServerInfo info, IReadOnlyList<SlotCounters> slots, DateTimeOffset now)
     {
         var dataset = Dataset(info);
+        var mean = dataset / Math.Max(1.0, slots.Sum(c => c.Keys));
         var hasByteCounters = slots.Any(c => c.BytesIn > 0);
 
         // A shrunken dataset counts too: the old size would hide all growth below it.
@@ -39,7 +41,7 @@ internal sealed class SlotSizes
         [
             .. slots.Where(c => c is { Keys: > 0, MemoryBytes: null } && IsDue(c))
                 .OrderByDescending(c => samples[c.Slot] is { } s ? Received(c, s) : long.MaxValue).ThenBy(c => samples[c.Slot]?.At)
-                .Take(SlotsPerPoll),
+                .ThenByDescending(c => (c.Keys * mean) + c.BytesIn).Take(SlotsPerPoll),
         ];
     }
 

@@ -19,6 +19,15 @@ public sealed class SlotSizesTests
         Assert.Equal(expected, sizes.Due(Info(megabytes), Slots(50, 0, 1_000_000), TestClock.Start).Select(c => c.Slot));
 
     [Fact]
+    public void The_first_poll_samples_the_slots_that_are_probably_largest()
+    {
+        SlotCounters[] slots =
+            [.. Enumerable.Range(10, 500).Select(i => new SlotCounters(i, i == 300 ? 900 : 1, 0, i == 400 ? 9_000_000 : 0, 0))];
+
+        Assert.Equal([300, 400], sizes.Due(Info(30), slots, TestClock.Start).Take(2).Select(c => c.Slot));
+    }
+
+    [Fact]
     public void Without_byte_counters_all_slots_of_a_grown_server_are_resampled() =>
         Assert.Equal(3, sizes.Due(Info(31), Slots(0, 0, 0), TestClock.Start).Count);
 
