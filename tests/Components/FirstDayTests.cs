@@ -64,7 +64,7 @@ public sealed class FirstDayTests : ConsoleContext
     {
         Servers.ReplicaFindings = [new(FindingLevel.Watching, "Slot statistics are <b>off</b>.", "another fix")];
 
-        var finding = Assert.Single(RenderAs<DoctorPage>("viewer").FindAll(".finding"));
+        var finding = Assert.Single(RenderAs<DoctorPage>("viewer").WaitForElements(".finding"));
 
         Assert.Equal($"another fix\n{FakeServers.Fix}", finding.QuerySelector("pre")!.TextContent);
     }
