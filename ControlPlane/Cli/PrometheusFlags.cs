@@ -18,17 +18,21 @@ internal sealed class PrometheusFlags
     private const int MaxFileChars = 1 << 20;
 
     private readonly Option<string> url = new(
-        "--prometheus") { Description = "Read redis_exporter's history from this URL instead of a file" };
+        "--prometheus")
+    { Description = "Read redis_exporter's history from this URL instead of a file" };
     private readonly Option<string> selector = new(
-        "--selector") { Description = "Labels of the cluster's series, such as '{job=\"valkey\"}'" };
+        "--selector")
+    { Description = "Labels of the cluster's series, such as '{job=\"valkey\"}'" };
     private readonly Option<int?> days = new(
-        "--days") { Description = $"Days to read from Prometheus. Default: {PrometheusSource.DefaultDays}" };
+        "--days")
+    { Description = $"Days to read from Prometheus. Default: {PrometheusSource.DefaultDays}" };
     private readonly Option<string> user = new("--prometheus-user") { Description = "User for basic authentication" };
     private readonly Option<string> password = new("--prometheus-password-file") { Description = "File with that user's password" };
     private readonly Option<string> token = new("--prometheus-token-file") { Description = "File with a bearer token" };
     private readonly Option<string> ca = new("--prometheus-ca") { Description = "PEM file with the CA of Prometheus" };
     private readonly Option<string[]> headers = new(
-        "--prometheus-header") { Description = "'Name: value', or @FILE with one a line; repeatable" };
+        "--prometheus-header")
+    { Description = "'Name: value', or @FILE with one a line; repeatable" };
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show which series become which shard, and keep nothing" };
     private readonly Option<bool> yes = new("--yes") { Description = "Keep the history without asking; a pipe is never asked" };
 

@@ -17,8 +17,14 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 
     private static readonly Dictionary<string, string> Synonyms = new(StringComparer.OrdinalIgnoreCase)
     {
-        ["segment"] = "slot range", ["segments"] = "slot ranges", ["sharding threshold"] = "load limit", ["load score"] = "CPU load",
-        ["load scores"] = "CPU loads", ["leader"] = "primary", ["leaders"] = "primaries", ["membership"] = "fill or drain",
+        ["segment"] = "slot range",
+        ["segments"] = "slot ranges",
+        ["sharding threshold"] = "load limit",
+        ["load score"] = "CPU load",
+        ["load scores"] = "CPU loads",
+        ["leader"] = "primary",
+        ["leaders"] = "primaries",
+        ["membership"] = "fill or drain",
         ["skill"] = "gain",
     };
 

@@ -14,7 +14,8 @@ internal sealed record StoredPlan(
     /// <summary>What policies decide by.</summary>
     public PolicyFacts Facts =>
         PolicyFacts.Of(
-            Plan, Findings.Bytes, Findings.Confidence, GainMinutes) with { CutFrom = Findings.CutFrom, IsEstimated = Findings.IsEstimated };
+            Plan, Findings.Bytes, Findings.Confidence, GainMinutes) with
+        { CutFrom = Findings.CutFrom, IsEstimated = Findings.IsEstimated };
 
     private double GainMinutes =>
         Findings.GainMinutes ?? Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes;

@@ -80,8 +80,13 @@ public sealed class EstimateTests : IDisposable
         var frame = new MetricFrame(2);
         frame.Add(0, first, 3600, covers: true);
         frame.Add(1, second, 3600, covers: true);
-        var row = new FrameRow { Tier = (byte)HistoryTier.Hour, Metric = (byte)LoadMetric.Cpu, Start = Day + (3600 * hour),
-            Data = frame.Encode() };
+        var row = new FrameRow
+        {
+            Tier = (byte)HistoryTier.Hour,
+            Metric = (byte)LoadMetric.Cpu,
+            Start = Day + (3600 * hour),
+            Data = frame.Encode()
+        };
         return table.WriteAsync([row], [], default);
     }
 

@@ -122,8 +122,10 @@ public sealed class ShardHistoryTests
         List<ExporterSeries> Of(Func<Life, int, float> value) => lives.ConvertAll(life => new ExporterSeries(
             new Dictionary<string, string>
             {
-                ["pod"] = life.Pod, ["role"] = life.Role, ["run_id"] = $"run-{life.Pod}",
-                    ["cluster"] = life.Pod[0] == 'x' ? "other" : "shop",
+                ["pod"] = life.Pod,
+                ["role"] = life.Role,
+                ["run_id"] = $"run-{life.Pod}",
+                ["cluster"] = life.Pod[0] == 'x' ? "other" : "shop",
             },
             [.. Enumerable.Range(0, Steps).Select(step => step >= life.From && step < life.To ? value(life, step) : float.NaN)]));
 
