@@ -80,6 +80,7 @@ internal static class ApiRegistration
             .AddEndpointFilter<RouteGroupBuilder, SupportFilter>().WithMetadata(new IdempotentAttribute());
         ClusterEndpoints.Map(api);
         InstanceEndpoints.Map(api);
+        PeerEndpoints.Map(api);
         LoadEndpoints.Map(api);
         CapacityEndpoints.Map(api);
         KeyGroupEndpoints.Map(api);
@@ -90,6 +91,7 @@ internal static class ApiRegistration
         PolicyEndpoints.Map(api);
         ConstraintEndpoints.Map(api);
         SettingsEndpoints.Map(api);
+        ConfigurationEndpoints.Map(api);
         QueryLogEndpoints.Map(api);
         EventEndpoints.Map(api);
         PatternEndpoints.Map(api);

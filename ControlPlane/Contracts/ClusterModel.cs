@@ -74,6 +74,8 @@ internal sealed record ClusterSummary(
 
     internal bool IsStarting { get; init; }
 
+    internal bool HasPeers { get; init; }
+
     internal ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
 }
 

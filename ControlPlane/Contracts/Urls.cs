@@ -11,6 +11,7 @@ internal static class Urls
     public const string Fleet = "fleet";
     public const string Shards = "fleet?view=shards";
     public const string Clients = "clients";
+    public const string Clusters = "clusters";
     public const string Plans = "plans";
     public const string WhatIf = "what-if";
     public const string Migrations = "migrations";

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Configuration;
 using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Security.SingleSignOn;
@@ -55,6 +56,7 @@ internal static class ControlPlaneHost
         var certificates = new TlsCertificates(TimeProvider.System);
         var tls = AddWebServer(builder, settings.ControlPlane, certificates);
         settings.LocalCluster.ControlPlaneCertificate = tls is null ? "" : Path.GetFullPath(settings.ControlPlane.TlsCertificate);
+        FileRegistration.Check(settings.ControlPlane);
         ListenCheck.Check(settings.ControlPlane.ListenUrls);
         if (PostgresDatabase.From(settings.Database) is { } database)
         {
@@ -139,6 +141,7 @@ internal static class ControlPlaneHost
         _ = app.Services.GetService<IProvisioner>();
         ConsoleLog.Warn(app.Logger, warnings);
         await ActivatorUtilities.CreateInstance<FirstAdministrator>(app.Services).MaybeCreateAsync(cancellation);
+        await (app.Services.GetService<ConfigurationWatcher>()?.PollAsync(cancellation) ?? Task.CompletedTask);
         PathBase.Use(app, settings.ControlPlane.PathBase);
         UseAll(app, settings.Intake, settings.Security);
         var started = await HostStart.TryAsync(
@@ -194,6 +197,7 @@ internal static class ControlPlaneHost
         services.AddWhatIf(settings.WhatIf);
         services.AddBacktests();
         services.AddWebhooks(settings.Webhooks, settings.ControlPlane.Name);
+        services.AddConfigurationFile(settings.ControlPlane).AddPeers();
         services.AddApi(settings.Api);
         services.AddMonitoring().AddHostedService<CertificateReloader>().TryAddSingleton<TlsCertificates>();
         services.AddDashboard();

@@ -38,8 +38,11 @@ internal sealed class RunOptions
         Add<bool>(command, "--local-accounts", "Security:LocalAccounts", "false turns off local users and their API keys; needs single sign-on. Default: true");
         Add<string>(command, "--log-format", "ControlPlane:LogFormat", "text or json. Default: text");
         Add<string>(command, "--name", "ControlPlane:Name", "Display name of the cluster. Default: local");
+        Add<string>(command, "--peers", "ControlPlane:Peers", "YAML file with the control planes of other clusters, for the Clusters page");
+        Add<string>(command, "--config", "ControlPlane:Config", "YAML file to apply at the start and when it changes, as by \"apply\"");
+        Add<bool>(command, "--config-prune", "ControlPlane:ConfigPrune", "Also remove items, and reset settings, that the file does not name");
         Add<string>(command, "--clock", "ControlPlane:Clock", "Model seconds per real second, 60 or 60x. Default: 1, or 144 with --demo");
-        Add<bool>(command, "--demo", "ControlPlane:Demo", "Generate load and 14 model days of history");
+        Add<bool>(command, "--demo", "ControlPlane:Demo", "Generate load and eight days of history");
         Add<string>(command, "--fleet", "Fleet:Kind", "agents: ShardConsole's own nodes; redis: a Valkey or Redis Cluster; simulated: simulated nodes with generated load. Default: agents");
         AddRedis(command);
         Add<bool>(command, "--allow-moves", "Redis:AllowMoves", "Let approved plans move slots. Without it the cluster is only watched, and plans are advice");

@@ -6,12 +6,12 @@ namespace ShardConsole.ControlPlane.Hosting;
 /// <summary>Finds the keys of appsettings.json, and the variables, that the control plane would ignore.</summary>
 internal static class UnknownSettings
 {
-    /// <summary>Nodes read the same file, and check their own section.</summary>
-    private const string NodeSection = "Node:";
+    /// <summary>Nodes read the same file, and check their own sections.</summary>
+    private static readonly string[] NodeSections = ["Node:", "ClientProtocol:"];
 
     public static IReadOnlyList<string> Warnings(IEnumerable<SettingKey> file, IDictionary environment)
     {
-        var known = new KnownKeys([.. OptionKeys(), NodeSection, .. KnownKeys.Framework]);
+        var known = new KnownKeys([.. OptionKeys(), .. NodeSections, .. KnownKeys.Framework]);
 
         // Variables without a section belong to the nodes or to the command line.
         var variables = environment.Keys.Cast<string>()

@@ -24,8 +24,8 @@ public sealed class KnownKeys(IReadOnlyList<string> known)
         return $"{unknown.Origin}: {spell(unknown.Key)} is unknown and is ignored. Did you mean {spell(Nearest(unknown.Key))}?";
     }
 
-    // A correct name in the wrong section counts as two typing errors.
-    private string Nearest(string key) => known
+    /// <summary>The known name that was probably meant. A correct name in the wrong section counts as two typing errors.</summary>
+    public string Nearest(string key) => known
         .Select(name => name.EndsWith(':') ? name + Leaf(key) : name)
         .Zip(known, (candidate, name) => (Key: candidate, Cost: IsSame(Leaf(name), Leaf(key))
             ? Math.Min(2, Distance(key, candidate))

@@ -39,7 +39,8 @@ internal sealed class SettingsStore : IDisposable
     /// <summary>The settings in force.</summary>
     public SettingsSnapshot Now => now;
 
-    private bool IsThresholdStored => newest?.Differences.Contains("\"thresholdMillicores\":", StringComparison.Ordinal) == true;
+    /// <summary>Whether a version sets the threshold. Otherwise it follows the default.</summary>
+    public bool IsThresholdStored => newest?.Differences.Contains("\"thresholdMillicores\":", StringComparison.Ordinal) == true;
 
     /// <summary>The fields of a snapshot, with their defaults.</summary>
     public IReadOnlyList<SettingField> Describe(SettingsSnapshot snapshot) =>
@@ -92,43 +93,73 @@ internal sealed class SettingsStore : IDisposable
     public async Task<Outcome> ChangeAsync(
         Func<SettingsSnapshot, (SettingsValues? Values, Outcome? Refusal)> change, Actor by, string reason, long? undoes, CancellationToken cancellation)
     {
-        await ResolveDoubtAsync(cancellation);
-        await one.WaitAsync(cancellation);
-        try
+        Outcome? outcome = null;
+        var saved = await EditAsync((current, _) => Task.FromResult(Edit(current)), by, reason, cancellation);
+        return saved is { } version ? new Outcome(null, $"Saved settings version {version}.", Text(version)) : outcome!;
+
+        SettingsEdit? Edit(SettingsSnapshot current)
         {
-            var (values, refusal) = change(now);
+            (var values, outcome) = change(current);
             if (values is null)
             {
-                return refusal!;
+                return null;
             }
 
-            if (SettingsCatalog.Problems(values, now.Values).FirstOrDefault() is { Value: not null } problem)
+            if (SettingsCatalog.Problems(values, current.Values).FirstOrDefault() is { Value: not null } problem)
             {
-                return new Outcome("invalid", $"{problem.Key}: {problem.Value[0]}");
+                outcome = new Outcome("invalid", $"{problem.Key}: {problem.Value[0]}");
+                return null;
             }
 
+            outcome = new Outcome(null, "The settings are unchanged.", Text(current.Version));
+            return new SettingsEdit(values) { Undoes = undoes };
+        }
+    }
+
+    /// <summary>Saves valid settings, and the rows that <paramref name="stage"/> changes, in one transaction.</summary>
+    /// <param name="stage">Gets the settings in force and the context; null saves nothing.</param>
+    /// <returns>The new version; null if the settings are unchanged.</returns>
+    public async Task<long?> EditAsync(
+        Func<SettingsSnapshot, ControlPlaneDb, Task<SettingsEdit?>> stage, Actor by, string reason, CancellationToken cancellation)
+    {
+        await ResolveDoubtAsync(cancellation);
+        await one.WaitAsync(cancellation);
+        SettingsRow row;
+        try
+        {
             await using var db = await dbs.CreateDbContextAsync(cancellation);
+            if (await stage(now, db) is not { } edit)
+            {
+                return null;
+            }
 
             // The identity provider may know approvers who have not signed in yet.
             var isAlone = !PersonName.HasTag(by.Person) && !await db.Users.AnyAsync(u => u.Name != by.Person && !u.Disabled && u.Role != Roles.Viewer, cancellation);
-            values = values with { LoosenedFourEyes = FourEyesRules.Binding(now.Values, values, by.Person, isAlone) };
+            var values = edit.Values with { LoosenedFourEyes = FourEyesRules.Binding(now.Values, edit.Values, by.Person, isAlone) };
             var changes = SettingsCatalog.Changes(now.Values, values);
+            if (changes.Count == 0 && edit.StoresThreshold is { } stores && stores != IsThresholdStored)
+            {
+                changes = [$"thresholdMillicores: {(stores ? "stored" : "follows the default")}"];
+            }
+
             if (changes.Count == 0)
             {
-                return new Outcome(null, "The settings are unchanged.", Text(now.Version));
+                await (edit.Others.Count > 0 ? audit.SaveWithAsync(db, edit.Others, cancellation) : Task.CompletedTask);
+                return null;
             }
 
             // A stored threshold survives a change of other settings, also while the default happens to equal it.
-            var start = IsThresholdStored && values.ThresholdMillicores == now.Values.ThresholdMillicores
+            var start = edit.StoresThreshold ?? (IsThresholdStored && values.ThresholdMillicores == now.Values.ThresholdMillicores)
                 ? Start.Values with { ThresholdMillicores = 0 } : Start.Values;
-            var row = new SettingsRow
+            row = new SettingsRow
             {
-                Version = now.Version + 1, At = time.GetUtcNow(), By = by.Name, Reason = reason, Undoes = undoes, Differences = SettingsJson.Differences(start, values),
+                Version = now.Version + 1, At = time.GetUtcNow(), By = by.Name, Reason = reason, Undoes = edit.Undoes, Differences = SettingsJson.Differences(start, values),
             };
             db.SettingsVersions.Add(row);
             var detail = $"{(reason.Length > 0 ? reason + ": " : "")}{string.Join("; ", changes)}";
+            var entry = new AuditEntry(by.Name, edit.Undoes is null ? "settings-changed" : "settings-undone", $"version {row.Version}", detail);
             isInDoubt = true;
-            await audit.SaveWithAsync(db, [new AuditEntry(by.Name, undoes is null ? "settings-changed" : "settings-undone", $"version {row.Version}", detail)], cancellation);
+            await audit.SaveWithAsync(db, [entry, .. edit.Others], cancellation);
             (now, isInDoubt) = (Snapshot(newest = row), false);
         }
         finally
@@ -137,7 +168,7 @@ internal sealed class SettingsStore : IDisposable
         }
 
         Changed?.Invoke();
-        return new Outcome(null, $"Saved settings version {now.Version}.", Text(now.Version));
+        return row.Version;
     }
 
     /// <summary>Versions with the values that they put in force, the newest first; the last one is what held before the first change.</summary>

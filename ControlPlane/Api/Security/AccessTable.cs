@@ -31,7 +31,7 @@ internal static class AccessTable
             "GET /patterns", "GET /patterns/clumps", "GET /patterns/chains", "GET /patterns/links", "GET /patterns/transitions", "GET /patterns/hot-keys", "GET /patterns/seasons",
             "GET /members", "GET /members/join", "GET /members/{id}", "GET /members/{id}/fill", "GET /shards/{id}/replicas", "GET /replicas", "GET /replicas/{id}",
             "GET /cluster/instances", "GET /integrity", "GET /integrity/comparisons", "GET /doctor", "GET /plans/{id}/slots", "GET /patterns/monitor",
-            "GET /migrations/checks", "GET /capacity", "GET /key-groups", "GET /key-groups/slots", "GET /clients",
+            "GET /migrations/checks", "GET /capacity", "GET /key-groups", "GET /key-groups/slots", "GET /clients", "GET /cluster/brief", "GET /clusters",
             "GET /audit", "GET /audit/export", "GET /audit/verify", "GET /operations", "GET /operations/{id}"),
         .. Of(
             Roles.Operator, "POST /forecasts", "POST /plans", "POST /plans/{id}/approve", "POST /plans/{id}/schedule", "POST /plans/{id}/unschedule", "POST /plans/{id}/reject",
@@ -45,7 +45,7 @@ internal static class AccessTable
         .. Of(
             Roles.Administrator, "PUT /policies/{name}", "DELETE /policies/{name}", "PUT /settings", "POST /settings/versions/{version}/undo", "GET /tokens", "POST /tokens", "DELETE /tokens/{id}",
             "POST /integrity/orphans/{id}/drop", "GET /sessions", "DELETE /sessions/{id}", "GET /users", "POST /users", "PATCH /users/{id}", "DELETE /users/{id}", "POST /users/{id}/password-reset",
-            "POST /backups", "POST /query-logs/prometheus",
+            "POST /backups", "POST /query-logs/prometheus", "GET /configuration", "POST /configuration/apply",
             "POST /join-tokens", "GET /webhooks", "POST /webhooks", "GET /webhooks/{id}", "PATCH /webhooks/{id}", "DELETE /webhooks/{id}", "POST /webhooks/{id}/secret", "POST /webhooks/{id}/test", "GET /webhooks/{id}/deliveries"),
     ];
 

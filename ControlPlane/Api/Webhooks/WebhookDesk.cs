@@ -40,10 +40,8 @@ internal sealed class WebhookDesk(
         }
 
         var secret = WebhookVault.NewSecret();
-        var row = new WebhookRow { Form = WebhookBody.JsonForm, Enabled = true, CreatedBy = by, CreatedAt = time.GetUtcNow(), Secret = vault.Protect(secret) };
-        Take(row, input);
-        db.Webhooks.Add(row);
-        await audit.SaveWithAsync(db, [new AuditEntry(by, "webhook-added", row.Name, Words(row))], cancellation);
+        await audit.SaveWithAsync(db, [Stage(db, null, input, secret, by)], cancellation);
+        var row = db.Webhooks.Local.Single();
         return new WebhookSecret(new Outcome(null, $"Added webhook \"{row.Name}\".", Text(row.Id)), View(row, 0, null), secret);
     }
 
@@ -101,6 +99,28 @@ internal sealed class WebhookDesk(
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var rows = await db.WebhookDeliveries.AsNoTracking().Where(d => d.WebhookId == id && (before == 0 || d.Id < before)).OrderByDescending(d => d.Id).Take(limit).ToListAsync(cancellation);
         return rows.ConvertAll(View);
+    }
+
+    /// <summary>Adds, changes or removes a webhook in a context, and returns the audit entry to save with it.</summary>
+    /// <param name="row">A row of the context; null adds one.</param>
+    /// <param name="input">A valid webhook; null removes the row.</param>
+    /// <param name="secret">Null keeps the stored secret, or draws one for a new webhook.</param>
+    public AuditEntry Stage(ControlPlaneDb db, WebhookRow? row, WebhookInput? input, string? secret, string by)
+    {
+        var action = row is null ? "webhook-added" : input is null ? "webhook-removed" : "webhook-changed";
+        secret ??= row is null ? WebhookVault.NewSecret() : null;
+        row ??= db.Webhooks.Add(new WebhookRow { Form = WebhookBody.JsonForm, Enabled = true, CreatedBy = by, CreatedAt = time.GetUtcNow() }).Entity;
+        if (input is null)
+        {
+            db.Webhooks.Remove(row);
+        }
+        else
+        {
+            Take(row, input);
+            row.Secret = secret is null ? row.Secret : vault.Protect(secret);
+        }
+
+        return new AuditEntry(by, action, row.Name, Words(row));
     }
 
     private async Task<Outcome> WithAsync(

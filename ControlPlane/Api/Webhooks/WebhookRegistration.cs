@@ -16,7 +16,7 @@ internal static class WebhookRegistration
         .AddSingleton(p => new WebhookSender(
             LeaseHandler.Around(WebhookSender.NewHandler(), p.GetService<LeaseTerm>()),
             p.GetRequiredService<WebhookVault>(), options, cluster, TimeProvider.System, () => Listening(p.GetRequiredService<IServer>())))
-        .AddSingleton<IWebhookDesk, WebhookDesk>()
+        .AddSingleton<WebhookDesk>().AddSingleton<IWebhookDesk>(p => p.GetRequiredService<WebhookDesk>())
         .AddHostedService(p => ActivatorUtilities.CreateInstance<WebhookDriver>(
             p, TimeProvider.System, new Random(System.Security.Cryptography.RandomNumberGenerator.GetInt32(int.MaxValue))));
 

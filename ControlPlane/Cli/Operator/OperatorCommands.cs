@@ -9,6 +9,7 @@ internal static class OperatorCommands
     public static IEnumerable<Command> Create(Func<CommandHost> host) =>
     [
         StatusCommand.Create(host),
+        ClustersCommand.Create(host),
         TopologyCommands.Nodes(host),
         TopologyCommands.Shards(host),
         TopCommand.Create(host),
@@ -18,5 +19,6 @@ internal static class OperatorCommands
         DrainCommand.Create(host),
         HaltCommands.Halt(host),
         HaltCommands.Resume(host),
+        ApplyCommand.Create(host),
     ];
 }

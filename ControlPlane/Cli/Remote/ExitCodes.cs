@@ -31,6 +31,9 @@ internal static class ExitCodes
     /// <summary>"status" found the cluster down.</summary>
     public const int Down = 8;
 
+    /// <summary>"apply --dry-run" found differences.</summary>
+    public const int Differs = 9;
+
     /// <summary>SIGINT or SIGTERM ended the command.</summary>
     public const int Interrupted = 130;
 }

@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
-/// <summary>How a Valkey or Redis Cluster is reached and steered.</summary>
+/// <summary>How a Valkey or Redis Cluster is reached, and what may be changed.</summary>
 internal sealed class RedisOptions
 {
     public const string Section = "Redis";

@@ -48,6 +48,15 @@ internal sealed class ControlPlaneOptions
     /// <summary>Display name of the cluster.</summary>
     public string Name { get; set; } = "local";
 
+    /// <summary>YAML file with the control planes of other clusters, for the Clusters page.</summary>
+    public string Peers { get; set; } = "";
+
+    /// <summary>YAML file that is applied at the start and when it changes, as by "shardconsole apply".</summary>
+    public string Config { get; set; } = "";
+
+    /// <summary>Also remove items, and reset settings, that the file of --config does not name.</summary>
+    public bool ConfigPrune { get; set; }
+
     /// <summary>Model seconds per real second that are in force.</summary>
     public double ClockFactor => Clock ?? (Demo ? 144 : 1);
 
@@ -60,6 +69,11 @@ internal sealed class ControlPlaneOptions
         if (Data.Length == 0)
         {
             yield return "--data names no folder.";
+        }
+
+        if (ConfigPrune && Config.Length == 0)
+        {
+            yield return "--config-prune needs --config FILE.";
         }
 
         if (ConsoleLog.Problem(LogFormat) is { } logFormat)

@@ -51,6 +51,14 @@ internal static class EventCheck
         return scope is null ? $"scope: {problem}." : null;
     }
 
+    /// <summary>The event with its rule in the standard spelling and its length in whole seconds. Invalid parts stay as they are.</summary>
+    public static EventInput AsStored(EventInput input) => input with
+    {
+        Rule = EventRule.TryParse(input.Rule, out var rule) ? rule.ToString() : input.Rule,
+        Minutes = input.Minutes > 0 ? Math.Max(1, Math.Round(input.Minutes * 60)) / 60 : input.Minutes,
+        Scope = input.Scope.Trim(),
+    };
+
     /// <summary>A row as an event; null where a row of another time cannot be read any more (a zone that this machine lacks, another number of segments).</summary>
     public static ScopedEvent? Read(EventRow row, int segmentCount, SlotLayout? layout = null)
     {

@@ -30,7 +30,8 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
     private static readonly TimeSpan LookAhead = TimeSpan.FromDays(93);
 
-    private int SegmentCount => folder.SegmentCount > 0 ? folder.SegmentCount : Slot.Count;
+    /// <summary>The segments that a scope may name.</summary>
+    public int SegmentCount => folder.SegmentCount > 0 ? folder.SegmentCount : Slot.Count;
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<EventView>> ListAsync(DateTimeOffset now, CancellationToken cancellation)
@@ -116,16 +117,7 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
             return NoEvent(id);
         }
 
-        var (what, learnt) = ((row.Rule, row.LengthSeconds, row.Zone, row.Scope), (row.Factor, row.FactorInForce, row.Since, row.Past));
-        Set(row, input, by);
-        if (what == (row.Rule, row.LengthSeconds, row.Zone, row.Scope))
-        {
-            // Another name, or another factor announced: what its occurrences did is still true.
-            (row.Since, row.Past) = (learnt.Since, learnt.Past);
-            row.FactorInForce = row.Factor is null || row.Factor == learnt.Factor ? learnt.FactorInForce : row.Factor;
-        }
-
-        await audit.SaveWithAsync(db, [new AuditEntry(by, "event-changed", $"event {Text(id)}", Words(row))], cancellation);
+        await audit.SaveWithAsync(db, [Stage(db, row, input, by)], cancellation);
         return new Outcome(null, $"Event \"{row.Name}\" was updated.", Text(id));
     }
 
@@ -138,9 +130,39 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
             return NoEvent(id);
         }
 
-        db.Events.Remove(row);
-        await audit.SaveWithAsync(db, [new AuditEntry(by, "event-removed", $"event {Text(id)}", Words(row))], cancellation);
+        await audit.SaveWithAsync(db, [Stage(db, row, null, by)], cancellation);
         return new Outcome(null, $"Event \"{row.Name}\" was deleted.", Text(id));
+    }
+
+    /// <summary>Adds, changes or removes an event in a context, and returns the audit entry to save with it.</summary>
+    /// <param name="row">A row of the context, or a new one with its id.</param>
+    /// <param name="input">A valid event; null removes the row.</param>
+    public AuditEntry Stage(ControlPlaneDb db, EventRow row, EventInput? input, string by)
+    {
+        AuditEntry Entry(string action) => new(by, action, $"event {Text(row.Id)}", Words(row));
+
+        if (input is null)
+        {
+            db.Events.Remove(row);
+            return Entry("event-removed");
+        }
+
+        var (what, learnt) = ((row.Rule, row.LengthSeconds, row.Zone, row.Scope), (row.Factor, row.FactorInForce, row.Since, row.Past));
+        Set(row, input, by);
+        if (db.Entry(row).State == EntityState.Detached)
+        {
+            db.Events.Add(row);
+            return Entry("event-added");
+        }
+
+        if (what == (row.Rule, row.LengthSeconds, row.Zone, row.Scope))
+        {
+            // Another name, or another factor announced: what its occurrences did is still true.
+            (row.Since, row.Past) = (learnt.Since, learnt.Past);
+            row.FactorInForce = row.Factor is null || row.Factor == learnt.Factor ? learnt.FactorInForce : row.Factor;
+        }
+
+        return Entry("event-changed");
     }
 
     /// <inheritdoc/>
@@ -260,8 +282,8 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
 
     private void Set(EventRow row, EventInput input, string by)
     {
-        _ = EventRule.TryParse(input.Rule, out var rule);
-        (row.Name, row.Rule, row.LengthSeconds, row.Zone, row.Scope) = (input.Name, rule.ToString(), (long)Math.Max(1, Math.Round(input.Minutes * 60)), input.Zone, input.Scope.Trim());
+        input = EventCheck.AsStored(input);
+        (row.Name, row.Rule, row.LengthSeconds, row.Zone, row.Scope) = (input.Name, input.Rule, (long)Math.Round(input.Minutes * 60), input.Zone, input.Scope);
         (row.Factor, row.FactorInForce, row.Since, row.Past, row.By, row.ChangedAt) = (input.Factor, input.Factor, null, "[]", by, time.GetUtcNow());
     }
 

@@ -24,7 +24,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
     ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, EstimateKeeper? estimates = null) : IClusterQueries
+    TermsSource terms, ClientHistory clients, EstimateKeeper? estimates = null, ConfigurationStatus? configuration = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);
@@ -78,7 +78,8 @@ internal sealed class ClusterQueries(
             AdviceOnly = state.AdviceOnly,
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
-            Alerts = [.. state.Alerts, .. scaling.Alerts],
+            Alerts = [.. state.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
+            HasPeers = options.Peers.Length > 0,
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };
     }
@@ -248,6 +249,7 @@ internal sealed class ClusterQueries(
         var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow()));
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
+        found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })
         {

@@ -1,5 +1,6 @@
 using System.Collections;
 using ShardConsole.NodeAgent.Platform.Options;
+using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
@@ -16,7 +17,9 @@ internal static class NodeSettings
         {
             var warnings = Warnings(SettingsFile.Check(AppContext.BaseDirectory), Environment.GetEnvironmentVariables());
             var options = new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory, Args = SettingsFile.NoWatcher };
-            return (WebApplication.CreateSlimBuilder(options), warnings);
+            var builder = WebApplication.CreateSlimBuilder(options);
+            builder.Configuration.AddInMemoryCollection(OwnKeys(new ConfigurationBuilder().AddEnvironmentVariables(Prefix).Build()));
+            return (builder, warnings);
         }
         catch (Exception e) when (e is StartupException or InvalidDataException)
         {
@@ -24,6 +27,11 @@ internal static class NodeSettings
             return null;
         }
     }
+
+    /// <summary>Only the node's own sections, since a local node inherits the variables that are meant for its control plane.</summary>
+    public static IEnumerable<KeyValuePair<string, string?>> OwnKeys(IConfiguration variables) =>
+        new[] { NodeOptions.Section, ClientProtocolOptions.Section }.SelectMany(section => variables.GetSection(section).AsEnumerable())
+            .Where(entry => entry.Value is not null);
 
     /// <summary>The control plane shares the file and the environment, so outside its section a node reports only near misses.</summary>
     public static IReadOnlyList<string> Warnings(IEnumerable<SettingKey> file, IDictionary environment)

@@ -7,7 +7,7 @@ namespace ShardConsole.EndToEnd.Harness;
 internal sealed class ConsoleProcess : IAsyncDisposable
 {
     /// <summary>The environment variable with the number of segments of local nodes. Fewer segments make forecasts cheaper.</summary>
-    public const string Segments = "Node__Segments";
+    public const string Segments = "SHARDCONSOLE_Node__Segments";
 
     private readonly ConcurrentQueue<string> output = new();
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-");

@@ -17,7 +17,7 @@ using static OpenIddict.Server.OpenIddictServerEvents;
 namespace ShardConsole.EndToEnd.SingleSignOn;
 
 /// <summary>An OpenIddict server with one client. It requires PKCE, the client's secret and the exact redirect URI.</summary>
-internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCertificateContext certificate, DirectoryInfo folder)
+internal sealed class IdentityProvider(int port, string[] redirectUris, SslStreamCertificateContext certificate, DirectoryInfo folder)
     : IAsyncDisposable
 {
     public const string ClientId = "shardconsole";
@@ -36,6 +36,9 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
 
     /// <summary>Who signs in next.</summary>
     public (string Subject, string Name, string[] Groups) Person { get; set; }
+
+    /// <summary>A browser that has signed in once is not asked again.</summary>
+    public bool KeepsSession { get; set; }
 
     public ProviderFaults Faults { get; set; } = new();
 
@@ -82,7 +85,7 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
             .UseAspNetCore().EnableAuthorizationEndpointPassthrough();
         On<ValidateAuthorizationRequestContext>(server, context =>
         {
-            if (context.ClientId != ClientId || context.RedirectUri != redirectUri)
+            if (context.ClientId != ClientId || !redirectUris.Contains(context.RedirectUri))
             {
                 context.Reject(Errors.InvalidRequest, $"Unknown client or redirect URI {context.RedirectUri}");
             }
@@ -128,7 +131,7 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
             return Results.NotFound();
         }
 
-        if (!request.HasParameter("choice"))
+        if (!request.HasParameter("choice") && !(KeepsSession && http.Request.Cookies.ContainsKey("provider")))
         {
             var fields = http.Request.Query.Select(field => $"""<input type="hidden" name="{field.Key}" value="{field.Value}">""");
             return Results.Content(LoginPage.Replace("{0}", string.Concat(fields), StringComparison.Ordinal), "text/html");
@@ -139,6 +142,7 @@ internal sealed class IdentityProvider(int port, string redirectUri, SslStreamCe
             return Results.Forbid(authenticationSchemes: [scheme]);
         }
 
+        http.Response.Cookies.Append("provider", "signed-in");
         var identity = new ClaimsIdentity(
             [new Claim(Claims.Subject, Person.Subject), .. Person.Groups.Select(group => new Claim(GroupsClaim, group))], scheme);
         identity.SetScopes(request.GetScopes()).SetDestinations(_ => [Destinations.IdentityToken]);

@@ -33,7 +33,7 @@ internal sealed class SignOnScene : IAsyncDisposable
 
     public SignOnScene()
     {
-        Provider = new IdentityProvider(ports[0], $"{Site}/sso/callback", Certificate(Authority, "localhost"), folder);
+        Provider = new IdentityProvider(ports[0], [$"{Site}/sso/callback"], Certificate(Authority, "localhost"), folder);
         File.WriteAllText(Path.Combine(folder.FullName, "ca.pem"), Authority.RootPem);
         File.WriteAllText(Path.Combine(folder.FullName, "secret"), $"{IdentityProvider.ClientSecret}\r\n");
         console = new RunningProgram(

@@ -12,7 +12,7 @@ internal sealed class InstanceProcess : IDisposable
 {
     public const string Password = "a long password 1";
 
-    private static readonly string Key = "sck_" + new string('7', 64);
+    public static readonly string Key = "sck_" + new string('7', 64);
 
     private readonly int port = FreePorts.Take(1)[0];
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-instance-");

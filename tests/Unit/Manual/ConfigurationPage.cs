@@ -12,8 +12,11 @@ internal static class ConfigurationPage
         | source | control plane | node |
         |---|---|---|
         | [flag](cli.md) | `--port 5080` | `--client-port 7001` |
-        | environment | `SHARDCONSOLE_ControlPlane__Port=5080` | `SHARDCONSOLE_CLIENT_PORT=7001` |
+        | environment | `SHARDCONSOLE_ControlPlane__Port=5080` | `SHARDCONSOLE_Node__ClientPort=7001` |
         | `appsettings.json` | `{"ControlPlane": {"Port": 5080}}` | `{"Node": {"ClientPort": 7001}}` |
+
+        Every key `Section:Key` has the variable `SHARDCONSOLE_Section__Key`. A node's flags also have a short form, which takes precedence:
+        `SHARDCONSOLE_CLIENT_PORT` for `--client-port`.
 
         An invalid value stops the program with exit code 2. Changes need a restart.
         The console's [settings](../operations/plans-and-approval.md#settings) override the corresponding keys without one.

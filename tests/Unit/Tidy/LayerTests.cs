@@ -22,6 +22,7 @@ public sealed class LayerTests
             "Sharding.WhatIf", "Sharding.Queries",
             "Fleets.Provisioning", "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
             "Backup",
+            "Peers",
             "Api.Webhooks", "Api",
             "Dashboard",
             "Cli",

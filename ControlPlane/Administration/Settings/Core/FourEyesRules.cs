@@ -30,6 +30,11 @@ internal static class FourEyesRules
     public static SettingsValues For(SettingsValues settings, string? person) => settings.LoosenedFourEyes is { } rule && (person is null || PersonName.Same(rule.By, person))
         ? settings with { FourEyes = rule.When, FourEyesAboveMoves = rule.AboveMoves, FourEyesAboveBytes = rule.AboveBytes } : settings;
 
+    /// <summary>Whether a change asks for less than the rule in force, or than an earlier rule that still binds a person.</summary>
+    public static bool Relaxes(SettingsValues now, SettingsValues next) => !Same(now, next)
+        && !(AsksForAsMuch(next, new LoosenedFourEyes("", now.FourEyes, now.FourEyesAboveMoves, now.FourEyesAboveBytes))
+            && (now.LoosenedFourEyes is not { } earlier || AsksForAsMuch(next, earlier)));
+
     private static bool Same(SettingsValues one, SettingsValues other) =>
         one.FourEyes == other.FourEyes && (one.FourEyes != FourEyes.Large || (one.FourEyesAboveMoves == other.FourEyesAboveMoves && one.FourEyesAboveBytes == other.FourEyesAboveBytes));
 

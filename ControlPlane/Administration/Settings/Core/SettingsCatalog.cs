@@ -19,8 +19,10 @@ internal static class SettingsCatalog
     /// <summary>Most constraints.</summary>
     public const int MaxConstraints = 200;
 
+    /// <summary>The kinds of plan that a policy may name.</summary>
+    public static readonly IReadOnlyList<string> KnownKinds = ["load", "reactive", "membership", "rebalance", "resize"];
+
     private const double Large = 1e15;
-    private static readonly string[] KnownKinds = ["load", "reactive", "membership", "rebalance", "resize"];
     private static readonly JsonSerializerOptions Json = SettingsJson.Options;
 
     private static readonly SettingField[] Fields =

@@ -95,6 +95,8 @@ public sealed class ApiServer : IAsyncLifetime
             var store = new WebhookStore(World.Database, webhooks);
             return new WebhookDesk(World.Database, store, new WebhookSender(new Receiver(), vault, webhooks, "test", TimeProvider.System), vault, World.Audit, webhooks, TimeProvider.System);
         });
+        builder.Services.AddSingleton<IClusterDirectory, FakeDirectory>().AddSingleton(p => Configuration.ConfigurationDeskTests.DeskOf(
+            World, new WebhookVault(p.GetRequiredService<Microsoft.AspNetCore.DataProtection.IDataProtectionProvider>())));
         builder.Services.AddSingleton<HeatmapSource>().AddSingleton(World.Database.Folder);
         builder.Services.AddApi(Options);
         app = builder.Build();

@@ -16,7 +16,7 @@ public sealed class OpenApiTests(ApiServer server) : IClassFixture<ApiServer>
             [
                 "DELETE /constraints/{name}", "DELETE /events/{id}", "DELETE /forecasts/backtest", "DELETE /halt", "DELETE /members/{id}/drain", "DELETE /operations/{id}", "DELETE /policies/{name}", "DELETE /query-logs/{id}",
                 "DELETE /session", "DELETE /sessions/{id}", "DELETE /tokens/{id}", "DELETE /users/{id}", "DELETE /webhooks/{id}", "DELETE /what-if/{id}", "GET /audit", "GET /audit/export",
-                "GET /audit/verify", "GET /capacity", "GET /clients", "GET /cluster", "GET /cluster/instances", "GET /constraints", "GET /constraints/{name}", "GET /doctor", "GET /events", "GET /events/proposals", "GET /events/{id}", "GET /forecasts", "GET /forecasts/backtest", "GET /forecasts/horizons", "GET /forecasts/quality",
+                "GET /audit/verify", "GET /capacity", "GET /clients", "GET /cluster", "GET /cluster/brief", "GET /cluster/instances", "GET /clusters", "GET /configuration", "GET /constraints", "GET /constraints/{name}", "GET /doctor", "GET /events", "GET /events/proposals", "GET /events/{id}", "GET /forecasts", "GET /forecasts/backtest", "GET /forecasts/horizons", "GET /forecasts/quality",
                 "GET /halt", "GET /heatmap", "GET /integrity", "GET /integrity/comparisons", "GET /key-groups", "GET /key-groups/slots", "GET /limits", "GET /load", "GET /map", "GET /members", "GET /members/join",
                 "GET /members/{id}", "GET /members/{id}/fill", "GET /migrations", "GET /migrations/checks", "GET /migrations/rates", "GET /migrations/{id}", "GET /nodes", "GET /operations", "GET /operations/{id}",
                 "GET /overview", "GET /patterns", "GET /patterns/chains", "GET /patterns/clumps", "GET /patterns/hot-keys", "GET /patterns/links", "GET /patterns/monitor",
@@ -24,7 +24,7 @@ public sealed class OpenApiTests(ApiServer server) : IClassFixture<ApiServer>
                 "GET /policies/{name}/dry-run", "GET /query-logs", "GET /query-logs/{id}", "GET /replicas", "GET /replicas/{id}", "GET /search", "GET /segments",
                 "GET /segments/{id}", "GET /segments/{id}/score", "GET /sessions", "GET /settings", "GET /settings/versions", "GET /shards", "GET /shards/{id}/replicas",
                 "GET /tokens", "GET /users", "GET /webhooks", "GET /webhooks/{id}", "GET /webhooks/{id}/deliveries", "GET /what-if", "GET /what-if/{id}",
-                "PATCH /limits", "PATCH /users/{id}", "PATCH /webhooks/{id}", "POST /backups", "POST /events", "POST /events/import", "POST /events/proposals/{id}/accept",
+                "PATCH /limits", "PATCH /users/{id}", "PATCH /webhooks/{id}", "POST /backups", "POST /configuration/apply", "POST /events", "POST /events/import", "POST /events/proposals/{id}/accept",
                 "POST /events/proposals/{id}/dismiss", "POST /forecasts", "POST /forecasts/backtest", "POST /halt", "POST /integrity/comparisons", "POST /integrity/orphans/{id}/drop", "POST /join-tokens",
                 "POST /members", "POST /members/{id}/drain", "POST /members/{id}/fill", "POST /members/{id}/leave", "POST /members/{id}/plan", "POST /members/{id}/remove",
                 "POST /migrations/{id}/cancel", "POST /migrations/{id}/finish", "POST /migrations/{id}/pause", "POST /migrations/{id}/resume",

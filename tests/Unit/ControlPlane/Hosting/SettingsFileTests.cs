@@ -19,6 +19,16 @@ public sealed class SettingsFileTests : IDisposable
 
     public void Dispose() => folder.Delete(recursive: true);
 
+    [Fact]
+    public void A_node_takes_the_variables_of_its_own_sections_only()
+    {
+        string[] own = ["Node:Segments", "ClientProtocol:PubSub:HardBytes"];
+        var variables = own.Append("Kestrel:Endpoints:Http:Url").ToDictionary(key => key, string? (_) => "1");
+
+        Assert.Equal(own, NodeSettings.OwnKeys(new ConfigurationBuilder().AddInMemoryCollection(variables).Build()).Select(e => e.Key));
+        Assert.Empty(UnknownSettings.Warnings([], new Hashtable { ["SHARDCONSOLE_ClientProtocol__PubSub__HardBytes"] = "1" }));
+    }
+
     [Theory]
     [InlineData("{\n \"A\": 1\n \"B\": 2\n}", "line 3, column 2: invalid JSON")]
     [InlineData("{\n \"Password\": secret\n}", "line 2, column 14: invalid JSON")]
