@@ -1,14 +1,12 @@
-# deploy/kubernetes with two control plane instances on your PostgreSQL. Create the secret shardconsole-database first: see
-# docs/operations/high-availability.md.
+# Three nodes, and two control plane instances on your PostgreSQL. Create the secrets of deploy/kubernetes and shardconsole-database first:
+# see docs/operations/high-availability.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  - ../kubernetes
-  - disruption-budget.yaml
-patches:
-  - path: control-plane.patch.yaml
-    target:
-      kind: StatefulSet
-      name: shardconsole-control-plane
-    options:
-      allowKindChange: true
+  - nodes.yaml
+  - control-plane.yaml
+images:
+  # Where you pushed the image of deploy/Dockerfile.
+  - name: shardconsole
+    newName: registry.example.com/shardconsole
+    newTag: 0.2.0

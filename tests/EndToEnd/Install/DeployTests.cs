@@ -1,3 +1,4 @@
+using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 
 namespace ShardConsole.EndToEnd.Install;
@@ -20,6 +21,41 @@ public sealed class DeployTests(Installation installation)
     [Fact]
     public Task The_Kubernetes_manifests_start_a_cluster() => RunClusterAsync(DeployFiles.Kubernetes());
 
+    [Theory]
+    [InlineData("systemd/shardconsole-valkey@.service", "^ExecStart=\\S+ (.*)")]
+    [InlineData("compose.valkey.yaml", "^ +- (--.*)")]
+    [InlineData("kubernetes-valkey/control-plane.yaml", "^ +- (--.*)")]
+    public async Task The_Valkey_set_ups_watch_a_cluster(string file, string pattern)
+    {
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
+        var environment = DeployFiles.All(Checkout.Read("deploy/systemd/valkey.env"), @"^(\w+=.*)").Select(line => line.Split('=', 2))
+            .ToDictionary(pair => pair[0], pair => pair[1].Replace("10.0.0.1:6379", cluster.A.Name).Replace("5080", "0"));
+        var arguments = string.Join(' ', DeployFiles.All(Checkout.Read($"deploy/{file}"), pattern)).Replace("0.0.0.0", "127.0.0.1")
+            .Replace("=/data", $"={folder}").Replace("${STATE_DIRECTORY}", folder).Replace("valkey:6379", cluster.A.Name)
+            .Replace("%i", "cache");
+
+        using var program = Installation.Start(folder, [Command, .. arguments.Split(' ')], environment);
+
+        using var console = await ConsoleSession.OpenAsync(program);
+        await program.UntilAsync("three primaries", async () => (await console.ListAsync("nodes")).Count == 3);
+        Assert.Contains("--allow-moves", (await console.SendAsync(HttpMethod.Get, "cluster")).GetProperty("adviceOnly").GetString());
+    }
+
+    [Fact]
+    public void The_notices_name_every_library_and_are_in_the_package_too()
+    {
+        var notices = File.ReadAllText(Path.Combine(Path.GetDirectoryName(Command)!, "THIRD-PARTY-NOTICES.txt"));
+        var tool = Path.GetDirectoryName(installation.Command(InstallKind.Tool))!;
+        var libraries = File.ReadAllText(Path.Combine(installation.Published, "ShardConsole.ControlPlane.deps.json"));
+        var published = DeployFiles.All(libraries, @"""([\w.-]+/[\d.]+)"": \{\s+(?:""dependencies"": \{[^}]*\},\s+)?""runtime")
+            .Where(name => !name.StartsWith("ShardConsole", StringComparison.Ordinal)).ToList();
+
+        Assert.Contains(published, name => name.StartsWith("Hangfire.Core/", StringComparison.Ordinal));
+        Assert.All(published, name => Assert.Contains($"\n{name.Replace('/', ' ')}\n", notices));
+        Assert.Contains("GNU LESSER GENERAL PUBLIC LICENSE", notices);
+        Assert.Equal(notices, File.ReadAllText(Directory.GetFiles(tool, "THIRD-PARTY-NOTICES.txt", SearchOption.AllDirectories)[0]));
+    }
+
     [Fact]
     public async Task The_image_is_not_root_and_its_default_command_starts_a_cluster_on_its_one_volume()
     {
@@ -38,12 +74,14 @@ public sealed class DeployTests(Installation installation)
     [Theory]
     [InlineData("shardconsole-node.service")]
     [InlineData("shardconsole-control-plane.service")]
+    [InlineData("shardconsole-valkey@.service")]
     public async Task Systemd_accepts_the_unit_without_a_warning(string unit)
     {
         RunningProgram.SkipWithout("systemd-analyze");
 
         // It checks that the executable exists.
         var text = Checkout.Read($"deploy/systemd/{unit}").Replace("/opt/shardconsole/shardconsole", Command);
+        unit = unit.Replace("@", "@cache");
         await File.WriteAllTextAsync(Path.Combine(folder, unit), text);
 
         Assert.DoesNotContain(unit, await RunningProgram.RunAsync(folder, "systemd-analyze", "verify", $"./{unit}"));
@@ -60,6 +98,10 @@ public sealed class DeployTests(Installation installation)
         var services = await RunningProgram.RunAsync(folder, "docker-compose", "-f", "compose.yaml", "config", "--services");
 
         Assert.All(DeployFiles.Compose().Services, service => Assert.Contains(service.Host, services.Split('\n')));
+
+        await File.WriteAllTextAsync(Path.Combine(folder, "compose.yaml"), Checkout.Read("deploy/compose.valkey.yaml"));
+        await File.WriteAllTextAsync(Path.Combine(folder, "secrets", "valkey.env"), Checkout.Read("deploy/systemd/valkey.env"));
+        Assert.Contains("10.0.0.1:6379", await RunningProgram.RunAsync(folder, "docker-compose", "-f", "compose.yaml", "config"));
     }
 
     [Fact]

@@ -28,6 +28,8 @@ internal sealed class KubernetesRig : IAsyncDisposable
     /// <summary>The kubeconfig of ShardConsole's service account.</summary>
     public string Kubeconfig => In("account.yaml");
 
+    public string AdminKubeconfig => In("admin.yaml");
+
     /// <param name="port">The client port of the pods. Each gets an address of its own on loopback.</param>
     public static async Task<KubernetesRig> StartAsync(int replicas, int port)
     {
@@ -58,8 +60,15 @@ internal sealed class KubernetesRig : IAsyncDisposable
     {
         var account = await Admin.CoreV1.DeleteNamespacedServiceAccountAsync(Account, Space);
         await Admin.CoreV1.CreateNamespacedServiceAccountAsync(new() { Metadata = new() { Name = account.Name() } }, Space);
-        var issued = await Admin.CoreV1.CreateNamespacedServiceAccountTokenAsync(new() { Spec = new() { Audiences = [] } }, Account, Space);
+        await KubeconfigOfAsync(Account, Space);
+    }
+
+    /// <summary>Writes a new token of a service account into <see cref="Kubeconfig"/>, and returns that path.</summary>
+    public async Task<string> KubeconfigOfAsync(string account, string space)
+    {
+        var issued = await Admin.CoreV1.CreateNamespacedServiceAccountTokenAsync(new() { Spec = new() { Audiences = [] } }, account, space);
         WriteConfig(Kubeconfig, issued.Status.Token);
+        return Kubeconfig;
     }
 
     public async ValueTask DisposeAsync()
@@ -111,7 +120,7 @@ internal sealed class KubernetesRig : IAsyncDisposable
             async () => await Record.ExceptionAsync(() => Admin.CoreV1.ReadNamespaceAsync(Space)) is null,
             () => File.ReadAllText(In("kube-apiserver.log")));
         Run("kube-controller-manager",
-            "--kubeconfig admin.yaml --secure-port 0 --leader-elect=false --controllers statefulset,serviceaccount");
+            "--kubeconfig admin.yaml --secure-port 0 --leader-elect=false --controllers statefulset,serviceaccount,deployment,replicaset");
     }
 
     private async Task CreateAsync(int replicas, int port)

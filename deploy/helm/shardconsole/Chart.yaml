@@ -1,0 +1,7 @@
+apiVersion: v2
+name: shardconsole
+description: Forecasts the load of a Valkey or Redis Cluster, and moves slots and adds servers before a peak.
+type: application
+version: 0.2.0
+appVersion: 0.2.0
+keywords: [valkey, redis, sharding, autoscaling]

@@ -1,0 +1,109 @@
+{{- if .Values.nodes.enabled }}
+{{- $v := .Values.nodes }}
+{{- $self := list . "node" }}
+{{- $name := print .Release.Name "-node" }}
+{{- $running := and .Values.scaling.enabled (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $name }}
+  labels:
+    {{- include "labels" $self | nindent 4 }}
+spec:
+  clusterIP: None
+  # A node is ready only while it has a quorum, for which the nodes have to resolve each other's names.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "labels" $self | nindent 4 }}
+  ports:
+    - name: client
+      port: 7001
+    - name: admin
+      port: 7301
+---
+{{ include "disruptionBudget" $self }}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+spec:
+  serviceName: {{ $name }}
+  {{- /* An upgrade must not undo a resize: that would stop nodes that hold data. */}}
+  replicas: {{ if $running }}{{ $running.spec.replicas }}{{ else }}{{ $v.replicas }}{{ end }}
+  # The first node does not become ready before the other two run.
+  podManagementPolicy: Parallel
+  # Time for a restarted node to catch up before a rolling update stops the next one.
+  minReadySeconds: 30
+  selector:
+    matchLabels:
+      {{- include "labels" $self | nindent 6 }}
+  template:
+    metadata:
+      labels:
+        {{- include "labels" $self | nindent 8 }}
+    spec:
+      {{- include "podDefaults" . | nindent 6 }}
+      automountServiceAccountToken: false
+      {{- include "spread" $self | nindent 6 }}
+      containers:
+        - name: node
+          image: {{ include "image" . }}
+          # A pod that gets an empty volume replaces the dead member of its name.
+          args:
+            - node
+            - --name=$(POD_NAME)
+            - --bind=0.0.0.0
+            - --announce=$(POD_NAME).{{ include "nodeDomain" . }}
+            - --found=3
+            {{- range until 3 }}
+            - --seed={{ $name }}-{{ . }}.{{ include "nodeDomain" $ }}:7201
+            {{- end }}
+            - --data=/data/node
+            - --cluster-key-file=/etc/shardconsole/cluster.key
+            - --cpu-millicores=$(CPU_MILLICORES)
+            - --control-plane=http://{{ .Release.Name }}-control-plane:5080
+          env:
+            {{- include "fieldVariable" (list "POD_NAME" "metadata.name") | nindent 12 }}
+            {{- include "fieldVariable" (list "POD_NAMESPACE" "metadata.namespace") | nindent 12 }}
+            {{- $password := $v.passwordSecret | default (print .Release.Name "-client-password") }}
+            {{- include "secretVariable" (list "SHARDCONSOLE_PASSWORD" $password "password") | nindent 12 }}
+            - name: CPU_MILLICORES
+              valueFrom:
+                resourceFieldRef:
+                  resource: requests.cpu
+                  divisor: 1m
+          ports:
+            - name: client
+              containerPort: 7001
+            - name: peer
+              containerPort: 7101
+            - name: gossip
+              containerPort: 7201
+            - name: gossip-udp
+              containerPort: 7201
+              protocol: UDP
+            - name: admin
+              containerPort: 7301
+          # A node loads all its data before it listens, so it gets an hour to start. With --tls-ca, each probe needs "scheme: HTTPS".
+          {{- include "probes" (list "admin" 720) | nindent 10 }}
+          resources:
+            {{- toYaml $v.resources | nindent 12 }}
+          {{- include "containerSecurity" . | nindent 10 }}
+          volumeMounts:
+            - name: data
+              mountPath: /data
+            - name: cluster-key
+              mountPath: /etc/shardconsole
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: cluster-key
+          secret:
+            secretName: {{ include "clusterKeySecret" . }}
+            defaultMode: 0440
+        - name: tmp
+          emptyDir: {}
+  {{- include "volumeClaim" (list . $v.storage) | nindent 2 }}
+{{- end }}

@@ -1,0 +1,113 @@
+# By default the chart runs one control plane that watches an existing Valkey or Redis Cluster.
+# A value that ends in "Secret" names a Secret that you create in the release's namespace.
+
+image:
+  # Where you pushed the image of deploy/Dockerfile.
+  repository: shardconsole
+  # Empty: the chart's version.
+  tag: ""
+  pullSecret: ""
+
+# The cluster's name in the console and in alerts. Empty: the release's name.
+name: ""
+
+valkey:
+  # HOST:PORT of any server, or of a Service in front of them. rediss://HOST:PORT turns on TLS.
+  address: valkey:6379
+  # The ACL user. Empty: the default user.
+  user: ""
+  # Key "password".
+  passwordSecret: ""
+  # Key "ca.crt". Turns on TLS.
+  caSecret: ""
+  # Keys "tls.crt" and "tls.key" of a client certificate.
+  certificateSecret: ""
+
+# Lets approved plans move slots. Some operators undo such moves: read docs/operations/redis-and-valkey.md first.
+allowMoves: false
+
+# Lets approved plans resize the servers' StatefulSet, and creates the RBAC for that. It includes allowMoves.
+scaling:
+  enabled: false
+  # Not used with nodes.enabled, where the chart's own nodes are scaled.
+  statefulSet: valkey
+  # The StatefulSet's namespace. Empty: the release's.
+  namespace: ""
+  minPrimaries: 3
+  maxPrimaries: 32
+  scaleIn: false
+
+# Keeps the state in your PostgreSQL instead of a volume. All instances but one are standbys.
+database:
+  # Key "url", as postgresql://USER:PASSWORD@HOST/NAME.
+  urlSecret: ""
+  instances: 2
+
+# Single sign-on. Register https://HOST/sso/callback at the provider.
+oidc:
+  issuer: ""
+  clientId: ""
+  # Key "client-secret".
+  clientSecret: ""
+  groupsClaim: groups
+  viewerGroups: []
+  operatorGroups: []
+  administratorGroups: []
+
+# Keys "password" and "key" of the first administrator. Empty: the log has a one-time link.
+adminSecret: ""
+
+ingress:
+  enabled: false
+  host: ""
+  className: ""
+  annotations: {}
+  tlsSecret: ""
+  # The networks of the ingress controller's pods, such as 10.244.0.0/16. Their forwarded headers are trusted.
+  trustedProxies: []
+
+# A ServiceMonitor and a PrometheusRule. They need the Prometheus Operator.
+monitoring:
+  enabled: false
+  # Labels by which your Prometheus selects them.
+  labels: {}
+
+# The content of a configuration file: settings, policies, windows, constraints, events and webhooks.
+config: {}
+# Also removes what "config" does not name.
+configPrune: false
+# Its keys become variables, such as the ${SLACK_URL} of a webhook in "config", or SHARDCONSOLE_ options.
+envSecret: ""
+
+# Other clusters' consoles, each with a name and a url.
+peers: []
+# Holds a viewer's key of each peer, under the peer's name.
+peerKeysSecret: ""
+
+# Further flags of the control plane.
+extraArgs: []
+storage: 10Gi
+storageClass: ""
+resources:
+  requests:
+    cpu: 500m
+    memory: 2Gi
+  limits:
+    memory: 2Gi
+
+# Runs ShardConsole's own nodes instead of watching a Valkey or Redis Cluster.
+nodes:
+  enabled: false
+  replicas: 3
+  # Key "cluster.key". Empty: RELEASE-cluster-key.
+  clusterKeySecret: ""
+  # Key "password", for Redis clients. Empty: RELEASE-client-password.
+  passwordSecret: ""
+  storage: 10Gi
+  # The CPU request is a node's capacity for planning.
+  resources:
+    requests:
+      cpu: "1"
+      memory: 2Gi
+    limits:
+      memory: 2Gi

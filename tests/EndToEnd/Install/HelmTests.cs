@@ -1,0 +1,182 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using k8s;
+using k8s.Models;
+using ShardConsole.EndToEnd.Engines;
+using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Scaling;
+using ShardConsole.EndToEnd.Standby;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.EndToEnd.Install;
+
+/// <summary>Helm installs the chart on a real API server, and the command lines of the pods that result work.</summary>
+[Trait("Tier", "Slow")]
+public sealed class HelmTests : IDisposable
+{
+    private const string Space = "shards";
+    private const string Chart = "deploy/helm/shardconsole";
+
+    private static readonly string Programs = Path.Combine(Checkout.Root, "artifacts/engines/helm/bin");
+
+    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("shardconsole-helm-");
+    private readonly HttpClient http = new(new SocketsHttpHandler { UseProxy = false })
+    {
+        DefaultRequestHeaders = { Authorization = new("Bearer", InstanceProcess.Key) },
+    };
+
+    public HelmTests() => Assert.SkipUnless(File.Exists($"{Programs}/helm"), "This test needs Helm. See docs/design/testing.md.");
+
+    public void Dispose()
+    {
+        http.Dispose();
+        folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public Task The_plain_manifests_are_those_of_the_chart() => RunningProgram.RunAsync(
+        Checkout.Root, "env", $"PATH={Programs}:{Environment.GetEnvironmentVariable("PATH")}", "deploy/render-manifests", "--check");
+
+    [Fact]
+    public Task Actionlint_accepts_the_workflows() => RunningProgram.RunAsync(
+        Checkout.Root, [$"{Programs}/actionlint", .. Directory.GetFiles(Path.Combine(Checkout.Root, ".github/workflows"))]);
+
+    [Theory]
+    [InlineData("allowMove=true", "allowMove")]
+    [InlineData("valkey.address=", "valkey.address is empty")]
+    [InlineData("ingress.enabled=true,ingress.host=a.test", "ingress.trustedProxies")]
+    public async Task A_wrong_value_is_named(string values, string message)
+    {
+        using var helm = new RunningProgram(Checkout.Root, [$"{Programs}/helm", "template", Chart, "--set", values]);
+
+        Assert.Equal(1, await helm.WaitForExitAsync());
+        Assert.Contains(message, helm.Output);
+    }
+
+    [Fact]
+    public async Task The_chart_watches_by_default_and_its_values_add_the_rest()
+    {
+        await using var rig = await KubernetesRig.StartAsync(replicas: 3, port: 6379);
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
+        await PrepareAsync(rig);
+
+        await InstallAsync(rig, "watch", $"valkey: {{address: '{cluster.A.Name}'}}\nadminSecret: secrets");
+        using (var pod = new LocalPod(rig.Admin, (await PodsAsync(rig, "watch", 1))[0]))
+        {
+            await pod.StartAsync("");
+            var summary = await UntilAsync(pod, "cluster", json => json.GetProperty("status").ValueEquals("ok"));
+            Assert.Equal("watch", summary.GetProperty("name").GetString());
+            Assert.Contains("--allow-moves", summary.GetProperty("adviceOnly").GetString());
+        }
+
+        await RunEverythingAsync(rig, cluster);
+
+        // DeployTests runs the command lines of our own nodes. An upgrade must keep the size that a resize has set.
+        const string Nodes = "nodes: {enabled: true}\nscaling: {enabled: true}\nmonitoring: {enabled: true}";
+        await InstallAsync(rig, "own", Nodes);
+        await PodsAsync(rig, "own", 4);
+        await rig.Admin.AppsV1.PatchNamespacedStatefulSetScaleAsync(
+            new V1Patch(new { spec = new { replicas = 5 } }, V1Patch.PatchType.MergePatch), "own-node", Space);
+        await InstallAsync(rig, "own", Nodes + "\nname: renamed");
+        Assert.Equal(5, (await rig.Admin.AppsV1.ReadNamespacedStatefulSetAsync("own-node", Space)).Spec.Replicas);
+    }
+
+    private static async Task PrepareAsync(KubernetesRig rig)
+    {
+        // The API server then refuses a pod that is not locked down.
+        var labels = new Dictionary<string, string> { ["pod-security.kubernetes.io/enforce"] = "restricted" };
+        await rig.Admin.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = Space, Labels = labels } });
+        var secrets = new Dictionary<string, string>
+        {
+            ["password"] = InstanceProcess.Password,
+            ["key"] = InstanceProcess.Key,
+            ["other"] = InstanceProcess.Key,
+            ["client-secret"] = "a client secret",
+            ["url"] = PostgresServer.Shared.CreateDatabase(),
+            ["HOOK"] = $"http://127.0.0.1:{FreePorts.Take(1)[0]}/hook",
+        };
+        await rig.Admin.CoreV1.CreateNamespacedSecretAsync(new() { Metadata = new() { Name = "secrets" }, StringData = secrets }, Space);
+        foreach (var kind in (string[])["ServiceMonitor", "PrometheusRule"])
+        {
+            await rig.Admin.ApiextensionsV1.CreateCustomResourceDefinitionAsync(KubernetesYaml.Deserialize<V1CustomResourceDefinition>($$"""
+                metadata: {name: {{kind.ToLowerInvariant()}}s.monitoring.coreos.com}
+                spec:
+                  group: monitoring.coreos.com
+                  scope: Namespaced
+                  names: {kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s}
+                  versions:
+                    - name: v1
+                      served: true
+                      storage: true
+                      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true} }
+                """));
+        }
+    }
+
+    private static async Task<IList<V1Pod>> PodsAsync(KubernetesRig rig, string release, int count) => await Eventually.ValueAsync(
+        $"{release} has {count} pods",
+        async () => (await rig.Admin.CoreV1.ListNamespacedPodAsync(Space, labelSelector: $"app.kubernetes.io/name={release}")).Items
+            is var pods && pods.Count == count ? pods : null);
+
+    private async Task RunEverythingAsync(KubernetesRig rig, EngineCluster cluster)
+    {
+        var values = $$"""
+            valkey: {address: "{{cluster.A.Name}}"}
+            adminSecret: secrets
+            scaling: {enabled: true, namespace: {{KubernetesRig.Space}}, scaleIn: true}
+            database: {urlSecret: secrets}
+            oidc: {issuer: "https://localhost:{{FreePorts.Take(1)[0]}}", clientId: console, clientSecret: secrets, viewerGroups: [staff]}
+            ingress: {enabled: true, host: shards.test, tlsSecret: tls, trustedProxies: [10.244.0.0/16]}
+            monitoring: {enabled: true, labels: {release: prometheus} }
+            peers: [{name: other, url: "http://127.0.0.1:{{FreePorts.Take(1)[0]}}"}]
+            peerKeysSecret: secrets
+            envSecret: secrets
+            config:
+              settings: {comfortZone: 0.6, planMaxBytes: 20000000000, fourEyes: "off"}
+              webhooks: [{name: on-call, events: [overload], url: "${HOOK}"}]
+            """;
+        await InstallAsync(rig, "full", values);
+        var created = await PodsAsync(rig, "full", 2);
+        var kubeconfig = await rig.KubeconfigOfAsync(created[0].Spec.ServiceAccountName, Space);
+        using LocalPod active = new(rig.Admin, created[0]), standby = new(rig.Admin, created[1]);
+        await active.StartAsync(kubeconfig);
+        await standby.StartAsync(kubeconfig);
+
+        await UntilAsync(standby, "cluster/instances", json => json.GetProperty("instances").GetArrayLength() == 2);
+        await UntilAsync(standby, "capacity", json => json.GetProperty("scalingAllowed").GetBoolean());
+        await UntilAsync(standby, "clusters", json => json.Items().Any(peer => peer.GetProperty("contact").ValueEquals("unreachable")));
+        await UntilAsync(standby, "webhooks", json => json.GetArrayLength() == 1);
+        Assert.Contains("sso/start", await http.GetStringAsync($"{standby.Address}/sign-in"));
+        using var account = new Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig));
+        await account.AppsV1.PatchNamespacedStatefulSetScaleAsync(
+            new V1Patch(new { spec = new { replicas = 4 } }, V1Patch.PatchType.MergePatch), KubernetesRig.Set, KubernetesRig.Space);
+        await Assert.ThrowsAsync<k8s.Autorest.HttpOperationException>(() => account.CoreV1.ReadNamespacedSecretAsync("secrets", Space));
+        var rules = await rig.Admin.CustomObjects.GetNamespacedCustomObjectAsync(
+            "monitoring.coreos.com", "v1", Space, "prometheusrules", "full");
+        Assert.NotEmpty(((JsonElement)rules).GetProperty("spec").GetProperty("groups")[0].GetProperty("rules").EnumerateArray());
+
+        await InstallAsync(rig, "full", values.Replace("comfortZone: 0.6", "comfortZone: 0.5"));
+        await active.MountAsync();
+        await UntilAsync(standby, "settings", json => json.GetProperty("values").GetProperty("comfortZone").GetDouble() == 0.5);
+    }
+
+    private async Task InstallAsync(KubernetesRig rig, string release, string values)
+    {
+        var file = Path.Combine(folder.FullName, "values.yaml");
+        await File.WriteAllTextAsync(file, values);
+        await RunningProgram.RunAsync(
+            Checkout.Root, "env", $"HELM_CACHE_HOME={folder.FullName}", $"KUBECACHEDIR={folder.FullName}", $"{Programs}/helm",
+            "upgrade", "--install", release, Chart, "-n", Space, "-f", file, "--kubeconfig", rig.AdminKubeconfig);
+    }
+
+    private async Task<JsonElement> UntilAsync(LocalPod pod, string path, Func<JsonElement, bool> condition)
+    {
+        JsonElement json = default;
+        await pod.Program.UntilAsync(path, async () =>
+        {
+            using var response = await http.GetAsync($"{pod.Address}/api/v1/{path}");
+            return response.IsSuccessStatusCode && condition(json = await response.Content.ReadFromJsonAsync<JsonElement>());
+        });
+        return json;
+    }
+}
