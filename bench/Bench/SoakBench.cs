@@ -7,7 +7,7 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// The large matrices, of which the tests run a sample: one node and three nodes that die at each of their first fsyncs, kills of each role in each phase of
-/// migrations, a rolling upgrade from the released commit, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
+/// migrations, a rolling upgrade from each released commit, and a range of fresh seeds of the simulator. Each line says what ran and what was found; the seed repeats it.
 /// </summary>
 internal static partial class SoakBench
 {
@@ -33,7 +33,7 @@ internal static partial class SoakBench
         [
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
-            new("upgrade", 1, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
+            new("upgrade", 2, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),

@@ -5,11 +5,10 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.EndToEnd.Install;
 
-/// <summary>A rolling upgrade from the released commit. It builds that commit, so only "bench/run soak" runs it.</summary>
+/// <summary>A rolling upgrade from each released commit. It builds that commit, so only "bench/run soak" runs it.</summary>
 [Trait("Tier", "Soak")]
 public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
 {
-    private const string Released = "fe0dcc25";
     private const int WritesPerStep = 2000;
 
     private readonly string folder = Directory.CreateTempSubdirectory("shardconsole-").FullName;
@@ -25,10 +24,12 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         Directory.Delete(folder, recursive: true);
     }
 
-    [Fact(Explicit = true)]
-    public async Task Replacing_the_released_nodes_one_at_a_time_under_load_loses_no_acknowledged_write()
+    [Theory(Explicit = true)]
+    [InlineData("fe0dcc25")]
+    [InlineData("5708d97c")]
+    public async Task Replacing_the_released_nodes_one_at_a_time_under_load_loses_no_acknowledged_write(string commit)
     {
-        var released = await BuildReleasedAsync();
+        var released = await BuildReleasedAsync(commit);
         var key = RandomNumberGenerator.GetHexString(32);
         await File.WriteAllTextAsync(Path.Combine(folder, "cluster.key"), key);
 
@@ -70,21 +71,21 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
         await writer.StopAndVerifyAsync();
         await Assert.AllAsync(stored, async name => Assert.Equal(name, (await client.RepeatAsync("GET", name)).Text));
         output.WriteLine(
-            $"RESULT upgrade from={Released} nodes={nodes.Count} acknowledged={writer.Acknowledged} unknown={writer.Unknown.Count} lost=0");
+            $"RESULT upgrade from={commit} nodes={nodes.Count} acknowledged={writer.Acknowledged} unknown={writer.Unknown.Count} lost=0");
     }
 
-    private async Task<string> BuildReleasedAsync()
+    private async Task<string> BuildReleasedAsync(string commit)
     {
-        using (var lookup = new RunningProgram(Checkout.Root, ["git", "cat-file", "-e", Released]))
+        using (var lookup = new RunningProgram(Checkout.Root, ["git", "cat-file", "-e", commit]))
         {
-            Assert.True(await lookup.WaitForExitAsync() == 0, $"Commit {Released} is not in this checkout. Run git fetch --unshallow.");
+            Assert.True(await lookup.WaitForExitAsync() == 0, $"Commit {commit} is not in this checkout. Run git fetch --unshallow.");
         }
 
         var source = Directory.CreateDirectory(Path.Combine(folder, "released")).FullName;
         var archive = Path.Combine(folder, "released.tar");
 
         // Without its global.json, which asks for a newer SDK than the code needs.
-        await RunningProgram.RunAsync(Checkout.Root, "git", "archive", "-o", archive, Released, ":!global.json");
+        await RunningProgram.RunAsync(Checkout.Root, "git", "archive", "-o", archive, commit, ":!global.json");
         await RunningProgram.RunAsync(source, "tar", "-xf", archive);
         await RunningProgram.RunAsync(source, [Checkout.Dotnet, "build", "NodeAgent", "-c", "Release", .. Checkout.QuickBuild]);
         return Path.Combine(source, "artifacts", "bin", "NodeAgent", "release", "ShardConsole.NodeAgent.dll");
