@@ -73,6 +73,7 @@ monitoring:
   labels: {}
 
 # The content of a configuration file: settings, policies, windows, constraints, events and webhooks.
+# Write fourEyes: "off" in quotes, or Helm turns it into false.
 config: {}
 # Also removes what "config" does not name.
 configPrune: false
