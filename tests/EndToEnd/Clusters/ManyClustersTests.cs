@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.EndToEnd.Install;
 using ShardConsole.EndToEnd.SingleSignOn;
@@ -25,14 +26,15 @@ public sealed class ManyClustersTests : IDisposable
     public async Task Switching_needs_no_second_sign_in_and_a_peer_that_stops_responding_is_shown_as_such()
     {
         Chromium.SkipIfMissing();
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
         using var authority = new TestAuthority(TimeProvider.System.GetUtcNow());
         var certificate = LoopbackSite.Certificate(authority, "localhost", europe.Folder);
         string[] callbacks = [$"{europe.Address}/sso/callback", $"{america.Address}/sso/callback"];
         await using var provider = new IdentityProvider(FreePorts.Take(1)[0], callbacks, certificate, new DirectoryInfo(europe.Folder));
         (provider.Person, provider.KeepsSession) = (("1001", "ann", ["staff"]), true);
         await provider.StartAsync();
-        Start(europe, "europe", provider, authority);
-        Start(america, "america", provider, authority);
+        Start(europe, "europe", cluster, provider, authority);
+        Start(america, "america", cluster, provider, authority);
         await Task.WhenAll(europe.GetAsync("cluster"), america.GetAsync("cluster"));
         var viewer = await america.SendAsync(
             HttpMethod.Post, "tokens", new { name = "peers", role = "viewer", scopes = (string[])["cluster"] });
@@ -87,7 +89,7 @@ public sealed class ManyClustersTests : IDisposable
         await page.Locator(".switcher", new() { HasTextString = name }).WaitForAsync();
     }
 
-    private void Start(InstanceProcess console, string name, IdentityProvider provider, TestAuthority authority)
+    private void Start(InstanceProcess console, string name, EngineCluster cluster, IdentityProvider provider, TestAuthority authority)
     {
         void Write(string file, string text) => File.WriteAllText(Path.Combine(console.Folder, file), text);
 
@@ -103,7 +105,7 @@ public sealed class ManyClustersTests : IDisposable
             """);
         console.Start(
         [
-            "--name", name, "--peers", "peers.yaml", "--local-nodes", "1", "--base-port", "0", "--oidc-issuer", provider.Issuer,
+            "--name", name, "--peers", "peers.yaml", "--fleet", "redis", "--redis", cluster.A.Name, "--oidc-issuer", provider.Issuer,
             "--oidc-ca", "ca.pem", "--oidc-client-id", IdentityProvider.ClientId, "--oidc-client-secret-file", "secret",
             "--oidc-groups-claim", IdentityProvider.GroupsClaim, "--oidc-viewer-groups", "staff",
         ]);

@@ -15,7 +15,7 @@ public sealed class LongTestsFirst : ITestCollectionOrderer
         "StandbyTests", nameof(MigrationTests), nameof(PartitionTests),
         nameof(MemberTests), nameof(DamageTests), nameof(DiskFailureTests),
         "ClusterPlanTests", nameof(HeldPhaseTests), nameof(KillSampleTests),
-        "SingleSignOnTests", nameof(MigrationControlTests), nameof(ReturningNodeTests),
+        "SingleSignOnTests", "HelmTests", "ManyClustersTests", nameof(MigrationControlTests), nameof(ReturningNodeTests),
         nameof(GameDayTests), nameof(RetriedMoveTests), nameof(ThreeNodeTests),
         nameof(ScheduleAndTablesTests), nameof(ReplicaTests), nameof(MonitoringTests),
         nameof(MemberPagesTests), nameof(TransferPlanTests),
