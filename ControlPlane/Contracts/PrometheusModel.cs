@@ -39,7 +39,7 @@ internal sealed record PrometheusPreview(
 }
 
 /// <summary>Imports the history of redis_exporter.</summary>
-internal interface IPrometheusDesk
+internal interface IHistoryLoader
 {
     /// <summary>Reads the history, and keeps it in place of an earlier import from Prometheus unless this is a dry run.</summary>
     /// <returns>The preview is null if the outcome is a refusal.</returns>

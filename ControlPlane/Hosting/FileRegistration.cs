@@ -26,7 +26,7 @@ internal static class FileRegistration
 
     public static IServiceCollection AddConfigurationFile(this IServiceCollection services, ControlPlaneOptions options)
     {
-        services.AddSingleton<ConfigurationDesk>().AddSingleton<ConfigurationStatus>();
+        services.AddSingleton<ConfigApplier>().AddSingleton<ConfigurationStatus>();
         return options.Config.Length == 0 ? services
             : services.AddSingleton<ConfigurationWatcher>().AddHostedService(p => p.GetRequiredService<ConfigurationWatcher>());
     }

@@ -31,7 +31,7 @@ internal static class FleetRegistration
         // Registered before the fleet's driver, so it stops after it and its last flush has every report.
         services.AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
             .AddSingleton<IntakeWriter>().AddHostedService(provider => provider.GetRequiredService<IntakeWriter>());
-        services.AddSingleton<KeyGroupKeeper>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>();
+        services.AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>();
         services.AddRequestDecompression();
         if (options.IsSimulated)
         {

@@ -58,7 +58,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IEventDesk>(Events).AddSingleton<IScoreQueries>(Scores);
         Services.AddSingleton<ICapacityQueries>(new Unit.ControlPlane.Api.FakeCapacity());
         Services.AddSingleton<IClusterDirectory, FakeDirectory>();
-        Services.AddSingleton<IPrometheusDesk, Unit.ControlPlane.Api.FakePrometheus>();
+        Services.AddSingleton<IHistoryLoader, Unit.ControlPlane.Api.FakePrometheus>();
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);
         Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorRunner>(p => new MonitorRunner(Servers, p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton(p => MoveGuard ??

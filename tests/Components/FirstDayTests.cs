@@ -20,7 +20,7 @@ public sealed class FirstDayTests : ConsoleContext
     [Fact]
     public async Task History_is_imported_only_as_it_was_previewed()
     {
-        var (page, desk) = (RenderAs<ImportPage>("administrator"), (FakePrometheus)Services.GetRequiredService<IPrometheusDesk>());
+        var (page, desk) = (RenderAs<ImportPage>("administrator"), (FakePrometheus)Services.GetRequiredService<IHistoryLoader>());
 
         await page.Find("#prometheus form").SubmitAsync();
         Assert.Contains("valkey-0, valkey-3", page.Find("#prometheus tbody").TextContent, StringComparison.Ordinal);

@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Api.Configuration;
 
 /// <summary>Applies the file of --config when it changes. It polls, because Kubernetes replaces a mounted file through a link.</summary>
 internal sealed partial class ConfigurationWatcher(
-    ControlPlaneOptions options, ConfigurationDesk desk, ConfigurationStatus status, TimeProvider time, ILogger<ConfigurationWatcher> log)
+    ControlPlaneOptions options, ConfigApplier desk, ConfigurationStatus status, TimeProvider time, ILogger<ConfigurationWatcher> log)
     : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);

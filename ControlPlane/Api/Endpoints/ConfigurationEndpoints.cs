@@ -20,11 +20,11 @@ internal static class ConfigurationEndpoints
             .Produces<ConfigurationResult>().ProducesValidationProblem();
     }
 
-    private static async Task<ConfigurationExport> ExportAsync(ConfigurationDesk desk, CancellationToken cancellation) =>
+    private static async Task<ConfigurationExport> ExportAsync(ConfigApplier desk, CancellationToken cancellation) =>
         new(await desk.ExportAsync(cancellation));
 
     private static async Task<IResult> ApplyAsync(
-        ConfigurationBody body, HttpContext http, ConfigurationDesk desk, CancellationToken cancellation)
+        ConfigurationBody body, HttpContext http, ConfigApplier desk, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 0, MaxReason);

@@ -14,7 +14,7 @@ internal static class PrometheusEndpoints
         .Produces<PrometheusPreview>().ProducesValidationProblem().ProducesProblem(409);
 
     private static async Task<IResult> ImportAsync(
-        PrometheusSource body, bool? dryRun, HttpContext http, IPrometheusDesk desk, CancellationToken cancellation)
+        PrometheusSource body, bool? dryRun, HttpContext http, IHistoryLoader desk, CancellationToken cancellation)
     {
         var (outcome, preview) = await desk.ImportAsync(body, dryRun ?? false, Caller.Of(http), cancellation);
         return preview is null ? Refusals.Of(outcome) : Results.Ok(preview);

@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Fleets.Agents;
 
 /// <summary>Asks our nodes for a few key names of the segments that the key groups ask for.</summary>
 internal sealed class AgentKeySampler(
-    IFleet fleet, AgentClient client, KeyGroupKeeper groups, TimeProvider time, ILogger<AgentKeySampler> log) : BackgroundService
+    IFleet fleet, AgentClient client, KeyGroupCache groups, TimeProvider time, ILogger<AgentKeySampler> log) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 

@@ -7,7 +7,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Reads a few key names of the slots that the key groups ask for. One caller at a time.</summary>
-internal sealed class KeyNameSampler(ClusterClient client, KeyGroupKeeper groups)
+internal sealed class KeyNameSampler(ClusterClient client, KeyGroupCache groups)
 {
     private const int SlotsPerPoll = 64;
     private const int KeysPerSlot = 8;

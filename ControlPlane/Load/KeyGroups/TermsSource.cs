@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 namespace ShardConsole.ControlPlane.Load.KeyGroups;
 
 /// <summary>Provides the terms of the cluster as it is now. Safe for concurrent use.</summary>
-internal sealed class TermsSource(IFleet fleet, KeyGroupKeeper groups, TimeProvider time)
+internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvider time)
 {
     private readonly KeptAnswer<ClusterTerms> kept = new(time, TimeSpan.FromMinutes(1));
 

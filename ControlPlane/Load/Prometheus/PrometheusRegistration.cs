@@ -6,6 +6,6 @@ namespace ShardConsole.ControlPlane.Load.Prometheus;
 internal static class PrometheusRegistration
 {
     public static IServiceCollection AddPrometheusImport(this IServiceCollection services) => services
-        .AddSingleton<EstimateStore>().AddSingleton<PrometheusImport>().AddSingleton<IPrometheusDesk, PrometheusDesk>()
-        .AddSingleton<EstimateKeeper>().AddHostedService(provider => provider.GetRequiredService<EstimateKeeper>());
+        .AddSingleton<EstimateStore>().AddSingleton<PrometheusImport>().AddSingleton<IHistoryLoader, HistoryLoader>()
+        .AddSingleton<EstimateWorker>().AddHostedService(provider => provider.GetRequiredService<EstimateWorker>());
 }

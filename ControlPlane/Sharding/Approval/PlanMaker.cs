@@ -23,7 +23,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Gathers what the planner needs, runs it, and keeps what it found. One at a time.</summary>
 internal sealed class PlanMaker(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns, ApprovalOptions options, ModelClock clock,
-    IScalingStatus? scaling = null, TermsSource? terms = null, EstimateKeeper? estimates = null)
+    IScalingStatus? scaling = null, TermsSource? terms = null, EstimateWorker? estimates = null)
 {
     /// <summary>The answer before the cluster has reported.</summary>
     public static readonly Outcome NothingMeasured = new("unavailable", "The cluster has not reported any load yet. Try again in a few seconds.");

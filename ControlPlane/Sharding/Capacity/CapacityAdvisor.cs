@@ -15,7 +15,7 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
     ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
-    EstimateKeeper? estimates = null)
+    EstimateWorker? estimates = null)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);

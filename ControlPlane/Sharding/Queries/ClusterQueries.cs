@@ -24,7 +24,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
     ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, EstimateKeeper? estimates = null, ConfigurationStatus? configuration = null) : IClusterQueries
+    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);

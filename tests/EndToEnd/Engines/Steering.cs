@@ -69,7 +69,7 @@ internal sealed class Steering : IAsyncDisposable
             new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
             .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
-            .AddSingleton<KeyGroupKeeper>().AddSingleton<ClientHistory>().AddRedisFleet(Options, new FleetOptions());
+            .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddRedisFleet(Options, new FleetOptions());
         _ = Term is null ? null : builder.Services.AddSingleton(Term);
         host = builder.Build();
         Get<ILoadSink>().Taken += Reports.Enqueue;

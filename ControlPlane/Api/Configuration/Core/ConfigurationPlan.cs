@@ -73,7 +73,7 @@ internal sealed record ConfigurationPlan(
         var next = SettingsJson.Merge(now, new JsonObject(
             named.UnionBy(reset, p => p.Key).Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone()))).ToJsonString());
 
-        // Whoever edits a file need not be whoever applies it, so the old rule cannot be kept for that person.
+        // The author of a file is unknown, so the old rule cannot be kept in force for that person.
         var (before, after) = (NodeOf(now), NodeOf(next));
         var changed = after.Select(p => p.Key).Where(key => !JsonNode.DeepEquals(before[key], after[key])).ToList();
         if (FourEyesRules.Relaxes(now, next))

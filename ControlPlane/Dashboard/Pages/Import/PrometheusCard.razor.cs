@@ -16,7 +16,7 @@ public sealed partial class PrometheusCard
     public EventCallback OnImported { get; set; }
 
     [Inject]
-    private IPrometheusDesk Desk { get; set; } = null!;
+    private IHistoryLoader Desk { get; set; } = null!;
 
     private protected override Task LoadAsync(CancellationToken cancellation) => Task.CompletedTask;
 

@@ -69,7 +69,7 @@ public sealed class ApiServer : IAsyncLifetime
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton<IDbContextFactory<ControlPlaneDb>>(World.Database).AddSingleton(TimeProvider.System);
-        builder.Services.AddSecurity(Security, World.Database.Folder).AddSingleton<IPrometheusDesk, FakePrometheus>().AddSingleton<ICapacityQueries>(Capacity);
+        builder.Services.AddSecurity(Security, World.Database.Folder).AddSingleton<IHistoryLoader, FakePrometheus>().AddSingleton<ICapacityQueries>(Capacity);
         builder.Services.AddSingleton<IPlanDesk>(World.Desk).AddSingleton<IPlanBench>(World.Desk).AddSingleton<ISettingsDesk>(World.SettingsDesk).AddSingleton<IRolloutDesk>(new RolloutDesk(World.Fleet, World.Audit)).AddSingleton<IImportDesk>(Imports)
             .AddSingleton<IQualityReader>(new FakeQuality()).AddSingleton<IPatternQueries>(new FakePatterns()).AddSingleton<ISeasonQueries>(new SeasonReader(Cluster, TimeProvider.System)).AddSingleton<IScoreQueries>(new FakeScores())
             .AddSingleton<IEventDesk>(new EventDesk(World.Database, World.Audit, World.Database.Folder, TimeProvider.System));
@@ -95,7 +95,7 @@ public sealed class ApiServer : IAsyncLifetime
             var store = new WebhookStore(World.Database, webhooks);
             return new WebhookDesk(World.Database, store, new WebhookSender(new Receiver(), vault, webhooks, "test", TimeProvider.System), vault, World.Audit, webhooks, TimeProvider.System);
         });
-        builder.Services.AddSingleton<IClusterDirectory, FakeDirectory>().AddSingleton(p => Configuration.ConfigurationDeskTests.DeskOf(
+        builder.Services.AddSingleton<IClusterDirectory, FakeDirectory>().AddSingleton(p => Configuration.ConfigApplierTests.DeskOf(
             World, new WebhookVault(p.GetRequiredService<Microsoft.AspNetCore.DataProtection.IDataProtectionProvider>())));
         builder.Services.AddSingleton<HeatmapSource>().AddSingleton(World.Database.Folder);
         builder.Services.AddApi(Options);

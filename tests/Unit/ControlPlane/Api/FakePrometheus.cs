@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 namespace ShardConsole.Unit.ControlPlane.Api;
 
 /// <summary>Two weeks of one shard for the selector {job="valkey"}, and nothing for any other.</summary>
-internal sealed class FakePrometheus : IPrometheusDesk
+internal sealed class FakePrometheus : IHistoryLoader
 {
     public List<PrometheusSource> Kept { get; } = [];
 

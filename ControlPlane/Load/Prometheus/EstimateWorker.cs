@@ -10,9 +10,9 @@ namespace ShardConsole.ControlPlane.Load.Prometheus;
 /// <summary>
 /// Records the cluster for imports from Prometheus, starts a forecast after one, and divides it again once a whole day was measured.
 /// </summary>
-internal sealed class EstimateKeeper(
+internal sealed class EstimateWorker(
     EstimateStore store, FrameTable table, HistoryStore history, ImportQueue imports, IFleet fleet, ModelClock clock, TimeProvider realTime,
-    ILogger<EstimateKeeper> log) : BackgroundService
+    ILogger<EstimateWorker> log) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2), RefinePeriod = TimeSpan.FromMinutes(10);
 

@@ -14,7 +14,7 @@ using ShardConsole.ControlPlane.Prediction.Calendar;
 namespace ShardConsole.ControlPlane.Api.Configuration;
 
 /// <summary>Applies and exports configuration files. A file and its audit entries are saved in one transaction.</summary>
-internal sealed class ConfigurationDesk(
+internal sealed class ConfigApplier(
     IDbContextFactory<ControlPlaneDb> databases, SettingsStore settings, EventDesk calendar, WebhookDesk webhooks, WebhookVault vault,
     WebhookOptions options)
 {

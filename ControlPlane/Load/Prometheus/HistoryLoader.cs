@@ -6,7 +6,7 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 namespace ShardConsole.ControlPlane.Load.Prometheus;
 
 /// <summary>Runs one import from Prometheus at a time, for the console and REST.</summary>
-internal sealed class PrometheusDesk(PrometheusImport import, EstimateKeeper keeper, ModelClock clock, AuditTrail audit) : IPrometheusDesk
+internal sealed class HistoryLoader(PrometheusImport import, EstimateWorker keeper, ModelClock clock, AuditTrail audit) : IHistoryLoader
 {
     private int isBusy;
 

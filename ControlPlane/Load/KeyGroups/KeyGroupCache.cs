@@ -15,7 +15,7 @@ namespace ShardConsole.ControlPlane.Load.KeyGroups;
 /// Keeps the load and the sampled key names of each <see cref="KeyCell"/>, in memory only. A cell's number is its slot or its segment.
 /// Safe for concurrent use.
 /// </summary>
-internal sealed class KeyGroupKeeper
+internal sealed class KeyGroupCache
 {
     private const int RequestsPerCell = 32;
 
@@ -31,7 +31,7 @@ internal sealed class KeyGroupKeeper
     private readonly TimeProvider time;
     private volatile string? refusal;
 
-    public KeyGroupKeeper(LoadIntake intake, IFleet fleet, IntakeOptions options, TimeProvider time)
+    public KeyGroupCache(LoadIntake intake, IFleet fleet, IntakeOptions options, TimeProvider time)
     {
         (this.intake, this.fleet, this.options, this.time, report) = (intake, fleet, options, time, new(time, TimeSpan.FromSeconds(2)));
         intake.Taken += Take;

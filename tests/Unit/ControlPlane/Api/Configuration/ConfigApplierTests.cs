@@ -12,13 +12,13 @@ using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
 namespace ShardConsole.Unit.ControlPlane.Api.Configuration;
 
-public sealed class ConfigurationDeskTests : IDisposable
+public sealed class ConfigApplierTests : IDisposable
 {
     private readonly PlanWorld world = new();
     private readonly WebhookVault vault = new(new EphemeralDataProtectionProvider());
-    private readonly ConfigurationDesk desk;
+    private readonly ConfigApplier desk;
 
-    public ConfigurationDeskTests() => desk = DeskOf(world, vault);
+    public ConfigApplierTests() => desk = DeskOf(world, vault);
 
     private SettingsValues Settings => world.Settings.Now.Values;
 
@@ -183,14 +183,14 @@ public sealed class ConfigurationDeskTests : IDisposable
         Assert.Equal((0.55, 0), await PollAsync("0.55"));
     }
 
-    internal static ConfigurationDesk DeskOf(PlanWorld world, WebhookVault vault)
+    internal static ConfigApplier DeskOf(PlanWorld world, WebhookVault vault)
     {
         var (options, time) = (new WebhookOptions(), TimeProvider.System);
         var sender = new WebhookSender(new Receiver(), vault, options, "test", time);
         var webhooks = new WebhookDesk(
             world.Database, new WebhookStore(world.Database, options), sender, vault, world.Audit, options, time);
         var calendar = new EventDesk(world.Database, world.Audit, world.Database.Folder, time);
-        return new ConfigurationDesk(world.Database, world.Settings, calendar, webhooks, vault, options);
+        return new ConfigApplier(world.Database, world.Settings, calendar, webhooks, vault, options);
     }
 
     private Task<ConfigurationResult> ApplyAsync(string text, bool prune = false) =>
