@@ -40,7 +40,7 @@ internal sealed partial class LoadPoller(
             var before = tracked.GetValueOrDefault(server.Id);
             var report = before is null || disturbed.Contains(server.Id) ? null
                 : LoadReports.Between(before.Snapshot, server.Now!, server, shard, view, new(sizes.For(server.Now!), monitor.Requests));
-            next[server.Id] = before?.After(server.Now!, report) ?? new Tracked(server.Now!, null, 0, 0);
+            next[server.Id] = before?.After(server.Now!, report) ?? new Tracked(server.Now!, null, default);
             if (report is not null && await sink.AcceptAsync(
                 report with { ClusterId = clusterId, Boot = boot, Sequence = polls, Samples = monitor.TakeSamples(server.Id) },
                     cancellation)
@@ -58,7 +58,7 @@ internal sealed partial class LoadPoller(
         {
             Alerts =
             [
-                .. view.Servers.Select(s => next.TryGetValue(s.Id, out var t) ? ScriptTime.Alert(s.Name, t.Unattributed, t.Cpu) : null)
+                .. view.Servers.Select(s => next.TryGetValue(s.Id, out var t) ? ScriptTime.Alert(s.Name, t.Scripts) : null)
                     .OfType<FleetAlert>().Take(MostAlerts),
             ],
         };
@@ -68,13 +68,9 @@ internal sealed partial class LoadPoller(
     private static partial void NotTaken(ILogger logger, string node, string reason);
 
     /// <param name="Report">The latest one; null before the first.</param>
-    /// <param name="Cpu">A moving average in millicores, as is <paramref name="Unattributed"/>.</param>
-    private sealed record Tracked(NodeSnapshot Snapshot, LoadReport? Report, double Cpu, double Unattributed)
+    private sealed record Tracked(NodeSnapshot Snapshot, LoadReport? Report, ScriptShare Scripts)
     {
-        private const double Weight = 0.2;
-
         public Tracked After(NodeSnapshot now, LoadReport? report) => report is null ? this with { Snapshot = now } : new(
-            now, report, double.Lerp(Cpu, report.Status.Use.CpuMillicores, Weight),
-            double.Lerp(Unattributed, report.Polled!.UnattributedMicros / report.BucketMs, Weight));
+            now, report, Scripts.After(report.Status.Use.CpuMillicores, report.Polled!.UnattributedMicros / report.BucketMs));
     }
 }

@@ -5,7 +5,8 @@ namespace ShardConsole.EndToEnd.Engines;
 [Trait("Tier", "Slow")]
 public sealed class ScriptLoadTests
 {
-    private const string Script = "local n = 0 for i = 1, 300000 do n = n + i end return 1";
+    // Valkey forgets a script's slot only when the script calls a command.
+    private const string Script = "local n = 0 for i = 1, 300000 do n = n + i end return redis.call('EXISTS', KEYS[1])";
 
     [Fact]
     public async Task Scripts_without_a_shebang_raise_an_alert_that_the_shebang_clears()
@@ -17,7 +18,7 @@ public sealed class ScriptLoadTests
         {
             for (var i = 0; i < 20; i++)
             {
-                await scene.Cluster.A.TryAsync(["EVAL", script, "1", "06S"]);
+                Assert.Equal(":0", (await scene.Cluster.A.TryAsync(["EVAL", script, "1", "06S"])).ToString());
             }
 
             return scene.Steering.State.Alerts.Any(alert => alert.Detail.Contains("#!lua")) == alerts;

@@ -3,7 +3,18 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
-/// <summary>Finds the CPU time of scripts without a shebang, which Valkey charges to no slot.</summary>
+/// <summary>Moving averages of a server's CPU and of the part that belongs to no slot, in millicores.</summary>
+/// <param name="Latest">The unattributed CPU of the last interval.</param>
+internal readonly record struct ScriptShare(double Server, double Unattributed, double Latest)
+{
+    private const double Weight = 0.2;
+
+    // A script that runs between SLOT-STATS and INFO looks unattributed for one interval, so only what two intervals share counts.
+    public ScriptShare After(double server, double unattributed) => new(
+        double.Lerp(Server, server, Weight), double.Lerp(Unattributed, Math.Min(Latest, unattributed), Weight), unattributed);
+}
+
+/// <summary>Finds the CPU time of scripts without a shebang, which Valkey charges to no slot once they call a command.</summary>
 internal static class ScriptTime
 {
     private const double AlertShare = 0.2;
@@ -21,10 +32,10 @@ internal static class ScriptTime
     }
 
     /// <summary>Null while the unattributed part is too small to mislead.</summary>
-    public static FleetAlert? Alert(string server, double unattributedMillicores, double serverMillicores) =>
-        unattributedMillicores < Math.Max(AlertMillicores, AlertShare * serverMillicores) ? null : new FleetAlert(
+    public static FleetAlert? Alert(string server, ScriptShare share) =>
+        share.Unattributed < Math.Max(AlertMillicores, AlertShare * share.Server) ? null : new FleetAlert(
             $"Script time on {server} belongs to no slot",
-            $"{100 * unattributedMillicores / serverMillicores:0} % of the CPU of {server} is in scripts without a shebang, and the server "
+            $"{100 * share.Unattributed / share.Server:0} % of the CPU of {server} is in scripts without a shebang, and the server "
             + "does not say which slots they use. Heatmaps, forecasts and plans leave that load out. Begin each script with #!lua, "
             + "or use functions.");
 
