@@ -28,7 +28,6 @@ internal static class HoltWintersAlone
                 work.Unpack(state);
                 Standardiser.Apply(work, state);
                 work.Transform(state);
-                Array.ForEach(work.Scales, scale => scale.FillProfiles(state.Length));
                 var (model, into) = (new HoltWinters(), new double[ahead.Length]);
                 var memory = new float[model.MemorySize(cadence)];
                 for (var i = 0; i < state.Length; i++)

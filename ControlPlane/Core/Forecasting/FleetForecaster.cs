@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ShardConsole.ControlPlane.Core.Forecasting.Packing;
 using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -139,12 +140,19 @@ internal sealed class FleetForecaster
     public SegmentForecast[] Forecast(CancellationToken cancellation)
     {
         var forecasts = new SegmentForecast[states.Length];
+        Forecast((s, forecast) => forecasts[s] = forecast, cancellation);
+        return forecasts;
+    }
+
+    /// <summary>The same, one segment at a time.</summary>
+    /// <param name="take">Called with each segment's number and forecast, from any thread.</param>
+    public void Forecast(Action<int, SegmentForecast> take, CancellationToken cancellation)
+    {
         var hasYoung = states.Any(s => s.HasLoad && s.Length < FiveMinutes.Day);
         var shape = hasYoung ? FleetShape.Of(Unpacked(states.Where(s => s.HasLoad)), new StreamCore(options)) : null;
         var ahead = buckets.Ahead(End, ForecastSteps.BucketsPerDay);
         var horizon = Math.Max(ForecastSteps.BucketsPerDay, ahead.Max());
-        Each(states.Length, options, cancellation, (s, worker) => forecasts[s] = worker.Forecast(states[s], horizon, ahead, shape));
-        return forecasts;
+        Each(states.Length, options, cancellation, (s, worker) => take(s, worker.Forecast(states[s], horizon, ahead, shape)));
     }
 
     /// <summary>What is known of some segments together, or of all (null); null where one is asked about that there is not, or none.</summary>
@@ -257,10 +265,13 @@ internal sealed class FleetForecaster
     {
         // No scheduler: that of the caller, who knows which threads may compute.
         var parallel = new ParallelOptions { CancellationToken = cancellation, MaxDegreeOfParallelism = Environment.ProcessorCount, TaskScheduler = null };
-        Parallel.For(0, count, parallel, () => new SegmentWorker(FiveMinutes, options), (s, _, worker) =>
+
+        // The loop asks for a new worker several times a second, and each has a megabyte of tables.
+        var idle = new ConcurrentStack<SegmentWorker>();
+        Parallel.For(0, count, parallel, () => idle.TryPop(out var worker) ? worker : new SegmentWorker(FiveMinutes, options), (s, _, worker) =>
         {
             work(s, worker);
             return worker;
-        }, _ => { });
+        }, idle.Push);
     }
 }

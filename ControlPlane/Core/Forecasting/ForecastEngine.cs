@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
-using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting;
 
@@ -14,30 +13,29 @@ internal static class ForecastEngine
     /// <summary>The forecast of the next day, from what was learnt.</summary>
     public static ForecastResult Run(FleetForecaster fleet, LoadMetric metric, IReadOnlyList<AnnouncedEvent> events, CancellationToken cancellation)
     {
-        var segments = fleet.Forecast(cancellation);
         var starts = ForecastSteps.Starts(fleet.End);
         var spans = ForecastSteps.Spans();
-        Announce(events, segments, starts, spans);
-        var sd = Columns(segments, s => s.Sd);
-        var (correlations, upper) = (new float[SegmentForecast.Groups][], new double[SegmentForecast.Groups]);
-        for (var g = 0; g < correlations.Length; g++)
-        {
-            float[]?[] errors = [.. segments.Select(s => s.Errors[g])];
-            correlations[g] = SharedError.Correlations(errors);
-            upper[g] = UpperSpread.Of(errors, correlations[g]);
-        }
-
-        float[][] Level(int q) => Columns(segments, s => s.Quantiles[q]);
+        var (all, announce) = (new ForecastColumns(fleet.SegmentCount), Announcer(events, starts, spans));
+        fleet.Forecast(
+            (segment, forecast) =>
+            {
+                announce(segment, forecast);
+                all.Set(segment, forecast);
+            },
+            cancellation);
+        var correlations = Array.ConvertAll(all.Errors, SharedError.Correlations);
+        double[] upper = [.. all.Errors.Zip(correlations, UpperSpread.Of)];
+        var (sd, levels) = (all.Sd, all.Quantiles);
         var frame = new ForecastFrame(
-            fleet.End, metric, starts, spans, Columns(segments, s => s.Mean), Level(1), Level(3), Level(5), [.. segments.Select(s => s.Model)], [.. segments.Select(s => (float)s.Judged[0].Ratio)])
+            fleet.End, metric, starts, spans, all.Mean, levels[1], levels[3], levels[5], all.Models, [.. all.Judged[0].Select(j => (float)j.Ratio)])
         {
-            Q05 = Level(0), Q25 = Level(2), Q75 = Level(4), Q95 = Level(6),
+            Q05 = levels[0], Q25 = levels[2], Q75 = levels[4], Q95 = levels[6],
         };
         return new ForecastResult(
-            frame, new ForecastRisk(sd, [SharedLoadings(correlations, sd)]) { Upper = [.. Enumerable.Range(0, sd.Length).Select(k => upper[SegmentForecast.GroupOf(k)])] }, new ForecastSkill(JudgedErrors.Skill(segments.Select(s => s.Judged[0])), JudgedErrors.Skill(segments.Select(s => s.Judged[1]))),
-            [.. segments.Select(s => s.Coverage)], fleet.HistoryDays)
+            frame, new ForecastRisk(sd, [SharedLoadings(correlations, sd)]) { Upper = [.. Enumerable.Range(0, sd.Length).Select(k => upper[SegmentForecast.GroupOf(k)])] },
+            new ForecastSkill(JudgedErrors.Skill(all.Judged[0]), JudgedErrors.Skill(all.Judged[1])), all.Coverage, fleet.HistoryDays)
         {
-            Path = [.. Enumerable.Range(0, ForecastSteps.BucketsPerDay).Select(b => Array.ConvertAll(segments, s => s.Path[b]))],
+            Path = all.Path,
         };
     }
 
@@ -62,37 +60,24 @@ internal static class ForecastEngine
         };
     }
 
-    private static void Announce(IReadOnlyList<AnnouncedEvent> events, SegmentForecast[] segments, DateTimeOffset[] starts, TimeSpan[] spans)
+    private static Action<int, SegmentForecast> Announcer(IReadOnlyList<AnnouncedEvent> events, DateTimeOffset[] starts, TimeSpan[] spans)
     {
-        foreach (var announced in events)
+        var effects = events.Select(announced => (
+            Segments: announced.Segments?.Select(segment => (int)segment.Value).ToHashSet(),
+            Steps: starts.Zip(spans, announced.FactorOf).ToArray(),
+            Buckets: Enumerable.Range(0, ForecastSteps.BucketsPerDay)
+                .Select(bucket => (float)announced.FactorOf(starts[0] + (bucket * ForecastInput.Bucket), ForecastInput.Bucket)).ToArray())).ToList();
+        return (segment, forecast) =>
         {
-            IEnumerable<SegmentId> touched = announced.Segments ?? [.. Enumerable.Range(0, segments.Length).Select(s => new SegmentId((ushort)s))];
-            var factors = Enumerable.Range(0, ForecastSteps.BucketsPerDay)
-                .Select(bucket => (float)announced.FactorOf(starts[0] + (bucket * ForecastInput.Bucket), ForecastInput.Bucket)).ToArray();
-            foreach (var segment in touched.Where(s => s.Value < segments.Length))
+            foreach (var (_, steps, buckets) in effects.Where(effect => effect.Segments?.Contains(segment) != false))
             {
-                segments[segment.Value].MultiplyPath(factors);
-                for (var k = 0; k < starts.Length; k++)
+                forecast.MultiplyPath(buckets);
+                for (var k = 0; k < steps.Length; k++)
                 {
-                    segments[segment.Value].Multiply(k, announced.FactorOf(starts[k], spans[k]));
+                    forecast.Multiply(k, steps[k]);
                 }
             }
-        }
-    }
-
-    private static float[][] Columns(SegmentForecast[] segments, Func<SegmentForecast, double[]> values)
-    {
-        var columns = new float[ForecastSteps.Count][];
-        for (var k = 0; k < columns.Length; k++)
-        {
-            columns[k] = new float[segments.Length];
-            for (var s = 0; s < segments.Length; s++)
-            {
-                columns[k][s] = (float)values(segments[s])[k];
-            }
-        }
-
-        return columns;
+        };
     }
 
     private static float[][] SharedLoadings(float[][] correlations, float[][] sd)

@@ -15,31 +15,37 @@ internal readonly record struct HourBand(double[] Shifts, double Calm)
     /// <summary>From the errors of the same moments; NaN = not known.</summary>
     public static HourBand Of(ReadOnlySpan<float> buckets, ReadOnlySpan<float> hours)
     {
-        var (single, whole) = (new List<double>(buckets.Length), new List<double>(buckets.Length));
+        Span<float> single = stackalloc float[buckets.Length], whole = stackalloc float[buckets.Length];
+        var count = 0;
         for (var k = 0; k < buckets.Length; k++)
         {
-            if (!float.IsNaN(buckets[k]) && !float.IsNaN(hours[k]))
-            {
-                single.Add(buckets[k]);
-                whole.Add(hours[k]);
-            }
+            (single[count], whole[count]) = (buckets[k], hours[k]);
+            count += float.IsNaN(buckets[k]) || float.IsNaN(hours[k]) ? 0 : 1;
         }
 
-        if (single.Count < FewErrors)
+        if (count < FewErrors)
         {
             return new HourBand([], 1);
         }
 
-        single.Sort();
-        whole.Sort();
-        var deviation = Deviation(single);
-        var shifts = ForecastPath.Levels.Select(q => whole[(int)(q * whole.Count)] - single[(int)(q * single.Count)]);
-        return new HourBand([.. shifts], deviation > 0 ? Math.Min(1, Deviation(whole) / deviation) : 1);
+        var (deviation, shifts) = (Deviation(single[..count]), new double[ForecastPath.Levels.Length]);
+        for (var q = 0; q < shifts.Length; q++)
+        {
+            var rank = (int)(ForecastPath.Levels[q] * count);
+            shifts[q] = (double)Ranks.Select(whole[..count], rank) - Ranks.Select(single[..count], rank);
+        }
+
+        return new HourBand(shifts, deviation > 0 ? Math.Min(1, Deviation(whole[..count]) / deviation) : 1);
     }
 
-    private static double Deviation(List<double> errors)
+    private static double Deviation(ReadOnlySpan<float> errors)
     {
-        var mean = errors.Average();
-        return Math.Sqrt(errors.Average(e => (e - mean) * (e - mean)));
+        double mean = VectorOps.Sum(errors) / errors.Length, squares = 0;
+        foreach (var error in errors)
+        {
+            squares += (error - mean) * (error - mean);
+        }
+
+        return Math.Sqrt(squares / errors.Length);
     }
 }

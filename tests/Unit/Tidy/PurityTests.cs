@@ -14,7 +14,7 @@ public sealed partial class PurityTests
     /// <summary>What a file may use all the same, and why.</summary>
     private static readonly (string File, string[] Words, string Why)[] Exceptions =
     [
-        ("ControlPlane/Core/Forecasting/FleetForecaster.cs", ["Parallel", "Interlocked", "Environment"],
+        ("ControlPlane/Core/Forecasting/FleetForecaster.cs", ["Parallel", "Interlocked", "Environment", "ConcurrentStack<"],
             "Series are learnt independently of each other, so they are shared out among the cores: the result is the same for any number of them."),
     ];
 

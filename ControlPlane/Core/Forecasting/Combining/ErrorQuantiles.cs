@@ -8,6 +8,14 @@ internal sealed class ErrorQuantiles(StreamOptions options)
     /// <summary>Standard deviation, as a share of the mean, that a series has at least while nothing is known of its errors.</summary>
     private const double LeastSpread = 0.1;
 
+    private const int MostErrors = Cadence.MostResiduals;
+
+    private readonly uint[] items = new uint[MostErrors];
+    private readonly uint[] scratch = new uint[MostErrors];
+    private readonly float[] weightsByAge = new float[MostErrors];
+    private readonly float[] errors = new float[MostErrors];
+    private readonly float[] weights = new float[MostErrors];
+
     /// <summary>Fills the quantiles of the errors at a grid horizon, in units of √(forecast + c), and their mean without the outermost. Returns their standard deviation.</summary>
     /// <param name="largest">Errors are clamped to this size, in the same units.</param>
     public double Fill(Workspace work, SeriesState state, int g, Span<double> quantiles, out double mean, float largest = float.MaxValue)
@@ -18,21 +26,13 @@ internal sealed class ErrorQuantiles(StreamOptions options)
         var days = options.QuantileDays + (options.QuantileDaysPerDay * cadence.Grid[g] / d);
         var newest = (state.First + state.Length - 1) / every;
         var count = 0;
-        double total = 0, sum = 0, squares = 0;
         var (present, step) = (1.0, Math.Pow(0.5, every / (days * d)));
-        for (var age = state.Waits ? kept : 0; age < kept && age <= newest; age++, present *= step)
+        var ring = state.Residuals.AsSpan(at, kept);
+        for (int age = state.Waits ? kept : 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, present *= step)
         {
-            var r = (float)state.Residuals[at + (int)((newest - age) % kept)];
-            if (!float.IsNaN(r))
-            {
-                r = Math.Clamp(r, -largest, largest);
-                var weight = (float)present;
-                (work.Errors[count], work.Weights[count]) = (r, weight);
-                count++;
-                total += weight;
-                sum += weight * r;
-                squares += weight * r * r;
-            }
+            (items[count], weightsByAge[age]) = (Ranks.Item(ring[slot], age), (float)present);
+            count += Half.IsFinite(ring[slot]) ? 1 : 0;
+            slot = (slot == 0 ? kept : slot) - 1;
         }
 
         if (count < 3)
@@ -41,9 +41,19 @@ internal sealed class ErrorQuantiles(StreamOptions options)
             return Unknown(work, state, quantiles);
         }
 
-        var sorted = work.Errors.AsSpan(0, count);
-        var shares = work.Weights.AsSpan(0, count);
-        sorted.Sort(shares);
+        Ranks.Sort(items.AsSpan(0, count), scratch);
+        var sorted = errors.AsSpan(0, count);
+        var shares = weights.AsSpan(0, count);
+        double total = 0, sum = 0, squares = 0;
+        for (var k = 0; k < count; k++)
+        {
+            var (r, weight) = (float.ClampNative(Ranks.ValueOf(items[k]), -largest, largest), weightsByAge[Ranks.TagOf(items[k])]);
+            (sorted[k], shares[k]) = (r, weight);
+            total += weight;
+            sum += weight * r;
+            squares += weight * r * r;
+        }
+
         mean = TrimmedMean(sorted, shares, total);
         double passed = 0;
         var q = 0;
@@ -86,7 +96,7 @@ internal sealed class ErrorQuantiles(StreamOptions options)
         double sum = 0;
         for (var k = 0; k < sorted.Length; k++)
         {
-            sum += shares[k] * Math.Clamp(sorted[k], sorted[low], sorted[high]);
+            sum += shares[k] * float.ClampNative(sorted[k], sorted[low], sorted[high]);
         }
 
         return sum / total;

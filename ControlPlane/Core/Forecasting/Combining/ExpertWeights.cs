@@ -12,36 +12,40 @@ internal sealed class ExpertWeights(StreamOptions options)
     /// <summary>Fills the weights, which sum to 1. Before any expert can be judged the last value has all of it.</summary>
     public void Fill(SeriesState state, int g, Span<double> weights)
     {
-        weights.Clear();
         if (options.Forced is { } forced)
         {
+            weights.Clear();
             weights[forced] = 1;
             return;
         }
 
-        var best = double.MaxValue;
+        var sums = state.ErrorSum.AsSpan(g * Experts.Judged, weights.Length);
+        var counts = state.ErrorCount.AsSpan(g * Experts.Judged, weights.Length);
+        var (best, minimum) = (double.MaxValue, options.MinimumCount);
         for (var e = 0; e < weights.Length; e++)
         {
-            var count = state.ErrorCount[(g * Experts.Judged) + e];
-            weights[e] = count > options.MinimumCount ? state.ErrorSum[(g * Experts.Judged) + e] / count : double.NaN;
-            best = weights[e] < best ? weights[e] : best;
+            var (isJudged, error) = (counts[e] > minimum, sums[e] / counts[e]);
+            weights[e] = isJudged ? error : double.NaN;
+            best = isJudged ? double.MinNative(best, error) : best;
         }
 
-        AssumeProfile(state, g, weights, ref best);
-        double sum = 0;
-        for (var e = 0; e < weights.Length; e++)
+        best = AssumeProfile(state, g, weights, best);
+        double sum = 0, top = 1.02 * best, floor = 0.02 * best;
+        foreach (ref var weight in weights)
         {
-            var ratio = best > 0 ? 1.02 * best / (weights[e] + (0.02 * best)) : weights[e] == 0 ? 1 : 0;
+            var ratio = top > 0 ? top / (weight + floor) : weight == 0 ? 1 : 0;
             var square = ratio * ratio;
-            weights[e] = double.IsNaN(weights[e]) ? 0 : square * square * square * square * square;
-            sum += weights[e];
+            var fourth = square * square;
+            sum += weight = double.IsNaN(weight) ? 0 : fourth * fourth * square;
         }
 
-        for (var e = 0; e < weights.Length; e++)
+        var share = sum > 0 ? 1 / sum : 0;
+        foreach (ref var weight in weights)
         {
-            weights[e] = sum > 0 ? weights[e] / sum : e == Experts.Last ? 1 : 0;
+            weight *= share;
         }
 
+        weights[Experts.Last] += sum > 0 ? 0 : 1;
         FavourCycle(state, g, weights);
     }
 
@@ -81,7 +85,7 @@ internal sealed class ExpertWeights(StreamOptions options)
 
     // In the second day yesterday's shape can be repeated before that was ever judged. Far ahead it is the better guess, near the last value is: 0.4 times the best
     // error from an eighth of a day on, 1.2 times at once. Of a series that waits to be learnt the profile is all there is.
-    private static void AssumeProfile(SeriesState state, int g, Span<double> errors, ref double best)
+    private static double AssumeProfile(SeriesState state, int g, Span<double> errors, double best)
     {
         var (d, h) = (state.Cadence.Day, state.Cadence.Grid[g]);
         if (double.IsNaN(errors[Experts.Profile]) && state.Length >= d && (state.Length < 3 * d || state.Waits))
@@ -89,5 +93,7 @@ internal sealed class ExpertWeights(StreamOptions options)
             errors[Experts.Profile] = best == double.MaxValue ? 1 : best * Math.Clamp(1.2 - (6.0 * h / d), 0.4, 1.2);
             best = Math.Min(best, errors[Experts.Profile]);
         }
+
+        return best;
     }
 }

@@ -12,60 +12,61 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
     private readonly double[] forecasts = new double[experts.Length];
     private readonly double[] weights = new double[experts.Length];
     private double[] projected = [];
+    private int[] due = [];
+    private int[] horizons = [];
 
-    // Per horizon of the grid of this cadence: what is left of an error when the next one comes, in a young series and in a grown one.
+    // Per horizon of the grid of this cadence: what is left of an error after a step, in a young series and in a grown one.
     private Cadence? prepared;
     private double[] young = [];
     private double[] grown = [];
 
     /// <summary>Makes the forecasts of the moment after index <paramref name="i"/> and remembers what cannot be asked again.</summary>
-    public void Issue(Workspace work, SeriesState state, int i)
+    /// <param name="sparseBefore">See <see cref="Replay.SparseBefore"/>; 0 scores all forecasts.</param>
+    public void Issue(Workspace work, SeriesState state, int i, int sparseBefore)
     {
-        var cadence = state.Cadence;
+        var (cadence, number, count) = (Prepare(state.Cadence), state.First + i, 0);
         var grid = cadence.Grid.Length;
-        if (projected.Length < grid * experts.Length)
+        for (var g = 0; g < grid && number % cadence.IssueEvery[g] == 0; g++)
         {
-            projected = new double[grid * experts.Length];
+            if (i >= sparseBefore || Replay.KeepsError(state, i, g))
+            {
+                (due[count], horizons[count]) = (g, cadence.Grid[g]);
+                count++;
+            }
+            else
+            {
+                Issued(state, g, number)[^1] = float.NaN;
+            }
         }
 
-        var number = state.First + i;
-        var due = number % cadence.IssueAll == 0 ? grid : cadence.EveryStep;
-        for (var e = 0; e < experts.Length; e++)
+        for (var e = 0; e < experts.Length && count > 0; e++)
         {
-            experts[e].Project(work, state, state.MemoryOf(e), i, cadence.Grid.AsSpan(0, due), projected.AsSpan(e * grid, due));
+            experts[e].Project(work, state, state.MemoryOf(e), i, horizons.AsSpan(0, count), projected.AsSpan(e * grid, count));
         }
 
-        var at = 0;
-        for (var g = 0; g < due; at += cadence.IssueKept[g] * Experts.Issued, g++)
+        for (var k = 0; k < count; k++)
         {
-            var issued = state.Issued.AsSpan(at + ((int)(number / cadence.IssueEvery[g] % cadence.IssueKept[g]) * Experts.Issued), Experts.Issued);
+            var issued = Issued(state, due[k], number);
             for (var e = 0; e < experts.Length; e++)
             {
-                forecasts[e] = projected[(e * grid) + g];
+                forecasts[e] = projected[(e * grid) + k];
                 if (Experts.IssuedAt[e] >= 0)
                 {
                     issued[Experts.IssuedAt[e]] = (float)forecasts[e];
                 }
             }
 
-            weigher.Fill(state, g, weights);
+            weigher.Fill(state, due[k], weights);
             issued[^1] = (float)ExpertWeights.Combine(weights, forecasts);
         }
     }
 
     /// <summary>The value at index <paramref name="i"/> has come: adds the errors of what was forecast for it.</summary>
     /// <param name="tally">If given, the combination's absolute errors on the measured load are added to it, per grid horizon.</param>
-    public void Judge(Workspace work, SeriesState state, int i, double[]? tally)
+    public void Judge(Workspace work, SeriesState state, int i, int sparseBefore, double[]? tally)
     {
-        var cadence = state.Cadence;
-        if (!ReferenceEquals(prepared, cadence))
-        {
-            Prepare(cadence);
-        }
-
-        var number = state.First + i;
-        int issuedAt = 0, residualAt = 0;
-        for (var g = 0; g < cadence.Grid.Length; issuedAt += cadence.IssueKept[g] * Experts.Issued, residualAt += cadence.ResidualKept[g], g++)
+        var (cadence, number) = (Prepare(state.Cadence), state.First + i);
+        for (var g = 0; g < cadence.Grid.Length; g++)
         {
             var (h, every) = (cadence.Grid[g], cadence.IssueEvery[g]);
             if ((number - h) % every != 0 || number - h < state.LearnFrom || h > i)
@@ -73,7 +74,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
                 continue;
             }
 
-            var issued = state.Issued.AsSpan(issuedAt + ((int)((number - h) / every % cadence.IssueKept[g]) * Experts.Issued), Experts.Issued);
+            var issued = Issued(state, g, number - h);
             if (float.IsNaN(issued[^1]))
             {
                 continue;
@@ -85,12 +86,13 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
             }
 
             Recall(work, state, i - h, cadence.Grid.AsSpan(g, 1), issued);
-            Add(state, g, every, i, work.Values[i], work.Cycles.IsActive ? WithCycles(work, state, i, h, issued[^1]) : issued[^1]);
+            var weight = i - h < sparseBefore ? cadence.ResidualEvery[g] : every;
+            Add(state, g, weight, i, work.Values[i], work.Cycles.IsActive ? WithCycles(work, state, i, h, issued[^1]) : issued[^1]);
             if (number % cadence.ResidualEvery[g] < every)
             {
                 var slot = number / cadence.ResidualEvery[g] % cadence.ResidualKept[g];
                 var error = (work.Values[i] - issued[^1]) / Math.Sqrt(issued[^1] + state.Offset);
-                state.Residuals[residualAt + (int)slot] = (Half)Math.Clamp(error, -LargestError, LargestError);
+                state.Residuals[cadence.ResidualAt[g] + (int)slot] = (Half)Math.Clamp(error, -LargestError, LargestError);
             }
         }
     }
@@ -109,13 +111,27 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
         return work.Cycles.Restore(i, combined) + shift;
     }
 
-    private void Prepare(Cadence cadence)
+    private static Span<float> Issued(SeriesState state, int g, long origin)
     {
-        prepared = cadence;
-        var d = (double)cadence.Day;
-        double[] Left(double days) => [.. cadence.IssueEvery.Select((every, g) => Math.Pow(0.5, every / ((days + (options.WeightDaysPerDay * cadence.Grid[g] / d)) * d)))];
-        (young, grown) = (Left(options.YoungWeightDays), Left(options.WeightDays));
+        var cadence = state.Cadence;
+        var slot = cadence.IssueAt[g] + (int)(origin / cadence.IssueEvery[g] % cadence.IssueKept[g]);
+        return state.Issued.AsSpan(slot * Experts.Issued, Experts.Issued);
     }
+
+    private Cadence Prepare(Cadence cadence)
+    {
+        if (!ReferenceEquals(prepared, cadence))
+        {
+            var grid = cadence.Grid.Length;
+            (prepared, projected, due, horizons) = (cadence, new double[grid * experts.Length], new int[grid], new int[grid]);
+            (young, grown) = (Left(cadence, options.YoungWeightDays), Left(cadence, options.WeightDays));
+        }
+
+        return cadence;
+    }
+
+    private double[] Left(Cadence cadence, double days) =>
+        [.. cadence.Grid.Select(h => Math.Pow(0.5, 1 / ((days * cadence.Day) + (options.WeightDaysPerDay * h))))];
 
     private void Recall(Workspace work, SeriesState state, int t, ReadOnlySpan<int> horizon, ReadOnlySpan<float> issued)
     {
@@ -134,18 +150,19 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
 
     private void Add(SeriesState state, int g, int every, int i, double actual, double combined)
     {
-        var decay = (double)i / state.Cadence.Day <= 2 ? young[g] : grown[g];
-        for (var e = 0; e < Experts.Judged; e++)
+        var (step, decay) = (i <= 2 * state.Cadence.Day ? young[g] : grown[g], 1.0);
+        for (var k = 0; k < every; k++)
         {
-            var at = (g * Experts.Judged) + e;
-            var forecast = e < experts.Length ? forecasts[e] : combined;
-            state.ErrorSum[at] *= decay;
-            state.ErrorCount[at] *= decay;
-            if (!double.IsNaN(forecast))
-            {
-                state.ErrorSum[at] += every * Math.Abs(actual - forecast);
-                state.ErrorCount[at] += every;
-            }
+            decay *= step;
+        }
+
+        var sums = state.ErrorSum.AsSpan(g * Experts.Judged, Experts.Judged);
+        var counts = state.ErrorCount.AsSpan(g * Experts.Judged, Experts.Judged);
+        for (var e = 0; e < sums.Length; e++)
+        {
+            var error = Math.Abs(actual - (e < forecasts.Length ? forecasts[e] : combined));
+            sums[e] = (sums[e] * decay) + (double.IsNaN(error) ? 0 : every * error);
+            counts[e] = (counts[e] * decay) + (double.IsNaN(error) ? 0 : every);
         }
     }
 }

@@ -37,16 +37,15 @@ internal static class UsualLoad
     public static double OrdinaryError(Workspace work, SeriesState state)
     {
         var (linear, d) = (work.Scales[1], state.Cadence.Day);
-        Span<double> errors = stackalloc double[OrdinaryDays * 24];
+        Span<float> errors = stackalloc float[OrdinaryDays * 24];
         var (count, every) = (0, Math.Max(1, d / 24));
         for (var i = state.Length - 1; i >= d && count < errors.Length; i -= every)
         {
             var usual = Value(state, linear.DayProfile(i - d, 0));
-            errors[count++] = Math.Max(Math.Abs(Around(work, state, i) - usual), LeastError * usual) / Math.Sqrt(usual + state.Offset);
+            errors[count++] = (float)(Math.Max(Math.Abs(Around(work, state, i) - usual), LeastError * usual) / Math.Sqrt(usual + state.Offset));
         }
 
-        errors[..count].Sort();
-        return errors[count / 2];
+        return count == 0 ? 0 : Ranks.Select(errors[..count], count / 2);
     }
 
     private static double Value(SeriesState state, double z) => Math.Max(0, (z * state.Scale[1]) + state.Centre[1]);

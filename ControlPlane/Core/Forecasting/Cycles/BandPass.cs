@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Cycles;
@@ -14,9 +15,10 @@ internal sealed class BandPass
     private BandPass(float[] values, int scale)
     {
         (this.values, Scale, energy) = (values, scale, new double[values.Length + 1]);
+        double sum = 0;
         for (var i = 0; i < values.Length; i++)
         {
-            energy[i + 1] = energy[i] + ((double)values[i] * values[i]);
+            energy[i + 1] = sum += (double)values[i] * values[i];
         }
     }
 
@@ -30,21 +32,24 @@ internal sealed class BandPass
     {
         var n = series.Length;
         var (sums, counts, band) = (new double[n + 1], new int[n + 1], new float[n]);
+        var (sum, count) = (0.0, 0);
         for (var i = 0; i < n; i++)
         {
-            (sums[i + 1], counts[i + 1]) = known[i] ? (sums[i] + series[i], counts[i] + 1) : (sums[i], counts[i]);
+            sums[i + 1] = sum += known[i] ? series[i] : 0;
+            counts[i + 1] = count += known[i] ? 1 : 0;
         }
 
         for (var i = 0; i < n; i++)
         {
-            band[i] = known[i] ? (float)(Mean(i, scale) - Mean(i, Surround * scale)) : 0;
+            band[i] = known[i] ? (float)(Mean(sums, counts, i, scale) - Mean(sums, counts, i, Surround * scale)) : 0;
         }
 
         return new BandPass(band, scale);
 
-        double Mean(int centre, int width)
+        [MethodImpl(MethodImplOptions.AggressiveInlining)]
+        static double Mean(double[] sums, int[] counts, int centre, int width)
         {
-            var (from, to) = (Math.Max(0, centre - (width / 2)), Math.Min(n, centre - (width / 2) + width));
+            var (from, to) = (Math.Max(0, centre - (width / 2)), Math.Min(sums.Length - 1, centre - (width / 2) + width));
             return (sums[to] - sums[from]) / (counts[to] - counts[from]);
         }
     }

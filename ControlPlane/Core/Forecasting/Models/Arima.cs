@@ -10,7 +10,6 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// <param name="transform">0 logarithmic, 1 linear.</param>
 internal sealed class Arima(int transform) : IExpert
 {
-    private const int Days = 5;
     private const int Weeks = 4;
     private const int Ways = 3;
 
@@ -37,7 +36,7 @@ internal sealed class Arima(int transform) : IExpert
     {
         var scale = work.Scales[transform];
         var d = series.Cadence.Day;
-        var forget = halving.Of(d);
+        var (forget, isDue) = (halving.Of(d), ArmaFit.IsDue(series, i));
         for (var way = 0; way < Ways; way++)
         {
             if (i < First(way, d))
@@ -57,7 +56,7 @@ internal sealed class Arima(int transform) : IExpert
                 tally[2] = (float)((forget * tally[2]) + 1);
             }
 
-            if (ArmaFit.IsDue(i, d))
+            if (isDue)
             {
                 fit.Solve(own, d);
             }
@@ -84,17 +83,12 @@ internal sealed class Arima(int transform) : IExpert
             return;
         }
 
-        fit.Begin(memory.Slice(best * Size, Size));
-        double sum = 0, next = 0;
-        for (int k = 0, h = 0; k < horizons.Length; k++)
+        ArmaFit.Forecast(memory.Slice(best * Size, Size), horizons, isCumulative: best == 0, into);
+        var season = Length(best, d);
+        for (var k = 0; k < horizons.Length; k++)
         {
-            for (; h < horizons[k]; h++)
-            {
-                next = fit.Next();
-                sum += next;
-            }
-
-            var z = best == 0 ? scale.Z[t] + sum : Season(scale, best, d, t + h - (((h - 1) / Length(best, d)) * Length(best, d))) + next;
+            var h = horizons[k];
+            var z = into[k] + (best == 0 ? scale.Z[t] : Season(scale, best, d, t + (h <= season ? h : ((h - 1) % season) + 1)));
             into[k] = series.ToValue(transform, z);
         }
     }
@@ -112,5 +106,6 @@ internal sealed class Arima(int transform) : IExpert
     private static double Stationary(Scale scale, int way, int d, int i) => way == 0 ? scale.Z[i - 1] : Season(scale, way, d, i);
 
     // Mean of the same slots in the seasons before index i.
-    private static double Season(Scale scale, int way, int d, int i) => Features.Mean(scale.Usual, i - Length(way, d), Length(way, d), way == 1 ? Days : Weeks);
+    private static double Season(Scale scale, int way, int d, int i) =>
+        way == 1 ? scale.RawDayProfile(i - d, 0) : Features.Mean(scale.Usual, i - (7 * d), 7 * d, Weeks);
 }

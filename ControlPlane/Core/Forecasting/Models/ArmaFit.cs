@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
@@ -25,24 +27,17 @@ internal sealed class ArmaFit
     private const double HalfLifeDays = 7;
 
     /// <summary>Share of the newest values below which a forecast has died away.</summary>
-    private const double Negligible = 1e-6;
+    private const double Negligible = 1e-4;
 
-    private readonly double[] x = new double[Lags + 1];
-    private readonly double[] factors = new double[Lags];
-    private readonly double[] values = new double[P];
-    private readonly double[] errors = new double[Q];
     private readonly double[] best = new double[Lags];
     private readonly double[] found = new double[Lags];
     private readonly Halving halving = new(HalfLifeDays);
-    private double bound;
-    private double least;
-    private int quiet;
 
     /// <summary>Whether order and coefficients are chosen anew after index <paramref name="i"/>: with each batch in the first day, then four times a day at most.</summary>
-    public static bool IsDue(int i, int d)
+    public static bool IsDue(SeriesState series, int i)
     {
-        var every = i < d ? Cadence.Batch : Math.Max(Cadence.Batch, d / 4);
-        return i % every == every - 1;
+        var every = i < series.Cadence.Day ? Cadence.Batch : Math.Max(Cadence.Batch, series.Cadence.Day / 4);
+        return i % every == every - 1 && Replay.Solves(series, i, every);
     }
 
     /// <summary>A new value; returns how far it lay from the one-step forecast.</summary>
@@ -50,36 +45,22 @@ internal sealed class ArmaFit
     /// <param name="d">Steps in a day.</param>
     public double Learn(Span<float> memory, double value, bool known, int d)
     {
-        double expected = 0;
-        for (var k = 0; k < Lags; k++)
-        {
-            x[k] = memory[Newest + k];
-            expected += memory[Factors + k] * x[k];
-        }
-
+        // The lags, then the value; the last element is unused.
+        var x = Vector256.Create<float>(memory[Newest..]).WithElement(Lags, (float)value);
+        var expected = Ridge.Sum(x * Vector256.Create<float>(memory[Factors..]) & Vector256.Create(-1, -1, -1, -1, -1, -1, 0, 0).AsSingle());
         var error = known ? value - expected : 0;
         if (known)
         {
             var usual = memory[Weight] > 12 ? 4 * memory[Usual] / memory[Weight] : double.MaxValue;
             var weight = Math.Abs(error) <= usual ? 1 : usual / Math.Abs(error);
             var forget = halving.Of(d);
-            x[Lags] = value;
-            for (int i = 0, at = 0; i <= Lags; i++)
-            {
-                for (var j = 0; j <= i; j++, at++)
-                {
-                    memory[at] = (float)((memory[at] * forget) + (weight * x[i] * x[j]));
-                }
-            }
-
+            AddProducts(memory, x, (float)weight, (float)forget);
             memory[Usual] = (float)((memory[Usual] * forget) + Math.Min(Math.Abs(error), usual));
             memory[Weight] = (float)((memory[Weight] * forget) + 1);
         }
 
-        memory.Slice(Newest, P - 1).CopyTo(memory[(Newest + 1)..]);
-        memory.Slice(Newest + P, Q - 1).CopyTo(memory[(Newest + P + 1)..]);
-        memory[Newest] = (float)value;
-        memory[Newest + P] = (float)error;
+        var newest = memory.Slice(Newest, Lags);
+        (newest[0], newest[1], newest[2], newest[3], newest[P], newest[P + 1]) = ((float)value, x[0], x[1], x[2], (float)error, x[P]);
         return error;
     }
 
@@ -120,43 +101,51 @@ internal sealed class ArmaFit
         }
     }
 
-    /// <summary>Begins a forecast from the newest value.</summary>
-    public void Begin(ReadOnlySpan<float> memory)
+    /// <summary>Forecasts each horizon from the newest value. The forecasts stay as near as the newest values were.</summary>
+    /// <param name="isCumulative">Whether the sum of the forecasts up to each horizon is wanted instead.</param>
+    public static void Forecast(ReadOnlySpan<float> memory, ReadOnlySpan<int> horizons, bool isCumulative, Span<double> into)
     {
-        (bound, quiet) = (0, 0);
-        for (var k = 0; k < Lags; k++)
-        {
-            factors[k] = memory[Factors + k];
-            if (k < P)
-            {
-                values[k] = memory[Newest + k];
-                bound = Math.Max(bound, Math.Abs(values[k]));
-            }
-            else
-            {
-                errors[k - P] = memory[Newest + k];
-            }
-        }
+        double f0 = memory[Factors], f1 = memory[Factors + 1], f2 = memory[Factors + 2], f3 = memory[Factors + 3];
+        double v0 = memory[Newest], v1 = memory[Newest + 1], v2 = memory[Newest + 2], v3 = memory[Newest + 3];
 
-        least = Negligible * bound;
+        // What the known errors add to the next two steps.
+        double soon = (memory[Factors + P] * memory[Newest + P]) + (memory[Factors + P + 1] * memory[Newest + P + 1]);
+        double later = memory[Factors + P + 1] * memory[Newest + P];
+        var bound = double.MaxNative(double.MaxNative(Math.Abs(v0), Math.Abs(v1)), double.MaxNative(Math.Abs(v2), Math.Abs(v3)));
+        double sum = 0;
+        for (int k = 0, h = 0, quiet = 0; k < horizons.Length; k++)
+        {
+            for (; h < horizons[k] && quiet < Lags; h++)
+            {
+                var next = soon + (f3 * v3) + (f2 * v2) + (f1 * v1) + (f0 * v0);
+                if (Math.Abs(next) > bound)
+                {
+                    next = Math.CopySign(bound, next);
+                }
+
+                quiet = Math.Abs(next) <= Negligible * bound ? quiet + 1 : 0;
+                (v3, v2, v1, v0, soon, later) = (v2, v1, v0, next, later, 0);
+                sum += next;
+            }
+
+            into[k] = isCumulative ? sum : h < horizons[k] ? 0 : v0;
+        }
     }
 
-    /// <summary>The forecast of the next step. It stays as near as the newest values were.</summary>
-    public double Next()
+    // The 28 products of the packed triangle, by their row and column.
+    private static void AddProducts(Span<float> memory, Vector256<float> x, float weight, float forget)
     {
-        if (quiet >= Lags)
-        {
-            return 0;
-        }
-
-        // Written out: a forecast of a day is hundreds of these.
-        var (f, v, e) = (factors, values, errors);
-        var next = (f[0] * v[0]) + (f[1] * v[1]) + (f[2] * v[2]) + (f[3] * v[3]) + (f[P] * e[0]) + (f[P + 1] * e[1]);
-        next = Math.Clamp(next, -bound, bound);
-        quiet = Math.Abs(next) <= least ? quiet + 1 : 0;
-        (v[3], v[2], v[1], v[0]) = (v[2], v[1], v[0], next);
-        (e[1], e[0]) = (e[0], 0);
-        return next;
+        var sums = MemoryMarshal.Cast<float, Vector256<float>>(memory[..Packed]);
+        var scaled = x * weight;
+        Vector256<float> first = Vector256.Shuffle(scaled, Vector256.Create(0, 1, 1, 2, 2, 2, 3, 3)),
+            second = Vector256.Shuffle(scaled, Vector256.Create(3, 3, 4, 4, 4, 4, 4, 5)),
+            third = Vector256.Shuffle(scaled, Vector256.Create(5, 5, 5, 5, 5, 6, 6, 6));
+        sums[0] = (sums[0] * forget) + (first * Vector256.Shuffle(x, Vector256.Create(0, 0, 1, 0, 1, 2, 0, 1)));
+        sums[1] = (sums[1] * forget) + (second * Vector256.Shuffle(x, Vector256.Create(2, 3, 0, 1, 2, 3, 4, 0)));
+        sums[2] = (sums[2] * forget) + (third * Vector256.Shuffle(x, Vector256.Create(1, 2, 3, 4, 5, 0, 1, 2)));
+        var last = memory[(Packed - 4)..];
+        var products = Vector256.Shuffle(x, Vector256.Create(3, 4, 5, 6, 0, 0, 0, 0)).GetLower() * scaled[Lags];
+        ((Vector128.Create<float>(last) * forget) + products).CopyTo(last);
     }
 
     // Least squares on the first p lags and q errors; found holds the coefficients, rest what is left of the sum of squares.

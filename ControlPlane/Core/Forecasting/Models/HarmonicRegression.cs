@@ -53,8 +53,10 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
     {
         var z = work.Scales[transform].Z[i];
         var d = series.Cadence.Day;
-        Fill(series.Cadence, series.First + i);
-        var error = z - Ridge.Dot(memory[Beta..Errors], x);
+        var terms = waves.At(series.Cadence, series.First + i);
+        x[0] = 1;
+        terms.CopyTo(x.AsSpan(1));
+        var error = z - Predict(memory, terms);
         if (work.Known[i])
         {
             var forget = halving.Of(d);
@@ -71,7 +73,7 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
             Solve(series, memory, i);
         }
 
-        if (ArmaFit.IsDue(i, d))
+        if (ArmaFit.IsDue(series, i))
         {
             fit.Solve(memory[Errors..Size], d);
         }
@@ -80,30 +82,25 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
     /// <inheritdoc/>
     public void Project(Workspace work, SeriesState series, ReadOnlySpan<float> memory, int t, ReadOnlySpan<int> horizons, Span<double> into)
     {
-        fit.Begin(memory[Errors..Size]);
-        double error = 0;
-        for (int k = 0, h = 0; k < horizons.Length; k++)
+        ArmaFit.Forecast(memory[Errors..Size], horizons, isCumulative: false, into);
+        for (var k = 0; k < horizons.Length; k++)
         {
-            for (; h < horizons[k]; h++)
-            {
-                error = fit.Next();
-            }
-
-            Fill(series.Cadence, series.First + t + h);
-            into[k] = series.ToValue(transform, Ridge.Dot(memory[Beta..Errors], x) + error);
+            into[k] = series.ToValue(transform, Predict(memory, waves.At(series.Cadence, series.First + t + horizons[k])) + into[k]);
         }
     }
 
-    private void Fill(Cadence cadence, long number)
-    {
-        x[0] = 1;
-        waves.Fill(cadence, number, x.AsSpan(1));
-    }
+    private static float Predict(ReadOnlySpan<float> memory, ReadOnlySpan<float> terms) =>
+        memory[Beta] + Ridge.Dot(memory[(Beta + 1)..Errors], terms);
 
     private void Solve(SeriesState series, Span<float> memory, int i)
     {
         var d = series.Cadence.Day;
         Ridge.Decay(memory[..Cross], memory[Cross..Beta], (float)batch.Of(d));
+        if (!Replay.Solves(series, i, Cadence.Batch))
+        {
+            return;
+        }
+
         var days = Math.Min(HalfLifeDays, (double)(i + 1) / d);
         penalties[0] = 0.01;
         for (var k = 1; k < Terms; k++)

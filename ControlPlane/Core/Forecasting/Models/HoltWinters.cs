@@ -22,6 +22,7 @@ internal sealed class HoltWinters : IExpert
 
     // A trend halves in an hour, or in a step where those are longer.
     private readonly Halving trends = new(1 / 24.0);
+    private readonly Powers damped = new();
 
     /// <inheritdoc/>
     public string Name => "damped Holt-Winters";
@@ -97,7 +98,7 @@ internal sealed class HoltWinters : IExpert
         for (var k = 0; k < horizons.Length; k++)
         {
             var h = horizons[k];
-            var trend = own[1] * damping * (1 - Math.Pow(damping, h)) / (1 - damping);
+            var trend = own[1] * damping * (1 - damped.Of(damping, h)) / (1 - damping);
             into[k] = series.ToValue(Transform, own[0] + trend + own[Head + (int)((slot + h) % d)]);
         }
     }

@@ -5,7 +5,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// <summary>
 /// Prophet's model: a trend in straight pieces with change points over the first four fifths of the history, Fourier terms of day (order 4) and week (order 3), its
 /// coefficients the most probable ones under normal priors and a Laplace prior on the changes of slope. The normal equations grow with each value; they are solved
-/// at the newest one, from which the forecast goes, and every two hours of a history that is learnt. The trend goes on with its last slope.
+/// at the newest one, from which the forecast goes, and at most every two hours of a history that is learnt. The trend goes on with its last slope.
 /// </summary>
 internal sealed class PiecewiseTrend : IExpert
 {
@@ -87,7 +87,7 @@ internal sealed class PiecewiseTrend : IExpert
         }
 
         var every = Math.Max(1, Math.Min(d / 12, (i + 1) / 4));
-        if (i == series.Length - 1 || i % every == every - 1)
+        if (i == series.Length - 1 || (i % every == every - 1 && Replay.Solves(series, i, every)))
         {
             Solve(series, memory);
         }
@@ -119,10 +119,10 @@ internal sealed class PiecewiseTrend : IExpert
         var time = (float)((series.First + i - learnt) / (double)memory[Tally + 2]);
         x[0] = 1;
         x[1] = time;
-        waves.Fill(series.Cadence, series.First + i, x.AsSpan(Base));
+        waves.At(series.Cadence, series.First + i).CopyTo(x.AsSpan(Base));
         for (var c = 0; c < Changes; c++)
         {
-            x[FirstChange + c] = Math.Max(0, time - Places[c]);
+            x[FirstChange + c] = float.MaxNative(0, time - Places[c]);
         }
     }
 
@@ -178,11 +178,13 @@ internal sealed class PiecewiseTrend : IExpert
         var at = 0;
         for (var i = 0; i < Terms; i++)
         {
-            sum -= 2 * beta[i] * memory[Cross + i];
-            for (var j = 0; j <= i; j++)
+            double row = -memory[Cross + i];
+            for (var j = 0; j < i; j++)
             {
-                sum += (i == j ? 1 : 2) * beta[i] * beta[j] * memory[at++];
+                row += beta[j] * memory[at++];
             }
+
+            sum += beta[i] * ((2 * row) + (beta[i] * memory[at++]));
         }
 
         return sum / n;

@@ -8,6 +8,9 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// </summary>
 internal sealed class ProfileLevel : IExpert
 {
+    private readonly Halving fading = new(1 / 6.0);
+    private readonly Powers faded = new();
+
     /// <inheritdoc/>
     public string Name => "profile with level";
 
@@ -54,7 +57,7 @@ internal sealed class ProfileLevel : IExpert
         for (var k = 0; k < horizons.Length; k++)
         {
             var profile = linear.DayProfile(Math.Min(Slot(t, horizons[k], d), newest), 0);
-            into[k] = Math.Max(0, (profile * scale) + centre + (Math.Pow(0.5, horizons[k] * 6.0 / d) * deviation));
+            into[k] = Math.Max(0, (profile * scale) + centre + (faded.Of(fading.Of(d), horizons[k]) * deviation));
         }
     }
 

@@ -9,17 +9,13 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Models;
 /// <param name="transform">0 logarithmic, 1 linear.</param>
 internal sealed class ProfileRegression(int transform, StreamOptions options) : IExpert
 {
-    private const int Row = Ridge.Row;
-
-    private readonly float[] features = new float[Row];
-    private readonly float[] rows = new float[Cadence.Batch * Row];
-    private readonly float[] weights = new float[Cadence.Batch];
-    private readonly float[] inForce = new float[Row];
+    private readonly float[] features = new float[Features.Count];
+    private readonly RowBlock block = new();
+    private readonly Powers forgotten = new();
     private readonly Halving forgetting = new(options.RidgeDays, Cadence.Batch);
     private readonly Halving sizes = new(0.5, Cadence.Batch);
     private Cadence? prepared;
     private double[] priors = [];
-    private float[] expectations = [];
 
     /// <inheritdoc/>
     public string Name => transform == 0 ? "profile regression (log)" : "profile regression";
@@ -37,7 +33,8 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
     public void Learn(Workspace work, SeriesState series, Span<float> memory, int i)
     {
         var number = series.First + i;
-        if (number < series.LearnFrom || (number - series.LearnFrom) % Cadence.Batch != Cadence.Batch - 1)
+        if (number < series.LearnFrom || (number - series.LearnFrom) % Cadence.Batch != Cadence.Batch - 1
+            || !Replay.Solves(series, i, Cadence.Batch))
         {
             return;
         }
@@ -48,9 +45,16 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
             Prepare(cadence);
         }
 
+        // All batches since the last solution are learned at once.
+        var solved = i - Cadence.Batch;
+        while (series.First + solved >= series.LearnFrom && !Replay.Solves(series, solved, Cadence.Batch))
+        {
+            solved -= Cadence.Batch;
+        }
+
         for (var g = 0; g < cadence.Grid.Length; g++)
         {
-            LearnBatch(work.Scales[transform], work.Known, series, g, i);
+            LearnBatches(work.Scales[transform], work.Known, series, g, i, (i - solved) / Cadence.Batch);
         }
     }
 
@@ -65,17 +69,23 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
             Features.FillTarget(scale, series.Cadence, t, horizons[k], features);
             var (low, share) = series.Cadence.Locate(horizons[k]);
             var beta = series.Beta.AsSpan(((transform * grid) + low) * Features.Count);
-            double z = scale.DayMean[t];
-            for (var f = 0; f < Features.Count; f++)
-            {
-                z += features[f] * (share > 0 ? ((1 - share) * beta[f]) + (share * beta[Features.Count + f]) : beta[f]);
-            }
-
-            into[k] = series.ToValue(transform, z);
+            var z = share > 0 ? ((1 - share) * Predict(beta)) + (share * Predict(beta[Features.Count..])) : Predict(beta);
+            into[k] = series.ToValue(transform, scale.DayMean[t] + z);
         }
     }
 
-    private void LearnBatch(Scale scale, bool[] known, SeriesState series, int g, int i)
+    private double Predict(ReadOnlySpan<double> beta)
+    {
+        var (x, even, odd) = (features, 0.0, 0.0);
+        for (var f = 0; f < Features.Count; f += 2)
+        {
+            (even, odd) = (even + (x[f] * beta[f]), odd + (x[f + 1] * beta[f + 1]));
+        }
+
+        return even + odd;
+    }
+
+    private void LearnBatches(Scale scale, bool[] known, SeriesState series, int g, int i, int batches)
     {
         var cadence = series.Cadence;
         var h = cadence.Grid[g];
@@ -84,39 +94,32 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
         var cross = series.Cross.AsSpan(at * Features.Count, Features.Count);
         var beta = series.Beta.AsSpan(at * Features.Count, Features.Count);
         var prior = priors.AsSpan(g * Features.Count, Features.Count);
-        var expectation = expectations.AsSpan(g * Row, Row);
-        for (var k = 0; k < Features.Count; k++)
+        var first = (int)Math.Min(i + 1, Math.Max(i - (batches * Cadence.Batch) + 1, Math.Max(0, series.LearnFrom - series.First) + h));
+        block.Resize(i + 1 - first);
+        Features.Fill(scale, cadence, first - h, h, block);
+        var weights = block.Weights;
+        block.Residuals(beta, weights);
+        block.Residuals(prior, block.Target);
+        var (a, total, count, keep) = ((float)series.Huber[at], 0f, 0, forgetting.Of(cadence.Day));
+        for (int age = 0, k = weights.Length - 1; k >= 0; age++)
         {
-            inForce[k] = (float)beta[k];
-        }
-
-        var (a, total, count) = (series.Huber[at], 0.0, 0);
-        for (var target = Math.Max(h, i - Cadence.Batch + 1); target <= i; target++)
-        {
-            var t = target - h;
-            if (!known[target] || series.First + t < series.LearnFrom)
+            var weight = (float)forgotten.Of(keep, age);
+            for (var end = Math.Max(-1, k - Cadence.Batch); k > end; k--)
             {
-                continue;
+                var (r, isKnown) = (Math.Abs(weights[k]), known[first + k]);
+                weights[k] = isKnown ? weight * (2 * a / float.MaxNative(r, 2 * a)) : 0;
+                total += isKnown ? float.MinNative(r, 6 * a) : 0;
+                count += isKnown ? 1 : 0;
             }
-
-            var x = rows.AsSpan(count * Row, Row);
-            x[Row - 2] = 0;
-            Features.FillOrigin(scale, cadence, t, x);
-            Features.FillTarget(scale, cadence, t, h, x);
-            var goal = scale.Z[target] - scale.DayMean[t];
-            double r = Math.Abs(goal - Ridge.Dot(inForce, x));
-            x[Row - 2] = goal - Ridge.Dot(expectation, x);
-            weights[count++] = r <= 2 * a ? 1 : (float)(2 * a / r);
-            total += Math.Min(r, 6 * a);
         }
 
-        Ridge.AddBatch(gram, cross, (float)forgetting.Of(cadence.Day), rows, weights.AsSpan(0, count));
+        block.AddTo(gram, cross, (float)forgotten.Of(keep, batches));
         if (count == 0)
         {
             return;
         }
 
-        var slow = sizes.Of(cadence.Day);
+        var slow = Math.Pow(sizes.Of(cadence.Day), batches);
         series.Huber[at] = Math.Max(1e-4, (slow * a) + ((1 - slow) * total / count));
         var full = options.RidgeDays * cadence.Day / Math.Log(2);
         var ridge = (options.Ridge * Math.Max(Ridge.Trace(gram, Features.Count) / Features.Count / full, 1e-4)) + 1e-8;
@@ -127,15 +130,9 @@ internal sealed class ProfileRegression(int transform, StreamOptions options) : 
     {
         prepared = cadence;
         priors = new double[cadence.Grid.Length * Features.Count];
-        expectations = new float[cadence.Grid.Length * Row];
         for (var g = 0; g < cadence.Grid.Length; g++)
         {
-            var prior = priors.AsSpan(g * Features.Count, Features.Count);
-            Prior.At(cadence, transform, cadence.Grid[g], prior);
-            for (var k = 0; k < Features.Count; k++)
-            {
-                expectations[(g * Row) + k] = (float)prior[k];
-            }
+            Prior.At(cadence, transform, cadence.Grid[g], priors.AsSpan(g * Features.Count, Features.Count));
         }
     }
 }

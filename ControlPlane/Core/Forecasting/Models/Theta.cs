@@ -85,7 +85,7 @@ internal sealed class Theta : IExpert
         }
     }
 
-    private static double ProfileAt(Scale scale, int newest, double level) => scale.DayProfile(newest, level) - level;
+    private static double ProfileAt(Scale scale, int newest, float level) => scale.DayProfile(newest, level) - level;
 
     // Per day; 0 while the line is too short to have one.
     private static double Slope(ReadOnlySpan<float> line)

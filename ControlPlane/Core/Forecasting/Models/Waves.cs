@@ -10,6 +10,7 @@ internal sealed class Waves(int daily, int weekly)
     /// <summary>Steps of a day up to which the terms of a whole week are kept, two megabytes at most.</summary>
     private const int LargestDay = 1440;
 
+    private readonly float[] single = new float[2 * (daily + weekly)];
     private int day;
     private float[] sines = [];
     private float[] rows = [];
@@ -20,8 +21,8 @@ internal sealed class Waves(int daily, int weekly)
     /// <summary>Order of the harmonic that a term belongs to, from 1, for penalties that grow with it.</summary>
     public int Order(int term) => term / 2 < daily ? (term / 2) + 1 : (term / 2) - daily + 1;
 
-    /// <summary>Fills the terms of step <paramref name="number"/>. Harmonics that a coarse day cannot show are 0.</summary>
-    public void Fill(Cadence cadence, long number, Span<float> into)
+    /// <summary>The terms of step <paramref name="number"/>, valid until the next call. Harmonics that a coarse day cannot show are 0.</summary>
+    public ReadOnlySpan<float> At(Cadence cadence, long number)
     {
         if (day != cadence.Day)
         {
@@ -31,12 +32,11 @@ internal sealed class Waves(int daily, int weekly)
         var at = (int)(number % (7 * day));
         if (rows.Length > 0)
         {
-            rows.AsSpan(at * Count, Count).CopyTo(into);
+            return rows.AsSpan(at * Count, Count);
         }
-        else
-        {
-            Compute(at, into);
-        }
+
+        Compute(at, single);
+        return single;
     }
 
     private void Prepare(int d)

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Packing;
 
@@ -14,6 +16,7 @@ internal static class ShortFloats
     private const uint Half = 1u << (Dropped - 1);
     private const int NotANumber = 0x7FFF;
     private const int Plain = -1;
+    private const int Width = 8;
 
     /// <summary>The nearest value that survives <see cref="Write"/>. The relative error is at most 2^-11.</summary>
     public static float Round(float value)
@@ -25,7 +28,14 @@ internal static class ShortFloats
     /// <inheritdoc cref="Round(float)"/>
     public static void Round(Span<float> values)
     {
-        foreach (ref var value in values)
+        var vectors = MemoryMarshal.Cast<float, Vector256<int>>(values);
+        foreach (ref var bits in vectors)
+        {
+            var isRounded = Vector256.LessThan(bits & Many(~Sign), Many(Infinity - Half));
+            bits = (bits + (isRounded & Many(Half))) >>> Dropped << Dropped;
+        }
+
+        foreach (ref var value in values[(Width * vectors.Length)..])
         {
             value = Round(value);
         }
@@ -34,16 +44,7 @@ internal static class ShortFloats
     /// <summary>Writes rounded values into at most 4 + 4 × their number of bytes, and returns how many it used.</summary>
     public static int Write(ReadOnlySpan<float> values, Span<byte> into)
     {
-        var all = MemoryMarshal.Cast<float, uint>(values);
-        var (least, most) = (uint.MaxValue, 0u);
-        foreach (var bits in all)
-        {
-            if ((bits & ~Sign) is > 0 and <= Infinity and var magnitude)
-            {
-                (least, most) = (Math.Min(least, magnitude), Math.Max(most, magnitude));
-            }
-        }
-
+        var (least, most) = Range(values);
         var floor = most == 0 ? 0 : (int)(least >> Dropped) - 1;
         if ((most >> Dropped) - floor >= NotANumber)
         {
@@ -53,12 +54,17 @@ internal static class ShortFloats
         }
 
         MemoryMarshal.Write(into, floor);
+        var all = MemoryMarshal.Cast<float, int>(values);
         var codes = MemoryMarshal.Cast<byte, ushort>(into[sizeof(int)..])[..all.Length];
-        for (var i = 0; i < all.Length; i++)
+        var i = 0;
+        for (; i + Width <= all.Length; i += Width)
         {
-            var magnitude = all[i] & ~Sign;
-            var code = magnitude == 0 ? 0 : magnitude > Infinity ? NotANumber : (int)(magnitude >> Dropped) - floor;
-            codes[i] = (ushort)(code | (int)((all[i] & Sign) >> 16));
+            Encode(Vector256.Create(all[i..]), floor).CopyTo(codes[i..]);
+        }
+
+        for (; i < all.Length; i++)
+        {
+            codes[i] = Encode(Vector256.Create(all[i]), floor)[0];
         }
 
         return sizeof(int) + (sizeof(ushort) * values.Length);
@@ -76,13 +82,61 @@ internal static class ShortFloats
 
         var all = MemoryMarshal.Cast<float, uint>(values);
         var codes = MemoryMarshal.Cast<byte, ushort>(from[sizeof(int)..])[..all.Length];
-        for (var i = 0; i < all.Length; i++)
+        var i = 0;
+        for (; i + Width <= all.Length; i += Width)
         {
-            var code = codes[i] & NotANumber;
-            var magnitude = code == 0 ? 0 : code == NotANumber ? Infinity | (1u << 22) : (uint)(code + floor) << Dropped;
-            all[i] = magnitude | (((uint)codes[i] << 16) & Sign);
+            Decode(Vector128.Create(codes[i..]), floor).CopyTo(all[i..]);
+        }
+
+        for (; i < all.Length; i++)
+        {
+            all[i] = Decode(Vector128.Create(codes[i]), floor)[0];
         }
 
         return sizeof(int) + (sizeof(ushort) * values.Length);
+    }
+
+    private static Vector256<int> Many(uint bits) => Vector256.Create(bits).AsInt32();
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<uint> Decode(Vector128<ushort> codes, int floor)
+    {
+        var wide = Vector256.WidenLower(codes.ToVector256Unsafe()).AsInt32();
+        var code = wide & Many(NotANumber);
+        var magnitude = Vector256.AndNot((code + Many((uint)floor)) << Dropped, Vector256.Equals(code, default));
+        magnitude = Vector256.ConditionalSelect(Vector256.Equals(code, Many(NotANumber)), Many(Infinity | (1u << 22)), magnitude);
+        return (magnitude | ((wide << 16) & Many(Sign))).AsUInt32();
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<ushort> Encode(Vector256<int> bits, int floor)
+    {
+        var magnitude = bits & Many(~Sign);
+        var code = Vector256.AndNot((magnitude >>> Dropped) - Many((uint)floor), Vector256.Equals(magnitude, default));
+        code = Vector256.ConditionalSelect(Vector256.GreaterThan(magnitude, Many(Infinity)), Many(NotANumber), code);
+        code |= (bits & Many(Sign)) >>> 16;
+        return Vector128.Narrow(code.GetLower(), code.GetUpper()).AsUInt16();
+    }
+
+    // The smallest and largest magnitude, without zeros and NaNs.
+    private static (uint Least, uint Most) Range(ReadOnlySpan<float> values)
+    {
+        var all = MemoryMarshal.Cast<float, int>(values);
+        var (lows, highs) = (Vector256<uint>.AllBitsSet, Vector256<uint>.Zero);
+        for (var i = 0; i < all.Length; i += i + Width <= all.Length ? Width : 1)
+        {
+            var magnitude = (i + Width <= all.Length ? Vector256.Create(all[i..]) : Vector256.Create(all[i])) & Many(~Sign);
+            magnitude = Vector256.AndNot(magnitude, Vector256.GreaterThan(magnitude, Many(Infinity)));
+            lows = Vector256.Min(lows, (magnitude | Vector256.Equals(magnitude, default)).AsUInt32());
+            highs = Vector256.Max(highs, magnitude.AsUInt32());
+        }
+
+        var (least, most) = (uint.MaxValue, 0u);
+        for (var k = 0; k < Width; k++)
+        {
+            (least, most) = (Math.Min(least, lows[k]), Math.Max(most, highs[k]));
+        }
+
+        return (least, most);
     }
 }

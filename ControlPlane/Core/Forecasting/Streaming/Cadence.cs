@@ -6,10 +6,15 @@ internal sealed class Cadence
     /// <summary>Steps between two solutions of the regressions.</summary>
     public const int Batch = 12;
 
+    /// <summary>Errors that are kept per horizon at most.</summary>
+    public const int MostResiduals = 4032;
+
     /// <summary>Days of history that are kept.</summary>
     private const int KeptDays = 28;
 
     private const double SecondsPerDay = 86400;
+
+    private readonly (int Low, double Share)[] places;
 
     private Cadence(int stepSeconds, int day, int horizon)
     {
@@ -17,11 +22,12 @@ internal sealed class Cadence
         Day = day;
         Horizon = horizon;
         Grid = GridOf(day, horizon);
+        places = [.. Enumerable.Range(0, Grid.LastOrDefault() + 1).Select(Search)];
         IssueEvery = [.. Grid.Select(h => day >= 96 && h * 12 >= day ? 3 : 1)];
-        EveryStep = IssueEvery.Count(e => e == 1);
         IssueKept = [.. Grid.Select((h, g) => (h / IssueEvery[g]) + 1)];
+        IssueAt = [.. Grid.Select((_, g) => IssueKept.Take(g).Sum())];
         ResidualEvery = [.. Grid.Select((h, g) => IssueEvery[g] * (day < 96 || h == 1 ? 1 : h * 24 <= day ? 2 : 4))];
-        ResidualKept = [.. ResidualEvery.Select((e, g) => Math.Max(24, Math.Min((day >= 96 && IssueEvery[g] == 1 ? 9 : 14) * day, 4032) / e))];
+        ResidualKept = [.. ResidualEvery.Select((e, g) => Math.Max(24, Math.Min((day >= 96 && IssueEvery[g] == 1 ? 9 : 14) * day, MostResiduals) / e))];
         ResidualAt = [.. Grid.Select((_, g) => ResidualKept.Take(g).Sum())];
         Prior = new double[SeriesState.Transforms * Grid.Length * Features.Count];
         ShardConsole.ControlPlane.Core.Forecasting.Streaming.Prior.Fill(this, Prior);
@@ -48,14 +54,11 @@ internal sealed class Cadence
     /// <summary>Per grid horizon: every so many steps the experts' forecasts are remembered until they can be judged.</summary>
     public int[] IssueEvery { get; }
 
-    /// <summary>Leading horizons of the grid whose forecasts are remembered at every step.</summary>
-    public int EveryStep { get; }
-
-    /// <summary>Steps after which those of all horizons are.</summary>
-    public int IssueAll => IssueEvery.Length == 0 ? 1 : IssueEvery[^1];
-
     /// <summary>Per grid horizon: forecasts that wait to be judged.</summary>
     public int[] IssueKept { get; }
+
+    /// <summary>Per grid horizon: where its forecasts begin among those of all.</summary>
+    public int[] IssueAt { get; }
 
     /// <summary>Per grid horizon: every so many steps an error is kept for the quantiles.</summary>
     public int[] ResidualEvery { get; }
@@ -82,7 +85,9 @@ internal sealed class Cadence
     }
 
     /// <summary>Where a horizon lies: between Grid[Low] and Grid[Low + 1], Share of the way to the latter in ln h.</summary>
-    public (int Low, double Share) Locate(int horizon)
+    public (int Low, double Share) Locate(int horizon) => places[Math.Min(horizon, places.Length - 1)];
+
+    private (int Low, double Share) Search(int horizon)
     {
         for (var g = 0; g + 1 < Grid.Length; g++)
         {

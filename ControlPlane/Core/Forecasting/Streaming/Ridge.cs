@@ -10,88 +10,50 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 /// </summary>
 internal static class Ridge
 {
-    /// <summary>Numbers in a row of <see cref="AddBatch"/>: the features, the target behind them, zeros.</summary>
-    public const int Row = 16;
-
     private const int Floats = 8;
     private const int Doubles = 4;
 
     /// <summary>A ← A + ω x xᵀ, b ← b + ω x r.</summary>
+    [SkipLocalsInit]
     public static void Add(Span<float> gram, Span<float> cross, ReadOnlySpan<float> x, float weight, float target)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(gram.Length, x.Length * (x.Length + 1) / 2);
-        ref var a = ref MemoryMarshal.GetReference(gram);
-        ref var values = ref MemoryMarshal.GetReference(x);
-        var at = 0;
-        for (var i = 0; i < x.Length; at += ++i)
+
+        // Each row of products is written in whole vectors, and the next row overwrites the excess.
+        Span<float> padded = stackalloc float[x.Length + Floats];
+        Span<float> products = stackalloc float[gram.Length + Floats];
+        x.CopyTo(padded);
+        padded.Slice(x.Length, Floats).Clear();
+        ref var values = ref MemoryMarshal.GetReference(padded);
+        ref var product = ref MemoryMarshal.GetReference(products);
+        for (int i = 0, at = 0; i < x.Length; at += ++i)
         {
             var scaled = weight * x[i];
-            if (scaled == 0)
+            var many = Vector256.Create(scaled);
+            for (var j = 0; j <= i; j += Floats)
             {
-                continue;
-            }
-
-            var j = 0;
-            for (var many = Vector256.Create(scaled); j + Floats <= i + 1; j += Floats)
-            {
-                var sum = Vector256.LoadUnsafe(ref a, (nuint)(at + j)) + (many * Vector256.LoadUnsafe(ref values, (nuint)j));
-                sum.StoreUnsafe(ref a, (nuint)(at + j));
-            }
-
-            for (; j <= i; j++)
-            {
-                Unsafe.Add(ref a, at + j) += scaled * Unsafe.Add(ref values, j);
+                (many * Vector256.LoadUnsafe(ref values, (nuint)j)).StoreUnsafe(ref product, (nuint)(at + j));
             }
 
             cross[i] += scaled * target;
         }
-    }
 
-    /// <summary>A ← λ A + Σ ω x xᵀ, b ← λ b + Σ ω x r over a batch of observations.</summary>
-    /// <param name="keep">λ.</param>
-    /// <param name="rows"><see cref="Row"/> numbers per observation: x, then r at place Row - 2.</param>
-    /// <param name="weights">ω, one per observation.</param>
-    public static void AddBatch(Span<float> gram, Span<float> cross, float keep, ReadOnlySpan<float> rows, ReadOnlySpan<float> weights)
-    {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(cross.Length, Row - 2);
-        ArgumentOutOfRangeException.ThrowIfLessThan(rows.Length, weights.Length * Row);
-        ref var x = ref MemoryMarshal.GetReference(rows);
-        Span<float> sums = stackalloc float[Row];
-        ref var whole = ref MemoryMarshal.GetReference(sums);
-        var at = 0;
-        for (var i = 0; i < cross.Length; i++)
-        {
-            var (low, high) = (Vector256<float>.Zero, Vector256<float>.Zero);
-            for (var k = 0; k < weights.Length; k++)
-            {
-                var scaled = Vector256.Create(weights[k] * Unsafe.Add(ref x, (k * Row) + i));
-                low += scaled * Vector256.LoadUnsafe(ref x, (nuint)(k * Row));
-                high += scaled * Vector256.LoadUnsafe(ref x, (nuint)((k * Row) + Floats));
-            }
-
-            low.StoreUnsafe(ref whole);
-            high.StoreUnsafe(ref whole, Floats);
-            for (var j = 0; j <= i; j++, at++)
-            {
-                gram[at] = (gram[at] * keep) + sums[j];
-            }
-
-            cross[i] = (cross[i] * keep) + sums[Row - 2];
-        }
+        VectorOps.Add(gram, products);
     }
 
     /// <summary>Multiplies A and b.</summary>
     public static void Decay(Span<float> gram, Span<float> cross, float factor)
     {
-        for (var i = 0; i < gram.Length; i++)
-        {
-            gram[i] *= factor;
-        }
+        VectorOps.Multiply(gram, factor);
+        VectorOps.Multiply(cross, factor);
+    }
 
-        for (var i = 0; i < cross.Length; i++)
-        {
-            cross[i] *= factor;
-        }
+    /// <summary>The sum of a vector's elements, in a fixed order.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static float Sum(Vector256<float> values)
+    {
+        var half = values.GetLower() + values.GetUpper();
+        return (half[0] + half[1]) + (half[2] + half[3]);
     }
 
     /// <summary>Σ a b.</summary>
@@ -102,13 +64,19 @@ internal static class Ridge
         ref var y = ref MemoryMarshal.GetReference(b);
         var sums = Vector256<float>.Zero;
         var i = 0;
-        for (; i + Floats <= a.Length; i += Floats)
+        for (; i + (4 * Floats) <= a.Length; i += 4 * Floats)
         {
-            sums += Vector256.LoadUnsafe(ref x, (nuint)i) * Vector256.LoadUnsafe(ref y, (nuint)i);
+            // Four products per addition to the sum, whose latency would otherwise set the pace.
+            sums += (Product(ref x, ref y, i) + Product(ref x, ref y, i + Floats))
+                + (Product(ref x, ref y, i + (2 * Floats)) + Product(ref x, ref y, i + (3 * Floats)));
         }
 
-        var half = sums.GetLower() + sums.GetUpper();
-        var sum = (half[0] + half[1]) + (half[2] + half[3]);
+        for (; i + Floats <= a.Length; i += Floats)
+        {
+            sums += Product(ref x, ref y, i);
+        }
+
+        var sum = Sum(sums);
         for (; i < a.Length; i++)
         {
             sum += a[i] * b[i];
@@ -132,7 +100,7 @@ internal static class Ridge
         var n = cross.Length;
         ArgumentOutOfRangeException.ThrowIfNotEqual(gram.Length, n * (n + 1) / 2);
         var stride = (n + Doubles) / Doubles * Doubles;
-        Span<double> rows = stackalloc double[n * stride];
+        Span<double> rows = stackalloc double[(n + Doubles) * stride];
         for (int i = 0, from = 0; i < n; from += ++i)
         {
             for (var j = 0; j <= i; j++)
@@ -155,14 +123,21 @@ internal static class Ridge
 
             ref var above = ref Unsafe.Add(ref a, j * stride);
             var inverse = 1 / pivot;
-            for (var i = j + 1; i < n; i++)
+
+            // Four rows at a time share the loads of the pivot's row. Rows past the last one are padding.
+            for (var i = j + 1; i < n; i += Doubles)
             {
-                var factor = Vector256.Create(Unsafe.Add(ref above, i) * inverse);
-                ref var row = ref Unsafe.Add(ref a, i * stride);
+                var factors = Vector256.LoadUnsafe(ref above, (nuint)i) * inverse;
+                var (first, second) = (Vector256.Create(factors[0]), Vector256.Create(factors[1]));
+                var (third, fourth) = (Vector256.Create(factors[2]), Vector256.Create(factors[3]));
                 for (var k = i / Doubles * Doubles; k < stride; k += Doubles)
                 {
-                    var rest = Vector256.LoadUnsafe(ref row, (nuint)k) - (factor * Vector256.LoadUnsafe(ref above, (nuint)k));
-                    rest.StoreUnsafe(ref row, (nuint)k);
+                    var source = Vector256.LoadUnsafe(ref above, (nuint)k);
+                    ref var row = ref Unsafe.Add(ref a, (i * stride) + k);
+                    Subtract(ref row, first * source);
+                    Subtract(ref Unsafe.Add(ref row, stride), second * source);
+                    Subtract(ref Unsafe.Add(ref row, 2 * stride), third * source);
+                    Subtract(ref Unsafe.Add(ref row, 3 * stride), fourth * source);
                 }
             }
         }
@@ -198,4 +173,11 @@ internal static class Ridge
 
         return trace;
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<float> Product(ref float x, ref float y, int i) =>
+        Vector256.LoadUnsafe(ref x, (nuint)i) * Vector256.LoadUnsafe(ref y, (nuint)i);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Subtract(ref double at, Vector256<double> values) => (Vector256.LoadUnsafe(ref at) - values).StoreUnsafe(ref at);
 }

@@ -1,5 +1,3 @@
-using System.Runtime.Intrinsics;
-
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 /// <summary>Working arrays of one transform over the values that are kept, index 0 the oldest. Reused from series to series; holds nothing between two calls.</summary>
@@ -23,42 +21,23 @@ internal sealed class Scale
     /// <summary>Exponential mean of <see cref="Usual"/>, half-life 48 · d / 288 steps (at least 0.7).</summary>
     public float[] Slow { get; private set; } = [];
 
-    private const int Days = 7;
-    private const int RawDays = 5;
-    private const int Weeks = 4;
-
-    private float[] day = [];
-    private float[] rawDay = [];
-    private float[] week = [];
-    private int profiles;
-    private Cadence cadence = null!;
-
-    /// <summary>Mean of <see cref="Smooth"/> at index <paramref name="i"/> and in the same slot of the six days before; <paramref name="missing"/> where the index is below 0.</summary>
-    public double DayProfile(int i, double missing) => i < 0 ? missing : i < profiles ? day[i] : Mean(Smooth, i, cadence.Day, Days);
+    /// <summary>Mean of <see cref="Smooth"/> at an index and in the same slot of the six days before.</summary>
+    public float[] Days { get; private set; } = [];
 
     /// <summary>The same of <see cref="Usual"/> over five days.</summary>
-    public double RawDayProfile(int i, double missing) => i < 0 ? missing : i < profiles ? rawDay[i] : Mean(Usual, i, cadence.Day, RawDays);
+    public float[] RawDays { get; private set; } = [];
 
     /// <summary>The same of <see cref="Smooth"/> over four weeks.</summary>
-    public double WeekProfile(int i, double missing) => i < 0 ? missing : i < profiles ? week[i] : Mean(Smooth, i, cadence.Week, Weeks);
+    public float[] Weeks { get; private set; } = [];
 
-    /// <summary>Computes the profiles of all moments at once, which pays where each is asked for many times. What they say is the same.</summary>
-    public void FillProfiles(int length)
-    {
-        if (day.Length < length)
-        {
-            (day, rawDay, week) = (new float[Z.Length], new float[Z.Length], new float[Z.Length]);
-        }
+    /// <summary><see cref="Days"/>, or <paramref name="missing"/> where the index is below 0.</summary>
+    public float DayProfile(int i, float missing) => i < 0 ? missing : Days[i];
 
-        for (var i = 0; i < length; i++)
-        {
-            day[i] = Mean(Smooth, i, cadence.Day, Days);
-            rawDay[i] = Mean(Usual, i, cadence.Day, RawDays);
-            week[i] = Mean(Smooth, i, cadence.Week, Weeks);
-        }
+    /// <summary>The same for <see cref="RawDays"/>.</summary>
+    public float RawDayProfile(int i, float missing) => i < 0 ? missing : RawDays[i];
 
-        profiles = length;
-    }
+    /// <summary>The same for <see cref="Weeks"/>.</summary>
+    public float WeekProfile(int i, float missing) => i < 0 ? missing : Weeks[i];
 
     /// <summary>Makes room for <paramref name="length"/> values.</summary>
     public void Reserve(int length)
@@ -69,70 +48,65 @@ internal sealed class Scale
         }
 
         (Z, Usual, Smooth, DayMean, Fast, Slow) = (new float[length], new float[length], new float[length], new float[length], new float[length], new float[length]);
+        (Days, RawDays, Weeks) = (new float[length], new float[length], new float[length]);
     }
 
     /// <summary>Fills the arrays from <see cref="Usual"/>.</summary>
-    public void Derive(Cadence cadence, int length)
+    /// <param name="from">The index at which <see cref="DayMean"/>, <see cref="Fast"/> and <see cref="Slow"/> start.</param>
+    public void Derive(Cadence cadence, int length, int from)
     {
-        (this.cadence, profiles) = (cadence, 0);
-        var k = cadence.SmoothHalf;
-        for (var i = 0; i < length; i++)
-        {
-            if (i >= k && i + k + Vector256<float>.Count <= length)
-            {
-                SmoothVector(i, k);
-                i += Vector256<float>.Count - 1;
-                continue;
-            }
-
-            var (from, to) = (Math.Max(0, i - k), Math.Min(length - 1, i + k));
-            double sum = 0;
-            foreach (var value in Usual.AsSpan(from, to - from + 1))
-            {
-                sum += value;
-            }
-
-            Smooth[i] = (float)(sum / (to - from + 1));
-        }
-
+        FillSmooth(cadence.SmoothHalf, length);
+        FillProfile(Smooth, cadence.Day, 7, Days.AsSpan(0, length));
+        FillProfile(Usual, cadence.Day, 5, RawDays.AsSpan(0, length));
+        FillProfile(Smooth, cadence.Week, 4, Weeks.AsSpan(0, length));
         var d = cadence.Day;
         double day = 0;
         var (fast, slow) = (AlphaOf(6, d), AlphaOf(48, d));
-        double quick = Usual[0], sluggish = Usual[0];
-        for (var i = 0; i < length; i++)
+        double quick = Usual[from], sluggish = Usual[from];
+        var (usual, means, fasts, slows) = (Usual, DayMean, Fast, Slow);
+        for (var i = from; i < length; i++)
         {
-            day += Usual[i] - (i >= d ? Usual[i - d] : 0);
-            DayMean[i] = (float)(day / Math.Min(d, i + 1));
-            quick += fast * (Usual[i] - quick);
-            sluggish += slow * (Usual[i] - sluggish);
-            Fast[i] = (float)quick;
-            Slow[i] = (float)sluggish;
+            double value = usual[i];
+            day += value - (i - from >= d ? usual[i - d] : 0);
+            means[i] = (float)(day / Math.Min(d, i - from + 1));
+            fasts[i] = (float)(quick = ((1 - fast) * quick) + (fast * value));
+            slows[i] = (float)(sluggish = ((1 - slow) * sluggish) + (slow * value));
         }
     }
 
-    // The same sums in the same order as the scalar code, and so the same bits.
-    private void SmoothVector(int i, int half)
+    private static void FillProfile(float[] values, int season, int seasons, Span<float> profile)
     {
-        var (lower, upper) = (Vector256<double>.Zero, Vector256<double>.Zero);
-        for (var at = i - half; at <= i + half; at++)
+        for (var start = 0; start < profile.Length; start += season)
         {
-            var (low, high) = Vector256.Widen(Vector256.Create(Usual, at));
-            (lower, upper) = (lower + low, upper + high);
-        }
+            var means = profile.Slice(start, Math.Min(season, profile.Length - start));
+            var count = Math.Min(seasons, (start / season) + 1);
+            values.AsSpan(start, means.Length).CopyTo(means);
+            for (var back = 1; back < count; back++)
+            {
+                VectorOps.Add(means, values.AsSpan(start - (back * season)));
+            }
 
-        Vector256.Narrow(lower / ((2 * half) + 1), upper / ((2 * half) + 1)).CopyTo(Smooth, i);
+            VectorOps.Multiply(means, 1f / count);
+        }
     }
 
-    private static float Mean(float[] values, int i, int stride, int count)
+    private void FillSmooth(int half, int length)
     {
-        double sum = 0;
-        var n = 0;
-        for (; n < count && i >= 0; n++, i -= stride)
+        var smooth = Smooth.AsSpan(0, length);
+        Usual.AsSpan(0, length).CopyTo(smooth);
+        for (var by = 1; by <= Math.Min(half, length); by++)
         {
-            sum += values[i];
+            VectorOps.Add(smooth[by..], Usual);
+            VectorOps.Add(smooth[..^by], Usual.AsSpan(by));
         }
 
-        return (float)(sum / n);
+        // Windows are cut short at both ends.
+        var (from, to) = (Math.Min(half, length), Math.Max(Math.Min(half, length), length - half));
+        VectorOps.Multiply(smooth[from..to], 1f / ((2 * half) + 1));
+        foreach (var i in Enumerable.Range(0, from).Concat(Enumerable.Range(to, length - to)))
+        {
+            smooth[i] /= Math.Min(length - 1, i + half) - Math.Max(0, i - half) + 1;
+        }
     }
 
     private static double AlphaOf(double halfLife, int day) => 1 - Math.Pow(0.5, 1 / Math.Max(0.7, halfLife * day / 288));

@@ -35,13 +35,7 @@ internal sealed class SingleBursts
             found = new int[most + 1];
         }
 
-        double sum = 0;
-        foreach (var value in values)
-        {
-            sum += value;
-        }
-
-        var small = (float)(0.1 * sum / n);
+        var small = (float)(0.1 * VectorOps.Sum(values) / n);
         var (count, end) = (0, Back(values, d, small));
         for (var i = 0; i < end; i++)
         {
@@ -101,7 +95,7 @@ internal sealed class SingleBursts
         {
             for (var k = Math.Max(0, i + (day * d) - slack); day != 0 && k <= Math.Min(values.Length - 1, i + (day * d) + slack); k++)
             {
-                highest = Math.Max(highest, values[k]);
+                highest = float.MaxNative(highest, values[k]);
             }
         }
 

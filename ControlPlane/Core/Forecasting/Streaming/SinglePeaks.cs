@@ -51,13 +51,7 @@ internal sealed class SinglePeaks
         }
 
         Sustain(values, window);
-        double sum = 0;
-        foreach (var value in values)
-        {
-            sum += value;
-        }
-
-        var small = (float)(0.1 * sum / n);
+        var small = (float)(0.1 * VectorOps.Sum(values) / n);
         if (!(small > 0))
         {
             return;
@@ -70,9 +64,9 @@ internal sealed class SinglePeaks
             sample[count++] = (values[i] + small) / (levels[i] + small);
         }
 
-        Array.Sort(sample, 0, count);
-        var least = Math.Max(LeastFactor, 1 + (Unrest * (sample[(int)((1 - Rare) * (count - 1))] - 1)));
-        var middle = sample[count / 2];
+        var ratios = sample.AsSpan(0, count);
+        var least = Math.Max(LeastFactor, 1 + (Unrest * (Ranks.Select(ratios, (int)((1 - Rare) * (count - 1))) - 1)));
+        var middle = Ranks.Select(ratios, count / 2);
         for (var i = d; i < n; i++)
         {
             if (values[i] + small > least * (levels[i] + small) && !CameAgain(values, i, d, small))
@@ -139,7 +133,7 @@ internal sealed class SinglePeaks
         for (; i - Width >= by; i -= Width)
         {
             var at = (nuint)(i - Width);
-            Vector256.Min(Vector256.LoadUnsafe(ref first, at), Vector256.LoadUnsafe(ref first, at - (nuint)by)).StoreUnsafe(ref first, at);
+            Vector256.MinNative(Vector256.LoadUnsafe(ref first, at), Vector256.LoadUnsafe(ref first, at - (nuint)by)).StoreUnsafe(ref first, at);
         }
 
         for (i--; i >= by; i--)
@@ -155,7 +149,7 @@ internal sealed class SinglePeaks
         var i = 0;
         for (; i + Width + by <= x.Length; i += Width)
         {
-            Vector256.Max(Vector256.LoadUnsafe(ref first, (nuint)i), Vector256.LoadUnsafe(ref first, (nuint)(i + by))).StoreUnsafe(ref first, (nuint)i);
+            Vector256.MaxNative(Vector256.LoadUnsafe(ref first, (nuint)i), Vector256.LoadUnsafe(ref first, (nuint)(i + by))).StoreUnsafe(ref first, (nuint)i);
         }
 
         for (; i + by < x.Length; i++)

@@ -8,30 +8,31 @@ internal static class Standardiser
     {
         var n = state.Length;
         var y = work.Values;
-        var sorted = work.Scales[0];
-        sorted.Reserve(n);
-        y.AsSpan(0, n).CopyTo(sorted.Z);
-        Array.Sort(sorted.Z, 0, n);
-        double mean = 0;
+        var scratch = work.Scales[0];
+        scratch.Reserve(n);
+        y.AsSpan(0, n).CopyTo(scratch.Z);
+        double mean = 0, largest = 0;
         for (var i = 0; i < n; i++)
         {
             mean += y[i];
+            largest = y[i] > largest ? y[i] : largest;
         }
 
         mean /= n;
-        double median = sorted.Z[n / 2];
-        var tiny = 1e-6 * Math.Max(1e-3, sorted.Z[n - 1]);
+        double median = Ranks.Select(scratch.Z.AsSpan(0, n), n / 2);
+        var tiny = 1e-6 * Math.Max(1e-3, largest);
         state.Offset = 0.3 * Math.Max(median, Math.Max(0.2 * mean, tiny));
         for (var transform = 0; transform < SeriesState.Transforms; transform++)
         {
             double sum = 0, trailing = 0, deviation = 0;
             var d = state.Cadence.Day;
-            double Z(int i) => transform == 0 ? Math.Log(y[i] + state.Offset) : y[i];
+            var values = scratch.Z.AsSpan(0, n);
+            VectorOps.Standardize(y, transform == 0 ? state.Offset : null, 0, 1, values);
             for (var i = 0; i < n; i++)
             {
-                var z = Z(i);
+                double z = values[i];
                 sum += z;
-                trailing += z - (i >= d ? Z(i - d) : 0);
+                trailing += z - (i >= d ? values[i - d] : 0);
                 var off = z - (trailing / Math.Min(d, i + 1));
                 deviation += off * off;
             }

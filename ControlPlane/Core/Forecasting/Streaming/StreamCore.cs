@@ -29,6 +29,7 @@ internal sealed class StreamCore
     private readonly Workspace work = new();
     private readonly CycleSelector cycles;
     private readonly IExpert[] experts;
+    private readonly int[] learners;
     private readonly ExpertWeights weigher;
     private readonly Judgement judgement;
     private readonly ErrorQuantiles errors;
@@ -42,6 +43,7 @@ internal sealed class StreamCore
     {
         this.options = options;
         experts = Experts.Create(options);
+        learners = [.. Enumerable.Range(0, experts.Length).Where(e => !experts[e].Recallable)];
         weigher = new ExpertWeights(options);
         judgement = new Judgement(options, experts, weigher);
         errors = new ErrorQuantiles(options);
@@ -91,7 +93,7 @@ internal sealed class StreamCore
         Standardiser.Apply(work, state);
     }
 
-    /// <summary>Learns everything anew from the values that are kept, as if they had just come one by one.</summary>
+    /// <summary>Learns everything anew from the values that are kept, one by one; see <see cref="Replay"/>.</summary>
     public void Fit(SeriesState state)
     {
         if (UsesCycles)
@@ -257,11 +259,6 @@ internal sealed class StreamCore
         state.Reset();
         Prepare(state);
         work.Transform(state);
-        foreach (var scale in work.Scales)
-        {
-            scale.FillProfiles(state.Length);
-        }
-
         var n = state.Length;
         var d = state.Cadence.Day;
         var from = n > 3 * d ? d : Math.Max(4, n / 8);
@@ -270,16 +267,19 @@ internal sealed class StreamCore
         // Errors that are older than those kept for the quantiles weigh nothing any more: what would have been forecast then is not asked.
         var judged = Math.Max(from, n - (JudgedDays * d));
         var tally = new double[state.Cadence.Grid.Length];
+
+        // A cycle's trial needs every error: a sample of them could fall on one phase.
+        var sparseBefore = tallyFrom < state.FittedAt ? 0 : Replay.SparseBefore(state);
         for (var i = 0; i < n; i++)
         {
-            Step(state, i, i >= judged, state.First + i >= tallyFrom ? tally : null);
+            Step(state, i, i >= judged, sparseBefore, state.First + i >= tallyFrom ? tally : null);
         }
 
         return tally;
     }
 
     // What happens when the value at index i has become known.
-    private void Step(SeriesState state, int i, bool judged, double[]? tally = null)
+    private void Step(SeriesState state, int i, bool judged, int sparseBefore = 0, double[]? tally = null)
     {
         for (var transform = 0; transform < SeriesState.Transforms; transform++)
         {
@@ -290,17 +290,17 @@ internal sealed class StreamCore
 
         if (judged && work.Known[i])
         {
-            judgement.Judge(work, state, i, tally);
+            judgement.Judge(work, state, i, sparseBefore, tally);
         }
 
-        for (var e = 0; e < experts.Length; e++)
+        foreach (var e in learners)
         {
             experts[e].Learn(work, state, state.MemoryOf(e), i);
         }
 
         if (judged)
         {
-            judgement.Issue(work, state, i);
+            judgement.Issue(work, state, i, sparseBefore);
         }
     }
 

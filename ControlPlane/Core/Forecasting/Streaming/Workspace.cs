@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -10,6 +11,8 @@ internal sealed class Workspace
 
     /// <summary>Values from which on that is asked.</summary>
     private const int FewValues = 12;
+
+    private const int Run = 8;
 
     /// <summary>Constants of the flat exponential means.</summary>
     public static readonly double[] Alphas = [0.5, 0.2, 0.05];
@@ -35,22 +38,19 @@ internal sealed class Workspace
     /// <summary>The two transforms.</summary>
     public Scale[] Scales { get; } = [new(), new()];
 
-    /// <summary>Errors, for quantiles.</summary>
-    public float[] Errors { get; } = new float[8192];
-
-    /// <summary>Weights of <see cref="Errors"/>.</summary>
-    public float[] Weights { get; } = new float[8192];
-
-    /// <summary>Derives everything from the values that the state keeps.</summary>
+    /// <summary>Derives what learning the newest value and forecasting from it need.</summary>
     /// <param name="ahead">Steps that will be forecast.</param>
     public void Load(SeriesState state, int ahead = 0)
     {
-        Unpack(state, ahead);
-        Transform(state);
+        // Running means are read up to a horizon and a day back, and have settled two days after their start.
+        var from = Math.Max(0, state.Length - state.Cadence.Horizon - (3 * state.Cadence.Day) - Cadence.Batch);
+        Unpack(state, ahead, from);
+        Transform(state, from);
     }
 
     /// <summary>Values and the flat means, which need no scale.</summary>
-    public void Unpack(SeriesState state, int ahead = 0)
+    /// <param name="from">The index at which the means start.</param>
+    public void Unpack(SeriesState state, int ahead = 0, int from = 0)
     {
         var n = state.Length;
         if (Values.Length < n)
@@ -62,10 +62,11 @@ internal sealed class Workspace
             Levels = [new float[size], new float[size], new float[size]];
         }
 
+        var (stored, values, known) = (state.Values, Values, Known);
         for (var i = 0; i < n; i++)
         {
-            Values[i] = Math.Abs(state.Values[i]);
-            Known[i] = !float.IsNegative(state.Values[i]);
+            values[i] = Math.Abs(stored[i]);
+            known[i] = !float.IsNegative(stored[i]);
         }
 
         Cycles.Remove(state, Values.AsSpan(0, n), Known.AsSpan(0, n), ahead);
@@ -75,12 +76,14 @@ internal sealed class Workspace
 
         // One loop for the three means, so that their chains of dependent additions overlap.
         var (usual, fast, medium, slow) = (Usual, Levels[0], Levels[1], Levels[2]);
-        double first = usual[0], second = first, third = first;
-        for (var i = 0; i < n; i++)
+        double first = usual[from], second = first, third = first;
+        var (a, b, c) = (Alphas[0], Alphas[1], Alphas[2]);
+        for (var i = from; i < n; i++)
         {
-            fast[i] = (float)(first += Alphas[0] * (usual[i] - first));
-            medium[i] = (float)(second += Alphas[1] * (usual[i] - second));
-            slow[i] = (float)(third += Alphas[2] * (usual[i] - third));
+            double value = usual[i];
+            fast[i] = (float)(first += a * (value - first));
+            medium[i] = (float)(second += b * (value - second));
+            slow[i] = (float)(third += c * (value - third));
         }
     }
 
@@ -92,6 +95,11 @@ internal sealed class Workspace
         for (var i = FewValues; i < n; i++)
         {
             var (raw, most) = (values[i], values[i - 1]);
+            if (raw <= MaxGrowth * most)
+            {
+                continue;
+            }
+
             for (var k = i - 2; raw > MaxGrowth * most && k >= Math.Max(0, i - d); k--)
             {
                 most = Math.Max(most, values[k]);
@@ -110,22 +118,26 @@ internal sealed class Workspace
     }
 
     /// <summary>The transforms, by the scale that the state holds.</summary>
-    public void Transform(SeriesState state)
+    public void Transform(SeriesState state, int from = 0)
     {
         var n = state.Length;
         for (var transform = 0; transform < SeriesState.Transforms; transform++)
         {
             var scale = Scales[transform];
             scale.Reserve(n);
-            var (centre, per) = (state.Centre[transform], 1 / state.Scale[transform]);
-            var (z, usual) = (scale.Z, scale.Usual);
-            for (var i = 0; i < n; i++)
+            var (centre, spread, offset) = (state.Centre[transform], state.Scale[transform], transform == 0 ? state.Offset : (double?)null);
+            VectorOps.Standardize(Values, offset, centre, spread, scale.Z.AsSpan(0, n));
+            scale.Z.AsSpan(0, n).CopyTo(scale.Usual);
+
+            // Few values differ from what is usual, and they come in runs.
+            for (var i = 0; (i += Bits(Values, i, n).CommonPrefixLength(Bits(Usual, i, n))) < n; i = Math.Min(n, i + Run))
             {
-                z[i] = (float)(((transform == 0 ? Math.Log(Values[i] + state.Offset) : Values[i]) - centre) * per);
-                usual[i] = Usual[i] == Values[i] ? z[i] : (float)(((transform == 0 ? Math.Log(Usual[i] + state.Offset) : Usual[i]) - centre) * per);
+                VectorOps.Standardize(Usual.AsSpan(i), offset, centre, spread, scale.Usual.AsSpan(i, Math.Min(Run, n - i)));
             }
 
-            scale.Derive(state.Cadence, n);
+            scale.Derive(state.Cadence, n, from);
         }
     }
+
+    private static ReadOnlySpan<int> Bits(float[] values, int from, int to) => MemoryMarshal.Cast<float, int>(values.AsSpan(from..to));
 }

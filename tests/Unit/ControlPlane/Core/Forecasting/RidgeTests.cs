@@ -30,18 +30,24 @@ public sealed class RidgeTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(12)]
-    public void A_batch_is_its_observations_one_by_one(int count)
+    public void A_block_is_its_observations_one_by_one(int count)
     {
-        const int n = Ridge.Row - 2;
-        var random = new Random(count);
-        float[] gram = Numbers(random, n * (n + 1) / 2), cross = Numbers(random, n), rows = Numbers(random, 12 * Ridge.Row), weights = Numbers(random, count);
+        const int n = Features.Count;
+        var (random, block) = (new Random(count), new RowBlock());
+        float[] gram = Numbers(random, n * (n + 1) / 2), cross = Numbers(random, n), beta = Numbers(random, n);
         var (expectedGram, expectedCross) = (gram.Select(v => v * 0.9f).ToArray(), cross.Select(v => v * 0.9f).ToArray());
+        block.Resize(16);
+        Enumerable.Range(0, n + 2).ToList().ForEach(column => block.Column(column).Fill(float.NaN));
+        block.Resize(count);
         for (var k = 0; k < count; k++)
         {
-            Accumulate(expectedGram, expectedCross, rows.AsSpan(k * Ridge.Row, n), weights[k], rows[(k * Ridge.Row) + n]);
+            var row = Numbers(random, n + 2);
+            Array.ForEach([.. row.Index()], cell => block.Column(cell.Index)[k] = cell.Item);
+            Accumulate(expectedGram, expectedCross, row.AsSpan(0, n), row[n + 1], row[n] - beta.Zip(row, (b, x) => b * x).Sum());
         }
 
-        Ridge.AddBatch(gram, cross, 0.9f, rows, weights);
+        block.Residuals([.. beta.Select(b => (double)b)], block.Target);
+        block.AddTo(gram, cross, 0.9f);
 
         Close(expectedGram, gram);
         Close(expectedCross, cross);
@@ -75,6 +81,7 @@ public sealed class RidgeTests
     [InlineData(1)]
     [InlineData(8)]
     [InlineData(25)]
+    [InlineData(75)]
     public void A_dot_product_is_the_sum_of_products(int n)
     {
         var random = new Random(n);

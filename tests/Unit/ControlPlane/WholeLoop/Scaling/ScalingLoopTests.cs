@@ -70,8 +70,11 @@ public sealed class ScalingLoopTests
     public async Task An_unreliable_forecast_allows_only_a_scale_in_with_much_headroom()
     {
         // The last 14 hours swing far outside the intervals of the quiet days before them.
+        // One generator makes the noise: the first numbers of consecutive seeds form a cycle, which the forecaster would learn.
+        var random = new Random(1);
+        double[] noise = [.. Enumerable.Range(0, 7 * 288).Select(_ => random.NextDouble() - 0.5)];
         double Swinging(DateTimeOffset at) =>
-            1600 + ((at > Midnight.AddHours(-14) ? 200 : 2) * (new Random((int)(at.ToUnixTimeSeconds() / 300)).NextDouble() - 0.5));
+            1600 + ((at > Midnight.AddHours(-14) ? 200 : 2) * noise[at.ToUnixTimeSeconds() / 300 % noise.Length]);
         await using var loop = await StartAsync(0, 3, Swinging, 9);
 
         await loop.RunAsync(TimeSpan.FromMinutes(40));

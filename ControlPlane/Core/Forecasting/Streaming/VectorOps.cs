@@ -1,0 +1,98 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
+
+namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+
+/// <summary>Element-wise arithmetic. Inputs may be longer than the span that is written.</summary>
+internal static class VectorOps
+{
+    private const int Width = 8;
+
+    public static double Sum(ReadOnlySpan<float> values)
+    {
+        var vectors = MemoryMarshal.Cast<float, Vector256<float>>(values);
+        var sums = Vector256<double>.Zero;
+        foreach (var vector in vectors)
+        {
+            sums += Vector256.WidenLower(vector) + Vector256.WidenUpper(vector);
+        }
+
+        var sum = (sums[0] + sums[1]) + (sums[2] + sums[3]);
+        foreach (var value in values[(Width * vectors.Length)..])
+        {
+            sum += value;
+        }
+
+        return sum;
+    }
+
+    public static void Add(Span<float> sums, ReadOnlySpan<float> values)
+    {
+        var into = MemoryMarshal.Cast<float, Vector256<float>>(sums);
+        var from = MemoryMarshal.Cast<float, Vector256<float>>(values)[..into.Length];
+        for (var k = 0; k < into.Length; k++)
+        {
+            into[k] += from[k];
+        }
+
+        for (var i = Width * into.Length; i < sums.Length; i++)
+        {
+            sums[i] += values[i];
+        }
+    }
+
+    public static void Subtract(ReadOnlySpan<float> left, ReadOnlySpan<float> right, Span<float> differences)
+    {
+        var into = MemoryMarshal.Cast<float, Vector256<float>>(differences);
+        var a = MemoryMarshal.Cast<float, Vector256<float>>(left)[..into.Length];
+        var b = MemoryMarshal.Cast<float, Vector256<float>>(right)[..into.Length];
+        for (var k = 0; k < into.Length; k++)
+        {
+            into[k] = a[k] - b[k];
+        }
+
+        for (var i = Width * into.Length; i < differences.Length; i++)
+        {
+            differences[i] = left[i] - right[i];
+        }
+    }
+
+    public static void Multiply(Span<float> values, float factor)
+    {
+        var vectors = MemoryMarshal.Cast<float, Vector256<float>>(values);
+        foreach (ref var vector in vectors)
+        {
+            vector *= factor;
+        }
+
+        foreach (ref var value in values[(Width * vectors.Length)..])
+        {
+            value *= factor;
+        }
+    }
+
+    /// <summary>Writes (f(x) − centre) ÷ scale, where f is the identity, or ln(x + offset) if an offset is given.</summary>
+    public static void Standardize(ReadOnlySpan<float> values, double? offset, double centre, double scale, Span<float> results)
+    {
+        // Halved before they are added, so that the largest floats do not overflow.
+        var (half, shift) = offset is { } c ? ((float)(c / 2), (float)(centre - Math.Log(2))) : (0, (float)centre);
+        var (factor, isLog) = ((float)(1 / scale), offset is not null);
+        Span<float> tail = stackalloc float[Width];
+        for (var i = 0; i < results.Length; i += Width)
+        {
+            var count = Math.Min(Width, results.Length - i);
+            if (count < Width)
+            {
+                values.Slice(i, count).CopyTo(tail);
+            }
+
+            var x = Vector256.Create(count < Width ? tail : values[i..]);
+            x = ((isLog ? Vector256.Log((x * 0.5f) + Vector256.Create(half)) : x) - Vector256.Create(shift)) * factor;
+            x.CopyTo(count < Width ? tail : results[i..]);
+            if (count < Width)
+            {
+                tail[..count].CopyTo(results[i..]);
+            }
+        }
+    }
+}
