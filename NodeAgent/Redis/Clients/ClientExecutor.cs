@@ -34,6 +34,9 @@ internal sealed class ClientExecutor
     /// <inheritdoc cref="WriteExecutor.IsIdle"/>
     public bool IsIdle => writes.IsIdle;
 
+    /// <inheritdoc cref="WriteExecutor.Submit"/>
+    public void SubmitWrites() => writes.Submit();
+
     /// <summary>Gives memory back.</summary>
     public void End()
     {

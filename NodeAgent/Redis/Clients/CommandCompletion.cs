@@ -47,12 +47,12 @@ internal sealed class CommandCompletion(ClientServices services, ClientSession s
         batch = default;
     }
 
-    /// <summary>Returns the current command's processor time up to a timestamp, from which the next command is charged.</summary>
-    public long Charge(long endedAt)
+    /// <summary>Returns the last commands' processor time up to a timestamp, from which the next command is charged.</summary>
+    public long Charge(long endedAt, int commands = 1)
     {
         var ticks = endedAt - StartedAt;
         StartedAt = endedAt;
-        return ProcessorTime.Of(ticks) + overheadTicks;
+        return ProcessorTime.Of(ticks) + (commands * overheadTicks);
     }
 
     public void CountLookups(int hits, int misses)

@@ -56,6 +56,10 @@ internal sealed class CommandLoop(
             EndCommand();
             return ClientStep.Next;
         }
+        finally
+        {
+            executor.SubmitWrites();
+        }
     }
 
     /// <summary>Ends the current command with an error, or with OK if that is null.</summary>

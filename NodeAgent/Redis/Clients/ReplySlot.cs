@@ -60,7 +60,8 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     /// <inheritdoc/>
     public long ExtraBytes { get; set; }
 
-    private int BytesIn { get; set; }
+    /// <summary>The size of the command on the wire.</summary>
+    public int BytesIn { get; private set; }
 
     private long StartedAt { get; set; }
 
@@ -77,11 +78,11 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     }
 
     /// <summary>Hands the write, or the script, to the replica that serves its segment.</summary>
-    public void Propose(IShardReplica replica)
+    public void Propose(IShardReplica replica, ProposalBatch? batch = null)
     {
         if (Spec.Job is null)
         {
-            replica.Propose(Segment, Command, Spec.Has(CommandFlags.DenyOom), this);
+            replica.Propose(Segment, Command, Spec.Has(CommandFlags.DenyOom), this, batch);
         }
         else
         {

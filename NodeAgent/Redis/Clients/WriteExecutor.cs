@@ -1,6 +1,7 @@
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
@@ -11,6 +12,10 @@ internal sealed class WriteExecutor(
     ClientServices services, ClientSession session, ClientContext client, PendingCommand pending, ReplyOutput output, ReplyRing ring,
     CommandCompletion completion, ReplyBuffer scratch)
 {
+    /// <summary>Preparing a write costs about as much as copying this many bytes, besides its own.</summary>
+    private const int BaseCostBytes = 4096;
+
+    private readonly List<(ReplySlot Slot, IShardReplica Replica)> staged = [];
     private readonly PrepareContext prepares = new(services.Clock, services.Options.Limits.MaxBulkBytes);
 
     /// <summary>False while the ring is known to be idle, which spares its lock.</summary>
@@ -27,7 +32,7 @@ internal sealed class WriteExecutor(
         }
     }
 
-    /// <summary>Proposes the pending write, or says what it waits for.</summary>
+    /// <summary>Stages the pending write for <see cref="Submit"/>, or says what it waits for.</summary>
     public ClientStep Execute(CommandSpec spec, CommandArgs args, int bytesIn)
     {
         // Replies that are ready go out first: what comes behind them waits for a commit.
@@ -84,12 +89,38 @@ internal sealed class WriteExecutor(
         var copiedBytes = prepares.CopiesCollections ? route.Replica.Segment(route.Segment).Table?.DataBytes ?? 0 : 0;
         slot.ExtraBytes = Math.Max(prepares.ExtraBytes, copiedBytes);
         Sample(spec, args, route);
-        var now = services.Clock.GetTimestamp();
-        slot.CpuTicks = completion.Charge(now);
-        completion.Trace.Proposed(now);
-        slot.Propose(route.Replica);
+        completion.Trace.Proposed();
+        staged.Add((slot, route.Replica));
         completion.NoteExecuted();
         return ClientStep.Next;
+    }
+
+    /// <summary>Proposes the writes since the last call together. The connection has to call it before it waits for anything.</summary>
+    public void Submit()
+    {
+        if (staged.Count == 0)
+        {
+            return;
+        }
+
+        // One clock reading serves them all, and they share its time by their size.
+        var (now, weight) = (services.Clock.GetTimestamp(), 0L);
+        var ticks = completion.Charge(now, staged.Count);
+        completion.Trace.Resume(now);
+        foreach (var (slot, _) in staged)
+        {
+            weight += BaseCostBytes + slot.BytesIn;
+        }
+
+        var (batch, ticksPerByte) = (staged.Count > 1 ? new ProposalBatch(staged.Count) : null, (double)ticks / weight);
+        foreach (var (slot, replica) in staged)
+        {
+            slot.CpuTicks = (long)Math.Round(ticksPerByte * (BaseCostBytes + slot.BytesIn));
+            slot.Propose(replica, batch);
+        }
+
+        staged.Clear();
+        batch?.Submit();
     }
 
     private void Sample(CommandSpec spec, CommandArgs args, in CommandRoute route)

@@ -35,12 +35,12 @@ internal sealed class CommitGather(long idleMicros, long maxMicros)
         }
     }
 
-    /// <summary>A client has proposed.</summary>
-    public void Proposed()
+    /// <summary>A client has made that many proposals.</summary>
+    public void Proposed(int count = 1)
     {
-        fresh++;
-        came++;
-        Owed -= Owed > 0 ? 1 : 0;
+        fresh += count;
+        came += count;
+        Owed = Math.Max(0, Owed - count);
     }
 
     /// <summary>That many clients were answered.</summary>

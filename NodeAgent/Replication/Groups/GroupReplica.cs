@@ -11,8 +11,8 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// </summary>
 internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, RaftLoopOptions options)
 {
-    // As many as a core's fill buffers take; more would push out what the first of them brought.
-    private const int ExpectedEntries = 8;
+    // Enough that the first prefetch of a pass has arrived when the next pass begins.
+    private const int ExpectedEntries = 32;
 
     private readonly WaitingProposals<IEntryWaiter> waiting = new(options.MaxWaitingPerGroup, options.LostWaitMs);
     private readonly Queue<Confirmation> confirmations = new();

@@ -81,23 +81,23 @@ internal sealed partial class RaftLoop
         var now = Now;
         while (taken < limit && inbox.TryDequeue(out var item))
         {
-            Take(item, now);
-            taken++;
+            taken += Take(item, now);
         }
 
         return taken;
     }
 
-    private void Take(in Item item, long now)
+    // Returns the number of items that it stands for.
+    private int Take(in Item item, long now)
     {
         // What is no message of one group may concern any of them.
         allTouched |= item.What is not null;
         switch (item.What)
         {
             case ILoopProposal proposal:
-                gather.Proposed();
+                gather.Proposed(proposal.Count);
                 proposal.Begin(now);
-                break;
+                return proposal.Count;
             case null:
                 Interlocked.Decrement(ref waitingMessages);
                 if (groups.TryGetValue(item.Group, out var replica))
@@ -115,6 +115,8 @@ internal sealed partial class RaftLoop
                 action();
                 break;
         }
+
+        return 1;
     }
 
     private void ApplyCommitted()

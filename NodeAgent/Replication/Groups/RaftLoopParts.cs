@@ -7,6 +7,9 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// <summary>A proposal on its way to the loop.</summary>
 internal interface ILoopProposal
 {
+    /// <summary>The number of entries that it proposes.</summary>
+    int Count => 1;
+
     /// <summary>Proposes; on the loop's thread.</summary>
     void Begin(long now);
 

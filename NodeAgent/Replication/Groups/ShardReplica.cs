@@ -1,6 +1,7 @@
 using System.Buffers;
 using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Load;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
@@ -128,8 +129,8 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     }
 
     /// <inheritdoc/>
-    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter) =>
-        Propose(ShardEntryKind.Command, segment, command, mayAddData, waiter);
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null) =>
+        Propose(ShardEntryKind.Command, segment, command, mayAddData, waiter, batch);
 
     /// <inheritdoc/>
     public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter) => Propose(ShardEntryKind.Flush, default, ShardEntryCodec.Flush(segments).AsMemory(ShardEntryCodec.HeadBytes), false, waiter);
@@ -198,7 +199,18 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     }
 
     /// <inheritdoc/>
-    protected override void Expect(ReadOnlySpan<Entry> entries) => machine.Expect(entries);
+    protected override void Expect(ReadOnlySpan<Entry> entries)
+    {
+        machine.Expect(entries);
+        foreach (ref readonly var entry in entries)
+        {
+            if (entry.Data.Length > ShardEntryCodec.HeadBytes && ShardEntryCodec.Head(entry.Data.Span).Segment.Value is var id
+                && id < gates.Length)
+            {
+                CacheHints.Prefetch(gates[id], lines: 1);
+            }
+        }
+    }
 
     /// <inheritdoc/>
     protected override void Apply(in Entry entry, IEntryWaiter? waiter)
@@ -321,7 +333,8 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         ShardEntryCodec.RaiseTime(entry, lastStampMs);
     }
 
-    private void Propose(ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, bool mayAddData, IProposalWaiter waiter)
+    private void Propose(
+        ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null)
     {
         if (ServingTerm == 0)
         {
@@ -334,7 +347,15 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         else
         {
             var growthBytes = mayAddData ? services.Memory.Estimate(body.Length, waiter.ExtraBytes) : 0;
-            loop.Propose(new ShardProposal(this, kind, segment, body, waiter) { GrowthBytes = growthBytes });
+            var proposal = new ShardProposal(this, kind, segment, body, waiter) { GrowthBytes = growthBytes };
+            if (batch is null)
+            {
+                loop.Propose(proposal);
+            }
+            else
+            {
+                batch.Add(loop, proposal);
+            }
         }
     }
 

@@ -50,7 +50,8 @@ internal sealed class JobReplica(SimShard shard, SimJobs jobs) : IShardReplica
     public void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter) =>
         Post(() => jobs.Commit(hold, command.ToArray(), done => waiter.Complete(Outcome(done), default)));
 
-    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter) =>
+    public void Propose(
+        SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null) =>
         jobs.Propose(command.ToArray(), segment, done => waiter.Complete(Outcome(done), default));
 
     public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter) => throw new NotSupportedException();

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.State.Tables;
@@ -156,8 +157,14 @@ internal sealed partial class ShardMachine
                 && ShardEntryCodec.Head(data) is { Kind: ShardEntryKind.Command } head && head.Segment.Value < segments.Length
                 && executor.LikelyKey(ShardEntryCodec.Body(data)) is { IsEmpty: false } key)
             {
+                CacheHints.Prefetch(segments[head.Segment.Value], lines: 3);
                 keys[count++] = (head.Segment.Value, TableHash.OfKey(key));
             }
+        }
+
+        foreach (var (segment, _) in keys[..count])
+        {
+            CacheHints.Prefetch(segments[segment].Table, lines: 3);
         }
 
         foreach (var (segment, hash) in keys[..count])

@@ -40,7 +40,7 @@ internal sealed class CommandTrace(CommandObserver observer, TimeProvider clock,
     }
 
     /// <summary>The connection has proposed a write, which is counted when its reply is ready.</summary>
-    public void Proposed(long timestamp) => (startedAt, wasRejected) = (timestamp, false);
+    public void Proposed() => wasRejected = false;
 
     /// <summary>Gives the arguments of the command that has just ended to the slow log and the monitors.</summary>
     public void Describe(CommandSpec? spec, CommandArgs args)

@@ -86,7 +86,7 @@ internal sealed class FakeReplica : IShardReplica
         done(ConfirmsWith);
     }
 
-    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter)
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null)
     {
         var proposal = new Proposal(segment, command.ToArray(), waiter);
         if (Keeps)
