@@ -25,6 +25,8 @@ internal sealed partial class ForecastJob(
     ImportCorrector? imports = null)
     : IForecastTrigger, IHorizonQueries
 {
+    private const int CollectFromSegments = 4096;
+
     /// <summary>Share of the time between two turns in which segments may be learnt anew after a change of the calendar, so that forecasts stay recent meanwhile.</summary>
     private const double RelearnShare = 0.25;
 
@@ -165,6 +167,12 @@ internal sealed partial class ForecastJob(
         {
             Volatile.Write(ref learntShare, (learners ?? []).Min(l => l.Learnt?.Fleet is { SegmentCount: > 0 } fleet ? 1 - ((double?)fleet.Waiting / fleet.SegmentCount) : null) ?? 1);
             learning.Release();
+
+            // The runtime would let the garbage of several forecasts pile up, and a large one leaves 100 MB.
+            if (history.SegmentCount >= CollectFromSegments)
+            {
+                GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: false);
+            }
         }
     }
 
