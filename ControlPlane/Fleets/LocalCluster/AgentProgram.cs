@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics.X86;
 using ShardConsole.Shared.Startup;
 using static System.IO.Path;
 
@@ -16,9 +17,9 @@ internal static class AgentProgram
         get
         {
             var here = TrimEndingDirectorySeparator(AppContext.BaseDirectory);
-            if (File.Exists(Combine(here, NativeName)))
+            if (NativeIn(here, Avx2.IsSupported && Bmi2.IsSupported && Fma.IsSupported) is { } native)
             {
-                return Combine(here, NativeName);
+                return native;
             }
 
             if (here == TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory()))
@@ -31,6 +32,13 @@ internal static class AgentProgram
             var built = GetFullPath(Combine(here, "..", "..", "NodeAgent", GetFileName(here), $"{Name}.dll"));
             return !File.Exists(installed) && File.Exists(built) ? built : installed;
         }
+    }
+
+    /// <summary>The fastest native build in a folder that the processor can run; null if there is none.</summary>
+    public static string? NativeIn(string folder, bool hasAvx2)
+    {
+        string[] names = hasAvx2 ? [$"{NativeName}-avx2", NativeName] : [NativeName];
+        return names.Select(name => Combine(folder, name)).FirstOrDefault(File.Exists);
     }
 
     /// <summary>Checks that the files of a node program exist.</summary>
