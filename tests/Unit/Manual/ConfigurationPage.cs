@@ -22,6 +22,7 @@ internal static class ConfigurationPage
         The console's [settings](../operations/plans-and-approval.md#settings) override the corresponding keys without one.
 
         Each heading below is a section of `appsettings.json`. `Node` configures a node, and all others the control plane.
+        A node's `ClientProtocol` section is described with its [limits](client-guarantees.md#limits).
         """;
 
     public static string Generate()
