@@ -12,6 +12,10 @@ internal sealed class Workspace
     /// <summary>Values from which on that is asked.</summary>
     private const int FewValues = 12;
 
+    /// <summary>Steps after which the slowest flat mean has forgotten its start.</summary>
+    private const int SettlingSteps = 300;
+
+    /// <summary>Unusual values that are standardized at once.</summary>
     private const int Run = 8;
 
     /// <summary>Constants of the flat exponential means.</summary>
@@ -42,8 +46,9 @@ internal sealed class Workspace
     /// <param name="ahead">Steps that will be forecast.</param>
     public void Load(SeriesState state, int ahead = 0)
     {
-        // Running means are read up to a horizon and a day back, and have settled two days after their start.
-        var from = Math.Max(0, state.Length - state.Cadence.Horizon - (3 * state.Cadence.Day) - Cadence.Batch);
+        // Running means are read up to a horizon and a day back, and have to have settled by then.
+        var (day, horizon) = (state.Cadence.Day, state.Cadence.Horizon);
+        var from = Math.Max(0, state.Length - horizon - day - Cadence.Batch - Math.Max(2 * day, SettlingSteps));
         Unpack(state, ahead, from);
         Transform(state, from);
     }
