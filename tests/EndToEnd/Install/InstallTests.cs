@@ -103,7 +103,8 @@ public sealed partial class InstallTests(Installation installation)
         var command = File.ReadAllText($"/proc/{node.Id}/cmdline").Split('\0');
         if (kind == InstallKind.Archive && NodeProcess.Native is not null)
         {
-            Assert.Equal($"{installation.Command(kind)}-node", command[0]);
+            var build = System.Runtime.Intrinsics.X86.Avx2.IsSupported ? "node-avx2" : "node";
+            Assert.Equal($"{installation.Command(kind)}-{build}", command[0]);
         }
         else
         {
