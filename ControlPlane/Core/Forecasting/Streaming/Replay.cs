@@ -17,7 +17,7 @@ internal static class Replay
     /// <summary>The newest days, in which every forecast is scored.</summary>
     private const int DenseDays = 2;
 
-    /// <summary>Whether a model that is normally solved every <paramref name="every"/> steps is solved at its turn at index i.</summary>
+    /// <summary>Whether to solve a model that is due at index i, and is normally solved every <paramref name="every"/> steps.</summary>
     public static bool Solves(SeriesState state, int i, int every)
     {
         var slack = Math.Min(Math.Min((state.Length - 1 - i) / AgeDivisor, i / YouthDivisor), state.Cadence.Day);
