@@ -14,24 +14,48 @@ internal sealed partial class RaftCore
     public bool TryPropose(EntryKind kind, ReadOnlyMemory<byte> data, out ulong term, out ulong index)
     {
         (term, index) = (Term, log.LastIndex + 1);
-        if (Role != RaftRole.Leader || transferTo != 0 || peers.Find(Id) is null)
-        {
-            return false;
-        }
-
-        // One entry is always taken, or one larger than the limit could never be proposed; an empty one costs nothing.
-        if (uncommittedBytes > 0 && data.Length > 0 && uncommittedBytes + data.Length > options.MaxUncommittedBytes)
-        {
-            return false;
-        }
-
-        if (kind != EntryKind.Normal && !AcceptsChange(kind, data.Span))
+        if (!TakesProposal(data.Length) || (kind != EntryKind.Normal && !AcceptsChange(kind, data.Span)))
         {
             return false;
         }
 
         Append(kind, data);
         return true;
+    }
+
+    /// <summary>Appends all the entries, as normal ones from <paramref name="first"/> on, or none of them.</summary>
+    public bool TryPropose(ReadOnlySpan<ReadOnlyMemory<byte>> entries, out ulong term, out ulong first)
+    {
+        (term, first) = (Term, log.LastIndex + 1);
+        var bytes = 0L;
+        foreach (var data in entries)
+        {
+            bytes += data.Length;
+        }
+
+        if (!TakesProposal(bytes))
+        {
+            return false;
+        }
+
+        foreach (var data in entries)
+        {
+            Append(EntryKind.Normal, data);
+        }
+
+        return true;
+    }
+
+    /// <summary>The last entry that a leader knows every replica to have; 0 on other replicas.</summary>
+    public ulong ReplicatedEverywhere()
+    {
+        var index = Role == RaftRole.Leader ? log.LastIndex : 0;
+        foreach (var peer in peers.All)
+        {
+            index = Math.Min(index, peer.Match);
+        }
+
+        return index;
     }
 
     /// <summary>A message to <paramref name="peer"/> may be lost: probe from what is certain instead of streaming on.</summary>
@@ -97,6 +121,10 @@ internal sealed partial class RaftCore
 
         Trace(kind == EntryKind.Normal ? "Replicate" : "ChangeConf");
     }
+
+    // One proposal is always taken, or one larger than the limit could never be made; an empty one costs nothing.
+    private bool TakesProposal(long bytes) => Role == RaftRole.Leader && transferTo == 0 && peers.Find(Id) is not null
+        && (uncommittedBytes == 0 || bytes == 0 || uncommittedBytes + bytes <= options.MaxUncommittedBytes);
 
     private void TakeAppendResponse(AppendResponse m)
     {

@@ -14,27 +14,48 @@ internal sealed class WaitingProposals<TWaiter>(int most, long lostWait)
     private readonly Queue<Waiting> waiting = new();
     private long? lostAt;
 
-    /// <summary>How many wait.</summary>
-    public int Count => waiting.Count;
+    // The entries of the oldest waiter that have been taken already.
+    private int taken;
+
+    /// <summary>The entries that are waited for.</summary>
+    public int Count { get; private set; }
 
     /// <summary>True where another would be one too many.</summary>
-    public bool IsFull => waiting.Count >= most;
+    public bool IsFull => !HasRoomFor(1);
 
-    /// <summary>Adds one whose entry was just proposed; entries are proposed at rising indices.</summary>
-    public void Add(ulong term, ulong index, TWaiter waiter) => waiting.Enqueue(new Waiting(term, index, waiter));
+    public bool HasRoomFor(int entries) => Count + entries <= most;
 
-    /// <summary>Takes who waits for an entry that is now applied, or null. Those before it, and one of another term, waited for entries that can never be committed.</summary>
-    public TWaiter? Take(ulong term, ulong index, Action<TWaiter> overwritten)
+    /// <summary>Adds the waiter of consecutive entries that were just proposed; entries are proposed at rising indices.</summary>
+    public void Add(ulong term, ulong index, TWaiter waiter, int count = 1)
     {
-        while (waiting.TryPeek(out var first) && first.Index <= index)
+        waiting.Enqueue(new Waiting(term, index, count, waiter));
+        Count += count;
+    }
+
+    /// <summary>
+    /// Takes the waiter of the first of the entries that are now applied, or null. Those before it, and one of another term, waited for
+    /// entries that can never be committed. That holds for all the remaining entries of a waiter, since each follows the one before it.
+    /// </summary>
+    /// <param name="count">The leading entries that belong to the waiter; 1 if there is none.</param>
+    public TWaiter? Take(ReadOnlySpan<Entry> entries, Action<TWaiter> overwritten, out int count)
+    {
+        var (term, index) = (entries[0].Term, entries[0].Index);
+        count = 1;
+        while (waiting.TryPeek(out var first) && first.Index + (ulong)taken <= index)
         {
-            _ = waiting.Dequeue();
-            if (first.Index == index && first.Term == term)
+            if (first.Index + (ulong)taken != index || first.Term != term)
             {
-                return first.Waiter;
+                overwritten(Dequeue().Waiter);
+                continue;
             }
 
-            overwritten(first.Waiter);
+            while (count < entries.Length && taken + count < first.Count && entries[count].Term == term)
+            {
+                count++;
+            }
+
+            (taken, Count) = (taken + count, Count - count);
+            return taken == first.Count ? Dequeue().Waiter : first.Waiter;
         }
 
         return null;
@@ -54,10 +75,10 @@ internal sealed class WaitingProposals<TWaiter>(int most, long lostWait)
         lostAt = null;
         for (var left = waiting.Count; left > 0; left--)
         {
-            var one = waiting.Dequeue();
+            var one = Dequeue();
             if (termOf(one.Index) == one.Term)
             {
-                waiting.Enqueue(one);
+                Add(one.Term, one.Index, one.Waiter, one.Count);
             }
             else
             {
@@ -79,11 +100,20 @@ internal sealed class WaitingProposals<TWaiter>(int most, long lostWait)
     public void Clear(Action<TWaiter> lost)
     {
         lostAt = null;
-        while (waiting.TryDequeue(out var one))
+        while (waiting.Count > 0)
         {
-            lost(one.Waiter);
+            lost(Dequeue().Waiter);
         }
     }
 
-    private readonly record struct Waiting(ulong Term, ulong Index, TWaiter Waiter);
+    /// <summary>Removes the oldest waiter, and returns it with the entries that it still waits for.</summary>
+    private Waiting Dequeue()
+    {
+        var first = waiting.Dequeue();
+        var rest = first with { Index = first.Index + (ulong)taken, Count = first.Count - taken };
+        (taken, Count) = (0, Count - rest.Count);
+        return rest;
+    }
+
+    private readonly record struct Waiting(ulong Term, ulong Index, int Count, TWaiter Waiter);
 }

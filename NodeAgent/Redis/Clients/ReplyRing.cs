@@ -1,6 +1,7 @@
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
+using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
@@ -12,7 +13,7 @@ namespace ShardConsole.NodeAgent.Redis.Clients;
 /// A write that was refused is routed again by the drain, once nothing of this connection is proposed any more, so that writes of one connection to one
 /// segment never overtake each other.
 /// </summary>
-internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : IDrained
+internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : IDrained, IBatchWaiter
 {
     private readonly Lock gate = new();
     private readonly int capacity = services.Options.MaxOutstandingWrites;
@@ -27,6 +28,9 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
     private bool rerouting;
     private bool draining;
 
+    // While the connection stages writes, none is routed again: a staged one could overtake it.
+    private bool isStaging;
+
     /// <summary>Whether nothing is under way and the output is the connection's. Asked by the connection.</summary>
     public bool IsIdle
     {
@@ -40,9 +44,11 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
         }
     }
 
-    /// <summary>A slot at the tail, for a write that is proposed right after this; null where there is no room.</summary>
-    public ReplySlot? TryAppend(
-        CommandSpec spec, byte[] command, bool repliesLarge, SegmentId segment, int hashSlot, ClientSession session, int bytesIn, long startedAt)
+    /// <summary>
+    /// Lends the connection the free slots at the tail, at least <paramref name="minSlots"/> if the limits allow, until
+    /// <see cref="EndStaging"/>. It fills them without the gate. Null if there is no room.
+    /// </summary>
+    public RingSpace? TryBeginStaging(int minSlots)
     {
         lock (gate)
         {
@@ -51,19 +57,29 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
                 return null;
             }
 
-            if (count == slots.Length)
+            if (slots.Length - count < minSlots && slots.Length < capacity)
             {
                 Grow_NeedsGate();
             }
 
-            var at = (head + count) % slots.Length;
-            var slot = slots[at] ??= new ReplySlot(this, services, session);
-            slot.Begin(spec, command, segment, hashSlot, session.Protocol, session.Replies != ReplyMode.On, bytesIn, startedAt);
+            // The same few slots serve a connection that waits for its replies, and stay in the cache.
+            head = count == 0 ? 0 : head;
+            isStaging = true;
+            var free = Math.Max(1, Math.Min(capacity, slots.Length) - count);
+            return new RingSpace(slots, (head + count) % slots.Length, free, services.Options.MaxOutstandingBytes - commandBytes, count == 0);
+        }
+    }
+
+    /// <summary>Appends the staged writes, at least one. They are proposed right after this.</summary>
+    public void EndStaging(int writes, long bytes, bool repliesLarge)
+    {
+        lock (gate)
+        {
+            isStaging = false;
             holdsLargeReply |= repliesLarge;
-            commandBytes += command.Length;
-            count++;
-            proposed++;
-            return slot;
+            commandBytes += bytes;
+            count += writes;
+            proposed += writes;
         }
     }
 
@@ -86,15 +102,20 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
     }
 
     /// <summary>From the raft loop thread: marks, and lets the reply sender do the rest.</summary>
-    public void OnCompleted(ReplySlot slot, SlotState state)
+    public void Complete(ReadOnlySpan<ClientWrite> writes)
     {
         bool wake;
         lock (gate)
         {
-            slot.State = state;
-            proposed--;
-            refused += state == SlotState.Refused ? 1 : 0;
-            wake = !draining && (slots[head].State == SlotState.Answered || (proposed == 0 && refused > 0));
+            foreach (var write in writes)
+            {
+                var slot = (ReplySlot)write;
+                slot.State = slot.Recorded;
+                refused += slot.State == SlotState.Refused ? 1 : 0;
+            }
+
+            proposed -= writes.Length;
+            wake = !draining && HasWork_NeedsGate();
             draining |= wake;
         }
 
@@ -140,7 +161,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
                 answered++;
             }
 
-            mustReroute = proposed == 0 && refused > 0;
+            mustReroute = MustReroute_NeedsGate();
         }
 
         // Answered slots are changed by nobody else, so their replies are copied without the gate. A growing ring swaps the array, never the slots.
@@ -193,7 +214,7 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
         bool wake;
         lock (gate)
         {
-            if (count > 0 && (slots[head].State == SlotState.Answered || (proposed == 0 && refused > 0)))
+            if (HasWork_NeedsGate())
             {
                 return false;
             }
@@ -299,6 +320,10 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
         }
     }
 
+    private bool MustReroute_NeedsGate() => proposed == 0 && refused > 0 && !isStaging;
+
+    private bool HasWork_NeedsGate() => count > 0 && (slots[head].State == SlotState.Answered || MustReroute_NeedsGate());
+
     private bool HasRoom_NeedsGate() =>
         count == 0 || (count < capacity && commandBytes < services.Options.MaxOutstandingBytes && refused == 0 && !rerouting && !holdsLargeReply);
 
@@ -314,3 +339,10 @@ internal sealed class ReplyRing(ClientServices services, ReplyOutput output) : I
         head = 0;
     }
 }
+
+/// <summary>The free part of a ring.</summary>
+/// <param name="Slots">The ring's array; a free element is null until its first use.</param>
+/// <param name="First">The index of the first free slot. The others follow, wrapping around.</param>
+/// <param name="Bytes">A write may be staged while those before it have fewer command bytes.</param>
+/// <param name="IsEmpty">Whether no earlier write is in flight.</param>
+internal readonly record struct RingSpace(ReplySlot[] Slots, int First, int Count, long Bytes, bool IsEmpty);

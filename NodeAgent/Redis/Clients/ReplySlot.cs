@@ -22,9 +22,9 @@ internal enum SlotState : byte
 
 /// <summary>
 /// The place of one write in the order of a connection's replies. Used again and again by its ring. All members are touched under the ring's gate or by the one
-/// who drains it, except <see cref="Complete"/>.
+/// who drains it, except <see cref="Complete"/> and <see cref="Record"/>.
 /// </summary>
-internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientSession session) : IProposalWaiter
+internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientSession session) : ClientWrite
 {
     private const int KeptBytes = 512;
     private const int LargeBytes = 64 * 1024;
@@ -37,13 +37,12 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
 
     public SlotState State { get; set; }
 
+    /// <summary>The state that its recorded result leads to, once the ring completes it.</summary>
+    public SlotState Recorded { get; private set; }
+
     public bool WasApplied { get; private set; }
 
-    public byte[] Command { get; private set; } = [];
-
     public CommandSpec Spec { get; private set; } = null!;
-
-    public SegmentId Segment { get; private set; }
 
     /// <summary>The hash slot of its keys.</summary>
     public int HashSlot { get; private set; }
@@ -54,12 +53,6 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     /// <summary>Whether the client wants no reply.</summary>
     public bool IsSilent { get; private set; }
 
-    /// <inheritdoc/>
-    public int Protocol { get; private set; }
-
-    /// <inheritdoc/>
-    public long ExtraBytes { get; set; }
-
     /// <summary>The size of the command on the wire.</summary>
     public int BytesIn { get; private set; }
 
@@ -69,34 +62,43 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     public long CpuTicks { get; set; }
 
     /// <summary>Takes a write that is about to be proposed.</summary>
-    public void Begin(CommandSpec spec, byte[] command, SegmentId segment, int hashSlot, int protocol, bool isSilent, int bytesIn, long startedAt)
+    public void Begin(CommandSpec spec, ReadOnlyMemory<byte> command, SegmentId segment, int hashSlot, int bytesIn, long startedAt)
     {
-        (Spec, Command, Segment, HashSlot, Protocol, IsSilent) = (spec, command, segment, hashSlot, protocol, isSilent);
+        (Spec, Command, Segment, HashSlot, Protocol) = (spec, command, segment, hashSlot, session.Protocol);
+        (IsSilent, MayAddData) = (session.Replies != ReplyMode.On, spec.Has(CommandFlags.DenyOom));
+        IsQuick = spec.Has(CommandFlags.Fast) || spec.Group == "string";
         (BytesIn, StartedAt, CpuTicks, Proposals, replyLength) = (bytesIn, startedAt, 0, 1, 0);
         WasApplied = false;
         State = SlotState.Proposed;
     }
 
     /// <summary>Hands the write, or the script, to the replica that serves its segment.</summary>
-    public void Propose(IShardReplica replica, ProposalBatch? batch = null)
+    public void Propose(IShardReplica replica)
     {
         if (Spec.Job is null)
         {
-            replica.Propose(Segment, Command, Spec.Has(CommandFlags.DenyOom), this, batch);
+            replica.Propose(Segment, Command, MayAddData, this);
         }
         else
         {
-            services.Jobs.Submit(replica, Segment, HashSlot, Spec.Job(services, Command), this);
+            services.Jobs.Submit(replica, Segment, HashSlot, Spec.Job(services, Command.ToArray()), this);
         }
     }
 
     /// <inheritdoc/>
-    public void Charge(long cpuTicks) => CpuTicks += cpuTicks;
+    public override void Charge(long cpuTicks) => CpuTicks += cpuTicks;
 
     /// <inheritdoc/>
-    public void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
+    public override void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
     {
-        var state = SlotState.Answered;
+        Record(outcome, reply);
+        ring.Complete([this]);
+    }
+
+    /// <inheritdoc/>
+    public override void Record(ProposalOutcome outcome, ReadOnlySpan<byte> reply)
+    {
+        Recorded = SlotState.Answered;
         if (outcome == ProposalOutcome.Applied)
         {
             WasApplied = true;
@@ -108,10 +110,8 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
         }
         else
         {
-            state = SlotState.Refused;
+            Recorded = SlotState.Refused;
         }
-
-        ring.OnCompleted(this, state);
     }
 
     /// <summary>A hint that <see cref="Count"/> will follow at about this timestamp.</summary>
@@ -121,7 +121,7 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     public void Count(long answeredAt)
     {
         var head = reply.AsSpan(0, large is null ? replyLength : 0);
-        services.Observer.Written(Spec, Command, WasApplied, answeredAt - StartedAt, head, IsSilent ? 0 : replyLength, session);
+        services.Observer.Written(Spec, Command.Span, WasApplied, answeredAt - StartedAt, head, IsSilent ? 0 : replyLength, session);
         if (WasApplied)
         {
             services.Load.Served(Segment, isWrite: true, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);
@@ -155,7 +155,7 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
     /// <summary>Forgets command and reply.</summary>
     public void Release()
     {
-        Command = [];
+        Command = default;
         replyLength = 0;
         reply = reply.Length > KeptBytes ? new byte[32] : reply;
         DisposeLarge();

@@ -1,7 +1,6 @@
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Redis.Resp;
 using ShardConsole.NodeAgent.Redis.Routing;
-using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
@@ -12,10 +11,7 @@ internal sealed class WriteExecutor(
     ClientServices services, ClientSession session, ClientContext client, PendingCommand pending, ReplyOutput output, ReplyRing ring,
     CommandCompletion completion, ReplyBuffer scratch)
 {
-    /// <summary>Preparing a write costs about as much as copying this many bytes, besides its own.</summary>
-    private const int BaseCostBytes = 4096;
-
-    private readonly List<(ReplySlot Slot, IShardReplica Replica)> staged = [];
+    private readonly WriteStage stage = new(services, session, ring);
     private readonly PrepareContext prepares = new(services.Clock, services.Options.Limits.MaxBulkBytes);
 
     /// <summary>False while the ring is known to be idle, which spares its lock.</summary>
@@ -27,7 +23,7 @@ internal sealed class WriteExecutor(
     {
         get
         {
-            mayBeBusy = mayBeBusy && !ring.IsIdle;
+            mayBeBusy = mayBeBusy && (stage.Count > 0 || !ring.IsIdle);
             return !mayBeBusy;
         }
     }
@@ -70,19 +66,18 @@ internal sealed class WriteExecutor(
         }
 
         scratch.Clear();
-        var command = prepares.Prepare(spec, args, route.Replica!.GroupTimeMs, new RespWriter(scratch, session.Protocol));
-        if (command is null)
+        if (!prepares.TryPrepare(spec, args, route.Replica!.GroupTimeMs, new RespWriter(scratch, session.Protocol)))
         {
             return IsIdle ? completion.Answer(scratch.Written) : ClientStep.WaitIdle;
         }
 
-        var slot = ring.TryAppend(
-            spec, command, prepares.RepliesLarge, route.Segment, pending.Slot, session, bytesIn, completion.StartedAt);
-        if (slot is null)
+        if (stage.TryAdd(route.Replica, prepares.LengthOf(args), prepares.RepliesLarge, out var command) is not { } slot)
         {
             return ClientStep.WaitRoom;
         }
 
+        prepares.Encode(args, command.Span);
+        slot.Begin(spec, command, route.Segment, pending.Slot, bytesIn, completion.StartedAt);
         mayBeBusy = true;
 
         // Read without the segment's lock: the size is only an estimate.
@@ -90,7 +85,6 @@ internal sealed class WriteExecutor(
         slot.ExtraBytes = Math.Max(prepares.ExtraBytes, copiedBytes);
         Sample(spec, args, route);
         completion.Trace.Proposed();
-        staged.Add((slot, route.Replica));
         completion.NoteExecuted();
         return ClientStep.Next;
     }
@@ -98,29 +92,14 @@ internal sealed class WriteExecutor(
     /// <summary>Proposes the writes since the last call together. The connection has to call it before it waits for anything.</summary>
     public void Submit()
     {
-        if (staged.Count == 0)
+        if (stage.Count == 0)
         {
             return;
         }
 
-        // One clock reading serves them all, and they share its time by their size.
-        var (now, weight) = (services.Clock.GetTimestamp(), 0L);
-        var ticks = completion.Charge(now, staged.Count);
+        var now = services.Clock.GetTimestamp();
         completion.Trace.Resume(now);
-        foreach (var (slot, _) in staged)
-        {
-            weight += BaseCostBytes + slot.BytesIn;
-        }
-
-        var (batch, ticksPerByte) = (staged.Count > 1 ? new ProposalBatch(staged.Count) : null, (double)ticks / weight);
-        foreach (var (slot, replica) in staged)
-        {
-            slot.CpuTicks = (long)Math.Round(ticksPerByte * (BaseCostBytes + slot.BytesIn));
-            slot.Propose(replica, batch);
-        }
-
-        staged.Clear();
-        batch?.Submit();
+        stage.Submit(completion.Charge(now, stage.Count));
     }
 
     private void Sample(CommandSpec spec, CommandArgs args, in CommandRoute route)

@@ -38,17 +38,34 @@ internal sealed class CommandEncoder
         return Add(text[..RespNumber.Write(number, text)]);
     }
 
+    /// <summary>The length of the command made of the arguments added.</summary>
+    public int Length => 1 + LengthOfNumber(Count) + arguments.Written.Length;
+
     /// <summary>The command made of the arguments added.</summary>
     public byte[] ToArray()
     {
-        Span<byte> header = stackalloc byte[6];
-        header[0] = Version;
-        var length = 1 + WriteNumber(Count, header[1..]);
-        return [.. header[..length], .. arguments.Written];
+        var bytes = GC.AllocateUninitializedArray<byte>(Length);
+        CopyTo(bytes);
+        return bytes;
+    }
+
+    /// <summary>Writes the command made of the arguments added, <see cref="Length"/> bytes.</summary>
+    public void CopyTo(Span<byte> bytes)
+    {
+        bytes[0] = Version;
+        arguments.Written.CopyTo(bytes[(1 + WriteNumber(Count, bytes[1..]))..]);
     }
 
     /// <summary>The command made of the client's arguments as they are.</summary>
     public static byte[] Encode(CommandArgs args)
+    {
+        var bytes = GC.AllocateUninitializedArray<byte>(LengthOf(args));
+        Encode(args, bytes);
+        return bytes;
+    }
+
+    /// <summary>The length of the command made of the client's arguments.</summary>
+    public static int LengthOf(CommandArgs args)
     {
         var length = 1 + LengthOfNumber(args.Count);
         for (var i = 0; i < args.Count; i++)
@@ -56,17 +73,21 @@ internal sealed class CommandEncoder
             length += LengthOfNumber(args[i].Length) + args[i].Length;
         }
 
-        var bytes = GC.AllocateUninitializedArray<byte>(length);
+        return length;
+    }
+
+    /// <summary>Writes the command made of the client's arguments, <see cref="LengthOf"/> bytes.</summary>
+    public static void Encode(CommandArgs args, Span<byte> bytes)
+    {
         bytes[0] = Version;
-        var at = 1 + WriteNumber(args.Count, bytes.AsSpan(1));
+        var at = 1 + WriteNumber(args.Count, bytes[1..]);
         for (var i = 0; i < args.Count; i++)
         {
-            at += WriteNumber(args[i].Length, bytes.AsSpan(at));
-            args[i].CopyTo(bytes.AsSpan(at));
-            at += args[i].Length;
+            var argument = args[i];
+            at += WriteNumber(argument.Length, bytes[at..]);
+            argument.CopyTo(bytes[at..]);
+            at += argument.Length;
         }
-
-        return bytes;
     }
 
     /// <summary>Number of arguments of an encoded command.</summary>

@@ -41,18 +41,33 @@ internal sealed class PrepareContext(TimeProvider clock, int maxValueBytes)
     }
 
     /// <summary>The command as it goes into the log; null where the command's own check wrote an error.</summary>
-    public byte[]? Prepare(CommandSpec spec, CommandArgs args, long groupTimeMs, RespWriter reply)
+    public byte[]? Prepare(CommandSpec spec, CommandArgs args, long groupTimeMs, RespWriter reply) =>
+        !TryPrepare(spec, args, groupTimeMs, reply) ? null : encoder.Count > 0 ? encoder.ToArray() : CommandEncoder.Encode(args);
+
+    /// <summary>Prepares a command for <see cref="Encode"/>. False if its own check wrote an error.</summary>
+    public bool TryPrepare(CommandSpec spec, CommandArgs args, long groupTimeMs, RespWriter reply)
     {
         this.groupTimeMs = groupTimeMs;
         nowMs = 0;
         (ExtraBytes, CopiesCollections) = (0, false);
         RepliesLarge = spec.Has(CommandFlags.LargeReply);
         encoder.Clear();
-        if (spec.Prepare is not null && !spec.Prepare(this, args, reply))
-        {
-            return null;
-        }
+        return spec.Prepare is null || spec.Prepare(this, args, reply);
+    }
 
-        return encoder.Count > 0 ? encoder.ToArray() : CommandEncoder.Encode(args);
+    /// <summary>The length of the prepared command in the log.</summary>
+    public int LengthOf(CommandArgs args) => encoder.Count > 0 ? encoder.Length : CommandEncoder.LengthOf(args);
+
+    /// <summary>Writes the prepared command as it goes into the log.</summary>
+    public void Encode(CommandArgs args, Span<byte> command)
+    {
+        if (encoder.Count > 0)
+        {
+            encoder.CopyTo(command);
+        }
+        else
+        {
+            CommandEncoder.Encode(args, command);
+        }
     }
 }

@@ -30,6 +30,9 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     /// <summary>Segments that the running round has yet to write. From any thread, and then approximate.</summary>
     public int Pending => todo.Count + pending;
 
+    // One of the loop's groups is the meta group.
+    private long MinLogBytes => services.Options.MinLogBytesWith(loop.Groups.Count - 1);
+
     /// <summary>Begins a round where one is due; goes on with the one under way.</summary>
     public void Tick()
     {
@@ -72,7 +75,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     private bool IsDue()
     {
         var held = replica.Log.Bytes;
-        if (held < services.Options.MinLogBytes || replica.Log.Snapshot.Index >= replica.Applied || replica.Log.TermOf(replica.Applied) is null)
+        if (held < MinLogBytes || replica.Log.Snapshot.Index >= replica.Applied || replica.Log.TermOf(replica.Applied) is null)
         {
             return false;
         }
@@ -176,7 +179,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     private ulong FirstKept(SnapshotMark finished)
     {
         var first = finished.Index + 1;
-        if (replica.Log.Bytes > services.Options.MinLogBytes * services.Options.MaxLogFactor)
+        if (replica.Log.Bytes > MinLogBytes * services.Options.MaxLogFactor)
         {
             return first;
         }

@@ -1,7 +1,7 @@
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>
-/// Where a group's new entries lie until its log drops them: one behind the other in larger arrays. They live for seconds, and an array for each would be copied and
+/// Where a group's new entries lie until its log drops them: one behind the other in larger arrays. On a follower they live for seconds, and an array for each would be copied and
 /// marked by every collection meanwhile (a tenth of a busy node's time). Entries are dropped in their order, so an array is free as soon as its last one is.
 /// One thread.
 /// </summary>

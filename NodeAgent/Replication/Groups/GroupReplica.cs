@@ -11,7 +11,7 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// </summary>
 internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, RaftLoopOptions options)
 {
-    // Enough that the first prefetch of a pass has arrived when the next pass begins.
+    // Enough that the first prefetch of a pass has arrived when the next pass begins. It also bounds the entries that share a lock.
     private const int ExpectedEntries = 32;
 
     private readonly WaitingProposals<IEntryWaiter> waiting = new(options.MaxWaitingPerGroup, options.LostWaitMs);
@@ -74,6 +74,18 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
         return true;
     }
 
+    /// <summary>Proposes all the entries, with one waiter, or none of them.</summary>
+    public bool TryPropose(ReadOnlySpan<ReadOnlyMemory<byte>> entries, IEntryWaiter waiter)
+    {
+        if (!waiting.HasRoomFor(entries.Length) || !core.TryPropose(entries, out var term, out var first))
+        {
+            return false;
+        }
+
+        waiting.Add(term, first, waiter, entries.Length);
+        return true;
+    }
+
     /// <summary>Proposes a change of the configuration, for which nobody waits. False: not the leader, another change is under way, or it does not fit.</summary>
     public bool TryProposeChange(ConfigurationChange change) => core.TryPropose(EntryKind.ConfigurationV2, change.Encode(), out _, out _);
 
@@ -94,21 +106,21 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     public void ApplyAll(IReadOnlyList<Entry> committed)
     {
         var entries = committed.InPlace();
-        for (var i = 0; i < entries.Length; i++)
+        for (int next = 0, expected = 0; next < entries.Length;)
         {
-            if (i % ExpectedEntries == 0)
+            if (next == expected)
             {
-                Expect(entries[i..Math.Min(i + ExpectedEntries, entries.Length)]);
+                expected = Math.Min(next + ExpectedEntries, entries.Length);
+                Expect(entries[next..expected]);
             }
 
-            ref readonly var entry = ref entries[i];
-            var waiter = waiting.Take(entry.Term, entry.Index, static w => w.Overwritten());
+            var waiter = waiting.Take(entries[next..expected], static w => w.Overwritten(), out var count);
             Failpoint.Hit("apply.before");
-            Apply(entry, waiter);
+            Apply(entries.Slice(next, count), waiter);
             Failpoint.Hit("apply.after");
-            Applied = entry.Index;
-            AppliedTerm = entry.Term;
-            lastEntryBytes = entry.Data.Length;
+            next += count;
+            ref readonly var last = ref entries[next - 1];
+            (Applied, AppliedTerm, lastEntryBytes) = (last.Index, last.Term, last.Data.Length);
         }
     }
 
@@ -212,8 +224,8 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     {
     }
 
-    /// <summary>Applies one entry. The waiter, if any, is to be told the result.</summary>
-    protected abstract void Apply(in Entry entry, IEntryWaiter? waiter);
+    /// <summary>Applies one entry, or several that were proposed together. The waiter, if any, is to be told the result.</summary>
+    protected abstract void Apply(ReadOnlySpan<Entry> entries, IEntryWaiter? waiter);
 
     /// <summary>The state machine takes over the received snapshot, which is durable now.</summary>
     protected abstract void OnSnapshotInstalled(SnapshotMark mark);

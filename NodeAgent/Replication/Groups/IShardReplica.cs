@@ -76,8 +76,10 @@ internal interface IShardReplica
     void ConfirmLeadership(ulong term, Action<bool> done);
 
     /// <summary>Proposes one encoded write command for a segment. Its bytes must stay as they are until the waiter is told. The group's time is set by the loop.</summary>
-    /// <param name="batch">If given, the command may wait until the caller submits it.</param>
-    void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null);
+    void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter);
+
+    /// <summary>Proposes writes in this order, and takes over the array.</summary>
+    void Propose(ClientWrite[] writes, IBatchWaiter waiter);
 
     /// <summary>Proposes one entry that clears all the named segments, or changes nothing where one of them is not Owned (then NotOwned).</summary>
     void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter);

@@ -13,6 +13,8 @@ internal sealed class LogFetcher(GroupReplica replica, RaftLoop loop, NodeStore 
     /// <summary>To be called after each step of the group.</summary>
     public void Look()
     {
+        // No follower needs these, and entries that are released early die before the garbage collector has to copy them.
+        replica.Log.Release(Math.Min(replica.Core.Applied, replica.Core.ReplicatedEverywhere()), 0);
         replica.Log.Release(replica.Core.Applied, options.LogBytesInMemory);
         if (replica.Log.Missing is not 0 and var from && !reading)
         {

@@ -29,6 +29,10 @@ internal sealed class MemoryBudget(long initialMaxBytes, Func<long> usedBytes)
     public bool IsUndecided => MaxBytes is > 0 and var max && usedBytes() is var used
         && (IsEvicting ? used + reservedBytes > Math.Max(max, CeilingBytes) : used <= max && used + reservedBytes > max);
 
+    /// <summary>Whether the limit holds even if the writes in flight and these bytes are all applied.</summary>
+    public bool HasRoomFor(long bytes) =>
+        MaxBytes is var max && (max == 0 || usedBytes() + reservedBytes + bytes <= (IsEvicting ? Math.Max(max, CeilingBytes) : max));
+
     /// <summary>The bytes to reserve for a write that may add data; 0 if there is no limit. Safe on any thread.</summary>
     public long Estimate(int commandBytes, long extraBytes) => MaxBytes == 0 ? 0 : OverheadBytes + (2L * commandBytes) + extraBytes;
 

@@ -155,8 +155,9 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     public void Publish() => services.Knowledge.Learn(ToClusterState(Machine.State, Leader));
 
     /// <inheritdoc/>
-    protected override void Apply(in Entry entry, IEntryWaiter? waiter)
+    protected override void Apply(ReadOnlySpan<Entry> entries, IEntryWaiter? waiter)
     {
+        ref readonly var entry = ref entries[0];
         var before = Machine.State;
         var result = Machine.Apply(entry);
         var after = Machine.State;

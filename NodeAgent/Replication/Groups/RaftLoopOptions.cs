@@ -42,10 +42,13 @@ internal sealed class RaftLoopOptions
     /// <summary>Log bytes of one group from which on a checkpoint round begins; it also waits until the log outgrows the dirty segments.</summary>
     public long MinLogBytes { get; set; } = 8 << 20;
 
+    /// <summary>A node's shards share this many log bytes if that gives each more than <see cref="MinLogBytes"/>.</summary>
+    public long SharedLogBytes { get; set; } = 64 << 20;
+
     /// <summary>Log bytes of the meta group from which on its state is written and the log before it goes; twice what the state took last where that is more.</summary>
     public long MinMetaLogBytes { get; set; } = 4 << 20;
 
-    /// <summary>Most times <see cref="MinLogBytes"/> that are kept for followers that are a little behind.</summary>
+    /// <summary>Most times <see cref="MinLogBytesWith"/> that are kept for followers that are a little behind.</summary>
     public int MaxLogFactor { get; set; } = 4;
 
     /// <summary>Log bytes of one group that stay in memory for followers that are a little behind; what those further behind need is read from the disk.</summary>
@@ -77,4 +80,10 @@ internal sealed class RaftLoopOptions
 
     /// <summary>Pause before a commit that failed because the disk is full is tried again, milliseconds.</summary>
     public int DiskFullRetryMs { get; set; } = 250;
+
+    /// <summary>
+    /// The log bytes below which a shard starts no checkpoint round. A longer log means fewer rewrites of a small dataset, and the
+    /// shared limit bounds what a restart has to replay.
+    /// </summary>
+    public long MinLogBytesWith(int shardsOnNode) => Math.Max(MinLogBytes, SharedLogBytes / Math.Max(1, shardsOnNode));
 }

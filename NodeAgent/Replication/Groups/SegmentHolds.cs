@@ -14,6 +14,9 @@ internal sealed class SegmentHolds(ShardMachine machine, int maxQueued)
     private readonly ulong[] lastProposed = new ulong[machine.Segments.Count];
     private readonly List<SegmentHold> holds = [];
 
+    /// <summary>Whether no hold is requested or granted.</summary>
+    public bool IsEmpty => holds.Count == 0;
+
     /// <summary>Adds a request, which <see cref="Advance"/> decides. Those for one segment are granted in order.</summary>
     public void Request(SegmentHold hold) => holds.Add(hold);
 

@@ -6,6 +6,8 @@ internal sealed partial class ShardReplica
     private readonly List<ShardProposal> heldBack = [];
     private long nextReturnCheck;
 
+    private bool IsHandingOver => Core.TransferTarget != 0 || heldBack.Count > 0;
+
     /// <summary>
     /// Keeps a client's write back while leadership is handed over: none is taken meanwhile, and it lasts some milliseconds, or an election timeout where the other does not answer.
     /// Then the write begins again, here or at the new leader. False: propose it.
@@ -13,7 +15,7 @@ internal sealed partial class ShardReplica
     public bool TryHoldBack(ShardProposal proposal)
     {
         // Also behind those that were held back and have not begun again yet: a client's later write must not overtake its earlier one.
-        if ((Core.TransferTarget == 0 && heldBack.Count == 0) || heldBack.Count >= services.Options.MaxWaitingPerGroup)
+        if (!IsHandingOver || heldBack.Count >= services.Options.MaxWaitingPerGroup)
         {
             return false;
         }

@@ -1,12 +1,8 @@
-using System.Buffers;
+using System.Runtime.InteropServices;
 using ShardConsole.NodeAgent.Coordination.Clocks;
-using ShardConsole.NodeAgent.Load;
-using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
-using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
-using ShardConsole.NodeAgent.Store.Failpoints;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Replication.Groups;
@@ -17,19 +13,16 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 /// </summary>
 internal sealed partial class ShardReplica : GroupReplica, IShardReplica
 {
-    private const int ReplyBytes = 4096;
-    private const int MostReplyBytes = 1 << 20;
-
     private readonly RaftLoop loop;
     private readonly ShardServices services;
     private readonly ShardMachine machine;
     private readonly CheckpointRound checkpoints;
     private readonly LogFetcher fetcher;
-    private readonly List<SegmentReplica> locked = [];
+    private readonly ShardApplier applier;
+    private readonly List<ReadOnlyMemory<byte>> batchEntries = [];
     private readonly EntrySlab slab = new();
     private readonly GroupClock clock = new();
     private readonly Lock[] gates;
-    private ArrayBufferWriter<byte> reply = new(ReplyBytes);
     private ulong servingTerm;
 
     // A timestamp, so that a read compares what the clock says and converts nothing.
@@ -57,6 +50,7 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         this.machine = machine;
         this.record = record;
         gates = [.. machine.Segments.Select(_ => new Lock())];
+        applier = new ShardApplier(this, services);
         checkpoints = new CheckpointRound(this, loop, services);
         fetcher = new LogFetcher(this, loop, services.Store, services.Options);
         Admission = new WriteAdmission(services.Memory, services.Options.MaxWaitingPerGroup);
@@ -105,6 +99,9 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     // Until cluster time is known, a wrong system clock could expire keys.
     private bool KnowsTime => services.Clock?.Status != ClockStatus.Unknown;
 
+    private ProposalOutcome? Refusal =>
+        ServingTerm == 0 ? ProposalOutcome.NotLeader : services.RefusesWrites ? ProposalOutcome.StorageFailed : null;
+
     private long CeilingMs => services.Clock?.CeilingMs ?? long.MaxValue;
 
     /// <inheritdoc/>
@@ -129,8 +126,22 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     }
 
     /// <inheritdoc/>
-    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null) =>
-        Propose(ShardEntryKind.Command, segment, command, mayAddData, waiter, batch);
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter) =>
+        Propose(ShardEntryKind.Command, segment, command, mayAddData, waiter);
+
+    /// <inheritdoc/>
+    public void Propose(ClientWrite[] writes, IBatchWaiter waiter)
+    {
+        var batch = new ProposalBatch(this, services.Memory, writes, waiter);
+        if (Refusal is { } outcome)
+        {
+            batch.Fail(outcome);
+        }
+        else
+        {
+            loop.Propose(batch);
+        }
+    }
 
     /// <inheritdoc/>
     public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter) => Propose(ShardEntryKind.Flush, default, ShardEntryCodec.Flush(segments).AsMemory(ShardEntryCodec.HeadBytes), false, waiter);
@@ -169,16 +180,42 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     public void RaiseTime(long toMs) => clock.Raise(toMs, CeilingMs);
 
     /// <summary>Gives an entry the shard's time. On the loop's thread.</summary>
-    public void Stamp(Span<byte> entry) => Stamp(entry, services.Time.GetUtcNow().ToUnixTimeMilliseconds());
+    public void Stamp(Span<byte> entry) => ShardEntryCodec.RaiseTime(entry, StampAt(services.Time.GetUtcNow().ToUnixTimeMilliseconds()));
 
     /// <summary>Makes the entry of a client's write and proposes it. On the loop's thread, whose time is <paramref name="now"/>: entries of one millisecond share one look at the clock.</summary>
     public bool TryPropose(ShardEntryKind kind, SegmentId segment, ReadOnlySpan<byte> body, ShardProposal proposal, long now)
     {
         var entry = slab.Take(ShardEntryCodec.HeadBytes + body.Length);
         ShardEntryCodec.Write(entry.Span, kind, segment, body);
-        Stamp(entry.Span, now == stampedAt ? lastStampMs : services.Time.GetUtcNow().ToUnixTimeMilliseconds());
-        stampedAt = now;
+        ShardEntryCodec.RaiseTime(entry.Span, NextStamp(now));
         return TryAppend(entry, kind, segment, proposal);
+    }
+
+    /// <summary>Appends all the writes, or none if something may hold one of them back. On the loop's thread.</summary>
+    public bool TryPropose(ReadOnlySpan<ClientWrite> writes, ProposalBatch batch, long now)
+    {
+        if (!IsServing || !Holds.IsEmpty || Checking is { IsHolding: true } || IsHandingOver)
+        {
+            return false;
+        }
+
+        var (timeMs, index) = (NextStamp(now), Core.LastIndex);
+        foreach (var write in writes)
+        {
+            var entry = slab.Take(ShardEntryCodec.HeadBytes + write.Command.Length);
+            ShardEntryCodec.Write(entry.Span, ShardEntryKind.Command, write.Segment, write.Command.Span);
+            ShardEntryCodec.RaiseTime(entry.Span, timeMs);
+            batchEntries.Add(entry);
+        }
+
+        var isProposed = TryPropose(CollectionsMarshal.AsSpan(batchEntries), batch);
+        batchEntries.Clear();
+        foreach (var write in isProposed ? writes : [])
+        {
+            Holds.OnProposed(ShardEntryKind.Command, write.Segment, ++index);
+        }
+
+        return isProposed;
     }
 
     /// <summary>Proposes an entry of a migration; nobody waits, its application is seen by <see cref="Leading"/>. On the loop's thread.</summary>
@@ -199,59 +236,10 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
     }
 
     /// <inheritdoc/>
-    protected override void Expect(ReadOnlySpan<Entry> entries)
-    {
-        machine.Expect(entries);
-        foreach (ref readonly var entry in entries)
-        {
-            if (entry.Data.Length > ShardEntryCodec.HeadBytes && ShardEntryCodec.Head(entry.Data.Span).Segment.Value is var id
-                && id < gates.Length)
-            {
-                CacheHints.Prefetch(gates[id], lines: 1);
-            }
-        }
-    }
+    protected override void Expect(ReadOnlySpan<Entry> entries) => applier.Expect(entries);
 
     /// <inheritdoc/>
-    protected override void Apply(in Entry entry, IEntryWaiter? waiter)
-    {
-        locked.Clear();
-        machine.SegmentsOf(entry, locked);
-        var proposal = waiter as ShardProposal;
-        reply.ResetWrittenCount();
-        var began = proposal is null ? services.Time.GetTimestamp() : 0;
-        var expirations = LazyExpiry.Count;
-        var result = ApplyLocked(entry, proposal, 0);
-        if (proposal is null && locked.Count == 1 && result.Outcome != ApplyOutcome.Nothing)
-        {
-            services.Load.Followed(result.Segment, ProcessorTime.Of(services.Time.GetTimestamp() - began));
-        }
-
-        proposal?.Applied(result.Outcome == ApplyOutcome.Applied, reply);
-        if (reply.Capacity > MostReplyBytes)
-        {
-            // GETDEL and its like answer whole values: one large one would be held for ever, by each shard.
-            reply = new ArrayBufferWriter<byte>(ReplyBytes);
-        }
-
-        if (servingTerm != 0)
-        {
-            services.ExpiredKeys += LazyExpiry.Count - expirations + (result.ExpiredKey ? 1 : 0);
-        }
-
-        if (result.StateChanged)
-        {
-            services.Knowledge.SignalChange();
-        }
-
-        if (Failpoint.IsArmed && MigrationPoints.Of(result) is { } point)
-        {
-            Failpoint.Hit(point);
-        }
-
-        Leading?.OnApplied(entry, result);
-        Checking?.OnApplied(entry, result);
-    }
+    protected override void Apply(ReadOnlySpan<Entry> entries, IEntryWaiter? waiter) => applier.Apply(entries, waiter);
 
     /// <inheritdoc/>
     protected override void OnStepped(long now)
@@ -327,48 +315,24 @@ internal sealed partial class ShardReplica : GroupReplica, IShardReplica
         Volatile.Write(ref heardUntil, heard is { } at ? at + services.Options.FollowerStalenessMs : 0);
     }
 
-    private void Stamp(Span<byte> entry, long utcMs)
+    private long StampAt(long utcMs) => lastStampMs = clock.Stamp(machine.GroupTimeMs, utcMs, CeilingMs);
+
+    private long NextStamp(long now)
     {
-        lastStampMs = clock.Stamp(machine.GroupTimeMs, utcMs, CeilingMs);
-        ShardEntryCodec.RaiseTime(entry, lastStampMs);
+        var utcMs = now == stampedAt ? lastStampMs : services.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        stampedAt = now;
+        return StampAt(utcMs);
     }
 
-    private void Propose(
-        ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null)
+    private void Propose(ShardEntryKind kind, SegmentId segment, ReadOnlyMemory<byte> body, bool mayAddData, IProposalWaiter waiter)
     {
-        if (ServingTerm == 0)
+        if (Refusal is { } outcome)
         {
-            waiter.Complete(ProposalOutcome.NotLeader, default);
-        }
-        else if (services.RefusesWrites)
-        {
-            waiter.Complete(ProposalOutcome.StorageFailed, default);
-        }
-        else
-        {
-            var growthBytes = mayAddData ? services.Memory.Estimate(body.Length, waiter.ExtraBytes) : 0;
-            var proposal = new ShardProposal(this, kind, segment, body, waiter) { GrowthBytes = growthBytes };
-            if (batch is null)
-            {
-                loop.Propose(proposal);
-            }
-            else
-            {
-                batch.Add(loop, proposal);
-            }
-        }
-    }
-
-    private ApplyResult ApplyLocked(in Entry entry, ShardProposal? proposal, int next)
-    {
-        if (next == locked.Count)
-        {
-            return machine.Apply(entry, proposal?.Protocol ?? 2, proposal is null ? null : reply);
+            waiter.Complete(outcome, default);
+            return;
         }
 
-        lock (Gate(locked[next].Id))
-        {
-            return ApplyLocked(entry, proposal, next + 1);
-        }
+        var growthBytes = mayAddData ? services.Memory.Estimate(body.Length, waiter.ExtraBytes) : 0;
+        loop.Propose(new ShardProposal(this, kind, segment, body, waiter) { GrowthBytes = growthBytes });
     }
 }

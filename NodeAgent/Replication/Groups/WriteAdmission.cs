@@ -25,6 +25,9 @@ internal sealed class WriteAdmission(MemoryBudget memory, int maxWaiting)
         }
     }
 
+    /// <summary>Whether writes that take this much memory together would all be started, without waiting.</summary>
+    public bool AdmitsAtOnce(long growthBytes) => waiting.Count == 0 && (growthBytes == 0 || memory.HasRoomFor(growthBytes));
+
     /// <summary>Decides the queued writes that no longer have to wait.</summary>
     public void Resume(long now)
     {

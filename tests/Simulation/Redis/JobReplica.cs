@@ -50,8 +50,10 @@ internal sealed class JobReplica(SimShard shard, SimJobs jobs) : IShardReplica
     public void Commit(SegmentHold hold, ReadOnlyMemory<byte> command, IProposalWaiter waiter) =>
         Post(() => jobs.Commit(hold, command.ToArray(), done => waiter.Complete(Outcome(done), default)));
 
-    public void Propose(
-        SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null) =>
+    public void Propose(ClientWrite[] writes, IBatchWaiter waiter) =>
+        Array.ForEach(writes, write => Propose(write.Segment, write.Command, write.MayAddData, write));
+
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter) =>
         jobs.Propose(command.ToArray(), segment, done => waiter.Complete(Outcome(done), default));
 
     public void ProposeFlush(IReadOnlyList<SegmentId> segments, IProposalWaiter waiter) => throw new NotSupportedException();

@@ -88,6 +88,22 @@ public sealed class WaitingProposalsTests
         Assert.Equal(4, lost.Count);
     }
 
+    [Theory]
+    [InlineData(11UL, 0)]
+    [InlineData(10UL, 1)]
+    public void A_new_term_judges_a_batch_by_its_first_unapplied_entry(ulong logEnd, int lostWaiters)
+    {
+        waiting.Add(3, 10, "batch", count: 3);
+        Assert.Equal("batch", Take(3, 10));
+        waiting.Left(1000);
+
+        waiting.Lead(index => index <= logEnd ? 3UL : 5UL, lost.Add);
+
+        Assert.Equal(lostWaiters, lost.Count);
+        Assert.Equal(lostWaiters == 0 ? 2 : 0, waiting.Count);
+        Assert.Equal(lostWaiters == 0 ? "batch" : null, Take(logEnd == 11 ? 3UL : 5UL, 11));
+    }
+
     private void Add(ulong term, params ulong[] indices)
     {
         foreach (var index in indices)
@@ -96,5 +112,5 @@ public sealed class WaitingProposalsTests
         }
     }
 
-    private string? Take(ulong term, ulong index) => waiting.Take(term, index, overwritten.Add);
+    private string? Take(ulong term, ulong index) => waiting.Take([new Entry(term, index, EntryKind.Normal, default)], overwritten.Add, out _);
 }

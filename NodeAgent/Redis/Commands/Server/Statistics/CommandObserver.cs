@@ -72,7 +72,8 @@ internal sealed class CommandObserver(TimeProvider clock)
     /// <summary>Counts a write that was proposed, when its reply is ready.</summary>
     /// <param name="command">As it was proposed.</param>
     public void Written(
-        CommandSpec spec, byte[] command, bool wasApplied, long ticks, ReadOnlySpan<byte> reply, int replyBytes, ClientSession session)
+        CommandSpec spec, ReadOnlySpan<byte> command, bool wasApplied, long ticks, ReadOnlySpan<byte> reply, int replyBytes,
+        ClientSession session)
     {
         if (!wasApplied && !reply.StartsWith("-UNKNOWN "u8))
         {

@@ -47,6 +47,8 @@ internal sealed class FakeReplica : IShardReplica
 
     public List<Proposal> Kept { get; } = [];
 
+    public List<int> BatchSizes { get; } = [];
+
     public int Confirmations { get; private set; }
 
     public bool ConfirmsWith { get; set; } = true;
@@ -86,7 +88,26 @@ internal sealed class FakeReplica : IShardReplica
         done(ConfirmsWith);
     }
 
-    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter, ProposalBatch? batch = null)
+    /// <summary>Kept writes end one by one, as after a split; others end together.</summary>
+    public void Propose(ClientWrite[] writes, IBatchWaiter waiter)
+    {
+        BatchSizes.Add(writes.Length);
+        if (Keeps)
+        {
+            Array.ForEach(writes, write => Propose(write.Segment, write.Command, write.MayAddData, write));
+            return;
+        }
+
+        foreach (var write in writes)
+        {
+            var reply = new ReplyBuffer();
+            write.Record(Execute(new Proposal(write.Segment, write.Command.ToArray(), write), reply), reply.Written);
+        }
+
+        waiter.Complete(writes);
+    }
+
+    public void Propose(SegmentId segment, ReadOnlyMemory<byte> command, bool mayAddData, IProposalWaiter waiter)
     {
         var proposal = new Proposal(segment, command.ToArray(), waiter);
         if (Keeps)
@@ -105,8 +126,13 @@ internal sealed class FakeReplica : IShardReplica
 
     public void Apply(Proposal proposal)
     {
-        var segment = Segment(proposal.Segment);
         var reply = new ReplyBuffer();
+        proposal.Waiter.Complete(Execute(proposal, reply), reply.Written);
+    }
+
+    private ProposalOutcome Execute(Proposal proposal, ReplyBuffer reply)
+    {
+        var segment = Segment(proposal.Segment);
         var outcome = Refuses ?? ProposalOutcome.Applied;
         lock (Gate(segment.Id))
         {
@@ -121,7 +147,7 @@ internal sealed class FakeReplica : IShardReplica
             }
         }
 
-        proposal.Waiter.Complete(outcome, reply.Written);
+        return outcome;
     }
 
     public bool IsOutOfMemory { get; set; }

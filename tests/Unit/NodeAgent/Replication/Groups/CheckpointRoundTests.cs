@@ -19,7 +19,7 @@ public sealed class CheckpointRoundTests : IDisposable
 {
     private const int Bytes = 300_000;
     private static readonly ConfigurationState Voters = ConfigurationState.OfVoters([1, 2, 3]);
-    private readonly RaftLoopOptions options = new() { TickMs = 60_000, MinLogBytes = 0, QuietAfterMs = int.MaxValue };
+    private readonly RaftLoopOptions options = new() { TickMs = 60_000, MinLogBytes = 0, SharedLogBytes = 0, QuietAfterMs = int.MaxValue };
     private readonly StoreFolder folder = new();
     private readonly Batches batches = new();
     private readonly ShardMachine machine = MachineScript.NewMachine(owned: true);

@@ -45,8 +45,9 @@ internal sealed class LoopGroup(GroupId id, RaftCore core, GroupLog log, RaftLoo
     {
     }
 
-    protected override void Apply(in Entry entry, IEntryWaiter? waiter)
+    protected override void Apply(ReadOnlySpan<Entry> entries, IEntryWaiter? waiter)
     {
+        var entry = entries[0];
         Applying?.Invoke();
         Texts.Add(entry.Data.ToArray());
         (waiter as LoopWaiter)?.Applied();

@@ -45,26 +45,6 @@ public sealed class RaftLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task A_batch_of_proposals_shares_one_commit_and_is_refused_whole_after_the_end()
-    {
-        var (a, b) = await LedAsync();
-        LoopProposal[] Submit()
-        {
-            LoopProposal[] proposals = [new(a), new(b), new(a)];
-            var batch = new ProposalBatch(4);
-            Array.ForEach(proposals, proposal => batch.Add(loop, proposal));
-            batch.Submit();
-            return proposals;
-        }
-
-        Assert.DoesNotContain(Submit(), proposal => proposal.IsRefused);
-        Assert.Equal(["1:2", "2:1"], await writer.NextAsync(Guard));
-
-        loop.Dispose();
-        Assert.All(Submit(), proposal => Assert.True(proposal.IsRefused));
-    }
-
-    [Fact]
     public async Task Nothing_is_applied_or_answered_before_it_is_written()
     {
         var (a, _) = await LedAsync();

@@ -80,6 +80,21 @@ public sealed class StatisticsTests : ToolsNode
     }
 
     [Fact]
+    public void The_slow_log_keeps_a_write_whose_buffer_is_reused()
+    {
+        var (log, session) = (new SlowLog(), new ClientSession(1, "a:1", "b:2", default));
+        log.Resize(2);
+        var buffer = new byte[64];
+        foreach (var key in (string[])["a long key", "b", "c"])
+        {
+            new CommandEncoder().Add("DEL"u8).Add(Encoding.ASCII.GetBytes(key)).CopyTo(buffer);
+            log.Add(buffer.AsSpan(0, 7 + key.Length), 0, 0, session);
+        }
+
+        Assert.Equal(["c"u8.ToArray(), "b"u8.ToArray()], log.Newest(10).Select(command => command.Arguments[1]));
+    }
+
+    [Fact]
     public void Counting_allocates_nothing_even_when_every_write_is_slow()
     {
         var (observer, session) = (new CommandObserver(Clock), new ClientSession(1, "a:1", "b:2", default));
