@@ -1,3 +1,6 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -8,6 +11,8 @@ internal sealed class ExpertWeights(StreamOptions options)
 {
     /// <summary>Horizons that must fit into a first day's history for the learnt weights to count half.</summary>
     private const double IndependentErrors = 8;
+
+    private const int Width = 4;
 
     /// <summary>Fills the weights, which sum to 1. Before any expert can be judged the last value has all of it.</summary>
     public void Fill(SeriesState state, int g, Span<double> weights)
@@ -22,25 +27,45 @@ internal sealed class ExpertWeights(StreamOptions options)
         var sums = state.ErrorSum.AsSpan(g * Experts.Judged, weights.Length);
         var counts = state.ErrorCount.AsSpan(g * Experts.Judged, weights.Length);
         var (best, minimum) = (double.MaxValue, options.MinimumCount);
-        for (var e = 0; e < weights.Length; e++)
+        var vectors = MemoryMarshal.Cast<double, Vector256<double>>(weights);
+        var least = Vector256.Create(best);
+        for (var v = 0; v < vectors.Length; v++)
         {
-            var (isJudged, error) = (counts[e] > minimum, sums[e] / counts[e]);
-            weights[e] = isJudged ? error : double.NaN;
-            best = isJudged ? double.MinNative(best, error) : best;
+            var count = Vector256.Create<double>(counts[(v * Width)..]);
+            var error = Vector256.Create<double>(sums[(v * Width)..]) / count;
+            var isJudged = Vector256.GreaterThan(count, Vector256.Create(minimum));
+            vectors[v] = Vector256.ConditionalSelect(isJudged, error, Vector256.Create(double.NaN));
+            least = Vector256.ConditionalSelect(isJudged, Vector256.MinNative(least, error), least);
+        }
+
+        best = double.MinNative(double.MinNative(least[0], least[1]), double.MinNative(least[2], least[3]));
+        for (var e = vectors.Length * Width; e < weights.Length; e++)
+        {
+            weights[e] = counts[e] > minimum ? sums[e] / counts[e] : double.NaN;
+            best = weights[e] < best ? weights[e] : best;
         }
 
         best = AssumeProfile(state, g, weights, best);
-        double sum = 0, top = 1.02 * best, floor = 0.02 * best;
-        foreach (ref var weight in weights)
+        var total = Vector256<double>.Zero;
+        foreach (ref var vector in vectors)
         {
-            var ratio = top > 0 ? top / (weight + floor) : weight == 0 ? 1 : 0;
-            var square = ratio * ratio;
-            var fourth = square * square;
-            sum += weight = double.IsNaN(weight) ? 0 : fourth * fourth * square;
+            total += vector = WeightsOf(vector, best);
+        }
+
+        var sum = (total[0] + total[1]) + (total[2] + total[3]);
+        var rest = weights[(vectors.Length * Width)..];
+        foreach (ref var weight in rest)
+        {
+            sum += weight = WeightsOf(Vector256.Create(weight), best)[0];
         }
 
         var share = sum > 0 ? 1 / sum : 0;
-        foreach (ref var weight in weights)
+        foreach (ref var vector in vectors)
+        {
+            vector *= share;
+        }
+
+        foreach (ref var weight in rest)
         {
             weight *= share;
         }
@@ -63,6 +88,18 @@ internal sealed class ExpertWeights(StreamOptions options)
         }
 
         return total > 0 ? Math.Max(0, sum / total) : forecasts[Experts.Last];
+    }
+
+    // 0 for an error that is NaN.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<double> WeightsOf(Vector256<double> errors, double best)
+    {
+        var ratio = best > 0
+            ? Vector256.Create(1.02 * best) / (errors + Vector256.Create(0.02 * best))
+            : Vector256.Equals(errors, Vector256<double>.Zero) & Vector256<double>.One;
+        var square = ratio * ratio;
+        var fourth = square * square;
+        return Vector256.AndNot(fourth * fourth * square, Vector256.IsNaN(errors));
     }
 
     // In the first day a far horizon has been judged on one or two independent errors, or on none. Repeating the cycles is safer there.

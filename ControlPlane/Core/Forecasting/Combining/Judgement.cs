@@ -1,3 +1,4 @@
+using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -158,7 +159,16 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
 
         var sums = state.ErrorSum.AsSpan(g * Experts.Judged, Experts.Judged);
         var counts = state.ErrorCount.AsSpan(g * Experts.Judged, Experts.Judged);
-        for (var e = 0; e < sums.Length; e++)
+        var (e, weight) = (0, Vector256.Create((double)every));
+        for (; e + Vector256<double>.Count <= forecasts.Length; e += Vector256<double>.Count)
+        {
+            var errors = Vector256.Abs(Vector256.Create(actual) - Vector256.Create(forecasts, e));
+            var isMissing = Vector256.IsNaN(errors);
+            ((Vector256.Create<double>(sums[e..]) * decay) + Vector256.AndNot(weight * errors, isMissing)).CopyTo(sums[e..]);
+            ((Vector256.Create<double>(counts[e..]) * decay) + Vector256.AndNot(weight, isMissing)).CopyTo(counts[e..]);
+        }
+
+        for (; e < sums.Length; e++)
         {
             var error = Math.Abs(actual - (e < forecasts.Length ? forecasts[e] : combined));
             sums[e] = (sums[e] * decay) + (double.IsNaN(error) ? 0 : every * error);

@@ -29,7 +29,6 @@ internal sealed class ArmaFit
     /// <summary>Share of the newest values below which a forecast has died away.</summary>
     private const double Negligible = 1e-4;
 
-    private readonly double[] best = new double[Lags];
     private readonly double[] found = new double[Lags];
     private readonly Halving halving = new(HalfLifeDays);
 
@@ -74,30 +73,24 @@ internal sealed class ArmaFit
             return;
         }
 
-        var smallest = double.MaxValue;
-        Array.Clear(best);
-        for (var p = 0; p <= P; p++)
+        Span<double> criteria = stackalloc double[(P + 1) * (Q + 1)];
+        ResidualSums(memory, criteria);
+        for (var order = 0; order < criteria.Length; order++)
         {
-            for (var q = 0; q <= Q; q++)
-            {
-                if (!TryFit(memory, p, q, out var rest))
-                {
-                    continue;
-                }
+            var k = (order / (Q + 1)) + (order % (Q + 1)) + 1;
+            var fit = n * Math.Log(Math.Max(criteria[order], 1e-9 * total) / n);
+            criteria[order] = fit + (2 * k) + (2.0 * k * (k + 1) / Math.Max(1, n - k - 1));
+        }
 
-                var k = p + q + 1;
-                var criterion = (n * Math.Log(Math.Max(rest, 1e-9 * total) / n)) + (2 * k) + (2.0 * k * (k + 1) / Math.Max(1, n - k - 1));
-                if (criterion < smallest)
-                {
-                    smallest = criterion;
-                    found.CopyTo(best, 0);
-                }
-            }
+        // The orders are tried from the best on. That without coefficients always fits.
+        for (var best = IndexOfLeast(criteria); !TryFit(memory, best / (Q + 1), best % (Q + 1)); best = IndexOfLeast(criteria))
+        {
+            criteria[best] = double.NaN;
         }
 
         for (var k = 0; k < Lags; k++)
         {
-            memory[Factors + k] = (float)best[k];
+            memory[Factors + k] = (float)found[k];
         }
     }
 
@@ -148,11 +141,57 @@ internal sealed class ArmaFit
         ((Vector128.Create<float>(last) * forget) + products).CopyTo(last);
     }
 
-    // Least squares on the first p lags and q errors; found holds the coefficients, rest what is left of the sum of squares.
-    private bool TryFit(ReadOnlySpan<float> memory, int p, int q, out double rest)
+    private static double Penalty(ReadOnlySpan<float> memory) => (1e-4 * memory[Packed - 1]) + 1e-9;
+
+    // NaN is never the least.
+    private static int IndexOfLeast(ReadOnlySpan<double> values)
+    {
+        var least = 0;
+        for (var k = 1; k < values.Length; k++)
+        {
+            least = values[k] < values[least] ? k : least;
+        }
+
+        return least;
+    }
+
+    // What each order, [p][q], leaves of the sum of squares. The orders are nested, so one elimination of the lags serves them all.
+    private static void ResidualSums(ReadOnlySpan<float> memory, Span<double> sums)
+    {
+        const int Side = Lags + 1;
+        Span<double> a = stackalloc double[Side * Side];
+        for (int i = 0, at = 0; i < Side; i++)
+        {
+            for (var j = 0; j <= i; j++)
+            {
+                a[(i * Side) + j] = memory[at++] + (i == j && i < Lags ? Penalty(memory) : 0);
+            }
+        }
+
+        for (var p = 0; p <= P; p++)
+        {
+            // The two errors and the value, without what the first p lags explain.
+            var (e11, e21, e22) = (a[(P * Side) + P], a[((P + 1) * Side) + P], a[((P + 1) * Side) + P + 1]);
+            var (y1, y2, yy) = (a[(Lags * Side) + P], a[(Lags * Side) + P + 1], a[(Lags * Side) + Lags]);
+            (e22, y2) = (e22 - (e21 * e21 / e11), y2 - (y1 * e21 / e11));
+            sums[p * (Q + 1)] = yy;
+            sums[(p * (Q + 1)) + 1] = yy -= y1 * y1 / e11;
+            sums[(p * (Q + 1)) + 2] = yy - (y2 * y2 / e22);
+            for (var i = p + 1; i < Side && p < P; i++)
+            {
+                var factor = a[(i * Side) + p] / a[(p * Side) + p];
+                for (var j = p + 1; j <= i; j++)
+                {
+                    a[(i * Side) + j] -= factor * a[(j * Side) + p];
+                }
+            }
+        }
+    }
+
+    // Least squares on the first p lags and q errors; found holds the coefficients.
+    private bool TryFit(ReadOnlySpan<float> memory, int p, int q)
     {
         Array.Clear(found);
-        rest = memory[Packed - 1];
         var n = p + q;
         if (n == 0)
         {
@@ -181,7 +220,7 @@ internal sealed class ArmaFit
             cross[i] = memory[(Lags * (Lags + 1) / 2) + chosen[i]];
         }
 
-        if (!Ridge.Solve(gram, cross, (1e-4 * rest) + 1e-9, zero, solution))
+        if (!Ridge.Solve(gram, cross, Penalty(memory), zero, solution))
         {
             return false;
         }
@@ -189,7 +228,6 @@ internal sealed class ArmaFit
         for (var k = 0; k < n; k++)
         {
             found[chosen[k]] = solution[k];
-            rest -= solution[k] * cross[k];
         }
 
         return Stable(found.AsSpan(0, P), 1) && Stable(found.AsSpan(P, Q), -1);

@@ -29,6 +29,7 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
     private readonly double[] none = new double[Terms];
     private readonly double[] beta = new double[Terms];
     private readonly double[] penalties = new double[Terms];
+    private readonly PendingRows pending = new(Terms);
     private readonly ArmaFit fit = new();
     private readonly Halving halving = new(HalfLifeDays);
     private readonly Halving batch = new(HalfLifeDays, Cadence.Batch);
@@ -62,13 +63,19 @@ internal sealed class HarmonicRegression(int transform, Waves waves) : IExpert
             var forget = halving.Of(d);
             var usual = memory[Size + 1] > 12 ? memory[Size] / memory[Size + 1] : double.MaxValue;
             var weight = Math.Abs(error) <= 3 * usual ? 1 : 3 * usual / Math.Abs(error);
-            Ridge.Add(memory[..Cross], memory[Cross..Beta], x, (float)weight, z);
+            pending.Add(memory[..Beta], x, (float)weight, z);
             memory[Size] = (float)((memory[Size] * forget) + Math.Min(Math.Abs(error), 6 * usual));
             memory[Size + 1] = (float)((memory[Size + 1] * forget) + 1);
         }
 
         fit.Learn(memory[Errors..Size], error, work.Known[i], d);
-        if (i % Cadence.Batch == Cadence.Batch - 1)
+        var endsBatch = i % Cadence.Batch == Cadence.Batch - 1;
+        if (endsBatch || i == series.Length - 1)
+        {
+            pending.Flush(memory[..Beta]);
+        }
+
+        if (endsBatch)
         {
             Solve(series, memory, i);
         }

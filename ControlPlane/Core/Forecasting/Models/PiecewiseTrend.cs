@@ -44,6 +44,7 @@ internal sealed class PiecewiseTrend : IExpert
     private static readonly float[] Places = [.. Enumerable.Range(1, Changes).Select(c => (float)(ChangeRange * c / (Changes + 1)))];
 
     private readonly Waves waves = new(Daily, Weekly);
+    private readonly PendingRows pending = new(Terms);
     private readonly float[] x = new float[Terms];
     private readonly double[] none = new double[Terms];
     private readonly double[] beta = new double[Terms];
@@ -81,7 +82,7 @@ internal sealed class PiecewiseTrend : IExpert
                 z = Math.Clamp(z, expected - Farthest, expected + Farthest);
             }
 
-            Ridge.Add(memory[..Cross], memory[Cross..Beta], x, each, z);
+            pending.Add(memory[..Beta], x, each, z);
             memory[Tally] += each * z * z;
             memory[Tally + 1] += each;
         }
@@ -89,6 +90,7 @@ internal sealed class PiecewiseTrend : IExpert
         var every = Math.Max(1, Math.Min(d / 12, (i + 1) / 4));
         if (i == series.Length - 1 || (i % every == every - 1 && Replay.Solves(series, i, every)))
         {
+            pending.Flush(memory[..Beta]);
             Solve(series, memory);
         }
     }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -12,34 +13,6 @@ internal static class Ridge
 {
     private const int Floats = 8;
     private const int Doubles = 4;
-
-    /// <summary>A ← A + ω x xᵀ, b ← b + ω x r.</summary>
-    [SkipLocalsInit]
-    public static void Add(Span<float> gram, Span<float> cross, ReadOnlySpan<float> x, float weight, float target)
-    {
-        ArgumentOutOfRangeException.ThrowIfNotEqual(gram.Length, x.Length * (x.Length + 1) / 2);
-
-        // Each row of products is written in whole vectors, and the next row overwrites the excess.
-        Span<float> padded = stackalloc float[x.Length + Floats];
-        Span<float> products = stackalloc float[gram.Length + Floats];
-        x.CopyTo(padded);
-        padded.Slice(x.Length, Floats).Clear();
-        ref var values = ref MemoryMarshal.GetReference(padded);
-        ref var product = ref MemoryMarshal.GetReference(products);
-        for (int i = 0, at = 0; i < x.Length; at += ++i)
-        {
-            var scaled = weight * x[i];
-            var many = Vector256.Create(scaled);
-            for (var j = 0; j <= i; j += Floats)
-            {
-                (many * Vector256.LoadUnsafe(ref values, (nuint)j)).StoreUnsafe(ref product, (nuint)(at + j));
-            }
-
-            cross[i] += scaled * target;
-        }
-
-        VectorOps.Add(gram, products);
-    }
 
     /// <summary>Multiplies A and b.</summary>
     public static void Decay(Span<float> gram, Span<float> cross, float factor)
@@ -55,6 +28,14 @@ internal static class Ridge
         var half = values.GetLower() + values.GetUpper();
         return (half[0] + half[1]) + (half[2] + half[3]);
     }
+
+    /// <summary>The <see cref="Sum"/> of each of four vectors.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static Vector128<float> Sums(Vector256<float> a, Vector256<float> b, Vector256<float> c, Vector256<float> d) => Sse3.IsSupported
+        ? Sse3.HorizontalAdd(
+            Sse3.HorizontalAdd(a.GetLower() + a.GetUpper(), b.GetLower() + b.GetUpper()),
+            Sse3.HorizontalAdd(c.GetLower() + c.GetUpper(), d.GetLower() + d.GetUpper()))
+        : Vector128.Create(Sum(a), Sum(b), Sum(c), Sum(d));
 
     /// <summary>Σ a b.</summary>
     public static float Dot(ReadOnlySpan<float> a, ReadOnlySpan<float> b)
@@ -94,69 +75,46 @@ internal static class Ridge
     }
 
     /// <summary>The same with a penalty of its own for each coefficient.</summary>
+    [SkipLocalsInit]
     public static bool Solve(ReadOnlySpan<float> gram, ReadOnlySpan<float> cross, ReadOnlySpan<double> ridge, ReadOnlySpan<double> prior, Span<double> beta)
     {
-        // Elimination of the upper triangle, whose rows lie in a piece, with b as one more column. What gathers below the diagonal is never read.
+        // Elimination of the upper triangle, with b as one more column. What gathers below the diagonal is never read.
         var n = cross.Length;
         ArgumentOutOfRangeException.ThrowIfNotEqual(gram.Length, n * (n + 1) / 2);
-        var stride = (n + Doubles) / Doubles * Doubles;
-        Span<double> rows = stackalloc double[(n + Doubles) * stride];
+        var stride = (n + (2 * Doubles)) / (2 * Doubles) * (2 * Doubles);
+        Span<double> rows = stackalloc double[n * stride];
+        Span<double> scaled = stackalloc double[n * stride];
+        rows.Clear();
         for (int i = 0, from = 0; i < n; from += ++i)
         {
-            for (var j = 0; j <= i; j++)
+            ref var column = ref rows[i];
+            var values = gram.Slice(from, i + 1);
+            for (var j = 0; j < values.Length; j++)
             {
-                rows[(j * stride) + i] = gram[from + j];
+                Unsafe.Add(ref column, j * stride) = values[j];
             }
 
             rows[(i * stride) + i] += ridge[i];
             rows[(i * stride) + n] = cross[i];
         }
 
-        ref var a = ref MemoryMarshal.GetReference(rows);
-        for (var j = 0; j < n; j++)
+        for (var i = 0; i < n; i++)
         {
-            var pivot = rows[(j * stride) + j];
-            if (!(pivot > 0))
+            if (!Eliminate(ref rows[0], ref scaled[0], stride, i))
             {
                 return false;
             }
-
-            ref var above = ref Unsafe.Add(ref a, j * stride);
-            var inverse = 1 / pivot;
-
-            // Four rows at a time share the loads of the pivot's row. Rows past the last one are padding.
-            for (var i = j + 1; i < n; i += Doubles)
-            {
-                var factors = Vector256.LoadUnsafe(ref above, (nuint)i) * inverse;
-                var (first, second) = (Vector256.Create(factors[0]), Vector256.Create(factors[1]));
-                var (third, fourth) = (Vector256.Create(factors[2]), Vector256.Create(factors[3]));
-                for (var k = i / Doubles * Doubles; k < stride; k += Doubles)
-                {
-                    var source = Vector256.LoadUnsafe(ref above, (nuint)k);
-                    ref var row = ref Unsafe.Add(ref a, (i * stride) + k);
-                    Subtract(ref row, first * source);
-                    Subtract(ref Unsafe.Add(ref row, stride), second * source);
-                    Subtract(ref Unsafe.Add(ref row, 2 * stride), third * source);
-                    Subtract(ref Unsafe.Add(ref row, 3 * stride), fourth * source);
-                }
-            }
         }
 
-        Span<double> y = stackalloc double[n];
+        // By columns, so that the subtractions of one step do not wait for each other.
         for (var i = n - 1; i >= 0; i--)
         {
-            var rest = rows[(i * stride) + n];
-            for (var k = i + 1; k < n; k++)
+            var y = scaled[(i * stride) + n];
+            beta[i] = prior[i] + y;
+            for (var at = 0; at < i * stride; at += stride)
             {
-                rest -= rows[(i * stride) + k] * y[k];
+                scaled[at + n] -= scaled[at + i] * y;
             }
-
-            y[i] = rest / rows[(i * stride) + i];
-        }
-
-        for (var i = 0; i < n; i++)
-        {
-            beta[i] = prior[i] + y[i];
         }
 
         return true;
@@ -178,6 +136,54 @@ internal static class Ridge
     private static Vector256<float> Product(ref float x, ref float y, int i) =>
         Vector256.LoadUnsafe(ref x, (nuint)i) * Vector256.LoadUnsafe(ref y, (nuint)i);
 
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static void Subtract(ref double at, Vector256<double> values) => (Vector256.LoadUnsafe(ref at) - values).StoreUnsafe(ref at);
+    // Subtracts all earlier rows from row i, in registers, and stores it also divided by its pivot. False if that is not positive.
+    private static bool Eliminate(ref double rows, ref double scaled, int stride, int i)
+    {
+        var (step, row, first) = ((nuint)stride, (nuint)(i * stride), (nuint)(i / (2 * Doubles) * (2 * Doubles)));
+        ref var factors = ref Unsafe.Add(ref scaled, i);
+        var k = first;
+        for (; k + (4 * Doubles) <= step; k += 4 * Doubles)
+        {
+            ref var column = ref Unsafe.Add(ref rows, k);
+            var (a, b) = (Vector256.LoadUnsafe(ref column, row), Vector256.LoadUnsafe(ref column, row + Doubles));
+            var (c, d) = (Vector256.LoadUnsafe(ref column, row + (2 * Doubles)), Vector256.LoadUnsafe(ref column, row + (3 * Doubles)));
+            for (nuint above = 0; above < row; above += step)
+            {
+                var factor = Vector256.Create(Unsafe.Add(ref factors, above));
+                a -= factor * Vector256.LoadUnsafe(ref column, above);
+                b -= factor * Vector256.LoadUnsafe(ref column, above + Doubles);
+                c -= factor * Vector256.LoadUnsafe(ref column, above + (2 * Doubles));
+                d -= factor * Vector256.LoadUnsafe(ref column, above + (3 * Doubles));
+            }
+
+            a.StoreUnsafe(ref column, row);
+            b.StoreUnsafe(ref column, row + Doubles);
+            c.StoreUnsafe(ref column, row + (2 * Doubles));
+            d.StoreUnsafe(ref column, row + (3 * Doubles));
+        }
+
+        if (k < step)
+        {
+            ref var column = ref Unsafe.Add(ref rows, k);
+            var (a, b) = (Vector256.LoadUnsafe(ref column, row), Vector256.LoadUnsafe(ref column, row + Doubles));
+            for (nuint above = 0; above < row; above += step)
+            {
+                var factor = Vector256.Create(Unsafe.Add(ref factors, above));
+                a -= factor * Vector256.LoadUnsafe(ref column, above);
+                b -= factor * Vector256.LoadUnsafe(ref column, above + Doubles);
+            }
+
+            a.StoreUnsafe(ref column, row);
+            b.StoreUnsafe(ref column, row + Doubles);
+        }
+
+        var pivot = Unsafe.Add(ref rows, row + (nuint)i);
+        var inverse = Vector256.Create(1 / pivot);
+        for (k = first; k < step; k += Doubles)
+        {
+            (Vector256.LoadUnsafe(ref rows, row + k) * inverse).StoreUnsafe(ref scaled, row + k);
+        }
+
+        return pivot > 0;
+    }
 }

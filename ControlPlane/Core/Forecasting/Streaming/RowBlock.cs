@@ -15,6 +15,7 @@ internal sealed class RowBlock
 
     // The products take four columns at a time, so the weights also pad the features and the target to sixteen.
     private const int WeightsAt = TargetAt + 1;
+    private const int ScaledAt = WeightsAt + 1;
 
     private Vector256<float>[] cells = [];
     private int rows;
@@ -28,7 +29,7 @@ internal sealed class RowBlock
     public void Resize(int count)
     {
         (rows, stride) = (count, (count + Width - 1) / Width);
-        cells = cells.Length < (WeightsAt + 1) * stride ? new Vector256<float>[(WeightsAt + 1) * stride] : cells;
+        cells = cells.Length < (ScaledAt + 1) * stride ? new Vector256<float>[(ScaledAt + 1) * stride] : cells;
         for (var column = 0; column <= WeightsAt && stride > 0; column++)
         {
             cells[((column + 1) * stride) - 1] = default;
@@ -69,41 +70,47 @@ internal sealed class RowBlock
     }
 
     /// <summary>A ← λ A + Σ ω x xᵀ and b ← λ b + Σ ω x r, with A as a packed lower triangle.</summary>
+    [SkipLocalsInit]
     public void AddTo(Span<float> gram, Span<float> cross, float keep)
     {
-        Span<float> sums = stackalloc float[WeightsAt + 1];
+        // The target's row of the triangle is b. Each row is written in whole vectors, and the next one overwrites the excess.
+        Span<float> sums = stackalloc float[SeriesState.Packed + WeightsAt + 1];
         for (int i = 0, at = 0; i <= TargetAt; at += ++i)
         {
-            for (var j = 0; j <= i; j += 4)
-            {
-                Products(i, j).CopyTo(sums[j..]);
-            }
-
-            var row = i == TargetAt ? cross : gram.Slice(at, i + 1);
-            for (var j = 0; j < row.Length; j++)
-            {
-                row[j] = (row[j] * keep) + sums[j];
-            }
+            Products(i, sums[at..]);
         }
+
+        Ridge.Decay(gram, cross, keep);
+        VectorOps.Add(gram, sums);
+        VectorOps.Add(cross, sums[SeriesState.Packed..]);
     }
 
     private Span<Vector256<float>> Vectors(int column) => cells.AsSpan(column * stride, stride);
 
-    // The weighted products of column i with the four columns from j.
-    private Vector128<float> Products(int i, int j)
+    // The weighted products of column i with the columns up to it, four at a time.
+    private void Products(int i, Span<float> sums)
     {
-        Span<Vector256<float>> own = Vectors(i), weights = Vectors(WeightsAt);
-        ref var others = ref MemoryMarshal.GetReference(cells.AsSpan(j * stride, 4 * stride));
-        Vector256<float> a = default, b = default, c = default, d = default;
-        for (int k = 0, n = stride; k < own.Length; k++)
+        Span<Vector256<float>> own = Vectors(i), weights = Vectors(WeightsAt), scaled = Vectors(ScaledAt);
+        for (var k = 0; k < scaled.Length; k++)
         {
-            var scaled = own[k] * weights[k];
-            a += scaled * Unsafe.Add(ref others, k);
-            b += scaled * Unsafe.Add(ref others, n + k);
-            c += scaled * Unsafe.Add(ref others, (2 * n) + k);
-            d += scaled * Unsafe.Add(ref others, (3 * n) + k);
+            scaled[k] = own[k] * weights[k];
         }
 
-        return Vector128.Create(Ridge.Sum(a), Ridge.Sum(b), Ridge.Sum(c), Ridge.Sum(d));
+        var n = (nuint)stride;
+        for (var j = 0; j <= i; j += 4)
+        {
+            ref var others = ref MemoryMarshal.GetReference(cells.AsSpan(j * stride, 4 * stride));
+            Vector256<float> a = default, b = default, c = default, d = default;
+            foreach (var factor in scaled)
+            {
+                a += factor * others;
+                b += factor * Unsafe.Add(ref others, n);
+                c += factor * Unsafe.Add(ref others, 2 * n);
+                d += factor * Unsafe.Add(ref others, 3 * n);
+                others = ref Unsafe.Add(ref others, 1);
+            }
+
+            Ridge.Sums(a, b, c, d).CopyTo(sums[j..]);
+        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
@@ -6,24 +7,35 @@ namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
 public sealed class RidgeTests
 {
     [Theory]
-    [InlineData(1)]
-    [InlineData(7)]
-    [InlineData(8)]
-    [InlineData(14)]
-    [InlineData(25)]
-    [InlineData(36)]
-    public void An_observation_is_added_to_every_product(int n)
+    [InlineData(1, 1)]
+    [InlineData(15, 16)]
+    [InlineData(16, 17)]
+    [InlineData(25, 12)]
+    [InlineData(36, 40)]
+    public void Flushed_observations_are_added_to_every_product_once(int n, int count)
     {
-        var random = new Random(n);
-        float[] x = Numbers(random, n), gram = Numbers(random, n * (n + 1) / 2), cross = Numbers(random, n);
-        var (expectedGram, expectedCross) = ((float[])gram.Clone(), (float[])cross.Clone());
-        x[n / 2] = n > 1 ? 0 : x[0];
-        Accumulate(expectedGram, expectedCross, x, 0.7f, 2.5f);
+        var (random, pending) = (new Random(n), new PendingRows(n));
+        float[] gram = Numbers(random, n * (n + 1) / 2), cross = Numbers(random, n), equations = [.. gram, .. cross];
+        for (var k = 0; k < count; k++)
+        {
+            var row = Numbers(random, n + 2);
+            Accumulate(gram, cross, row.AsSpan(0, n), row[n], row[n + 1]);
+            pending.Add(equations, row.AsSpan(0, n), row[n], row[n + 1]);
+        }
 
-        Ridge.Add(gram, cross, x, 0.7f, 2.5f);
+        pending.Flush(equations);
+        pending.Flush(equations);
 
-        Close(expectedGram, gram);
-        Close(expectedCross, cross);
+        Close([.. gram, .. cross], equations);
+    }
+
+    [Fact]
+    public void Four_sums_at_once_have_the_bits_of_single_ones()
+    {
+        var random = new Random(1);
+        var vectors = Enumerable.Range(0, 4).Select(_ => Vector256.Create(Numbers(random, 8))).ToArray();
+
+        Assert.Equal(Vector128.Create(Array.ConvertAll(vectors, Ridge.Sum)), Ridge.Sums(vectors[0], vectors[1], vectors[2], vectors[3]));
     }
 
     [Theory]
@@ -55,8 +67,10 @@ public sealed class RidgeTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(6)]
+    [InlineData(7)]
+    [InlineData(8)]
     [InlineData(14)]
+    [InlineData(25)]
     [InlineData(36)]
     public void What_is_solved_satisfies_its_equations(int n)
     {
@@ -65,7 +79,7 @@ public sealed class RidgeTests
         var cross = new float[n];
         for (var k = 0; k < 2 * n; k++)
         {
-            Ridge.Add(gram, cross, Numbers(random, n), 1, (float)random.NextDouble());
+            Accumulate(gram, cross, Numbers(random, n), 1, (float)random.NextDouble());
         }
 
         var (prior, beta) = (Enumerable.Repeat(3.0, n).ToArray(), new double[n]);
