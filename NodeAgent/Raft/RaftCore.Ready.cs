@@ -91,6 +91,9 @@ internal sealed partial class RaftCore
         return entries;
     }
 
+    /// <summary>True from the step that accepts a snapshot until its <see cref="Ready"/> is advanced.</summary>
+    public bool IsInstallingSnapshot => log.PendingSnapshot is not null;
+
     /// <summary>The driver has applied what <see cref="TakeCommitted"/> answered.</summary>
     public void NoteApplied(IReadOnlyList<Entry> committed) => FinishApply(committed);
 

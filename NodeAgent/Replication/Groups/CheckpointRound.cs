@@ -86,7 +86,8 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
 
     private void Pump()
     {
-        if (mark is null)
+        // Until a received snapshot is installed, memory holds the old segments, and their checkpoints would overwrite its own.
+        if (mark is null || replica.Core.IsInstallingSnapshot)
         {
             return;
         }

@@ -127,6 +127,26 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     /// <summary>A message of another replica.</summary>
     public virtual void Receive(RaftMessage message, long now) => core.Step(message, now);
 
+    /// <summary>
+    /// Hands a complete snapshot to Raft. False if its data cannot be read, or if an earlier one is still being installed, whose data
+    /// must stay as they are; the leader then tries again.
+    /// </summary>
+    public bool TryReceive(SnapshotRequest request, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts, long now)
+    {
+        if (core.IsInstallingSnapshot || !Stage(request.Mark, record, parts))
+        {
+            return false;
+        }
+
+        Receive(request, now);
+        if (!core.IsInstallingSnapshot)
+        {
+            Unstage();
+        }
+
+        return true;
+    }
+
     /// <summary>What the writer adds to its batch beside the log: a received snapshot's data. On the writer's thread, while <see cref="Outstanding"/> stands.</summary>
     public abstract void AddSnapshotTo(StoreBatch batch, SnapshotMark mark);
 
@@ -218,6 +238,11 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
 
     /// <summary>Keeps a received snapshot's data until Raft takes its mark; false where they cannot be read.</summary>
     public abstract bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts);
+
+    /// <summary>Drops the staged data, which Raft does not need.</summary>
+    protected virtual void Unstage()
+    {
+    }
 
     /// <summary>A hint that these entries, a few, will be applied next.</summary>
     protected virtual void Expect(ReadOnlySpan<Entry> entries)

@@ -18,6 +18,7 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     private readonly LogFetcher fetcher;
     private ReadOnlyMemory<byte> record;
     private MetaState? staged;
+    private ReadOnlyMemory<byte> stagedRecord;
     private bool writing;
     private int replaced;
     private bool unpublished;
@@ -89,6 +90,12 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     /// <inheritdoc/>
     public override void OnTick(long now)
     {
+        // The state in memory is older than a snapshot that is being installed, and must not be written over it.
+        if (Core.IsInstallingSnapshot)
+        {
+            return;
+        }
+
         if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, 2L * record.Length) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index)
         {
             return;
@@ -129,8 +136,7 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     /// <inheritdoc/>
     public override bool Stage(SnapshotMark mark, ReadOnlyMemory<byte> received, IReadOnlyList<SnapshotPart> parts)
     {
-        staged = MetaState.Decode(received.Span);
-        record = staged is null ? record : received;
+        (staged, stagedRecord) = (MetaState.Decode(received.Span), received);
         return staged is not null;
     }
 
@@ -138,7 +144,7 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     public override void AddSnapshotTo(StoreBatch batch, SnapshotMark mark)
     {
         Interlocked.Increment(ref replaced);
-        batch.SetRecord(Id, record);
+        batch.SetRecord(Id, stagedRecord);
     }
 
     /// <inheritdoc/>
@@ -188,9 +194,13 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     protected override void OnSnapshotInstalled(SnapshotMark mark)
     {
         Machine.Restore(staged ?? throw new InvalidOperationException($"Raft takes a snapshot of the meta group at {mark.Index}, whose data were not received."));
-        staged = null;
+        record = stagedRecord;
+        Unstage();
         Publish();
     }
+
+    /// <inheritdoc/>
+    protected override void Unstage() => (staged, stagedRecord) = (null, default);
 
     /// <inheritdoc/>
     protected override void OnStepped(long now)

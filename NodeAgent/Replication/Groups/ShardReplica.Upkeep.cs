@@ -94,7 +94,7 @@ internal sealed partial class ShardReplica
             }
         }
 
-        staged?.Dispose();
+        Unstage();
         staged = new StagedSnapshot(mark, received, time, tables);
         return true;
     }
@@ -166,8 +166,7 @@ internal sealed partial class ShardReplica
         RefuseHeldBack();
         checkpoints.Replaced();
         checkpoints.Abandon();
-        staged?.Dispose();
-        staged = null;
+        Unstage();
         foreach (var segment in machine.Segments)
         {
             lock (Gate(segment.Id))
@@ -177,6 +176,13 @@ internal sealed partial class ShardReplica
                 segment.Table = null;
             }
         }
+    }
+
+    /// <inheritdoc/>
+    protected override void Unstage()
+    {
+        staged?.Dispose();
+        staged = null;
     }
 
     private StagedSnapshot StagedFor(SnapshotMark mark) => staged is { } snapshot && snapshot.Mark.Index == mark.Index && snapshot.Mark.Term == mark.Term

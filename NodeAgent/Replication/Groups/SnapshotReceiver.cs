@@ -87,7 +87,7 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
             return false;
         }
 
-        if (!group.Stage(request.Mark, content.AsMemory(4, length), transfer.Parts))
+        if (!group.TryReceive(request, content.AsMemory(4, length), transfer.Parts, now))
         {
             return false;
         }
@@ -95,7 +95,6 @@ internal sealed class SnapshotReceiver(PeerHub hub, SnapshotOptions options)
         // The transfer itself stays known, in case the answer is lost.
         transfer.Parts.Clear();
         Received++;
-        group.Receive(request, now);
         return true;
     }
 

@@ -115,6 +115,92 @@ public sealed class CheckpointRoundTests : IDisposable
     }
 
     [Fact]
+    public async Task No_round_writes_the_old_segments_while_a_snapshot_is_being_installed()
+    {
+        await DrainAsync();
+        var written = new Entry(1, 3, EntryKind.Normal, MachineScript.Command(MachineScript.Segment, "k", new string('b', Bytes)));
+        StoreFolder.MustCommit(store, batch => batch.Append(replica.Id, [written]));
+        await OnLoopAsync(() =>
+        {
+            log.Append([written]);
+            replica.ApplyAll([written]);
+            Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), [Newer()], 0));
+            var ready = replica.Core.TakeReady();
+            StoreFolder.MustCommit(store, batch =>
+            {
+                batch.InstallSnapshot(replica.Id, ready.Snapshot!);
+                replica.AddSnapshotTo(batch, ready.Snapshot!);
+            });
+
+            // A tick between the writer's commit and the loop's hearing of it.
+            replica.OnTick(0);
+            replica.Persisted(ready);
+            replica.Core.Advance(ready);
+        });
+
+        var end = false;
+        await OnLoopAsync(() => loop.Write(new StoreStep(0, _ => { }, () => end = true)));
+        while (!end)
+        {
+            await CommitAsync(await batches.NextAsync(Guard), _ => { });
+        }
+
+        Assert.Equal("new", Stored());
+    }
+
+    [Fact]
+    public Task A_second_snapshot_is_refused_until_the_first_is_installed() => OnLoopAsync(() =>
+    {
+        Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), [Newer()], 0));
+        var ready = replica.Core.TakeReady();
+
+        Assert.False(replica.TryReceive(Request(12), replica.RecordNow(), [], 0));
+
+        replica.Persisted(ready);
+        replica.Core.Advance(ready);
+        Assert.Equal("new", MachineScript.Look(machine.Segment(MachineScript.Segment), "k"));
+        Assert.True(replica.TryReceive(Request(12), replica.RecordNow(), [], 0));
+    });
+
+    [Fact]
+    public void The_meta_group_keeps_its_own_record_if_Raft_ignores_a_snapshot()
+    {
+        byte[] own = [1, 2, 3];
+        var meta = Meta(new GroupLog(new HardState(1, 0, 20), new SnapshotMark(20, 1, Voters)), own);
+
+        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), [], 0));
+
+        Assert.Equal(own, meta.SnapshotRecord.ToArray());
+    }
+
+    [Fact]
+    public async Task The_meta_group_starts_no_snapshot_of_its_own_while_one_is_being_installed()
+    {
+        await DrainAsync();
+        var held = new GroupLog(new HardState(1, 0, 1), new SnapshotMark(1, 1, Voters));
+        var (meta, entry) = (Meta(held, default), new Entry(1, 2, EntryKind.Normal, default));
+        held.Append([entry]);
+        meta.ApplyAll([entry]);
+        options.MinMetaLogBytes = 0;
+        Assert.True(meta.TryReceive(Request(9), new MetaMachine().State.Encode(), [], 0));
+        var ready = meta.Core.TakeReady();
+        meta.AddSnapshotTo(new StoreBatch(), ready.Snapshot!);
+
+        meta.OnTick(0);
+
+        // Its next own snapshot is the first that reaches the store.
+        meta.Persisted(ready);
+        meta.Core.Advance(ready);
+        Entry[] later = [.. Enumerable.Range(10, 2 * meta.SnapshotRecord.Length).Select(i => new Entry(2, (ulong)i, EntryKind.Normal, default))];
+        held.Append(later);
+        meta.ApplyAll(later);
+        meta.OnTick(0);
+        var batch = new StoreBatch();
+        (await batches.NextAsync(Guard))[0].AddTo(batch);
+        Assert.Equal(later[^1].Index, batch.Operations.Single(operation => operation.Kind == StoreOperationKind.Snapshot).Mark!.Index);
+    }
+
+    [Fact]
     public async Task The_state_of_the_meta_group_is_not_written_over_one_that_was_received_meanwhile()
     {
         var (first, state) = (new SnapshotMark(1, 1, Voters), new MetaMachine().State.Encode());
@@ -122,8 +208,7 @@ public sealed class CheckpointRoundTests : IDisposable
         // Enough of them that the state is due again, whatever it takes.
         Entry[] entries = [.. Enumerable.Range(2, state.Length).Select(i => new Entry(1, (ulong)i, EntryKind.Normal, default))];
         var held = new GroupLog(new HardState(1, 0, 1), first);
-        var core = new RaftCore(new RaftOptions { Id = 1, Random = new Random(1) }, held, 1);
-        var meta = new MetaReplica(new MetaMachine(), core, held, default, loop, new ShardServices(options, new ClusterKnowledge(Reports.N1, new Alone()), store, null!, new FakeLoad(), null!, TimeProvider.System, 0));
+        var meta = Meta(held, default);
         held.Append(entries);
         meta.ApplyAll(entries);
         options.MinMetaLogBytes = 0;
@@ -157,6 +242,16 @@ public sealed class CheckpointRoundTests : IDisposable
         {
             await CommitAsync(await batches.NextAsync(Guard), _ => { });
         }
+    }
+
+    private static SnapshotRequest Request(ulong index) => new(2, 1, 2, new SnapshotMark(index, 2, Voters));
+
+    private MetaReplica Meta(GroupLog held, ReadOnlyMemory<byte> record)
+    {
+        var core = new RaftCore(new RaftOptions { Id = 1, Random = new Random(1) }, held, held.Snapshot.Index);
+        var knowledge = new ClusterKnowledge(Reports.N1, new Alone());
+        var services = new ShardServices(options, knowledge, store, null!, new FakeLoad(), null!, TimeProvider.System, 0);
+        return new MetaReplica(new MetaMachine(), core, held, record, loop, services);
     }
 
     private static SnapshotPart Newer()
