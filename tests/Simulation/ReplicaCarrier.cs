@@ -154,7 +154,11 @@ internal sealed class ReplicaCarrier(SimReplica replica)
     private void AskWhetherKept()
     {
         var node = replica.Node;
-        var named = replica.Group == GroupId.Meta || node.Meta.Machine.State.Map.Find(replica.Group.Shard)?.Replicas.Contains(new NodeId(node.Id)) != false;
+
+        // A node outside the meta group learns of a new shard only by gossip.
+        var shard = replica.Group == GroupId.Meta ? null
+            : node.Meta.Machine.State.Map.Find(replica.Group.Shard) ?? World.Reference.Meta.State.Map.Find(replica.Group.Shard);
+        var named = shard?.Replicas.Contains(new NodeId(node.Id)) != false;
         if (World.Now % 500 == 0 && replica.OpenedBy is { } openedBy && (!named || replica.Core!.Leader == 0 || !replica.Core.Configuration.Contains(node.Id)))
         {
             node.Send(World.LeaderOf(replica.Group), new AskKept(replica.Group, openedBy));

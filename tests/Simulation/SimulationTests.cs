@@ -91,6 +91,7 @@ public sealed class SimulationTests
     [InlineData("replicas", 3_100_079, 4000)] // A candidate was elected after it had applied the configuration that removed it: it led on, and could propose nothing.
     [InlineData("churn", 3_100_108, 4000)] // A leader that had proposed a change learned that it was cancelled and reported the replicas of before; then the change was applied.
     [InlineData("churn", 920_051, 8000)] // An order to open came after everything was at rest: the end looked before its copy had asked whether it may stay.
+    [InlineData("joins", 27_579_051, 8000)] // A removed learner on a node outside the meta group never asked whether it may stay.
     public void A_run_that_once_failed_holds(string profile, int seed, int steps, int nodes = 3) => Seeds.Run(SimOptions.Of(profile, seed)! with { DisturbedMs = steps, Nodes = nodes });
 
     /// <summary>Other seeds in every run; SIM_SEED repeats one that failed, SIM_COUNT runs more.</summary>
