@@ -34,17 +34,20 @@ public sealed class ArmaFitTests
     }
 
     [Fact]
-    public void An_explosive_series_gets_a_forecast_that_does_not_grow()
+    public void An_explosive_order_is_rejected()
     {
-        var (fit, memory, forecast) = (new ArmaFit(), new float[ArmaFit.Size], new double[1]);
-        for (var i = 0; i < 100; i++)
+        var (fit, memory, random, value) = (new ArmaFit(), new float[ArmaFit.Size], new Random(1), 10.0);
+        for (var i = 0; i < 200; i++)
         {
-            fit.Learn(memory, Math.Pow(1.05, i), known: true, Day);
+            fit.Learn(memory, value = (1.01 * value) + (0.1 * (random.NextDouble() - 0.5)), known: true, Day);
+            if (i % 12 == 11)
+            {
+                fit.Solve(memory, Day);
+            }
         }
 
-        fit.Solve(memory, Day);
-
-        ArmaFit.Forecast(memory, [200], isCumulative: false, forecast);
-        Assert.InRange(forecast[0], -100, 100);
+        var forecast = new double[1];
+        ArmaFit.Forecast(memory, [100], isCumulative: false, forecast);
+        Assert.InRange(forecast[0], -0.99 * value, 0.99 * value);
     }
 }
