@@ -21,7 +21,7 @@ internal sealed class PlanCommands
 
     private readonly Option<string> state = new("--state")
     {
-        Description = "waiting, going, past, or one state such as failed. Default: all",
+        Description = "waiting (proposed), going (approved to running), past (ended), or one state such as failed. Default: all",
     };
 
     private readonly Option<string> at = new("--at")

@@ -26,7 +26,7 @@ internal sealed class Verb
 
     public static Option<int> Limit(int rows)
     {
-        var limit = new Option<int>("--limit") { Description = "Most rows to print", DefaultValueFactory = _ => rows };
+        var limit = new Option<int>("--limit") { Description = "Maximum number of rows", DefaultValueFactory = _ => rows };
         limit.Validators.Add(result =>
         {
             if (result.Tokens is [var token] && int.TryParse(token.Value, out var value) && value is < 1 or > MaxLimit)
