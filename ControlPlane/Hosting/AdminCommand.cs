@@ -18,7 +18,11 @@ internal static class AdminCommand
 {
     public static Command Create(TextWriter output, TextWriter error)
     {
-        var name = new Argument<string?>("user") { Description = "User name. Default: the only administrator", Arity = ArgumentArity.ZeroOrOne };
+        var name = new Argument<string?>("user")
+        {
+            Description = "User name. Default: the only administrator",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         var data = new Option<string>("--data") { Description = "Data folder of the control plane. Default: data" };
         var url = new Option<string>("--url") { Description = "Address of the console, for the link (SHARDCONSOLE_URL)" };
         var reset = new Command("reset-password", "Prints a one-time link with which a user chooses a new password.") { name, data, url };

@@ -5,7 +5,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.EndToEnd;
 
-/// <summary>Batches of writes under faults. Each write appends a unique element, so a list shows whether and when it was executed.</summary>
+/// <summary>Batches of writes under faults. Each write appends a unique element, so a list shows whether and when it ran.</summary>
 [Trait("Tier", "Slow")]
 public sealed class PipelinedWriteTests
 {
@@ -24,7 +24,7 @@ public sealed class PipelinedWriteTests
         {
             var until = writers.Sum(writer => writer.Acknowledged) + 2000;
             return Eventually.TrueAsync(
-                "more acknowledged writes", () => Task.FromResult(writing.IsFaulted || writers.Sum(writer => writer.Acknowledged) >= until));
+                "more writes", () => Task.FromResult(writing.IsFaulted || writers.Sum(writer => writer.Acknowledged) >= until));
         }
 
         try

@@ -15,7 +15,8 @@ internal sealed class MigrationCommands
     private readonly Argument<ulong> id = new("migration") { Description = "The migration's number" };
     private readonly Argument<ulong?> watched = new("migration")
     {
-        Description = "The migration's number. Default: all migrations", Arity = ArgumentArity.ZeroOrOne,
+        Description = "The migration's number. Default: all migrations",
+        Arity = ArgumentArity.ZeroOrOne,
     };
     private readonly Option<string> state = new("--state") { Description = "running, finished, cancelled or rolled-back. Default: all" };
     private readonly Option<string> plan = new("--plan") { Description = "Only the migrations of this plan" };

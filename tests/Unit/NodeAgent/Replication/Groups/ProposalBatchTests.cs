@@ -34,7 +34,10 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
         var machine = MachineScript.NewMachine(owned: true);
         machine.RestoreGroup(1, 0);
         var knowledge = new ClusterKnowledge(Reports.N1, new Alone());
-        var services = new ShardServices(options, knowledge, null!, null!, new FakeLoad(), null!, TimeProvider.System, 0) { Memory = memory };
+        var services = new ShardServices(options, knowledge, null!, null!, new FakeLoad(), null!, TimeProvider.System, 0)
+        {
+            Memory = memory,
+        };
         replica = new ShardReplica(machine, core, log, default, loop, services);
         core.Campaign(0);
         Work();
