@@ -18,8 +18,9 @@ public sealed class PipelinedWriteTests
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         string[] keys = [.. move.Keys(4, "p"), .. move.KeysElsewhere(6)];
         using var stop = new CancellationTokenSource();
+        var restarted = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var writers = cluster.Nodes.SelectMany(node => new[] { node, node }).Select((node, id) => new Writer(id, node, keys)).ToList();
-        var writing = Task.WhenAll(writers.Select(writer => Task.Run(() => writer.RunAsync(stop.Token))));
+        var writing = Task.WhenAll(writers.Select(writer => Task.Run(() => writer.RunAsync(restarted.Task, stop.Token))));
         Task ProgressAsync()
         {
             var until = writers.Sum(writer => writer.Acknowledged) + 2000;
@@ -37,12 +38,15 @@ public sealed class PipelinedWriteTests
             await cluster.LeaderOfAsync(move.To);
             await ProgressAsync();
             leader.Start();
+            await cluster.WaitUntilServingAsync();
+            restarted.SetResult();
             await cluster.WaitUntilSettledAsync();
             await ProgressAsync();
         }
         finally
         {
             await stop.CancelAsync();
+            restarted.TrySetResult();
         }
 
         await writing;
@@ -66,7 +70,7 @@ public sealed class PipelinedWriteTests
 
         public int Acknowledged => Volatile.Read(ref acknowledged);
 
-        public async Task RunAsync(CancellationToken stop)
+        public async Task RunAsync(Task restarted, CancellationToken stop)
         {
             while (!stop.IsCancellationRequested)
             {
@@ -80,8 +84,7 @@ public sealed class PipelinedWriteTests
                 }
                 catch (Exception e) when (e is IOException or SocketException)
                 {
-                    // The node is down. A client's back-off, not a wait for an event.
-                    await Task.Delay(20, CancellationToken.None);
+                    await restarted;
                 }
             }
         }

@@ -4,7 +4,7 @@ namespace ShardConsole.NodeAgent.Redis.Clients;
 internal sealed class CommandBuffer
 {
     /// <summary>The most that an idle connection keeps.</summary>
-    public const int MaxBytes = 16 << 10;
+    private const int MaxBytes = 16 << 10;
 
     private const int MinBytes = 256;
 

@@ -31,7 +31,7 @@ internal abstract class ClientWrite : IProposalWaiter
     /// <inheritdoc/>
     public abstract void Complete(ProposalOutcome outcome, ReadOnlySpan<byte> reply);
 
-    /// <summary>Stores the result and notifies nobody. It may run under a segment's lock, and must not take another.</summary>
+    /// <summary>Stores the result without waking the client. It may run under a segment's lock, and must not take another.</summary>
     public abstract void Record(ProposalOutcome outcome, ReadOnlySpan<byte> reply);
 }
 

@@ -40,7 +40,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
         };
         replica = new ShardReplica(machine, core, log, default, loop, services);
         core.Campaign(0);
-        Work();
+        replica.RunUntilIdle();
         Step(new VoteResponse(2, 1, core.Term, false));
         Commit();
     }
@@ -101,7 +101,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
     {
         var hold = new SegmentHold(A, _ => { });
         replica.Holds.Request(hold);
-        Work();
+        replica.RunUntilIdle();
 
         Propose(Set(A, "a=1"), Set(B, "b=1"));
         Commit();
@@ -109,7 +109,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
         Assert.True(hold.IsValid);
 
         replica.Holds.Release(hold, 0);
-        Work();
+        replica.RunUntilIdle();
         Commit();
         Assert.Equal("a=1 Applied", ends[1]);
     }
@@ -211,7 +211,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
     private void Propose(params ClientWrite[] writes)
     {
         new ProposalBatch(replica, memory, writes, this).Begin(0);
-        Work();
+        replica.RunUntilIdle();
     }
 
     private void Commit(ulong behind = 0) => Step(new AppendResponse(2, 1, core.Term, core.LastIndex - behind, false, 0, 0));
@@ -219,24 +219,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
     private void Step(RaftMessage message)
     {
         replica.Receive(message, 0);
-        Work();
-    }
-
-    private void Work()
-    {
-        do
-        {
-            while (core.HasReady)
-            {
-                var ready = core.TakeReady();
-                replica.Persisted(ready);
-                replica.ApplyAll(ready.Committed);
-                core.Advance(ready);
-            }
-
-            replica.AfterStep(0);
-        }
-        while (core.HasReady);
+        replica.RunUntilIdle();
     }
 
     private sealed class Write : ClientWrite

@@ -34,7 +34,7 @@ public sealed class WriteAdmissionTests : IDisposable
         };
         replica = new ShardReplica(machine, core, log, default, loop, services);
         core.Campaign(0);
-        Work();
+        replica.RunUntilIdle();
         Step(new VoteResponse(2, 1, core.Term, false));
         Commit();
     }
@@ -88,7 +88,7 @@ public sealed class WriteAdmissionTests : IDisposable
                 .Begin(0);
         }
 
-        Work();
+        replica.RunUntilIdle();
     }
 
     private void Commit() => Step(new AppendResponse(2, 1, core.Term, core.LastIndex, false, 0, 0));
@@ -96,24 +96,7 @@ public sealed class WriteAdmissionTests : IDisposable
     private void Step(RaftMessage message)
     {
         replica.Receive(message, 0);
-        Work();
-    }
-
-    private void Work()
-    {
-        do
-        {
-            while (core.HasReady)
-            {
-                var ready = core.TakeReady();
-                replica.Persisted(ready);
-                replica.ApplyAll(ready.Committed);
-                core.Advance(ready);
-            }
-
-            replica.AfterStep(0);
-        }
-        while (core.HasReady);
+        replica.RunUntilIdle();
     }
 
     private sealed class Waiter(Action<ProposalOutcome> done) : IProposalWaiter
