@@ -97,6 +97,9 @@ internal sealed record PlanSummary(
     /// <summary>The measured results, to compare with balanceAfter, peakAfter and minutesOverAfter; null until the plan has ended.</summary>
     public PlanAftermath? Came { get; init; }
 
+    /// <summary>Each node's promised and measured CPU; null until the plan starts, and if it promises no CPU load.</summary>
+    public PlanPromise? Promise { get; init; }
+
     /// <summary>Its moves that were committed and then rolled back. They count neither as done nor as failed.</summary>
     public int MovesRolledBack { get; init; }
 

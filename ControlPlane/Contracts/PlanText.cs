@@ -7,10 +7,25 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <summary>Writes the reasons of a plan and its actions from its findings: the problem, then what the plan makes of it.</summary>
 internal static class PlanText
 {
+    private const string CannotCarry = " The cluster cannot carry this load.";
+
     public static string Of(PlanEviction eviction) => eviction.EvictedKeys > 0
         ? $"{eviction.Name} evicted {Show.Of(eviction.EvictedKeys, "key")} while it took about {Show.Bytes(eviction.MovedBytes)}."
         : $"{eviction.Name} is a full cache. It takes about {Show.Bytes(eviction.MovedBytes)}, and may evict up to "
             + $"{Show.Bytes(eviction.AtMostBytes)} for that.";
+
+    public static string Of(Withdrawal why) => why switch
+    {
+        Withdrawal.Overtaken => "the overload began before its start",
+        Withdrawal.GivesWay => RebalancePlanner.GivesWay,
+        Withdrawal.MissedTrough => "it was not approved in time for the period of lowest load",
+        Withdrawal.NoLongerPossible => "it is no longer possible within the limits and constraints",
+        _ => "its benefit has become too small",
+    };
+
+    public static string StillWaiting(string plan, bool isLowPriority) => isLowPriority
+        ? $"No hot spot needs a plan. Low-priority plan {plan[..4]} is still awaiting approval."
+        : $"Plan {plan[..4]} is still awaiting approval, and a new plan would not be clearly better.";
 
     /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
     /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
@@ -26,7 +41,8 @@ internal static class PlanText
         var main = result.Findings is [var first, ..] && first.After < first.Before ? first : null;
         var isProblem = headline is null && main is not null;
         headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now, terms);
-        var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}";
+        var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}"
+            + (result.Sizing is { } size && size.Needed > size.Up && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "");
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
             [.. plan.Moves.Select(m => m with { Reason = KeysOf(m, terms) + Cause(result.Causes[m.Number - 1], terms) })],

@@ -11,11 +11,9 @@ internal sealed record OverloadVerdict(UnrelievedOverload? Unrelieved);
 internal sealed record UnrelievedOverload(string Subject, string Reason, bool IsSevere)
 {
     // A load that is barely above its limit is left alone on purpose.
-    private const double Margin = 1.15;
-
     public static UnrelievedOverload? Of(PlanningResult result, ClusterTerms terms) =>
         result is { Plan: null, NoPlan: NoPlan.NoMoveHelps or NoPlan.BenefitTooSmall, Findings: [var main, ..] }
-        && main.Before > Margin * main.Limit
+        && main.Before > (1 + PlanLimits.Far) * main.Limit
             ? new(
                 FindingText.Subject(main, terms), result.Reason,
                 result.Findings.Any(f => f is { Kind: FindingKind.Saturation } or { SubjectKind: SubjectKind.Node, Before: >= 1 }))

@@ -47,7 +47,7 @@ internal static class FleetRegistration
         }
 
         services.AddSingleton<HealthMonitor>().AddHostedService(provider => provider.GetRequiredService<HealthMonitor>());
-        return services.AddMembers().AddHostedService<ClusterWatch>();
+        return services.AddMembers().AddHostedService<ScoreRefresher>().AddHostedService<ClusterWatch>();
     }
 
     private static void AddSimulated(IServiceCollection services, SimulatedOptions simulated)

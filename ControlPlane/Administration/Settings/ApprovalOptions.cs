@@ -12,7 +12,7 @@ internal sealed class ApprovalOptions
     /// <summary>Plans in a list, newest first, 1..10000.</summary>
     public int MaxListed { get; set; } = 200;
 
-    /// <summary>"Nothing to do" results that are retained, 1..10000.</summary>
+    /// <summary>Has no effect. It is accepted for existing configurations, 1..10000.</summary>
     public int KeptNothingToDo { get; set; } = 50;
 
     /// <summary>Finished leader balancing plans that are retained, 1..100. The audit log keeps every transfer.</summary>

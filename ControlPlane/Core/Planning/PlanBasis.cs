@@ -7,4 +7,7 @@ internal readonly record struct PlanBasis(TimeSpan Ahead, bool IsMeasured)
 {
     /// <summary>The forecast of the next hours.</summary>
     public static readonly PlanBasis Forecast = new(Planner.Near, false);
+
+    /// <inheritdoc cref="PlanningInput.IsUrgent"/>
+    public bool IsUrgent { get; init; }
 }

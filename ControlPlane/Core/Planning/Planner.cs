@@ -29,8 +29,42 @@ internal static class Planner
             throw new ArgumentException($"There are {input.SegmentBytes.Count} sizes for {input.Scores.Map.SegmentCount} segments.");
         }
 
-        var before = Evaluation.Of(input.AnswersMeasuredLoad ? input.ForMeasuredLoad() : input);
-        var search = new LocalSearch(before, options);
+        var expected = Evaluation.Of(input.AnswersMeasuredLoad ? input.ForMeasuredLoad() : input);
+        var result = Search(expected, options);
+        if (!input.Scores.IsOverNow || After(expected, result).FullNodes().Count == 0
+            || Evaluation.Of(input.ForFullNodes()) is var served && served.FullNodes().Count == 0)
+        {
+            return result;
+        }
+
+        // A node is full now, and would stay so. Forecasts, estimates of demand and cooldowns must not keep it from room that is measured.
+        double Load(Evaluation after) => served.FullNodes().Sum(cpu => after.Peak(cpu, 1) / cpu.Capacity);
+
+        var urgent = Search(served, options);
+        return result.Plan is null || Load(After(served, urgent)) < Load(After(served, result)) - PlanLimits.Margin
+            ? urgent
+            : result with { Sizing = urgent.Sizing };
+    }
+
+    /// <summary>The plan of exactly these actions, with what they would do under the newest outlook.</summary>
+    /// <param name="until">The end of the time that is judged; null for the whole horizon.</param>
+    public static PlanningResult Evaluate(
+        PlanningInput input, PlanningOptions options, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers,
+        DateTimeOffset? until = null)
+    {
+        var after = Evaluation.Of(input).With(moves, transfers);
+        var steps = after.Model.Field.StepsBefore(until ?? DateTimeOffset.MaxValue);
+        var report = new PlanReport(after, steps, options);
+        return after.Changes.IsEmpty ? report.WithoutPlan(after) : report.WithPlan(KindOf(input), Schedule.Of(after, steps, options));
+    }
+
+    /// <summary>Whether a placement lowers a peak by five points, and eases at least the minimum benefit of overload.</summary>
+    public static bool IsWorthIt(Evaluation after, int steps, PlanningOptions options) =>
+        Benefit.Minutes(after, steps) is > 0 and var minutes && minutes >= options.MinGainMinutes;
+
+    private static PlanningResult Search(Evaluation before, PlanningOptions options)
+    {
+        var (input, search) = (before.Model.Input, new LocalSearch(before, options));
         var (near, whole) = (before.Model.Field.StepsBefore(input.Now + Near), before.Model.Field.StepsBefore(input.Until));
         var from = 0;
         foreach (var steps in options.SoonFirst && near < whole ? new[] { near, whole } : [whole])
@@ -49,21 +83,8 @@ internal static class Planner
         return Explain(new PlanReport(before, whole, options).WithoutPlan(search.Current), search, whole);
     }
 
-    /// <summary>The plan of exactly these actions, with what they would do under the newest outlook.</summary>
-    /// <param name="until">The end of the time that is judged; null for the whole horizon.</param>
-    public static PlanningResult Evaluate(
-        PlanningInput input, PlanningOptions options, IEnumerable<Move> moves, IEnumerable<LeaderTransfer> transfers,
-        DateTimeOffset? until = null)
-    {
-        var after = Evaluation.Of(input).With(moves, transfers);
-        var steps = after.Model.Field.StepsBefore(until ?? DateTimeOffset.MaxValue);
-        var report = new PlanReport(after, steps, options);
-        return after.Changes.IsEmpty ? report.WithoutPlan(after) : report.WithPlan(KindOf(input), Schedule.Of(after, steps, options));
-    }
-
-    /// <summary>Whether a placement lowers a peak by five points, and eases at least the minimum benefit of overload.</summary>
-    public static bool IsWorthIt(Evaluation after, int steps, PlanningOptions options) =>
-        Benefit.Minutes(after, steps) is > 0 and var minutes && minutes >= options.MinGainMinutes;
+    private static Evaluation After(Evaluation before, PlanningResult result) =>
+        before.With(result.Plan?.Moves ?? [], result.Plan?.Transfers ?? []);
 
     private static string KindOf(PlanningInput input) => input.Scores.Reactive is null ? Predictive : Reactive;
 

@@ -55,6 +55,12 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>Whether a plan answers load that is measured now: there is no forecast, or something exceeds its limit.</summary>
     public bool AnswersMeasuredLoad => Scores.Reactive is not null || Scores.IsOverNow;
 
+    /// <summary>
+    /// The plan relieves full nodes by the load that is served now, whatever is predicted. It may move a segment on during its cooldown or
+    /// its rollback window, but never back.
+    /// </summary>
+    public bool IsUrgent { get; init; }
+
     /// <summary>Moves that run or wait in approved plans.</summary>
     public IReadOnlyList<MoveUnderWay> UnderWay { get; init; } = [];
 
@@ -120,4 +126,15 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// really comes. After that answer it rests as usual, so it cannot go to and fro.
     /// </summary>
     public PlanningInput ForMeasuredLoad() => this with { PastTransfers = [.. PastTransfers.Where(t => t.Cause != TransferCause.Forecast)] };
+
+    /// <summary>The same for relieving full nodes.</summary>
+    public PlanningInput ForFullNodes() => ForMeasuredLoad() with
+    {
+        IsUrgent = true,
+        Scores = Scores.Served?.Value ?? Scores,
+        UnderWay = [.. UnderWay.Where(move => !move.HasArrived || Scores.Map.OwnerOf(move.Segment) != move.To)],
+    };
+
+    /// <summary>The same as a plan on this basis saw it.</summary>
+    public PlanningInput For(PlanBasis basis) => basis.IsUrgent ? ForFullNodes() : basis.IsMeasured ? ForMeasuredLoad() : this;
 }

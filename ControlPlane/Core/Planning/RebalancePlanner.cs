@@ -58,17 +58,17 @@ internal static class RebalancePlanner
             : null;
 
     /// <summary>Why a waiting plan is withdrawn; null while it keeps half the minimum benefit and no limit is at stake.</summary>
-    public static string? WhyWithdrawn(Plan waiting, PlanningInput input, PlanningOptions options)
+    public static Withdrawal? WhyWithdrawn(Plan waiting, PlanningInput input, PlanningOptions options)
     {
         var before = Evaluation.Of(input);
         if (HasHotSpot(before))
         {
-            return GivesWay;
+            return Withdrawal.GivesWay;
         }
 
         if (input.Now > StartOf(waiting) + Schedule.Notice)
         {
-            return "it was not approved in time for the period of lowest load";
+            return Withdrawal.MissedTrough;
         }
 
         // Current load says nothing about the day's peaks.
@@ -79,8 +79,8 @@ internal static class RebalancePlanner
 
         // Co-access rates follow the current traffic, which is lowest just when the plan is due: any saving counts.
         return WaitingPlan.TryApply(waiting, before, before.Model.Field.StepCount, options) is not { } after
-            ? "it is no longer possible within the limits and constraints"
-            : BalanceGoal.Gain(after) >= 0.5 || CoAccessGoal.Gain(after) > 0 ? null : "its benefit has become too small";
+            ? Withdrawal.NoLongerPossible
+            : BalanceGoal.Gain(after) >= 0.5 || CoAccessGoal.Gain(after) > 0 ? null : Withdrawal.BenefitTooSmall;
     }
 
     // Null unless there is a forecast, no hot spot, and no change to the cluster in progress.

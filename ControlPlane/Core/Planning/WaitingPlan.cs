@@ -15,7 +15,7 @@ internal static class WaitingPlan
     /// <param name="newer">The planner's result for <paramref name="input"/>, with or without a plan.</param>
     public static bool Stays(Plan waiting, PlanningInput input, PlanningResult newer, PlanningOptions options)
     {
-        var before = Evaluation.Of(newer.Basis.IsMeasured ? input.ForMeasuredLoad() : input);
+        var before = Evaluation.Of(input.For(newer.Basis));
         var steps = before.Model.Field.StepsBefore(newer.PlannedUntil ?? DateTimeOffset.MaxValue);
         if (waiting.Kind != (input.Scores.Reactive is null ? Planner.Predictive : Planner.Reactive)
             || TryApply(waiting, before, steps, options) is not { } kept || !Planner.IsWorthIt(kept, steps, options))

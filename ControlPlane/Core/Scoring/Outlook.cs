@@ -20,8 +20,8 @@ internal enum ForecastGap
 /// </summary>
 /// <remarks>
 /// A forecast is never replaced while it reaches beyond now. The previous day and the current load are members of its ensemble, which
-/// weights each by its past errors, so neither would do better. A measurement above it raises it at once. One below it lowers it only
-/// through the forecaster, that is, after it has lasted for a whole step.
+/// weights each by its past errors, so neither would do better. A measurement above it raises it at once. One below it lowers a
+/// predicted peak that has begun (<see cref="PeakCorrection"/>), and anything else only through the next forecast.
 /// </remarks>
 /// <param name="Field">CPU, with the other resources that some node is running short of.</param>
 /// <param name="Gap">Null if it rests on a forecast; otherwise it is the recent measured peak with its trend.</param>
@@ -39,6 +39,9 @@ internal sealed record Outlook(
     /// <summary>A measurement that exceeds the forecast by less than this share of the lowest CPU limit is noise.</summary>
     private const double Noise = 0.05;
 
+    /// <summary>The shards whose predicted peak has begun, and is measured to be lower.</summary>
+    public IReadOnlyList<ShardId> Lowered { get; init; } = [];
+
     public static Outlook Of(ScoreInput input, ScoringOptions options)
     {
         var gap = GapOf(input);
@@ -50,7 +53,7 @@ internal sealed record Outlook(
             : LoadField.Certain(
                 [input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
         float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(s => gap is null ? TrustOf(input, s) : TrustWithoutForecast)];
-        var raised = new List<ShardId>();
+        var (raised, correction) = (new List<ShardId>(), new PeakCorrection([], input.Measured));
         if (gap is null)
         {
             foreach (var led in input.Map.Shards.GroupBy(shard => Placement.LeaderOf(shard, alive)))
@@ -60,12 +63,23 @@ internal sealed record Outlook(
 
             var comfortZones = input.Members.Select(m => options.ComfortZone * m.Member.Capacity.CpuMillicores).Where(limit => limit > 0);
             var noise = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
-            raised.AddRange(
-                input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(field, owned.Of(id), input, input.Now + lasts, noise)));
+            correction = PeakCorrection.Apply(field, input, owned, noise);
+            raised.AddRange(input.Map.Shards.Select(s => s.Id)
+                .Where(id => MaybeRaise(field, owned.Of(id), correction.Measured, input.Now + lasts, noise)));
         }
 
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);
-        return new Outlook(field, gap, raised, trust, resources);
+        return new Outlook(field, gap, raised, trust, resources) { Lowered = correction.Lowered };
+    }
+
+    /// <summary>The load that is served now, as if it lasted. Only a segment that was not measured keeps its expected load.</summary>
+    public Outlook AsMeasured(ScoreInput input, ScoringOptions options)
+    {
+        var field = LoadField.Certain(
+            [input.Now], [TimeSpan.FromMinutes(options.ReactiveHorizonMinutes)], Field.SegmentCount,
+            (role, segment, _) => input.Measured.Of(role, segment) ?? Field.Means(role, segment)[0]);
+        (var resources, field.Beside) = ResourceOutlook.Of(input, field, Placement.Alive(input.Members), options.ComfortZone);
+        return new Outlook(field, Gap, [.. input.Map.Shards.Select(shard => shard.Id)], Trust, resources);
     }
 
     private static ForecastGap? GapOf(ScoreInput input) =>
@@ -99,9 +113,9 @@ internal sealed record Outlook(
 
     // Holds a shard at its measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus may
     // be the predicted peak arriving early.
-    private static bool MaybeRaise(LoadField field, int[] segments, ScoreInput input, DateTimeOffset until, double noise)
+    private static bool MaybeRaise(LoadField field, int[] segments, MeasuredLoad measured, DateTimeOffset until, double noise)
     {
-        double Demand(LoadRole role, int segment, int step) => input.Measured.Demand(role, segment) ?? field.Means(role, segment)[step];
+        double Demand(LoadRole role, int segment, int step) => measured.Demand(role, segment) ?? field.Means(role, segment)[step];
 
         var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
         if (segments.Sum(segment => Demand(LoadRole.Lead, segment, 0)) <= forecast.Mean(0) + noise)

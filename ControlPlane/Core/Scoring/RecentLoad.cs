@@ -25,11 +25,15 @@ internal sealed class RecentLoad(IReadOnlyList<float[]> columns)
             return ReactiveEstimate.Of(now, [], bucketMinutes);
         }
 
-        var past = known[segment] ??= new Past(Look(segment));
+        var past = known[segment] ??= Look(segment);
         return double.IsNaN(past.Estimate.Peak) ? new ReactiveEstimate(now, now, 0) : past.Estimate with { Now = now, Slope = past.Estimate.Slope / bucketMinutes };
     }
 
-    private ReactiveEstimate Look(int segment)
+    /// <summary>The median and the newest of a segment's buckets; NaN if unknown.</summary>
+    public (float Median, float Last) Levels(int segment) =>
+        segment < known.Length && (known[segment] ??= Look(segment)) is var past ? (past.Median, past.Last) : (float.NaN, float.NaN);
+
+    private Past Look(int segment)
     {
         Span<float> own = stackalloc float[Math.Min(columns.Count, MostBuckets)];
         for (var i = 0; i < own.Length; i++)
@@ -38,9 +42,14 @@ internal sealed class RecentLoad(IReadOnlyList<float[]> columns)
             own[i] = segment < column.Length ? column[segment] : float.NaN;
         }
 
-        return ReactiveEstimate.Of(float.NaN, own, 1);
+        var (estimate, last) = (ReactiveEstimate.Of(float.NaN, own, 1), own[^1]);
+
+        // Gaps sort first.
+        own.Sort();
+        var values = own[(own.LastIndexOf(float.NaN) + 1)..];
+        return new Past(estimate, values.IsEmpty ? float.NaN : values[(values.Length - 1) / 2], last);
     }
 
     // A class, so that who reads it finds all of it or none.
-    private sealed record Past(ReactiveEstimate Estimate);
+    private sealed record Past(ReactiveEstimate Estimate, float Median, float Last);
 }

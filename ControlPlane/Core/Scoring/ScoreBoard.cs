@@ -37,6 +37,9 @@ internal sealed record ScoreBoard(
 
     /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
     public Nowcast? Nowcast { get; init; }
+
+    /// <summary>The scores of <see cref="Outlook.AsMeasured"/>; null in those themselves, and in scores that are only shown.</summary>
+    public Lazy<ScoreBoard>? Served { get; init; }
 }
 
 /// <summary>Score of one segment for the node that leads it.</summary>

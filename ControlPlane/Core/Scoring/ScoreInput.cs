@@ -34,6 +34,8 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 /// <param name="FollowerCpu">CPU of one follower.</param>
 internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 {
+    private const float Assumed = (float)Saturation.DemandFactor;
+
     private readonly RecentLoad lead = new([]);
     private readonly RecentLoad follow = new([]);
 
@@ -55,7 +57,21 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 
     /// <summary>The load that clients ask for, which exceeds what a saturated node serves; null if it was not measured.</summary>
     public float? Demand(LoadRole role, int segment) =>
-        Of(role, segment) * (segment < Saturated.Length && Saturated[segment] ? (float)Saturation.DemandFactor : 1);
+        Of(role, segment) * (IsSaturated(segment) ? DemandFactors?.GetValueOrDefault(segment, Assumed) ?? Assumed : 1);
+
+    /// <summary>Demand ÷ load of the saturated segments for which more is known than <see cref="Saturation.DemandFactor"/>.</summary>
+    public IReadOnlyDictionary<int, float>? DemandFactors { get; init; }
+
+    /// <summary>The leaders' CPU in the last few seconds, which follows a jump sooner than <see cref="Cpu"/>. May be empty.</summary>
+    public float[] LatestCpu { get; init; } = [];
+
+    public bool IsSaturated(int segment) => segment < Saturated.Length && Saturated[segment];
+
+    /// <summary>A segment's part of <see cref="LatestCpu"/>; 0 if unknown.</summary>
+    public double Latest(int segment) => segment < LatestCpu.Length && LatestCpu[segment] > 0 ? LatestCpu[segment] : 0;
+
+    /// <summary>The median and the newest of the leader's recent buckets; NaN if unknown.</summary>
+    public (float Median, float Last) LastHour(int segment) => lead.Levels(segment);
 
     /// <summary>What is expected of a segment without a forecast.</summary>
     public ReactiveEstimate Estimate(LoadRole role, int segment) =>

@@ -8,8 +8,15 @@ internal static class Scorer
     /// <summary>The mean absolute error of a normal variable, in standard deviations.</summary>
     private const double MeanAbsoluteError = 0.8;
 
-    public static ScoreBoard Run(ScoreInput input, ScoringOptions options) =>
-        Board(input, options, Outlook.Of(input, options)) with { Nowcast = Nowcast.Of(input, options.ForecastMaxAgeMinutes) };
+    public static ScoreBoard Run(ScoreInput input, ScoringOptions options)
+    {
+        var (outlook, nowcast) = (Outlook.Of(input, options), Nowcast.Of(input, options.ForecastMaxAgeMinutes));
+        return Board(input, options, outlook) with
+        {
+            Nowcast = nowcast,
+            Served = new(() => Board(input, options, outlook.AsMeasured(input, options)) with { Nowcast = nowcast }),
+        };
+    }
 
     /// <summary>The scores of the same outlook under another map, so that the two differ by the map alone.</summary>
     /// <param name="input">Has the other map.</param>

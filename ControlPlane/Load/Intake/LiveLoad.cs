@@ -16,11 +16,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
 {
     private const double MinMeasuredRequests = 10_000;
 
+    /// <summary>How many times faster <see cref="LatestCpu"/> follows the reports than the other means.</summary>
+    private const double LatestSpeed = 5;
+
     private static readonly TimeSpan LatencyValidFor = TimeSpan.FromMinutes(1);
 
     private readonly Lock gate = new();
     private readonly Dictionary<LoadMetric, float[]> rates = [];
     private readonly float[] scanned = [.. Enumerable.Repeat(float.NaN, segments)];
+    private readonly float[] latestCpu = [.. Enumerable.Repeat(float.NaN, segments)];
     private readonly HotKeySketch?[] hotKeys = new HotKeySketch?[segments];
     private readonly OperationCost cost = new();
     private readonly CostModel prices = new(segments);
@@ -149,6 +153,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
                 AddRates(Of(metric), values, weight, isLeaderRate ? weights : null);
             }
 
+            AddRates(latestCpu, slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [], 1 - Math.Pow(1 - weight, LatestSpeed), null);
             AddScanned(report, slice, weight);
 
             AddCost(report);
@@ -171,6 +176,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         lock (gate)
         {
             return (float[])Of(metric).Clone();
+        }
+    }
+
+    /// <summary>Each segment's CPU in the last few seconds; NaN where nothing was reported.</summary>
+    public float[] LatestCpu()
+    {
+        lock (gate)
+        {
+            return (float[])latestCpu.Clone();
         }
     }
 

@@ -15,7 +15,7 @@ namespace ShardConsole.ControlPlane.Prediction.Scores;
 
 /// <summary>
 /// Keeps the newest scores: as the cluster stands, and as it would be after the newest plan that waits or runs. Safe for concurrent use;
-/// the cluster's watch refreshes it.
+/// <see cref="ScoreRefresher"/> refreshes it.
 /// </summary>
 internal sealed class ScoreKeeper(
     IFleet fleet, LoadIntake intake, ForecastStore forecasts, SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, HistoryStore history, ModelClock clock,
@@ -97,9 +97,9 @@ internal sealed class ScoreKeeper(
             Surprised?.Invoke();
         }
 
-        Refreshed?.Invoke();
         var plan = await NewestPlanAsync(cancellation);
         afterPlan = plan is null || newest is not { } now || InputOf(After(map, plan)) is not { } input ? null : Scorer.Under(now, input, settings.Now.Scoring);
+        Refreshed?.Invoke();
     }
 
     // What a segment's load is taken to be where no forecast speaks for it: the hour before now, read again when a bucket is over.
@@ -196,7 +196,7 @@ internal sealed class ScoreKeeper(
             Evicts = n.Evicts,
             MayEvictBytes = n.MayEvictBytes,
         }).ToList();
-        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), Saturated = live.Saturated() };
+        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), Saturated = live.Saturated(), LatestCpu = live.LatestCpu() };
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
         {
             Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), sizes)

@@ -7,7 +7,7 @@ using ShardConsole.ControlPlane.Prediction.Scores;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Works out the courses of the plans that somebody looks at, one at a time and in the background; anew while somebody goes on looking. Safe for concurrent use.</summary>
-internal sealed partial class CourseDesk(PlanMaker maker, SettingsStore settings, TimeProvider time, ILogger<CourseDesk> log) : ICourseDesk
+internal sealed partial class CourseDesk(PlanningInputs inputs, SettingsStore settings, TimeProvider time, ILogger<CourseDesk> log) : ICourseDesk
 {
     /// <summary>Plans whose courses are kept: the last ones looked at.</summary>
     private const int MostKept = 8;
@@ -60,13 +60,13 @@ internal sealed partial class CourseDesk(PlanMaker maker, SettingsStore settings
     private async Task<PlanCourses?> CoursesAsync(PlanDetail plan)
     {
         var inForce = settings.Now;
-        if (await maker.InputAsync(inForce.Scoring, null, CancellationToken.None) is not { Scores.Reactive: null } input)
+        if (await inputs.InputAsync(inForce.Scoring, null, CancellationToken.None) is not { Scores.Reactive: null } input)
         {
             return null;
         }
 
         // Its own moves count as done as soon as it is approved; without it they are not.
-        input = input with { UnderWay = await maker.UnderWayAsync(plan.Summary.Id, CancellationToken.None) };
+        input = input with { UnderWay = await inputs.UnderWayAsync(plan.Summary.Id, CancellationToken.None) };
         // One that still waits when its time has passed does so for what it saves later.
         var until = plan.Summary.PlannedUntil > input.Now ? plan.Summary.PlannedUntil : null;
         return await ComputeThreads.RunAsync(

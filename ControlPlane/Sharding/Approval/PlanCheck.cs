@@ -14,7 +14,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Whether a kept plan still holds, with the cluster as it is now.</summary>
-internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker maker, SettingsStore settings, IScalingStatus? scaling = null)
+internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, IScalingStatus? scaling = null)
 {
     private (string Plan, int Left, ScoreBoard? Scores, IReadOnlyDictionary<int, Objection> Found) looked = ("", 0, null, new Dictionary<int, Objection>());
 
@@ -34,10 +34,15 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         }
 
         var alive = state.Nodes.Where(n => n.IsServing).Select(n => n.Id).ToHashSet();
-        var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
+        var underWay = await inputs.UnderWayAsync(plan.Id, cancellation);
 
         // By the limits in force, as the plan was made: who changes one and approves the plan that follows would be told that it is stale.
         var board = scores.Current;
+        if (plan.Findings.Basis is { IsUrgent: true } && board is not null)
+        {
+            var urgent = new PlanningInput(board.MadeAt, board, []) { UnderWay = underWay }.ForFullNodes();
+            (board, underWay) = (urgent.Scores, urgent.UnderWay);
+        }
 
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
@@ -45,36 +50,30 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
         return
         [
-            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, maker.ConstraintsOf(null)).Select(f => Named(f, state)),
+            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, inputs.ConstraintsOf(null)).Select(f => Named(f, state)),
             .. board is not null && plan.Plan.Kind != PlanKinds.Membership ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
             .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
     }
 
-    /// <summary>A plan's findings with the time over the limits that it would still save; null before the cluster was measured.</summary>
-    public async Task<PlanFindings?> ReassessAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
+    /// <summary>Updates a plan's findings with the time over the limits that it would still save; null before the cluster was measured.</summary>
+    public async Task<Func<PlanFindings, PlanFindings>?> ReassessAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
     {
         if (scores.Current is not { } board)
         {
             return null;
         }
 
-        var underWay = await maker.UnderWayAsync(plan.Id, cancellation);
+        var underWay = await inputs.UnderWayAsync(plan.Id, cancellation);
         var until = plan.Findings.PlannedUntil > now ? plan.Findings.PlannedUntil : null;
         var found = await ComputeThreads.RunAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
-        return plan.Findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
+        return findings => findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
     }
-
-    /// <summary>Whether the overload that a scheduled plan is for has already begun.</summary>
-    public async Task<bool> IsOvertakenAsync(StoredPlan plan, CancellationToken cancellation) =>
-        scores.Current is { IsOverNow: true } board && WaitingPlan.IsOvertaken(
-            plan.Plan,
-            new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount]) { UnderWay = await maker.UnderWayAsync(plan.Id, cancellation) });
 
     /// <summary>Why operators by now forbid an action of a plan that runs, in words; null where they do not.</summary>
     public string? WhyForbidden(StoredPlan plan, int number) =>
-        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(maker.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State)
+        PlanPreconditionCheck.Forbidden(plan.Plan, number, fleet.State.Map, new PlanConstraints(inputs.ConstraintsOf(null))) is { Count: > 0 } why ? Named(string.Join("; ", why), fleet.State)
         : fleet.State.AdviceOnly is null ? PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, number, fleet.State) : null;
 
     /// <summary>Words of the planner's rules, which know nodes by their ids alone, with the names that people know.</summary>
@@ -94,8 +93,8 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanMaker make
             var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
             var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])
             {
-                UnderWay = [.. await maker.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
-                Constraints = maker.ConstraintsOf(null),
+                UnderWay = [.. await inputs.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
+                Constraints = inputs.ConstraintsOf(null),
                 TransfersUnderWay = [.. plan.Plan.Transfers.Where(t => begun.Contains(t.Number)).Select(t => new TransferUnderWay(t.Shard, t.To))],
             };
             looked = (plan.Id, left.Count, board, SecondLook.At(input, settings.Now.Planning, plan.Plan, left, plan.Findings.Basis ?? PlanBasis.Forecast));

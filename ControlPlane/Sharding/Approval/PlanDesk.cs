@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>What a person, a program or a policy may do with plans. The store audits every change of a plan, the settings every change of a policy.</summary>
 internal sealed class PlanDesk(
-    PlanStore plans, PlanMaker maker, MembershipPlans membership, PlanCheck check, SettingsStore settings, IFleet fleet, ModelClock clock) : IPlanDesk, IPlanBench
+    PlanStore plans, PlanMaker maker, PlanningInputs inputs, MembershipPlans membership, PlanCheck check, SettingsStore settings, IFleet fleet, ModelClock clock) : IPlanDesk, IPlanBench
 {
     /// <inheritdoc/>
     public async Task<IReadOnlyList<PlanSummary>> ListAsync(CancellationToken cancellation) =>
@@ -37,7 +37,7 @@ internal sealed class PlanDesk(
     public async Task<Outcome> GatherAsync(Actor by, IReadOnlyList<SegmentId> segments, CancellationToken cancellation) =>
         segments.Where(s => s.Value >= fleet.State.Map.SegmentCount).Select(s => (SegmentId?)s).FirstOrDefault() is { } unknown
             ? new Outcome("invalid", $"segments: {unknown} is outside 0..{fleet.State.Map.SegmentCount - 1}.")
-            : await maker.InputAsync(settings.Now.Scoring, null, cancellation) is not { } input ? PlanMaker.NothingMeasured
+            : await inputs.InputAsync(settings.Now.Scoring, null, cancellation) is not { } input ? PlanMaker.NothingMeasured
             : await membership.GatherAsync(input, segments, by, cancellation);
 
     /// <inheritdoc/>

@@ -78,6 +78,12 @@ internal sealed record PlanFindings(
     /// <summary>It rests on history whose split among the slots was estimated.</summary>
     public bool IsEstimated { get; init; }
 
+    /// <inheritdoc cref="PolicyFacts.HeldBy"/>
+    public Restraint? HeldBy { get; init; }
+
+    /// <summary>Null until the plan starts, and if it promises no CPU load.</summary>
+    public PromiseState? Promise { get; init; }
+
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)
     {

@@ -1,6 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
@@ -9,132 +9,93 @@ using ShardConsole.ControlPlane.Sharding.Approval.Core;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>
-/// After each forecast, and when load over a limit is measured that was not foreseen: keeps what the last plan has brought, looks whether proposed plans still hold, makes a new one, and lets
-/// the policies decide. Forecasts that come meanwhile are merged. In between it steers, and where policies act it plans again for load that stays over a limit.
+/// Polls for new scores. With each it checks the promises of past plans and balances leaders, and it runs the planner when
+/// <see cref="PlanDecider"/> says that it is due.
 /// </summary>
 internal sealed partial class PlanJob(
-    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanDesk desk, PlanCheck check, SteeringDesk steering,
-    SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log) : BackgroundService
+    ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanningInputs inputs, PlanDesk desk, PlanCheck check,
+    SteeringDesk steering, PromiseMonitor promises, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log)
+    : BackgroundService
 {
     /// <summary>Name under which the planner itself acts.</summary>
     public const string By = "planner";
 
-    private readonly SemaphoreSlim due = new(0, 1);
-    private readonly RebalanceWatch rebalancing = new(maker, plans, settings, clock);
-    private int hasNews;
-    private DateTimeOffset nextLook = DateTimeOffset.MinValue;
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
+
+    private readonly RebalanceWatch rebalancing = new(maker, inputs, plans, settings, clock);
+    private PlanSignals? seen;
+    private DateTimeOffset? ranAt;
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
     private async Task WorkAsync(CancellationToken stopping)
     {
-        forecasts.Changed += OnForecast;
-        scores.Surprised += OnForecast;
-        scores.Refreshed += Wake;
-        try
+        using var timer = new PeriodicTimer(Tick, realTime);
+        while (await timer.WaitForNextTickAsync(stopping))
         {
-            while (true)
+            try
             {
-                await due.WaitAsync(stopping);
-                await (Interlocked.Exchange(ref hasNews, 0) == 1 ? TurnAsync(stopping) : LookAsync(stopping));
+                await PollAsync(stopping);
             }
-        }
-        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
-        {
-            // The program stops.
-        }
-        finally
-        {
-            forecasts.Changed -= OnForecast;
-            scores.Surprised -= OnForecast;
-            scores.Refreshed -= Wake;
+            catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException)
+            {
+                Failed(log, e);
+            }
         }
     }
 
-    /// <summary>What is done when scores were made anew without a new forecast. Where only people approve, no plan comes of it: they could not follow one a minute.</summary>
-    internal async Task LookAsync(CancellationToken stopping)
+    /// <summary>Does nothing unless the scores are new. One caller at a time.</summary>
+    internal async Task PollAsync(CancellationToken stopping)
     {
-        var values = settings.Now.Values;
-        if (values is { AutoApply: true, PlanAfterForecast: true } && values.Policies.Any(p => p.Enabled) && scores.Newest is { IsOverNow: true } && clock.GetUtcNow() >= nextLook)
+        if (scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
         {
-            await TurnAsync(stopping);
             return;
         }
 
-        try
-        {
-            await steering.TurnAsync(stopping);
-        }
-        catch (Exception e) when (IsOfDatabase(e))
-        {
-            Failed(log, e);
-        }
+        await promises.UpdateAsync(board, stopping);
+        var before = seen;
+        seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints);
+        await (PlanDecider.IsDue(before, seen, clock.GetUtcNow() - ranAt) ? TurnAsync(stopping) : steering.TurnAsync(stopping));
     }
 
-    /// <summary>What is done after a forecast. Not more than one at a time.</summary>
+    /// <summary>Runs the planner, whether or not it is due. One caller at a time.</summary>
     internal async Task TurnAsync(CancellationToken stopping)
     {
-        try
+        ranAt = clock.GetUtcNow();
+        await scores.RefreshAsync(stopping);
+
+        // The cheapest first: what steering takes off a node is not copied.
+        await steering.TurnAsync(stopping);
+        if (scores.Newest is { } board)
         {
-            nextLook = clock.GetUtcNow().AddSeconds(settings.Now.Planning.LookSeconds);
-            await scores.RefreshAsync(stopping);
-
-            // The cheapest first: what steering takes off a node is not copied.
-            await steering.TurnAsync(stopping);
-            if (scores.Newest is { } board)
-            {
-                await plans.ObserveAsync(board, clock.GetUtcNow(), stopping);
-            }
-
-            if (!settings.Now.Values.PlanAfterForecast)
-            {
-                return;
-            }
-
-            foreach (var waiting in await plans.InAsync([PlanState.Proposed], stopping))
-            {
-                if (await WhyStaleAsync(waiting, stopping) is { Count: > 0 } failures)
-                {
-                    await plans.ChangeAsync(waiting, PlanState.Stale, clock.GetUtcNow(), By, string.Join("; ", failures), null, stopping);
-                }
-            }
-
-            await ReleaseOvertakenAsync(stopping);
-
-            // One that waits for a person since before may say that something is due by now; what policies go by is the newest look.
-            var since = clock.GetUtcNow();
-            var made = await maker.MakeAsync(By, null, stopping);
-            if (made.Id is not null && await plans.FindAsync(made.Id, stopping) is { State: PlanState.Proposed } plan && plan.Plan.MadeAt >= since
-                && plan.Plan.Kind != RebalancePlanner.Kind)
-            {
-                await AutoApplyAsync(plan, stopping);
-            }
-
-            await RebalanceAsync(stopping);
+            await plans.ObserveAsync(board, clock.GetUtcNow(), stopping);
         }
-        catch (Exception e) when (IsOfDatabase(e))
+
+        if (!settings.Now.Values.PlanAfterForecast)
         {
-            // The next forecast brings the next turn; this one's plan is lost, which costs one interval.
-            Failed(log, e);
+            return;
+        }
+
+        foreach (var waiting in await plans.InAsync([PlanState.Proposed], stopping))
+        {
+            if (await WhyStaleAsync(waiting, stopping) is { Count: > 0 } failures)
+            {
+                await plans.ChangeAsync(waiting, PlanState.Stale, clock.GetUtcNow(), By, string.Join("; ", failures), null, stopping);
+            }
+        }
+
+        if (await maker.PlanAsync(stopping) is var (id, verdict))
+        {
+            await MaybeApproveAsync(id, verdict, stopping);
+        }
+
+        // A policy schedules a low-priority plan whole, and only when it is new: an operator who unschedules it is not overruled.
+        if (await rebalancing.CheckAsync(stopping) is { } lowPriority)
+        {
+            await MaybeApproveAsync(lowPriority, null, stopping);
         }
     }
-
-    // A scheduled plan counts as done, so no other would answer a peak that comes early. A time that a person chose is kept.
-    private async Task ReleaseOvertakenAsync(CancellationToken stopping)
-    {
-        foreach (var plan in await plans.InAsync([PlanState.Scheduled], stopping))
-        {
-            var isByPolicy = settings.Now.Values.Policies.Any(policy => plan.Log[^1].By == ActorOf(policy.Name));
-            if (isByPolicy && plan.Plan.Kind == Planner.Predictive && plan.StartAt > clock.GetUtcNow()
-                && await check.IsOvertakenAsync(plan, stopping))
-            {
-                await plans.ChangeAsync(plan, PlanState.Stale, clock.GetUtcNow(), By, "the overload began before its start", null, stopping);
-            }
-        }
-    }
-
-    private static string ActorOf(string? policy) => $"policy {policy}";
 
     // A plan that cannot be checked holds as little as one that fails the check, and must not keep newer ones from being made.
     private async Task<IReadOnlyList<string>> WhyStaleAsync(StoredPlan waiting, CancellationToken stopping)
@@ -150,58 +111,13 @@ internal sealed partial class PlanJob(
         }
     }
 
-    // A policy schedules a low-priority plan whole, and only when it is new: an operator who unschedules it is not overruled.
-    private async Task RebalanceAsync(CancellationToken stopping)
+    // In its own time: what the policy was asked about is when each move begins.
+    private async Task MaybeApproveAsync(string id, AutoApplyVerdict? given, CancellationToken stopping)
     {
-        if (await rebalancing.CheckAsync(stopping) is { } id && await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan
-            && AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow()) is { Approves: true } verdict)
+        if (await plans.FindAsync(id, stopping) is { State: PlanState.Proposed } plan
+            && (given ?? AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow())) is { Approves: true } verdict)
         {
-            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, ActorOf(verdict.Policy), verdict.Verdict, stopping);
-        }
-    }
-
-    private async Task AutoApplyAsync(StoredPlan plan, CancellationToken stopping)
-    {
-        var verdict = AutoApply.Decide(settings.Now.Values, plan.Facts, clock.GetUtcNow());
-        if (!verdict.Approves || !PlanMaker.IsDue(plan.Plan, settings.Now.Scoring, clock.GetUtcNow()))
-        {
-            return;
-        }
-
-        // What is not due yet is left to the plans of newer forecasts.
-        var part = DuePart.Of(plan.Plan, clock.GetUtcNow(), TimeSpan.FromMinutes(settings.Now.Scoring.ForecastMaxAgeMinutes));
-        if (part.Count < plan.Plan.Moves.Length + plan.Plan.Transfers.Length)
-        {
-            var made = await maker.MakeFromAsync(By, plan, part.Moves, part.Transfers, null, stopping);
-            if (made.Id is null || await plans.FindAsync(made.Id, stopping) is not { State: PlanState.Proposed } due)
-            {
-                return;
-            }
-
-            plan = due;
-        }
-
-        // In its own time: what the policy was asked about is when each move begins.
-        await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, ActorOf(verdict.Policy), verdict.Verdict, stopping);
-    }
-
-    private static bool IsOfDatabase(Exception e) => e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException;
-
-    private void OnForecast()
-    {
-        Volatile.Write(ref hasNews, 1);
-        Wake();
-    }
-
-    private void Wake()
-    {
-        try
-        {
-            due.Release();
-        }
-        catch (SemaphoreFullException)
-        {
-            // A turn is due already.
+            await desk.ScheduleAsync(plan.Id, plan.Etag, PlanTiming.Trough, null, StoredPlan.PolicyPrefix + verdict.Policy, verdict.Verdict, stopping);
         }
     }
 

@@ -22,11 +22,20 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
     /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
     private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
 
+    private const int MaxAttempts = 3;
+
+    /// <summary>Model time for which the planner leaves a "Nothing to do" that a caller asked for.</summary>
+    private static readonly TimeSpan RequestedFor = TimeSpan.FromMinutes(10);
+
+    private readonly SemaphoreSlim findingsGate = new(1, 1);
     private volatile Listed? listed;
     private int changes;
 
     /// <summary>Raised after anything was changed. Handlers must not block.</summary>
     public event Action? Changed;
+
+    /// <summary>Grows with every change.</summary>
+    public int Version => Volatile.Read(ref changes);
 
     /// <summary>Keeps a new plan as Proposed; other proposed plans expire where the newer one takes their place. Those for load and those of members leave each other alone, and so do those of members that touch no segment and no replica in common.</summary>
     public async Task ProposeAsync(Plan plan, PlanFindings findings, Actor by, CancellationToken cancellation)
@@ -41,6 +50,11 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
             {
                 row.Findings = JsonSerializer.Serialize(replaced with { ReplacedBy = plan.Hash }, PlanRecord.Json);
             }
+        }
+
+        if (plan.Kind is Planner.Predictive or Planner.Reactive)
+        {
+            await RemoveNothingToDoAsync(db, plan.MadeAt, by.Name, cancellation);
         }
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
@@ -85,21 +99,19 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Tell();
     }
 
-    /// <summary>Keeps that there was nothing to do, and why; a repetition of the newest entry is not kept again. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at, nor plans for a forecast while there is none.</summary>
+    /// <summary>Keeps that there was nothing to do, and why, in place of the last such entry. Proposed plans expire: what they were for is gone. Not so where only some segments were looked at, nor plans for a forecast while there is none.</summary>
     public async Task<string> NothingToDoAsync(DateTimeOffset at, ulong epoch, string reason, PlanFindings findings, string by, CancellationToken cancellation)
     {
         var entries = new List<AuditEntry>();
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var older = await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).ToListAsync(cancellation);
-        foreach (var row in older.Where(p => findings.Only is null && FamilyOf(PlanRecord.Contents(p).Plan) == Planner.Predictive && !(findings.WithoutForecast && LooksAhead(p, at))))
+        var plan = new Plan("none", at, epoch, reason, [], new PlanPreconditions([], [], 0, []));
+        foreach (var row in older.Where(p => findings.Only is null && TakesPlaceOf(plan, findings, p)))
         {
             entries.Add(Change(db, row, PlanState.Expired, at, PlanJob.By, $"no longer needed: {reason}"));
         }
 
-        var kept = await db.Plans.Where(p => p.State == (byte)PlanState.NothingToDo).OrderByDescending(p => p.MadeAt).ToListAsync(cancellation);
-        var plan = new Plan("none", at, epoch, reason, [], new PlanPreconditions([], [], 0, []));
-        db.Plans.RemoveRange(kept.Where((p, i) => i >= options.KeptNothingToDo - 1 || (i == 0 && PlanRecord.Contents(p).Plan.Reason == reason)));
-
+        await RemoveNothingToDoAsync(db, at, by, cancellation);
         db.Plans.Add(NewRow(plan.Hash, PlanState.NothingToDo, plan, findings, by, reason));
         await audit.SaveWithAsync(db, entries, cancellation);
         Tell();
@@ -229,12 +241,33 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Tell();
     }
 
-    /// <summary>Replaces a plan's findings, which its hash does not cover.</summary>
-    public async Task SaveFindingsAsync(string id, PlanFindings findings, CancellationToken cancellation)
+    /// <summary>Changes a plan's findings, which its hash does not cover. Changes of different parts do not overwrite each other.</summary>
+    public async Task UpdateFindingsAsync(string id, Func<PlanFindings, PlanFindings> change, AuditEntry? entry, CancellationToken cancellation)
     {
-        var json = JsonSerializer.Serialize(findings, PlanRecord.Json);
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        await db.Plans.Where(p => p.Hash == id).ExecuteUpdateAsync(set => set.SetProperty(p => p.Findings, json), cancellation);
+        await findingsGate.WaitAsync(cancellation);
+        try
+        {
+            await using var db = await dbs.CreateDbContextAsync(cancellation);
+            for (var attempt = 1; await db.Plans.FirstOrDefaultAsync(p => p.Hash == id, cancellation) is { } row && PlanRecord.Contents(row) is { Damage: null } contents; attempt++)
+            {
+                row.Findings = JsonSerializer.Serialize(change(contents.Findings), PlanRecord.Json);
+                try
+                {
+                    await audit.SaveWithAsync(db, entry is null ? [] : [entry], cancellation);
+                    break;
+                }
+                catch (DbUpdateConcurrencyException) when (attempt < MaxAttempts)
+                {
+                    // The plan changed its state meanwhile.
+                    db.ChangeTracker.Clear();
+                }
+            }
+        }
+        finally
+        {
+            findingsGate.Release();
+        }
+
         Tell();
     }
 
@@ -328,26 +361,20 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Changed?.Invoke();
     }
 
-    // A proposed plan replaces only those of its own family.
-    private static string FamilyOf(Plan plan) => plan.Kind is PlanKinds.Membership or PlanKinds.Resize ? plan.Kind : Planner.Predictive;
-
-    // A plan for a forecast whose time has not passed. A planner without a forecast cannot tell whether it is needed.
-    private static bool LooksAhead(PlanRow row, DateTimeOffset now) => PlanRecord.Contents(row) is ({ Kind: Planner.Predictive } plan, var findings, _)
-        && (now < findings.CrossesAt || now < (findings.PlannedUntil ?? plan.MadeAt.AddDays(1)));
-
     private static bool TakesPlaceOf(Plan newer, PlanFindings findings, PlanRow row)
     {
-        var older = PlanRecord.Contents(row).Plan;
-        return TakesPlaceOf(newer, older) && (!findings.WithoutForecast || findings.MadeFrom == row.Hash || !LooksAhead(row, newer.MadeAt)
-            || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
-            || newer.Transfers.Select(t => t.Shard).Intersect(older.Transfers.Select(t => t.Shard)).Any());
+        var (older, found, _) = PlanRecord.Contents(row);
+        return PlanSuccession.Replaces(
+            newer, older,
+            findings.WithoutForecast && findings.MadeFrom != row.Hash && PlanSuccession.LooksAhead(older, found.CrossesAt, found.PlannedUntil, newer.MadeAt));
     }
 
-    // Two members that wait at once each have their own plan.
-    private static bool TakesPlaceOf(Plan newer, Plan older) => FamilyOf(newer) == FamilyOf(older)
-        && (newer.Kind != PlanKinds.Membership || newer.Moves.Select(m => m.Segment).Intersect(older.Moves.Select(m => m.Segment)).Any()
-            || newer.Transfers.Select(t => t.Shard).Intersect(older.Transfers.Select(t => t.Shard)).Any()
-            || newer.Replacements.Select(r => (r.Shard, r.From)).Intersect(older.Replacements.Select(r => (r.Shard, r.From))).Any());
+    // "Nothing to do" is a state, so each result replaces the last. The planner spares one that a caller asked for and may still read.
+    private static async Task RemoveNothingToDoAsync(ControlPlaneDb db, DateTimeOffset at, string by, CancellationToken cancellation)
+    {
+        var rows = await db.Plans.Include(p => p.Log).Where(p => p.State == (byte)PlanState.NothingToDo).ToListAsync(cancellation);
+        db.Plans.RemoveRange(rows.Where(row => by != PlanJob.By || row.Log.TrueForAll(l => l.By == by) || at - row.MadeAt > RequestedFor));
+    }
 
     private static PlanRow NewRow(string hash, PlanState state, Plan plan, PlanFindings findings, string by, string reason) => new()
     {

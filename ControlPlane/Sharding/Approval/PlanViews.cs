@@ -45,6 +45,7 @@ internal static class PlanViews
             Overdue = plan.IsOverdue(now),
             ReassessedAt = f.ReassessedAt,
             Reverts = plan.Reverts,
+            Promise = f.Promise?.Promise,
             Purpose = plan.Reverts is not null ? PlanKinds.Revert : plan.Plan.Kind == PlanKinds.Membership && f.Only is not null ? PlanKinds.CoLocate : plan.Plan.Kind,
             HotSpots = PlanHotSpots.Of(plan, Nodes(f.Nodes.Where(n => n.Before > settings.Scoring.ComfortZone || n.After > settings.Scoring.ComfortZone), fleet), settings.Scoring.ComfortZone, fleet),
         };

@@ -10,7 +10,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// Proposes a low-priority plan once imbalance or split co-access groups have persisted. A restart begins the watch anew; the pauses
 /// between plans come from the store. Times are model time. One caller at a time.
 /// </summary>
-internal sealed class RebalanceWatch(PlanMaker maker, PlanStore plans, SettingsStore settings, ModelClock clock)
+internal sealed class RebalanceWatch(PlanMaker maker, PlanningInputs inputs, PlanStore plans, SettingsStore settings, ModelClock clock)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan PauseAfterPlan = TimeSpan.FromDays(1);
@@ -36,7 +36,7 @@ internal sealed class RebalanceWatch(PlanMaker maker, PlanStore plans, SettingsS
         }
 
         // A gap in the forecasts neither confirms nor ends the watch.
-        if (await maker.InputAsync(inForce.Scoring, null, cancellation) is not { Scores.Reactive: null } input)
+        if (await inputs.InputAsync(inForce.Scoring, null, cancellation) is not { Scores.Reactive: null } input)
         {
             return null;
         }

@@ -16,10 +16,10 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Gathers what <see cref="ReplacementSearch"/> needs, and says which dead members are due for a plan. It keeps nothing.</summary>
-internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, PlanMaker maker, ApprovalOptions options)
+internal sealed class ReplacementPlans(LoadIntake intake, ScoreKeeper scores, PlanningInputs inputs, ApprovalOptions options)
 {
     /// <summary>What operators have forbidden.</summary>
-    public IReadOnlyList<PlanConstraint> Constraints => maker.ConstraintsOf(null);
+    public IReadOnlyList<PlanConstraint> Constraints => inputs.ConstraintsOf(null);
 
     /// <summary>Members that have been dead for long enough and still hold replicas of shards; those that are drained are the cluster's own business.</summary>
     public IReadOnlyList<NodeId> Due(FleetState state) =>

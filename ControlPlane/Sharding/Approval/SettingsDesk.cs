@@ -2,14 +2,16 @@ using System.Globalization;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>What an administrator may do with the settings.</summary>
-internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, PlanStore plans, ModelClock clock) : ISettingsDesk
+internal sealed class SettingsDesk(SettingsStore settings, PlanningInputs inputs, PlanStore plans, ModelClock clock) : ISettingsDesk
 {
     /// <inheritdoc/>
     public SettingsView Current()
@@ -30,7 +32,7 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
 
         var effects = new List<string>();
         var (scoring, planning) = (settings.Start.ScoringWith(values), settings.Start.PlanningWith(values));
-        if (await maker.TryAsync(now.Scoring, now.Planning, now.Values.Constraints, cancellation) is { } before && await maker.TryAsync(scoring, planning, values.Constraints, cancellation) is { } after)
+        if (await TryAsync(now.Scoring, now.Planning, now.Values.Constraints, cancellation) is { } before && await TryAsync(scoring, planning, values.Constraints, cancellation) is { } after)
         {
             var (over, left) = (after.Figures.MinutesOverBefore, after.Figures.MinutesOverAfter);
             effects.Add(string.Create(
@@ -102,4 +104,9 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanMaker maker, Plan
     }
 
     private static string EtagOf(long version) => string.Create(CultureInfo.InvariantCulture, $"\"settings-{version}\"");
+
+    // The plan under other settings; null until the cluster was measured.
+    private async Task<PlanningResult?> TryAsync(ScoringOptions scoring, PlanningOptions planning, IReadOnlyList<ConstraintRule> constraints, CancellationToken cancellation) =>
+        await inputs.InputAsync(scoring, null, cancellation) is { } input
+            ? await ComputeThreads.RunAsync(() => Planner.Run(input with { Constraints = inputs.ConstraintsOf(constraints) }, planning), cancellation) : null;
 }

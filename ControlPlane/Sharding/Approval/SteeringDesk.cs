@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// Steers leadership where the settings allow it: makes the plan for the next minutes, and keeps it as approved. One that would have to wait for a person is not made at all, since
 /// its time is over before anybody has read it. One caller at a time.
 /// </summary>
-internal sealed class SteeringDesk(IFleet fleet, ScoreKeeper scores, PlanMaker maker, PlanStore plans, SettingsStore settings, ModelClock clock)
+internal sealed class SteeringDesk(IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, PlanStore plans, SettingsStore settings, ModelClock clock)
 {
     /// <summary>Name under which its plans are approved.</summary>
     public const string By = "policy steering";
@@ -30,7 +30,7 @@ internal sealed class SteeringDesk(IFleet fleet, ScoreKeeper scores, PlanMaker m
         }
 
         next = clock.GetUtcNow().AddSeconds(inForce.Planning.LookSeconds);
-        if ((await plans.InAsync(PlanStates.Going, cancellation)).Any(p => p.Plan.Kind == SteeringPlanner.Kind) || await maker.InputAsync(inForce.Scoring, null, cancellation) is not { } input)
+        if ((await plans.InAsync(PlanStates.Going, cancellation)).Any(p => p.Plan.Kind == SteeringPlanner.Kind) || await inputs.InputAsync(inForce.Scoring, null, cancellation) is not { } input)
         {
             return;
         }

@@ -11,11 +11,21 @@ internal sealed record StoredPlan(
     string Id, PlanState State, long Version, Plan Plan, PlanFindings Findings, DateTimeOffset? StartAt, IReadOnlyList<PlanLogEntry> Log,
     IReadOnlyList<PlanMoveRow> Moves, string? RequestedBy = null, string? Held = null, PlanAftermath? Aftermath = null)
 {
+    /// <summary>Begins the name under which a policy approves plans.</summary>
+    public const string PolicyPrefix = "policy ";
+
+    public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
+
+    /// <summary>The user who approved or scheduled it; null if a policy or a resize did, or if it was not approved.</summary>
+    public string? ApprovedByPerson =>
+        Findings.PartOf is null && Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By is { } by
+        && !by.StartsWith(PolicyPrefix, StringComparison.Ordinal) ? by : null;
+
     /// <summary>What policies decide by.</summary>
     public PolicyFacts Facts =>
         PolicyFacts.Of(
             Plan, Findings.Bytes, Findings.Confidence, GainMinutes) with
-        { CutFrom = Findings.CutFrom, IsEstimated = Findings.IsEstimated };
+        { CutFrom = Findings.CutFrom, IsEstimated = Findings.IsEstimated, HeldBy = Findings.HeldBy };
 
     private double GainMinutes =>
         Findings.GainMinutes ?? Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes;
@@ -43,6 +53,9 @@ internal sealed record StoredPlan(
         var due = crossing > Plan.MadeAt ? crossing : Plan.MadeAt + (Findings.Basis ?? PlanBasis.Forecast).Ahead;
         return (Log.FirstOrDefault(l => l.State == PlanState.Running)?.At ?? (State.IsEnded() ? null : now)) >= due;
     }
+
+    public OpenPlan AsOpen(DateTimeOffset now) =>
+        new(Id, State, Plan, State == PlanState.Scheduled && StartAt > now && Log[^1].By.StartsWith(PolicyPrefix, StringComparison.Ordinal));
 
     /// <summary>Changes with every change of state.</summary>
     public string Etag => $"\"{Id[..8]}-{Version}\"";

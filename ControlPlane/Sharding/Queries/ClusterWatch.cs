@@ -1,21 +1,17 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
 
-/// <summary>Gathers changes of the fleet, the load and the forecasts, refreshes what the queries answer from, and tells at most four times a second.</summary>
-internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
+/// <summary>Gathers changes of the fleet, the load and the scores, refreshes what the queries answer from, and tells at most four times a second.</summary>
+internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
 {
     private const int TicksPerSecond = 4;
 
-    /// <summary>Turns between two refreshes of the scores while no new forecast has come.</summary>
-    private const int ScoreTurns = 2 * TicksPerSecond;
-
     private int changed = 1;
-    private int forecastChanged = 1;
+    private int scoresChanged = 1;
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -24,7 +20,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
     {
         fleet.Changed += OnChanged;
         health.Changed += OnChanged;
-        forecasts.Changed += OnForecast;
+        scores.Refreshed += OnScores;
         try
         {
             using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / TicksPerSecond), realTime);
@@ -45,7 +41,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
         {
             fleet.Changed -= OnChanged;
             health.Changed -= OnChanged;
-            forecasts.Changed -= OnForecast;
+            scores.Refreshed -= OnScores;
         }
     }
 
@@ -56,10 +52,8 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
             await queries.RefreshAsync(stopping);
         }
 
-        if (turn % ScoreTurns == 0 || Volatile.Read(ref forecastChanged) == 1)
+        if (Interlocked.Exchange(ref scoresChanged, 0) == 1)
         {
-            Volatile.Write(ref forecastChanged, 0);
-            await scores.RefreshAsync(stopping);
             queries.KeepRates();
             OnChanged();
         }
@@ -72,7 +66,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ForecastStore forecasts
 
     private void OnChanged() => Volatile.Write(ref changed, 1);
 
-    private void OnForecast() => Volatile.Write(ref forecastChanged, 1);
+    private void OnScores() => Volatile.Write(ref scoresChanged, 1);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not read the database ({Reason}); retrying")]
     private static partial void NotRead(ILogger logger, string reason);

@@ -36,7 +36,7 @@ internal sealed class ClientEffectRecorder(
             List<ClientEffect> effects = [.. NodesOf(plan).Select(node => EffectOf(node, plan, start, end, window))];
             if (!effects.SequenceEqual(plan.Findings.Clients) && effects.Exists(effect => (effect.Before ?? effect.During) is not null))
             {
-                await plans.SaveFindingsAsync(plan.Id, plan.Findings with { Clients = effects }, cancellation);
+                await plans.UpdateFindingsAsync(plan.Id, findings => findings with { Clients = effects }, null, cancellation);
             }
         }
 

@@ -34,9 +34,9 @@ internal sealed partial class OverduePlans(PlanStore plans, PlanCheck check, ILo
     {
         try
         {
-            if (plan.IsOverdue(now) && await check.ReassessAsync(plan, now, cancellation) is { } findings)
+            if (plan.IsOverdue(now) && await check.ReassessAsync(plan, now, cancellation) is { } reassess)
             {
-                await plans.SaveFindingsAsync(plan.Id, findings, cancellation);
+                await plans.UpdateFindingsAsync(plan.Id, reassess, null, cancellation);
             }
         }
         catch (Exception e) when (OwnFault.Is(e, cancellation))

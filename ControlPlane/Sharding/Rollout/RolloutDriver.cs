@@ -27,6 +27,7 @@ internal sealed partial class RolloutDriver(
 
     private readonly AdviceTracker advice = new(plans);
     private readonly RollbackTracker rollbacks = new(plans);
+    private readonly RollbackWindows windows = new(fleet, plans);
     private readonly OverduePlans overdue = new(plans, check, log);
     private readonly Dictionary<MoveId, int> tries = [];
     private readonly Dictionary<MoveId, int> missing = [];
@@ -167,7 +168,7 @@ internal sealed partial class RolloutDriver(
             {
                 moving += await MissAsync(plan, row, state, cancellation) ? 1 : 0;
             }
-            else if (isDue && places.TryTake(plan.Plan.Moves[row.Number - 1].From, plan.Plan.Moves[row.Number - 1].To))
+            else if (isDue && await windows.TryEndAsync(plan, row, cancellation) && places.TryTake(plan.Plan.Moves[row.Number - 1].From, plan.Plan.Moves[row.Number - 1].To))
             {
                 // Whether the moves behind it are still needed is judged as if it had begun.
                 moving++;

@@ -19,7 +19,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 internal sealed record ResizeMoves(Plan Plan, PlanFindings Findings, string? Obstacle, string? Overload);
 
 /// <summary>Plans the moves that fill or drain the primaries of a resize: as a trial for its proposal, and again to run them.</summary>
-internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanMaker maker, SettingsStore settings, ModelClock clock)
+internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, ModelClock clock)
 {
     /// <summary>Null until the cluster was measured.</summary>
     /// <param name="until">The end of the time for which the size is meant. Later peaks get primaries of their own.</param>
@@ -30,7 +30,7 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanMaker 
 
         // A resize evicts nothing, whatever a plan for load may do.
         var state = cluster.State with { Nodes = [.. cluster.State.Nodes.Select(node => node with { MayEvictBytes = 0 })] };
-        if (await maker.InputAsync(scoring, null, cancellation) is not { } known || scores.Score(state, scoring) is not { } board)
+        if (await inputs.InputAsync(scoring, null, cancellation) is not { } known || scores.Score(state, scoring) is not { } board)
         {
             return null;
         }

@@ -15,7 +15,7 @@ internal sealed record CalendarEvent(string Name, EventRule Rule, TimeSpan Lengt
     public static TimeSpan MaxLengthOf(EventRule rule) => rule.Repeat == EventRepeat.Daily ? TimeSpan.FromDays(1) : MaxLength;
 
     /// <summary>The largest factor that may be announced or is learnt; 1 divided by it is the smallest.</summary>
-    public const double MaxFactor = 100;
+    public const double MaxFactor = 1000;
 
     /// <summary>Occurrences that were over by then are none: the rule spoke of what was to come. By default all are.</summary>
     public DateTimeOffset Since { get; init; }

@@ -15,11 +15,13 @@ internal static class LoadVerifier
         var loads = Loads(input, null, steps).Zip(Loads(input, plan, steps), (before, after) => (Before: before, After: after)).ToList();
         foreach (var (before, after) in loads)
         {
-            // A target may exceed its limit to relieve a hotter subject of its kind, but a node never exceeds 90 %.
+            // A target may exceed its limit to relieve a hotter subject of its kind, but a node exceeds 90 % only in the predicted
+            // steps, and only to relieve one that would be saturated.
             var hottest = loads.Select(l => l.Before).Where(other => !before.IsNode || (other.IsNode && other.Resource == before.Resource))
                 .Max(other => other.Scores.Max() / other.Capacity);
-            var allowed = Math.Max(before.Limit, before.Capacity * Math.Min(hottest - 0.05, before.IsNode ? 0.9 : double.MaxValue));
-            foreach (var k in steps.Where(k => after.Scores[k] > (Math.Max(allowed, before.Scores[k]) * (1 + 1e-5)) + 1e-3))
+            double Allowed(int step) => Math.Max(before.Limit, before.Capacity
+                * Math.Min(hottest - PlanLimits.Margin, before.IsNode && (step == 0 || hottest <= 1) ? PlanLimits.Full : double.MaxValue));
+            foreach (var k in steps.Where(k => after.Scores[k] > (Math.Max(Allowed(k), before.Scores[k]) * (1 + 1e-5)) + 1e-3))
             {
                 yield return $"the plan pushes {before.Name} from {before.Scores[k]:0.###} to {after.Scores[k]:0.###} "
                     + $"in step {k}, limit {before.Limit:0.###}";
@@ -59,7 +61,8 @@ internal static class LoadVerifier
         foreach (var shard in board.Map.Shards)
         {
             var scores = Scores(board.Field, 0, id => id == shard.Id ? LoadRole.Lead : null);
-            yield return new Load(shard.Id.ToString(), false, null, board.ThresholdMillicores, board.ThresholdMillicores / 0.84, scores);
+            var threshold = board.ThresholdMillicores;
+            yield return new Load(shard.Id.ToString(), false, null, threshold, threshold / PlanLimits.ThresholdShare, scores);
         }
 
         foreach (var (i, node) in board.Members.Index().Where(member => member.Item.Alive))

@@ -24,7 +24,7 @@ internal static class PlanVerifier
         }
 
         found.AddRange(BrokenRules(input, plan, result.Basis, options));
-        found.AddRange(LoadVerifier.Violations(input, result, plan));
+        found.AddRange(LoadVerifier.Violations(input.For(result.Basis), result, plan));
         return found;
     }
 
@@ -32,7 +32,7 @@ internal static class PlanVerifier
     public static IReadOnlyList<string> BrokenRules(PlanningInput input, Plan plan, PlanBasis basis, PlanningOptions options)
     {
         var found = new List<string>();
-        CheckMoves(basis.IsMeasured ? input.ForMeasuredLoad() : input, plan, options, found);
+        CheckMoves(input.For(basis), plan, options, found);
         CheckHash(plan, found);
         return found;
     }
@@ -111,7 +111,7 @@ internal static class PlanVerifier
             foreach (var past in input.Past.Where(p => p.Segment == move.Segment))
             {
                 var minutes = (input.Now - past.EndedAt).TotalMinutes;
-                Require(minutes >= options.CoolDownMinutes, "in cooldown");
+                Require(minutes >= options.CoolDownMinutes || (input.IsUrgent && !past.WasCancelled), "in cooldown");
                 Require(past.From != move.To || past.WasCancelled || minutes >= options.ReturnCoolDownMinutes, "it returns to a shard that it left recently");
             }
         }

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Planning.Search;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Checks;
@@ -26,7 +27,7 @@ internal static class SecondLook
             return left.ToDictionary(number => number, _ => new Objection(true, RebalancePlanner.GivesWay));
         }
 
-        var before = Evaluation.Of(input);
+        var before = Evaluation.Of(input.For(basis));
         var numbers = plan.Transfers.Select(t => (t.Number, Change: before.ChangeOf(t)))
             .Concat(plan.Moves.Select(m => (m.Number, Change: before.ChangeOf(m))))
             .Where(action => left.Contains(action.Number) && action.Change is not null).ToDictionary(a => a.Change!.Value, a => a.Number);
@@ -62,7 +63,8 @@ internal static class SecondLook
 
     /// <summary>
     /// The first subject that a placement likely takes over its limit, or further over it. That is no harm if it stays below what the
-    /// source would carry without its help, and, for a node, below <see cref="Objective.MaxOverflow"/>.
+    /// source would carry without its help, and, for a node, below <see cref="PlanLimits.Full"/> unless the load is only predicted
+    /// and would saturate the source.
     /// </summary>
     public static Harm? FirstHarm(Evaluation after, int steps)
     {
@@ -74,7 +76,7 @@ internal static class SecondLook
             {
                 var (score, likely) = (after.Scores(subject)[step], after.Likely(subject, step));
                 if (likely > subject.Limit && score > before.Scores(subject)[step] + 1e-6
-                    && !IsOverflow(subject, likely / subject.Capacity))
+                    && !IsOverflow(subject, likely / subject.Capacity, step))
                 {
                     return new Harm(subject, step, score);
                 }
@@ -83,12 +85,13 @@ internal static class SecondLook
 
         return null;
 
-        bool IsOverflow(Subject target, double utilisation)
+        bool IsOverflow(Subject target, double utilisation, int step)
         {
             var without = after.With(after.Changes.Select(c => c.Reversed).Where(back => after.Model.SourcesOf(back).Contains(target)));
-            return (!target.IsNode || utilisation <= Objective.MaxOverflow + 1e-6)
-                && Array.Exists(sources, source => (!target.IsNode || (source.IsNode && source.Resource == target.Resource))
-                    && without.Peak(source, steps) is var peak && after.Peak(source, steps) < peak && utilisation < peak / source.Capacity);
+            var hasRoom = !target.IsNode || utilisation <= PlanLimits.Full + 1e-6;
+            return Array.Exists(sources, source => (!target.IsNode || (source.IsNode && source.Resource == target.Resource))
+                && without.Peak(source, steps) is var peak && after.Peak(source, steps) < peak && utilisation < peak / source.Capacity
+                && (hasRoom || (step > 0 && peak > source.Capacity && target.Resource != NodeResource.Memory)));
         }
     }
 
@@ -96,7 +99,7 @@ internal static class SecondLook
     private static HashSet<Change> Needed(Evaluation before, Change[] changes, PlanningOptions options, bool hasStarted)
     {
         bool IsTight(Subject source) => Enumerable.Range(0, source.Field.StepCount).Any(step => hasStarted
-            ? before.Scores(source)[step] > Objective.AimOf(options) * source.Limit
+            ? before.Scores(source)[step] > PlanLimits.Aim(options) * source.Limit
             : before.Likely(source, step) > (1 - options.Hysteresis) * source.Limit);
 
         var needed = changes.Where(change => before.Model.SourcesOf(change).Any(IsTight)).ToHashSet();

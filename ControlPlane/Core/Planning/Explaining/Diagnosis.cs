@@ -73,6 +73,7 @@ internal static class Diagnosis
             before.Scores(subject)[peak] / unit, after.Peak(subject, steps) / unit,
             isMeasured ? FindingBasis.Measured : FindingBasis.Forecast)
         {
+            IsLowerBound = kind == FindingKind.Saturation && model.Input.IsUrgent,
             FullAt = subject.Resource != NodeResource.Memory ? null
                 : board.Resources.FirstOrDefault(
                     course => course.Node == model.Members[subject.Owner].Member.Id && course.FullAt is not null)?.FullAt,

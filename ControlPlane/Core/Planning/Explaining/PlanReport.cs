@@ -76,7 +76,7 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         {
             Findings = findings,
             PlannedUntil = end,
-            Basis = new PlanBasis(ahead - input.Now, input.AnswersMeasuredLoad),
+            Basis = new PlanBasis(ahead - input.Now, input.AnswersMeasuredLoad) { IsUrgent = input.IsUrgent },
         };
     }
 

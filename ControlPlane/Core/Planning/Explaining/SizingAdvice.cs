@@ -51,9 +51,11 @@ internal sealed record SizingAdvice(
             total.Add(role, segment);
         }
 
-        var scores = total.Scores();
-        var highest = scores.Max();
+        // The upper bound says that a cluster is too large. Only the mean says that it is too small.
         var each = board.ComfortZone * limited.Average(capacityOf);
+        var scores = total.Scores();
+        scores = scores.Max() > each * limited.Length ? [.. scores.Select((_, step) => total.Mean(step))] : scores;
+        var highest = scores.Max();
         return new Requirement(resource, highest, field.Starts[Array.IndexOf(scores, highest)], each, (int)Math.Ceiling(highest / each), limited.Length);
     }
 

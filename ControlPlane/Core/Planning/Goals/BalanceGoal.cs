@@ -10,7 +10,7 @@ internal static class BalanceGoal
     public const double Idle = 0.25;
 
     /// <summary>The share of its limit to which a low-priority plan fills a target at most, so that it causes no hot spot.</summary>
-    private const double Fill = 0.85;
+    private const double Fill = 1 - PlanLimits.Far;
 
     /// <summary>The imbalance at which the watch begins, and below which it ends.</summary>
     private const double Noticed = 1.3, Settled = 1.2;
@@ -32,7 +32,7 @@ internal static class BalanceGoal
     {
         var steps = after.Model.Field.StepCount;
         var before = Benefit.Utilisation(after.Baseline, steps).Peak;
-        return (before - Benefit.Utilisation(after, steps).Peak) / Math.Max(Objective.MinRelief, 0.1 * before);
+        return (before - Benefit.Utilisation(after, steps).Peak) / Math.Max(PlanLimits.Margin, 0.1 * before);
     }
 
     /// <summary>The objective of a low-priority plan, over the whole horizon.</summary>

@@ -38,7 +38,7 @@ internal sealed class MembershipGoal
         var (model, input) = (search.Model, search.Model.Input);
         var (steps, shards) = (model.Field.StepCount, Math.Max(1, model.ShardCount));
         this.search = search;
-        withinLimits = new Objective(steps, subject => subject.IsNode ? Objective.AimOf(search.Options) : 0, _ => 1);
+        withinLimits = new Objective(steps, subject => subject.IsNode ? PlanLimits.Aim(search.Options) : 0, _ => 1);
         unlimited = withinLimits with { Ceiling = _ => double.PositiveInfinity };
 
         var total = LoadSum.Of(model.Field, LoadRole.Lead, [.. Enumerable.Range(0, slots.Count)]).Scores().Max();

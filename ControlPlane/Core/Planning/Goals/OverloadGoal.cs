@@ -10,7 +10,7 @@ internal static class OverloadGoal
     /// <param name="steps">The steps that are planned for.</param>
     public static void Pursue(LocalSearch search, int steps)
     {
-        var hot = search.Current.HotSpots(steps);
+        var hot = search.Model.Input.IsUrgent ? search.Current.FullNodes() : search.Current.HotSpots(steps);
         var objective = Objective.ForOverload(steps, search.Options);
         var offloading = new Offloading(search, objective);
 
@@ -25,18 +25,32 @@ internal static class OverloadGoal
         offloading.Move(relieved, objective.Aim);
         foreach (var source in hot.Where(source => source.Resource != NodeResource.Memory && search.Current.IsHot(source, steps)))
         {
-            Overflow(search, objective, source);
+            Overflow(search, objective, source, null);
+        }
+
+        // A forecast that leaves a node saturated whatever the targets take is often too high. Spreading it evenly carries the highest
+        // real peak, whereas sparing the targets gives up the source for sure.
+        foreach (var source in hot.Where(source => source is { IsNode: true, Resource: null } && IsPredictedSaturated(source)))
+        {
+            var worst = search.Model.Subjects.Where(subject => subject.IsLimited).GroupBy(subject => (subject.IsNode, subject.Resource))
+                .ToDictionary(kind => kind.Key, kind => kind.Max(subject => search.Current.Peak(subject, steps) / subject.Capacity));
+            Overflow(search, objective, source, subject =>
+                subject is { IsLimited: true, Resource: not NodeResource.Memory } && worst[(subject.IsNode, subject.Resource)] is > 1 and var peak
+                    ? (peak - PlanLimits.Margin) * subject.Capacity / subject.Limit
+                    : 1);
         }
 
         search.Prune(objective);
+
+        bool IsPredictedSaturated(Subject cpu) => Enumerable.Range(1, steps - 1).Any(k => search.Current.Likely(cpu, k) > cpu.Capacity);
     }
 
     // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.
-    private static void Overflow(LocalSearch search, Objective objective, Subject source)
+    private static void Overflow(LocalSearch search, Objective objective, Subject source, Func<Subject, double>? predicted)
     {
         var start = search.Current;
         var peak = start.Peak(source, objective.Steps) / source.Capacity;
-        var highest = Math.Min(peak - Objective.MinRelief, source.IsNode ? Objective.MaxOverflow : double.MaxValue);
+        var highest = Math.Min(peak - PlanLimits.Margin, source.IsNode ? PlanLimits.Full : double.MaxValue);
         double Ceiling(Subject subject) =>
             !subject.IsLimited || (subject.IsNode && (!source.IsNode || subject.Resource != source.Resource))
                 ? 1
@@ -44,10 +58,14 @@ internal static class OverloadGoal
 
         if (Ceiling(source) > 1)
         {
-            var offloading = new Offloading(search, objective with { Ceiling = Ceiling });
+            var offloading = new Offloading(search, objective with
+            {
+                Ceiling = Ceiling,
+                ForecastCeiling = predicted is null ? null : subject => Math.Max(Ceiling(subject), predicted(subject)),
+            });
             offloading.Transfer([source], _ => 1);
             offloading.Move([source], _ => 1);
-            var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - Objective.MinRelief;
+            var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - PlanLimits.Margin;
             search.Current = isWorthIt ? search.Current : start;
         }
     }

@@ -3,13 +3,7 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// <summary>Measures of a placement, over the first steps of the outlook.</summary>
 internal static class Benefit
 {
-    /// <summary>The utilisation from which <see cref="Objective.MinRelief"/> is always worth a plan.</summary>
-    private const double Critical = 0.85;
-
-    /// <summary>A target above this share of its limit has no headroom.</summary>
-    private const double NearLimit = 0.95;
-
-    /// <summary>Whether a subject was over its limit, and its peak falls by at least <see cref="Objective.MinRelief"/>.</summary>
+    /// <summary>Whether a subject was over its limit, and its peak falls by at least <see cref="PlanLimits.Margin"/>.</summary>
     public static bool IsRelieved(Evaluation after, Subject subject, int steps) =>
         after.Baseline.Peak(subject, steps) is var peak && peak > subject.Limit && Falls(subject, peak, after.Peak(subject, steps));
 
@@ -51,12 +45,13 @@ internal static class Benefit
 
     // A mild overload is not worth passing on to another node, which noise would make the source of the next plan.
     private static bool OnlyShifts(Evaluation after, Subject source, int steps) =>
-        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is < Critical and var before
+        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is < PlanLimits.Full - PlanLimits.Margin and var before
         && Array.Exists(after.Model.Subjects, target => target is { IsNode: true, IsLimited: true } && target.Resource == source.Resource
-            && after.Peak(target, steps) is var peak && peak > Math.Max(after.Baseline.Peak(target, steps), NearLimit * target.Limit)
-            && before - (peak / target.Capacity) < 2 * Objective.MinRelief);
+            && after.Peak(target, steps) is var peak
+            && peak > Math.Max(after.Baseline.Peak(target, steps), (1 - PlanLimits.Margin) * target.Limit)
+            && before - (peak / target.Capacity) < 2 * PlanLimits.Margin);
 
     // A shard has no real capacity, so far above its threshold it has to fall by a share of its load.
     private static bool Falls(Subject subject, double before, double after) =>
-        before - after >= (Objective.MinRelief * Math.Max(subject.Capacity, subject.IsNode ? 0 : before)) - 1e-6;
+        before - after >= (PlanLimits.Margin * Math.Max(subject.Capacity, subject.IsNode ? 0 : before)) - 1e-6;
 }

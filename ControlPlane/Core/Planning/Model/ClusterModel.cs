@@ -6,9 +6,6 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// <summary>What no plan changes: the shards and nodes with their limits, and the placement that planning starts from. Immutable.</summary>
 internal sealed class ClusterModel
 {
-    /// <summary>The default sharding threshold as a share of the CPU that a node has for one shard.</summary>
-    public const double ThresholdShare = 0.84;
-
     private readonly Dictionary<ShardId, int> shards;
     private readonly Dictionary<NodeId, int> nodes;
 
@@ -35,7 +32,7 @@ internal sealed class ClusterModel
         var threshold = board.ThresholdMillicores;
         List<Subject> subjects =
             [.. Map.Shards.Select(
-                (s, i) => new Subject(i, s.Id.ToString(), false, i, null, Field, 0, threshold, threshold / ThresholdShare))];
+                (s, i) => new Subject(i, s.Id.ToString(), false, i, null, Field, 0, threshold, threshold / PlanLimits.ThresholdShare))];
         Subject Add(int node, NodeResource? resource, LoadField field, double basis, double capacity)
         {
             var limit = Members[node].Alive && capacity > 0 ? board.ComfortZone * capacity : double.PositiveInfinity;

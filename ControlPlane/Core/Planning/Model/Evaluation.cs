@@ -10,9 +10,6 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// </summary>
 internal sealed class Evaluation
 {
-    /// <summary>A likely load of less than this multiple of the limit is within the noise of a forecast, unless it lasts.</summary>
-    private const double Tolerance = 1.03;
-
     private readonly int[] owners;
     private readonly int[] leaders;
     private readonly int[][] segments;
@@ -126,13 +123,17 @@ internal sealed class Evaluation
         }
 
         var hour = Math.Min(steps, Model.Field.StepsBefore(Model.Input.Now.AddHours(1)));
-        return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > Tolerance * subject.Limit)
+        return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > PlanLimits.Hot * subject.Limit)
             || Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit;
     }
 
     /// <summary>The subjects that need a plan, the furthest over its limit first.</summary>
     public IReadOnlyList<Subject> HotSpots(int steps) =>
         [.. Model.Subjects.Where(subject => IsHot(subject, steps)).OrderByDescending(subject => Peak(subject, steps) / subject.Limit)];
+
+    /// <summary>The CPUs that are full in the first step.</summary>
+    public IReadOnlyList<Subject> FullNodes() =>
+        [.. Model.Resources.Select(node => node[0]).Where(cpu => cpu.IsLimited && SumOf(cpu).Mean(0) > PlanLimits.Full * cpu.Capacity)];
 
     /// <summary>Adds what a change does to the sum of each subject that it concerns. It does not change this evaluation.</summary>
     /// <param name="sumOf">Returns the sum to be modified.</param>

@@ -11,15 +11,6 @@ namespace ShardConsole.ControlPlane.Core.Planning.Model;
 /// <param name="Ceiling">The load that no change may take a subject above, as a ratio of its limit.</param>
 internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subject, double> Ceiling)
 {
-    /// <summary>The least fall of a peak that is worth a plan, as a share of capacity.</summary>
-    public const double MinRelief = 0.05;
-
-    /// <summary>The highest utilisation to which a node is filled when no placement keeps all nodes in their comfort zone.</summary>
-    public const double MaxOverflow = 0.9;
-
-    /// <summary>The headroom below a limit that a plan aims for on top of the hysteresis, so that noise brings no second plan.</summary>
-    private const double Headroom = 0.1;
-
     private const double Curvature = 2;
 
     /// <summary>The weight of the steps after <see cref="Steps"/>, which newer forecasts will show differently.</summary>
@@ -28,11 +19,14 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
     /// <summary>The weight of the squared load below the aim too. It makes the emptier of two targets the better one.</summary>
     private const double Evenness = 0.002;
 
-    /// <summary>The objective of a plan for overload.</summary>
-    public static Objective ForOverload(int steps, PlanningOptions options) => new(steps, _ => AimOf(options), _ => 1);
+    /// <summary>Replaces <see cref="Ceiling"/> after the first step, where load is only predicted.</summary>
+    public Func<Subject, double>? ForecastCeiling { get; init; }
 
-    /// <summary>The load that a plan for overload aims at, as a ratio of the limit.</summary>
-    public static double AimOf(PlanningOptions options) => 1 - options.Hysteresis - Headroom;
+    /// <summary>The objective of a plan for overload.</summary>
+    public static Objective ForOverload(int steps, PlanningOptions options) => new(steps, _ => PlanLimits.Aim(options), _ => 1);
+
+    /// <summary>The ceiling in a step.</summary>
+    public double CeilingOf(Subject subject, int step) => (step > 0 ? ForecastCeiling ?? Ceiling : Ceiling)(subject);
 
     /// <summary>The cost of a whole placement in the planned steps.</summary>
     public double CostOf(Evaluation placement) =>

@@ -114,6 +114,7 @@ internal sealed class PlacementRules
             : input.Pinned.Contains(id) ? "pinned"
             : input.Only?.Contains(id) == false ? "not among the selected segments"
             : pastMoves[segment].FirstOrDefault() is { } last && Age(last.EndedAt) < options.CoolDownMinutes
+                && (last.WasCancelled || !input.IsUrgent)
             ? $"in its {Words.Minutes(options.CoolDownMinutes)} cooldown: "
                 + $"{(last.WasCancelled ? $"a move to {last.To} was cancelled" : $"moved to {last.To}")} "
                 + $"{Words.Minutes(Age(last.EndedAt))} ago"

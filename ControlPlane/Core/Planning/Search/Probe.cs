@@ -36,10 +36,10 @@ internal sealed class Probe(ClusterModel model)
         {
             buffers[subject.Index]!.ScoresInto(scores);
             var (current, original) = (placement.Scores(subject), placement.Baseline.Scores(subject));
-            var ceiling = objective.Ceiling(subject) * subject.Limit;
+            var (first, later) = (objective.CeilingOf(subject, 0) * subject.Limit, objective.CeilingOf(subject, 1) * subject.Limit);
             for (var step = 0; step < objective.Steps; step++)
             {
-                if (scores[step] > ceiling && scores[step] > Math.Max(current[step], original[step]) + 1e-6)
+                if (scores[step] > (step == 0 ? first : later) && scores[step] > Math.Max(current[step], original[step]) + 1e-6)
                 {
                     return new Effect(0, 0, new Harm(subject, step, scores[step]));
                 }

@@ -46,7 +46,7 @@ internal sealed class TargetRoom(Evaluation placement, int shard, Objective obje
     private static (Subject, int, double) AtPeak(Evaluation placement, Subject subject, Objective objective)
     {
         var step = placement.PeakStep(subject, objective.Steps);
-        var highest = Math.Max(objective.Ceiling(subject) * subject.Limit, placement.Baseline.Scores(subject)[step]);
+        var highest = Math.Max(objective.CeilingOf(subject, step) * subject.Limit, placement.Baseline.Scores(subject)[step]);
         return (subject, step, Math.Max(0, highest - placement.Scores(subject)[step]));
     }
 }

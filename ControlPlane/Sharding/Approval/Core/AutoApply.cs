@@ -37,6 +37,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>It rests on history whose split among the slots was estimated.</summary>
     public bool IsEstimated { get; init; }
 
+    /// <summary>The earlier plan that missed its promise on a node which this one offloads; otherwise null.</summary>
+    public Restraint? HeldBy { get; init; }
+
     /// <summary>The facts of a resize that has no plan yet.</summary>
     public static PolicyFacts OfResize(int moves, long bytes, double confidence) =>
         new(PlanKinds.Resize, moves, bytes, confidence, 0) { Actions = [PlanActions.Move, PlanActions.Resize] };
@@ -111,6 +114,11 @@ internal static class AutoApply
         if (facts.Moves == 0)
         {
             return "the plan has no moves";
+        }
+
+        if (facts.HeldBy is { } miss)
+        {
+            return $"plan {miss.Plan[..4]} missed its promise on {miss.Name}, so a person must approve";
         }
 
         if (facts.IsEstimated)

@@ -40,7 +40,6 @@ internal sealed class ControlLoop : IDisposable
     private readonly PlanDesk desk;
     private readonly PlanJob planner;
     private readonly RolloutDriver rollout;
-    private bool hasNews;
 
     public ControlLoop(SimulatedFleet fleet, TimeProvider time)
     {
@@ -61,19 +60,22 @@ internal sealed class ControlLoop : IDisposable
         scores = new ScoreKeeper(fleet, intake, forecasts, settings, database, history, clock, row => PlanRecord.Contents(row).Plan);
 
         var plans = new PlanStore(database, start.Approval, audit, fleet);
-        var maker = new PlanMaker(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
-        var check = new PlanCheck(fleet, scores, maker, settings);
-        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, maker, start.Approval), plans, settings, clock);
-        var steering = new SteeringDesk(fleet, scores, maker, plans, settings, clock);
-        desk = new PlanDesk(plans, maker, membership, check, settings, fleet, clock);
-        planner = new PlanJob(forecasts, scores, plans, maker, desk, check, steering, settings, clock, time, NullLogger<PlanJob>.Instance);
+        var inputs = new PlanningInputs(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
+        Promises = new PromiseMonitor(plans, intake, clock);
+        var maker = new PlanMaker(fleet, inputs, plans, Promises, settings);
+        var check = new PlanCheck(fleet, scores, inputs, settings);
+        var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, inputs, start.Approval), plans, settings, clock);
+        var steering = new SteeringDesk(fleet, scores, inputs, plans, settings, clock);
+        desk = new PlanDesk(plans, maker, inputs, membership, check, settings, fleet, clock);
+        planner = new PlanJob(
+            forecasts, scores, plans, maker, inputs, desk, check, steering, Promises, settings, clock, time, NullLogger<PlanJob>.Instance);
         rollout = new RolloutDriver(
             plans, check, fleet, settings, () => intake.Live!.ClientP99Ms, start.Rollout, clock, time, NullLogger<RolloutDriver>.Instance);
 
         intake.Taken += fleet.Reported;
-        forecasts.Changed += () => hasNews = true;
-        scores.Surprised += () => hasNews = true;
     }
+
+    public PromiseMonitor Promises { get; }
 
     /// <summary>Each node's predicted peak, as a share of its capacity.</summary>
     public double[] PredictedPeaks =>
@@ -103,17 +105,10 @@ internal sealed class ControlLoop : IDisposable
         await forecaster.RunTurnAsync(default);
     }
 
-    /// <summary>Refreshes the scores, then does what <see cref="PlanJob"/>'s background loop does when that wakes it.</summary>
     public async Task PlanAsync()
     {
         await scores.RefreshAsync(default);
-        do
-        {
-            var isFullRun = hasNews;
-            hasNews = false;
-            await (isFullRun ? planner.TurnAsync(default) : planner.LookAsync(default));
-        }
-        while (hasNews);
+        await planner.PollAsync(default);
     }
 
     public Task RollOutAsync() => rollout.TurnAsync(default);
@@ -131,6 +126,7 @@ internal sealed class ControlLoop : IDisposable
     {
         rollout.Dispose();
         planner.Dispose();
+        Promises.Dispose();
         threshold.Dispose();
         settings.Dispose();
         audit.Dispose();

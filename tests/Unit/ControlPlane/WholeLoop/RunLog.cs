@@ -1,24 +1,30 @@
 using System.Text;
 using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
 /// <summary>What an operator could have observed in a run. Utilisation is offered load over capacity, so it can exceed 100 %.</summary>
-internal sealed partial class RunLog
+internal sealed partial class RunLog(int nodes)
 {
     private readonly Dictionary<string, PlanSummary> plans = [];
     private readonly Dictionary<string, double> startedAt = [];
     private readonly Dictionary<string, (double Minute, string Text)> alerts = [];
     private readonly SortedDictionary<int, MinuteRow> minutes = [];
+    private readonly Dictionary<int, List<ShardId>> visits = [];
+    private readonly double[] waitSeconds = new double[nodes];
 
     /// <summary>Seconds in which any node was offered more than its capacity.</summary>
     public double SaturatedSeconds { get; private set; }
 
-    public double[] SaturatedSecondsByNode { get; } = new double[Topology.Nodes];
+    public double[] SaturatedSecondsByNode { get; } = new double[nodes];
+
+    /// <summary>The longest time that one node stayed saturated, less the time in which data were being copied.</summary>
+    public double LongestWaitSeconds { get; private set; }
 
     /// <summary>The highest peak that was ever predicted for each node.</summary>
-    public double[] PredictedPeaks { get; } = new double[Topology.Nodes];
+    public double[] PredictedPeaks { get; } = new double[nodes];
 
     /// <summary>The busiest node's utilisation without noise, at the start of the run.</summary>
     public double WorstAtStart { get; set; }
@@ -26,7 +32,10 @@ internal sealed partial class RunLog
     /// <summary>The same at the end.</summary>
     public double WorstAtEnd { get; set; }
 
-    public HashSet<int> MovedSegments { get; } = [];
+    public IEnumerable<int> MovedSegments => visits.Where(visit => visit.Value.Count > 1).Select(visit => visit.Key);
+
+    /// <summary>The segments that came back to a shard which they had left.</summary>
+    public IEnumerable<int> ReturnedSegments => visits.Where(v => v.Value.Distinct().Count() < v.Value.Count).Select(v => v.Key);
 
     /// <summary>Every result of the planner in its last state, oldest first, including those that the store has since dropped.</summary>
     public IEnumerable<PlanSummary> Results => plans.Values.OrderBy(p => p.MadeAt);
@@ -43,18 +52,32 @@ internal sealed partial class RunLog
         $"{SaturatedSeconds:0.#} s saturated, {Executed} plans executed of {Proposed.Count()} proposed, {alerts.Count} alerts, "
         + $"predicted peak {PredictedPeaks.Max():0%}, worst node {WorstAtStart:0%} -> {WorstAtEnd:0%}";
 
-    public void AddLoad(double minute, double seconds, double[] utilisation)
+    public void AddLoad(double minute, double seconds, double[] utilisation, bool isCopying)
     {
         var row = RowOf((int)Math.Floor(minute));
         for (var node = 0; node < utilisation.Length; node++)
         {
             row.Offered[node] += utilisation[node] * seconds / 60;
             SaturatedSecondsByNode[node] += utilisation[node] > 1 ? seconds : 0;
+            waitSeconds[node] = utilisation[node] > 1 ? waitSeconds[node] + (isCopying ? 0 : seconds) : 0;
+            LongestWaitSeconds = Math.Max(LongestWaitSeconds, waitSeconds[node]);
         }
 
         var saturated = utilisation.Max() > 1 ? seconds : 0;
         row.SaturatedSeconds += saturated;
         SaturatedSeconds += saturated;
+    }
+
+    public void AddOwners(IEnumerable<ShardId> owners)
+    {
+        foreach (var (segment, owner) in owners.Index())
+        {
+            var shards = visits.GetValueOrDefault(segment) ?? (visits[segment] = [owner]);
+            if (shards[^1] != owner)
+            {
+                shards.Add(owner);
+            }
+        }
     }
 
     public void AddPlans(double minute, IEnumerable<PlanSummary> listed)
@@ -124,11 +147,11 @@ internal sealed partial class RunLog
 
     private static string Percents(double[] ratios) => string.Concat(ratios.Select(ratio => $"{100 * ratio,6:0}"));
 
-    private MinuteRow RowOf(int minute) => minutes.GetValueOrDefault(minute) ?? (minutes[minute] = new MinuteRow());
+    private MinuteRow RowOf(int minute) => minutes.GetValueOrDefault(minute) ?? (minutes[minute] = new MinuteRow(nodes));
 
-    private sealed class MinuteRow
+    private sealed class MinuteRow(int nodes)
     {
-        public double[] Offered { get; } = new double[Topology.Nodes];
+        public double[] Offered { get; } = new double[nodes];
 
         public double[] Predicted { get; set; } = [];
 

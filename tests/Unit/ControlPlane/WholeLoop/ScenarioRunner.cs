@@ -19,8 +19,8 @@ internal sealed class ScenarioRunner : IDisposable
     private readonly Workload workload;
     private readonly SimulatedFleet fleet;
     private readonly ControlLoop loop;
-    private readonly RunLog log = new();
-    private readonly (ulong Boot, long Sequence)[] processes = [.. Enumerable.Repeat((1UL, 0L), Topology.Nodes)];
+    private readonly RunLog log;
+    private readonly (ulong Boot, long Sequence)[] processes;
     private IReadOnlyList<PlanSummary> plans = [];
     private DateTimeOffset rolloutBusyUntil;
 
@@ -28,7 +28,9 @@ internal sealed class ScenarioRunner : IDisposable
     {
         this.scenario = scenario;
         time = new FakeTimeProvider(Scenario.Zero.AddMinutes(scenario.From));
-        workload = new Workload(scenario.Load, scenario.HasSlowNoise);
+        workload = new Workload(scenario.Load, scenario.Cluster.Homes.Length, scenario.HasSlowNoise);
+        log = new RunLog(scenario.Cluster.Nodes);
+        processes = [.. Enumerable.Repeat((1UL, 0L), scenario.Cluster.Nodes)];
         fleet = scenario.Cluster.CreateFleet(time);
         loop = new ControlLoop(fleet, time);
     }
@@ -39,9 +41,12 @@ internal sealed class ScenarioRunner : IDisposable
 
     private bool IsRolloutBusy => Now < rolloutBusyUntil;
 
+    private bool IsCopying => fleet.State.Migrations.Any(m => m.Phase < MigrationPhase.Retaining);
+
     public async Task<RunLog> RunAsync()
     {
         await loop.StartAsync(workload.History(Now.AddDays(-scenario.HistoryDays), Now, scenario.Cluster.Replicas > 1), scenario.Event);
+        log.AddOwners(fleet.State.Map.Owners);
         log.WorstAtStart = Utilisation(workload.Expected(Now)).Max();
         while (Minute < scenario.To)
         {
@@ -86,7 +91,7 @@ internal sealed class ScenarioRunner : IDisposable
             // A migration enters at most one phase per step, so long steps would make it slower than it is.
             var step = NextMultiple(IsRolloutBusy ? RolloutSeconds : ControlLoop.ReportSeconds) - Now;
             var rates = workload.Offered(Now + (step / 2));
-            log.AddLoad(Minute, step.TotalSeconds, Utilisation(rates));
+            log.AddLoad(Minute, step.TotalSeconds, Utilisation(rates), IsCopying);
             for (var segment = 0; segment < mean.Length; segment++)
             {
                 mean[segment] += rates[segment] * (step / total);
@@ -131,8 +136,8 @@ internal sealed class ScenarioRunner : IDisposable
         var going = Going(plans);
         plans = await loop.PlansAsync();
         log.AddPlans(Minute, plans);
-        log.MovedSegments.UnionWith(fleet.State.Migrations.Select(m => (int)m.Segment.Value));
-        if (!going.SequenceEqual(Going(plans)) || fleet.State.Migrations.Any(m => m.Phase < MigrationPhase.Retaining))
+        log.AddOwners(fleet.State.Map.Owners);
+        if (!going.SequenceEqual(Going(plans)) || IsCopying)
         {
             rolloutBusyUntil = Now.AddSeconds(2);
         }

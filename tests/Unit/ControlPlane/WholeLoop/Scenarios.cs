@@ -13,6 +13,8 @@ internal static class Scenarios
     // Fills the first node's free memory in 22 minutes. The comfort zone alone would give only 8 minutes' notice.
     private const double MegabytesPerMinute = (NodeMegabytes - (TenantsPerNode * TenantBytes / 1e6)) / 22;
 
+    private static readonly Topology Tall = Primaries with { Peak = 1.7 };
+
     public static readonly IReadOnlyList<Scenario> All =
     [
         // Name, load, days of history, first and last minute of the run, expectations.
@@ -32,6 +34,12 @@ internal static class Scenarios
         new("usual peak, 20 minutes late", Primaries.Peaking(DailyButToday(Once(at: 20))), 8, -45, 55, NeverSaturated, OnePlan),
         new("usual peak, 25 minutes early", Primaries.Peaking(DailyButToday(Once(at: -25))), 4, -45, 10, SaturatedAtMost(60)),
         new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 4, -45, 35, PlansAtMost(1)),
+
+        // Peaks that were announced too high.
+        new("event announced at twice its height", Tall.Peaking(Once()), 2, -25, 15, SaturatedAtMost(30), EndsAtMost(0.9), PlansAtMost(3))
+        {
+            Event = Announcement(Tall) with { Factor = 2 * Tall.PeakFactor },
+        },
 
         // Three replicas, and four shards per node.
         new("replicated daily step", Replicated.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },

@@ -5,14 +5,12 @@ using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
-/// <summary>Three nodes that lead 16 tenants each. Tenant n is segment n, and the remaining segments are empty.</summary>
+/// <summary>Nodes that lead tenants. Tenant n is segment n, and the remaining segments are empty.</summary>
 /// <param name="Quiet">Each node's utilisation outside a peak.</param>
 /// <param name="Peak">The first node's utilisation in a peak, if nothing moves.</param>
 internal sealed record Topology(int Replicas, int ShardsPerNode, double Quiet, double Peak)
 {
-    public const int Nodes = 3;
     public const int TenantsPerNode = 16;
-    public const int Tenants = Nodes * TenantsPerNode;
     public const int Segments = 64;
     public const int NodeMillicores = 1000;
     public const long TenantBytes = 12_000_000;
@@ -25,6 +23,16 @@ internal sealed record Topology(int Replicas, int ShardsPerNode, double Quiet, d
 
     /// <summary>Followers add 56 % to each request, so 140 % on one node would fill all three. These figures fill them to 66 %.</summary>
     public static readonly Topology Replicated = new(Replicas: 3, ShardsPerNode: 4, Quiet: 0.12, Peak: 1.15);
+
+    /// <summary>3 to 12.</summary>
+    public int Nodes { get; init; } = 3;
+
+    /// <summary>The rollback window, in which a segment that has moved cannot move again. Valkey has none.</summary>
+    public int RetainSeconds { get; init; } = MigrationLimits.Default.RetainSeconds;
+
+    /// <summary>The node on which each tenant starts. In a large cluster only the first two have 16, so that all fit the segments.</summary>
+    public int[] Homes =>
+        [.. Enumerable.Range(0, Nodes).SelectMany(node => Enumerable.Repeat(node, node < 2 || Nodes <= 4 ? TenantsPerNode : 3))];
 
     /// <summary>The factor by which the load of the first node's tenants rises in a peak.</summary>
     public double PeakFactor => 1 + ((Peak - Quiet) / (TenantsPerNode * TenantShare(Quiet)));
@@ -54,13 +62,13 @@ internal sealed record Topology(int Replicas, int ShardsPerNode, double Quiet, d
             NodeCpuMillicores = NodeMillicores,
             NodeGigabytes = Replicas * NodeMegabytes / 2500,
         };
-        var fleet = new SimulatedFleet(options, MigrationLimits.Default, time);
-        var owners = new ushort[Segments];
+        var fleet = new SimulatedFleet(options, MigrationLimits.Default with { RetainSeconds = RetainSeconds }, time);
+        var (owners, homes) = (new ushort[Segments], Homes);
         for (var s = 0; s < Segments; s++)
         {
-            var leader = fleet.Members[s < Tenants ? s / TenantsPerNode : s % Nodes].Id;
+            var leader = fleet.Members[s < homes.Length ? homes[s] : s % Nodes].Id;
             owners[s] = fleet.Genesis.Map.Shards.Where(shard => shard.PreferredLeader == leader).ElementAt(s % ShardsPerNode).Id.Value;
-            fleet.Resize(new SegmentId((ushort)s), s < Tenants ? TenantBytes : 0);
+            fleet.Resize(new SegmentId((ushort)s), s < homes.Length ? TenantBytes : 0);
         }
 
         fleet.Begin(fleet.Keep() with { Owners = owners });

@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
 /// <summary>A scenario's load as requests per second of each segment. The noise depends only on the time, so runs repeat exactly.</summary>
-internal sealed class Workload(TenantLoad load, bool hasSlowNoise)
+internal sealed class Workload(TenantLoad load, int tenants, bool hasSlowNoise)
 {
     private static readonly DemoProfile Noise = new(Topology.Segments, Scenario.Zero, 0, 0, seed: 1);
     private static readonly double RequestsPerNode = Topology.NodeMillicores * 1000 / SimulatedLoad.MicrosPerRequest(1);
@@ -14,7 +14,7 @@ internal sealed class Workload(TenantLoad load, bool hasSlowNoise)
     public double[] Expected(DateTimeOffset at)
     {
         var (rates, minute) = (new double[Topology.Segments], Scenario.MinuteOf(at));
-        for (var tenant = 0; tenant < Topology.Tenants; tenant++)
+        for (var tenant = 0; tenant < tenants; tenant++)
         {
             rates[tenant] = load(tenant, minute) * RequestsPerNode;
         }

@@ -110,12 +110,12 @@ public sealed class RebalancePlannerTests
     public void A_waiting_plan_stays_until_its_benefit_or_its_trough_is_gone_or_a_hot_spot_comes()
     {
         var plan = Run(Uneven())!.Plan!;
-        string? With(double first, double second) =>
+        Withdrawal? With(double first, double second) =>
             RebalancePlanner.WhyWithdrawn(plan, Cluster().With(1, [.. Enumerable.Repeat(first, 5)]).With(2, second).Plan(), Options);
 
         Assert.Null(With(70, 170));
         Assert.NotNull(With(60, 300));
-        Assert.Equal(RebalancePlanner.GivesWay, With(130, 100));
+        Assert.Equal(Withdrawal.GivesWay, With(130, 100));
         Assert.NotNull(RebalancePlanner.WhyWithdrawn(plan, Uneven() with { Now = Trough.AddHours(2) }, Options));
         Assert.Null(RebalancePlanner.WhyWithdrawn(Run(Split(200))!.Plan!, Split(2), Options));
     }

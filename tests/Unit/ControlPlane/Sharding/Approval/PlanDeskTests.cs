@@ -176,7 +176,7 @@ public sealed class PlanDeskTests : IDisposable
         await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
         await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Reports.Load(4, 30, 10, 2000)), default);
 
-        var input = await world.Maker.InputAsync(world.Settings.Now.Scoring, null, default);
+        var input = await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default);
 
         Assert.Equal(world.Patterns.Known, input!.Links);
     }

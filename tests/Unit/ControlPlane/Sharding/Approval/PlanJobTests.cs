@@ -55,7 +55,7 @@ public sealed class PlanJobTests : IDisposable
     {
         await TurnAsync();
         var waiting = (await world.Desk.FindAsync(Assert.Single(await world.Plans.InAsync([PlanState.Proposed], default)).Id, default))!;
-        var desk = new CourseDesk(world.Maker, world.Settings, world.Real, NullLogger<CourseDesk>.Instance);
+        var desk = new CourseDesk(world.Inputs, world.Settings, world.Real, NullLogger<CourseDesk>.Instance);
 
         Assert.Null(desk.Of(waiting));
         await desk.Working;
@@ -72,16 +72,14 @@ public sealed class PlanJobTests : IDisposable
         await world.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", isEnabled, 100, long.MaxValue, 0, 0)] });
         await MeasureAsync();
         await world.Scores.RefreshAsync(default);
-        using var job = Job();
+        using var job = world.Job();
 
         // The second look comes within the same minute.
-        await job.LookAsync(default);
-        await job.LookAsync(default);
+        await job.PollAsync(default);
+        await job.PollAsync(default);
 
         Assert.Equal(Enumerable.Repeat(PlanState.Approved, plans), (await world.Plans.ListAsync(default)).Select(p => p.State));
     }
-
-    private PlanJob Job() => new(world.Forecasts, world.Scores, world.Plans, world.Maker, world.Desk, world.Check, world.Steering, world.Settings, world.Clock, world.Real, NullLogger<PlanJob>.Instance);
 
     private async Task MeasureAsync()
     {
@@ -101,7 +99,7 @@ public sealed class PlanJobTests : IDisposable
             TestClock.Start, LoadMetric.Cpu, ForecastSteps.Starts(TestClock.Start), ForecastSteps.Spans(), Loads(1), Loads(1), Loads(1), Loads(1),
             [.. Enumerable.Repeat("day profile", 64)], [.. Enumerable.Repeat(0.6f, 64)]);
         await world.Forecasts.SaveAsync([new ForecastResult(frame, new ForecastRisk(Loads(0), []), new ForecastSkill(0.4, 0.4), [.. Enumerable.Repeat(0.8f, 64)], 14)], default);
-        using var job = Job();
+        using var job = world.Job();
         await job.TurnAsync(default);
     }
 }

@@ -48,13 +48,15 @@ internal sealed class PlanWorld : IDisposable
         Intake = new LoadIntake(fleet, history, Database, new IntakeOptions(), Clock, Real);
         Forecasts = new ForecastStore(Database, new HistoryOptions());
         var scores = Scores = new ScoreKeeper(fleet, Intake, Forecasts, Settings, Database, history, Clock, row => PlanRecord.Contents(row).Plan);
-        Plans = new PlanStore(Database, new ApprovalOptions { KeptNothingToDo = 3 }, Audit);
-        Maker = new PlanMaker(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
-        Check = new PlanCheck(fleet, scores, Maker, Settings);
-        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Maker, new ApprovalOptions()), Plans, Settings, Clock);
-        Desk = new PlanDesk(Plans, Maker, Membership, Check, Settings, fleet, Clock);
-        Steering = new SteeringDesk(fleet, scores, Maker, Plans, Settings, Clock);
-        SettingsDesk = new SettingsDesk(Settings, Maker, Plans, Clock);
+        Plans = new PlanStore(Database, new ApprovalOptions(), Audit);
+        Inputs = new PlanningInputs(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
+        Promises = new PromiseMonitor(Plans, Intake, Clock);
+        Maker = new PlanMaker(fleet, Inputs, Plans, Promises, Settings);
+        Check = new PlanCheck(fleet, scores, Inputs, Settings);
+        Membership = new MembershipPlans(fleet, Intake, scores, new ReplacementPlans(Intake, scores, Inputs, new ApprovalOptions()), Plans, Settings, Clock);
+        Desk = new PlanDesk(Plans, Maker, Inputs, Membership, Check, Settings, fleet, Clock);
+        Steering = new SteeringDesk(fleet, scores, Inputs, Plans, Settings, Clock);
+        SettingsDesk = new SettingsDesk(Settings, Inputs, Plans, Clock);
         Fleet.State = Reports.State();
         driven = fleet;
     }
@@ -89,6 +91,10 @@ internal sealed class PlanWorld : IDisposable
 
     public PlanMaker Maker { get; }
 
+    public PlanningInputs Inputs { get; }
+
+    public PromiseMonitor Promises { get; }
+
     public MembershipPlans Membership { get; }
 
     public SettingsStore Settings { get; }
@@ -116,12 +122,16 @@ internal sealed class PlanWorld : IDisposable
 
     public async Task<StoredPlan> FindAsync(Plan plan) => (await Plans.FindAsync(plan.Hash, default))!;
 
+    public PlanJob Job() =>
+        new(Forecasts, Scores, Plans, Maker, Inputs, Desk, Check, Steering, Promises, Settings, Clock, Real, NullLogger<PlanJob>.Instance);
+
     /// <summary>A driver as after a start of the program.</summary>
     public RolloutDriver Driver(RolloutOptions? options = null) =>
         new(Plans, Check, driven, Settings, () => ClientP99Ms, options ?? new RolloutOptions(), Clock, Real, NullLogger<RolloutDriver>.Instance);
 
     public void Dispose()
     {
+        Promises.Dispose();
         Settings.Dispose();
         Audit.Dispose();
         history.Dispose();

@@ -19,9 +19,7 @@ public sealed class RebalanceWatchTests : IDisposable
     private readonly PlanJob job;
     private int reports;
 
-    public RebalanceWatchTests() => job = new PlanJob(
-        world.Forecasts, world.Scores, world.Plans, world.Maker, world.Desk, world.Check, world.Steering, world.Settings, world.Clock,
-        world.Real, NullLogger<PlanJob>.Instance);
+    public RebalanceWatchTests() => job = world.Job();
 
     public void Dispose()
     {
@@ -96,7 +94,7 @@ public sealed class RebalanceWatchTests : IDisposable
         await world.Plans.SaveMoveAsync(move, null, default);
 
         Assert.Single((await world.Plans.PastAsync(DateTimeOffset.UnixEpoch, default)).Moves);
-        Assert.Empty((await world.Maker.InputAsync(world.Settings.Now.Scoring, null, default))!.Past);
+        Assert.Empty((await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default))!.Past);
     }
 
     [Theory]

@@ -130,10 +130,10 @@ public sealed class TransferRolloutTests : IDisposable
         await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Reports.Load(2, 10, cpuMicros: 50_000)), default);
         await ApproveAsync();
 
-        Assert.Equal([(Reports.S1, Reports.N2)], (await world.Maker.InputAsync(world.Settings.Now.Scoring, null, default))!.TransfersUnderWay.Select(t => (t.Shard, t.To)));
+        Assert.Equal([(Reports.S1, Reports.N2)], (await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default))!.TransfersUnderWay.Select(t => (t.Shard, t.To)));
 
         ShowLed(named: true, leads: false);
-        Assert.Empty((await world.Maker.InputAsync(world.Settings.Now.Scoring, null, default))!.TransfersUnderWay);
+        Assert.Empty((await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default))!.TransfersUnderWay);
     }
 
     private sealed record PastTransferOf(ShardId Shard, NodeId From, NodeId To);

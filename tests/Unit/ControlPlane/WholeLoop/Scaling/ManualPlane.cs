@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Hosting;
-using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -20,7 +19,6 @@ internal sealed class ManualPlane : IAsyncDisposable
     private readonly ServiceProvider services;
     private readonly PlanJob planner;
     private readonly RolloutDriver rollout;
-    private bool hasNews;
 
     public ManualPlane(HostSettings settings, DataFolder folder, SimulatedFleet fleet, IProvisioner provisioner, TimeProvider time)
     {
@@ -30,8 +28,6 @@ internal sealed class ManualPlane : IAsyncDisposable
         planner = Create<PlanJob>();
         rollout = Create<RolloutDriver>((Func<double>)(() => Get<LoadIntake>().Live?.ClientP99Ms ?? double.NaN));
         Get<LoadIntake>().Taken += fleet.Reported;
-        Get<ForecastStore>().Changed += () => hasNews = true;
-        Get<ScoreKeeper>().Surprised += () => hasNews = true;
     }
 
     public T Get<T>()
@@ -49,13 +45,7 @@ internal sealed class ManualPlane : IAsyncDisposable
     {
         await Get<ScoreKeeper>().RefreshAsync(default);
         await Get<ResizeProposer>().LookAsync(default);
-        do
-        {
-            (var isFullRun, hasNews) = (hasNews, false);
-            await (isFullRun ? planner.TurnAsync(default) : planner.LookAsync(default));
-        }
-        while (hasNews);
-
+        await planner.PollAsync(default);
         await Get<MembershipPlans>().LookAsync(default);
     }
 

@@ -1,0 +1,30 @@
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>Writes what became of a plan's promise.</summary>
+internal static class PromiseText
+{
+    public static string Title(string plan) => $"Plan {plan[..4]} missed its promise";
+
+    public static string Of(PlanPromise promise) => promise.Verdict switch
+    {
+        PromiseVerdict.Kept => "The plan kept its promise.",
+        PromiseVerdict.Missed => $"{Misses(promise)} {Consequence(promise)}",
+        PromiseVerdict.Unknown => "The promise could not be checked: another plan changed the same nodes, or they were not measured.",
+        _ => "The promise is checked once the plan has ended and the load that it was made for is measured.",
+    };
+
+    /// <summary>One sentence for each of the first three nodes that missed the promise.</summary>
+    public static string Misses(PlanPromise promise) => string.Join(' ', promise.Nodes.Where(n => n.Miss is not null).Take(3).Select(n =>
+        $"{n.Name} {(n.Miss == PromiseMiss.NotRelieved ? "was not relieved" : "ended far above its promise")}: "
+        + $"measured {Words.Percent(n.Measured)} of its CPU, promised {Words.Percent(n.Promised)} "
+        + $"({Words.Percent(n.Expected)} at the measured demand)."));
+
+    private static string Consequence(PlanPromise promise) =>
+        promise.HoldsPolicies
+            ? "Look for load that belongs to no key, or for requests that cost more than measured. "
+                + "No policy approves another plan for such a node until the cause changes or you acknowledge the miss."
+        : promise.ClearedBy is { } by ? $"Reviewed by {by}."
+        : "The cause has changed since.";
+}

@@ -1,0 +1,153 @@
+using System.Runtime.InteropServices;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
+
+/// <summary>The state of checking one plan's promise.</summary>
+/// <remarks>Persisted as JSON, append-only fields.</remarks>
+/// <param name="Costs">Each segment's millicores per byte a second when the plan started, as floats; null once the check has ended.</param>
+internal sealed record PromiseState(PlanPromise Promise, byte[]? Costs)
+{
+    /// <summary>Since when the measurement has contradicted the verdict; null while it agrees.</summary>
+    public DateTimeOffset? DisputedSince { get; init; }
+}
+
+/// <summary>What a plan promised for one node, as ratios of its capacity.</summary>
+/// <param name="IsInvolved">It holds a source or a target of the plan.</param>
+internal readonly record struct Pledge(NodeId Node, double Before, double After, bool IsInvolved);
+
+/// <summary>What is known of a plan that has started. Times are model time.</summary>
+/// <param name="EndedAt">Null while it runs.</param>
+/// <param name="DueAt">When the load that it was made for begins.</param>
+/// <param name="Until">The end of the time that its promise covers.</param>
+/// <param name="IsSuperseded">A later plan has started on one of its nodes.</param>
+internal sealed record PromiseTerms(
+    IReadOnlyList<Pledge> Pledges, DateTimeOffset? EndedAt, DateTimeOffset DueAt, DateTimeOffset Until, bool IsSuperseded);
+
+/// <summary>The cluster as it is measured now.</summary>
+/// <param name="Board">Only its map, members and limits are read.</param>
+/// <param name="Traffic">Each segment's bytes in and out a second; NaN if unknown.</param>
+/// <param name="Settling">The model time that the measurement takes to follow a change.</param>
+internal sealed record PromiseSample(DateTimeOffset Now, ScoreBoard Board, MeasuredLoad Cpu, float[] Traffic, TimeSpan Settling)
+{
+    public ILookup<NodeId, (int Segment, LoadRole Role)> Hosted { get; } = Placement.Hosted(Board.Map, Placement.Alive(Board.Members));
+}
+
+/// <summary>
+/// Compares a plan's promise with the measured load. Demand is measured as traffic, which does not depend on how the model attributes CPU
+/// to segments. So a wrong forecast is no miss, and CPU that did not move with its segments is one.
+/// </summary>
+internal static class PromiseCheck
+{
+    private const int MostNodes = 50;
+
+    /// <summary>Less traffic than this, in bytes a second, says nothing about a segment's cost.</summary>
+    private const float LeastTraffic = 10;
+
+    /// <summary>A cause has changed when it has stayed away for this many settling times, ten minutes by default.</summary>
+    private const int SettlingsToClear = 10;
+
+    public static PromiseState Begin(PromiseSample sample)
+    {
+        float[] costs =
+        [
+            .. sample.Traffic.Select((bytes, s) => bytes >= LeastTraffic ? sample.Cpu.Of(LoadRole.Lead, s) / bytes ?? float.NaN : float.NaN),
+        ];
+        return new PromiseState(new PlanPromise(PromiseVerdict.Pending), MemoryMarshal.AsBytes(costs.AsSpan()).ToArray());
+    }
+
+    /// <summary>The state after a sample; the same instance if there is nothing new to store.</summary>
+    public static PromiseState Next(PromiseState state, PromiseTerms terms, PromiseSample sample)
+    {
+        var (promise, now) = (state.Promise, sample.Now);
+        if (state.Costs is null || terms.EndedAt is not { } ended)
+        {
+            return state;
+        }
+
+        var nodes = Compare(state, terms, sample);
+        if (promise.Verdict == PromiseVerdict.Missed)
+        {
+            return MaybeClear(state, nodes, sample);
+        }
+
+        if (terms.IsSuperseded || now > terms.Until)
+        {
+            return new(promise.Verdict == PromiseVerdict.Pending ? promise with { Verdict = PromiseVerdict.Unknown } : promise, null);
+        }
+
+        var measured = promise with { MeasuredAt = now, Nodes = [.. nodes.Take(MostNodes)] };
+        if (nodes.Exists(node => node.Miss is not null))
+        {
+            return state.DisputedSince is not { } since ? state with { DisputedSince = now }
+                : now - since < sample.Settling ? state
+                : new(measured with { Verdict = PromiseVerdict.Missed }, state.Costs);
+        }
+
+        // A promise is about the peak, so the sample with the highest demand stands.
+        double Demand(IEnumerable<NodePromise> all) => all.Take(MostNodes).Select(node => node.Expected).DefaultIfEmpty().Max();
+
+        var isSettled = now - ended >= sample.Settling && now - terms.DueAt >= sample.Settling;
+        var isComplete = terms.Pledges.All(pledge => !pledge.IsInvolved || nodes.Exists(node => node.Node == pledge.Node));
+        return isSettled && isComplete && (promise.MeasuredAt is null || Demand(nodes) > Demand(promise.Nodes) + PlanLimits.Margin)
+            ? new(measured with { Verdict = PromiseVerdict.Kept }, state.Costs)
+            : state.DisputedSince is null ? state : state with { DisputedSince = null };
+    }
+
+    /// <summary>Ends a miss's hold on policies.</summary>
+    /// <param name="by">Null if the cause has changed.</param>
+    public static PromiseState Clear(PromiseState state, DateTimeOffset now, string? by) =>
+        new(state.Promise with { ClearedAt = now, ClearedBy = by }, null);
+
+    /// <summary>The nodes that are measured, the involved ones first.</summary>
+    public static List<NodePromise> Compare(PromiseState state, PromiseTerms terms, PromiseSample sample)
+    {
+        var costs = MemoryMarshal.Cast<byte, float>(state.Costs).ToArray();
+        var members = sample.Board.Members.ToDictionary(member => member.Member.Id);
+
+        // A segment whose cost is unknown counts as it is measured now, so that it neither hides nor causes a miss.
+        double CpuOf((int Segment, LoadRole Role) held) =>
+            held.Role == LoadRole.Lead && held.Segment < costs.Length && costs[held.Segment] * sample.Traffic[held.Segment] is >= 0 and var cpu
+                ? cpu
+                : sample.Cpu.Of(held.Role, held.Segment) ?? 0;
+
+        return
+        [
+            .. from pledge in terms.Pledges.OrderByDescending(pledge => pledge.IsInvolved)
+               let member = members.GetValueOrDefault(pledge.Node)
+               where member is { Alive: true, Use: not null, Member.Capacity.CpuMillicores: > 0 }
+               let capacity = member.Member.Capacity.CpuMillicores
+               let expected = (member.BaseMillicores + sample.Hosted[pledge.Node].Sum(CpuOf)) / capacity
+               let measured = member.Use!.CpuMillicores / capacity
+               select new NodePromise(
+                   pledge.Node, member.Member.Name, pledge.After, expected, measured, MissOf(pledge, expected, measured, sample.Board)),
+        ];
+    }
+
+    private static PromiseMiss? MissOf(Pledge pledge, double expected, double measured, ScoreBoard board)
+    {
+        var (relief, excess) = (pledge.Before - pledge.After, measured - Math.Max(pledge.After, expected));
+        return !pledge.IsInvolved || measured <= board.ComfortZone ? null
+            : relief > 0 ? (excess > Math.Clamp(relief / 2, PlanLimits.Margin, PlanLimits.Far) ? PromiseMiss.NotRelieved : null)
+            : excess > PlanLimits.Far ? PromiseMiss.AbovePromise : null;
+    }
+
+    // A quiet night hides an error of the model, and does not end it. So the miss has to be gone at a demand like the one that showed it.
+    private static PromiseState MaybeClear(PromiseState state, List<NodePromise> nodes, PromiseSample sample)
+    {
+        bool HasChanged(NodePromise then) => nodes.Find(node => node.Node == then.Node) is { } node
+            ? node.Miss is null && (node.Expected > then.Expected - PlanLimits.Far)
+            : sample.Board.Members.All(member => member.Member.Id != then.Node);
+
+        var missed = state.Promise.Nodes.Where(node => node.Miss is not null).ToList();
+        var hasNewLoad = missed.TrueForAll(then => nodes.Exists(n => n.Node == then.Node && n.Expected > then.Expected + PlanLimits.Far));
+        return hasNewLoad ? Clear(state, sample.Now, null)
+            : !missed.TrueForAll(HasChanged) ? (state.DisputedSince is null ? state : state with { DisputedSince = null })
+            : state.DisputedSince is not { } since ? state with { DisputedSince = sample.Now }
+            : sample.Now - since >= SettlingsToClear * sample.Settling ? Clear(state, sample.Now, null)
+            : state;
+    }
+}

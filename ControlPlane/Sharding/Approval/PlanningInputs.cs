@@ -1,0 +1,111 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Administration.Settings.Core;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Patterns;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Gathers the planner's input from the cluster, the scores, the settings and the stored plans.</summary>
+internal sealed class PlanningInputs(
+    IFleet fleet, LoadIntake intake, ScoreKeeper scores, PlanStore plans, SettingsStore settings, IAccessPatterns patterns,
+    ApprovalOptions options, ModelClock clock, IScalingStatus? scaling = null)
+{
+    /// <summary>The constraints as the planner takes them: the rules given, or those in force.</summary>
+    public IReadOnlyList<PlanConstraint> ConstraintsOf(IReadOnlyList<ConstraintRule>? rules) => ConstraintRules.For(
+        rules ?? settings.Now.Values.Constraints, fleet.State.Map.SegmentCount,
+        name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
+
+    /// <summary>Null until the cluster was measured.</summary>
+    public async Task<PlanningInput?> InputAsync(ScoringOptions scoring, IReadOnlyList<SegmentId>? only, CancellationToken cancellation)
+    {
+        if (scores.Score(scoring) is not { } board || intake.Live is not { } live)
+        {
+            return null;
+        }
+
+        var (now, state, planning) = (clock.GetUtcNow(), fleet.State, settings.Now.Planning);
+        double[] minutes = [60 * options.PastHours, planning.CoolDownMinutes, planning.ReturnCoolDownMinutes, planning.ReturnTransferMinutes];
+        var since = now.AddMinutes(-minutes.Max());
+        var past = await PastAsync(since, cancellation);
+        var bytes = live.Now(LoadMetric.DataBytes).Take(board.Map.SegmentCount).Select(size => float.IsNaN(size) ? 0L : (long)size);
+        return new PlanningInput(now, board, [.. bytes])
+        {
+            UnderWay = await UnderWayAsync(null, cancellation),
+            TransfersUnderWay = await TransfersUnderWayAsync(cancellation),
+            Past = [.. past.Moves, .. ClusterMoves.RolledBack(state.Migrations, since, clock.ToModel)],
+            PastTransfers = past.Transfers,
+            ReplicasChanging = state.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
+                .Select(c => c.Group.Shard).ToHashSet(),
+            LeadersStay = fleet.Capabilities.HasPrimaries,
+            Excluded = state.Draining.ToHashSet(),
+            Constraints = ConstraintsOf(null),
+            Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
+            Until = scaling?.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
+            Only = only?.ToHashSet(),
+            Links = patterns.Links(),
+            HotKeys = [.. HotKeys(live, board, state).Where(key => key.Share > HotKeySketch.HotShare).DistinctBy(key => key.Segment)],
+            RoundTripMicros = state.Nodes
+                .SelectMany(node => node.RoundTripMicros.Select(trip => ((node.Id, trip.Key), trip.Value))).ToDictionary(),
+            MovesAtOnce = Math.Max(1, state.Limits.MaxConcurrentMoves),
+            MovesPerNode = settings.Now.Values.MovesPerNode,
+            ClusterBytesPerSecond = state.Limits.ClusterBytesPerSecond > 0 ? state.Limits.ClusterBytesPerSecond : null,
+            NodeBytesPerSecond = state.Limits.NodeBytesPerSecond > 0 ? state.Limits.NodeBytesPerSecond : null,
+            ClockFactor = clock.CurrentFactor,
+        };
+    }
+
+    /// <summary>The moves that run, and those that approved plans will start, except low-priority ones.</summary>
+    /// <param name="but">The plan whose moves are left out.</param>
+    public async Task<IReadOnlyList<MoveUnderWay>> UnderWayAsync(string? but, CancellationToken cancellation)
+    {
+        var running = ClusterMoves.UnderWay(fleet.State.Migrations, but).ToList();
+        var waiting = (await GoingAsync(cancellation)).Where(plan => plan.Id != but).SelectMany(plan => plan.Plan.Moves
+            .Where(move => plan.Moves.Any(row => row.Number == move.Number && row.MigrationId == 0 && row.Outcome is null))
+            .Select(move => new MoveUnderWay(move.Segment, move.From, move.To)));
+
+        // An urgent plan may move a segment on from its rollback window.
+        return [.. running.Concat(waiting).OrderBy(move => move.HasArrived).DistinctBy(move => move.Segment)];
+    }
+
+    private static IEnumerable<HotKeyOf> HotKeys(LiveLoad live, ScoreBoard board, FleetState state) => board.Segments
+        .Where(segment => segment.Peak > board.ThresholdMillicores)
+        .SelectMany(segment => live.HotKeys(segment.Segment, 1).Select(key => new HotKeyOf(segment.Segment, key.Key, key.Share)))
+        .Concat((state.HotKeys ?? []).Select(key => new HotKeyOf(new SegmentId((ushort)key.Segment), key.Key, key.ShareOfSegment)));
+
+    private async Task<IEnumerable<StoredPlan>> GoingAsync(CancellationToken cancellation) =>
+        (await plans.InAsync(PlanStates.Going, cancellation)).Where(plan => !plan.IsLowPriority);
+
+    // A transfer is no longer under way once the map names the new leader.
+    private async Task<IReadOnlyList<TransferUnderWay>> TransfersUnderWayAsync(CancellationToken cancellation) =>
+    [
+        .. (await GoingAsync(cancellation))
+            .SelectMany(plan => plan.Plan.Transfers.Where(t => plan.Moves.Any(row => row.Number == t.Number && row.Outcome is null)))
+            .Where(t => fleet.State.Map.Find(t.Shard)?.PreferredLeader != t.To)
+            .Select(t => new TransferUnderWay(t.Shard, t.To)).DistinctBy(t => t.Shard),
+    ];
+
+    // Actions of low-priority plans and of resizes start no cooldown, or they could block the remedy for a hot spot.
+    private async Task<(IEnumerable<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(
+        DateTimeOffset since, CancellationToken cancellation)
+    {
+        var (moves, transfers) = await plans.PastAsync(since, cancellation);
+        var exempt = (await plans.ListAsync(cancellation)).Where(p => p.IsLowPriority || p.Findings.PartOf is not null)
+            .SelectMany(p => p.Moves.Where(r => r.Outcome == MoveOutcome.Done).Select(r => (
+                Segment: p.Plan.Moves.ElementAtOrDefault(r.Number - 1)?.Segment, p.Plan.TransferOf(r.Number)?.Shard, r.EndedAt)))
+            .ToHashSet();
+        return (
+            moves.Where(m => !exempt.Contains((m.Segment, null, m.EndedAt))),
+            [.. transfers.Where(t => !exempt.Contains((null, t.Shard, t.EndedAt)))]);
+    }
+}
