@@ -157,7 +157,7 @@ internal sealed record ShardRow(
     internal IReadOnlyList<double> PerStepAfterPlan { get; init; } = [];
 }
 
-/// <summary>An item that requires action. Kind: "outage", "alert", "plan", "hot-key", "node", "threshold", "comfort", "memory", "integrity", "import", "event", "key".</summary>
+/// <summary>An item that requires action. Kind: "outage", "alert", "plan", "promise", "hot-key", "node", "threshold", "comfort", "memory", "integrity", "import", "event", "key".</summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {
     /// <summary>Id of the plan to approve; null for other kinds.</summary>

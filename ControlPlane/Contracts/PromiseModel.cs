@@ -18,7 +18,7 @@ internal enum PromiseVerdict
     [JsonStringEnumMemberName("missed")]
     Missed,
 
-    /// <summary>Another plan changed the same nodes first, or they were not measured in time.</summary>
+    /// <summary>Nothing moved, another plan changed the same nodes first, or they were not measured in time.</summary>
     [JsonStringEnumMemberName("unknown")]
     Unknown,
 }

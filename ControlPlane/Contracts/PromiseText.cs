@@ -11,13 +11,20 @@ internal static class PromiseText
     {
         PromiseVerdict.Kept => "The plan kept its promise.",
         PromiseVerdict.Missed => $"{Misses(promise)} {Consequence(promise)}",
-        PromiseVerdict.Unknown => "The promise could not be checked: another plan changed the same nodes, or they were not measured.",
+        PromiseVerdict.Unknown => "The promise could not be checked: nothing moved, another plan followed, or a node was not measured.",
         _ => "The promise is checked once the plan has ended and the load that it was made for is measured.",
+    };
+
+    public static string Of(PromiseMiss? miss) => miss switch
+    {
+        PromiseMiss.NotRelieved => "not relieved",
+        PromiseMiss.AbovePromise => "far above its promise",
+        _ => "",
     };
 
     /// <summary>One sentence for each of the first three nodes that missed the promise.</summary>
     public static string Misses(PlanPromise promise) => string.Join(' ', promise.Nodes.Where(n => n.Miss is not null).Take(3).Select(n =>
-        $"{n.Name} {(n.Miss == PromiseMiss.NotRelieved ? "was not relieved" : "ended far above its promise")}: "
+        $"{n.Name} was {Of(n.Miss)}: "
         + $"measured {Words.Percent(n.Measured)} of its CPU, promised {Words.Percent(n.Promised)} "
         + $"({Words.Percent(n.Expected)} at the measured demand)."));
 

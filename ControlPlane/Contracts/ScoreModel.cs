@@ -23,7 +23,11 @@ internal sealed record ScorePart(double PerSecond, double PriceMicros, double Mi
 /// <param name="ReactiveReason">Why the score is reactive; otherwise null.</param>
 internal sealed record ScoreBreakdown(
     SegmentId Segment, ScorePart Reads, ScorePart Writes, ScorePart Kib, ScorePart Scans, double MeasuredMillicores, double CostFactor, double UnexplainedMillicores,
-    double PeakMillicores, double PeakMeanMillicores, DateTimeOffset? PeakAt, double Confidence, double PeakOperations, double PeakBytes, double PeakDiskBytes, double PeakNetworkBytes, bool Surprised, bool Reactive, string? ReactiveReason);
+    double PeakMillicores, double PeakMeanMillicores, DateTimeOffset? PeakAt, double Confidence, double PeakOperations, double PeakBytes, double PeakDiskBytes, double PeakNetworkBytes, bool Surprised, bool Reactive, string? ReactiveReason)
+{
+    /// <summary>Whether its shard's predicted peak has begun, and was lowered to the measured height.</summary>
+    public bool Lowered { get; init; }
+}
 
 /// <summary>Explains load scores.</summary>
 internal interface IScoreQueries

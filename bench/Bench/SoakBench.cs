@@ -21,13 +21,14 @@ internal static partial class SoakBench
         var rounds = Given.Whole("--rounds", 100, "Kills of each role in each phase of migrations");
         var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator");
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
-        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "scenarios", "scaling", "seeds", "matrices");
-        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, seed, only };
-        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(seed), given.GetValue(only)));
+        var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
+        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
+        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, seed, only };
+        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(seed), given.GetValue(only)));
         return command;
     }
 
-    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int seed, string? only)
+    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int loops, int seed, string? only)
     {
         Part[] parts =
         [
@@ -36,6 +37,7 @@ internal static partial class SoakBench
             new("upgrade", 2, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
+            new("loop", loops, "Unit", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),

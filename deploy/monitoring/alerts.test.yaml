@@ -232,3 +232,13 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_plans_missed_promise{instance="bad"}', values: '0x20 1x40'}
+      - {series: 'shardconsole_plans_missed_promise{instance="good"}', values: '1x10 0x50'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShardConsolePromiseMissed", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{instance="bad"}', value: 1}

@@ -184,6 +184,14 @@ groups:
           summary: "A plan has failed within the last 30 minutes."
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
+      - alert: ShardConsolePromiseMissed
+        expr: shardconsole_plans_missed_promise > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A plan missed its promise, and policies approve no plan for its nodes."
+          runbook: docs/operations/troubleshooting.md#a-plan-missed-its-promise
+
       - alert: ShardConsoleMigrationStalled
         expr: >-
           sum without (phase) (shardconsole_cluster_migrations{phase=~"shadowing|verifying|cuttingover|aborting|rollingback"}) > 0

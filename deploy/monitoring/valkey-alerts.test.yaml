@@ -162,3 +162,15 @@ tests:
         eval_time: 45m
         exp_samples:
           - {labels: '{cluster="shop",instance="bad"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - {series: 'shardconsole_plans_missed_promise{instance="bad"}', values: '0x20 1x40'}
+      - {series: 'shardconsole_plans_missed_promise{instance="good"}', values: '1x10 0x50'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPromiseMissed", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{cluster="shop",instance="bad"}', value: 1}

@@ -120,6 +120,16 @@ groups:
           summary: "A plan for {{ $labels.cluster }} has failed within the last 30 minutes."
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
+      - alert: ValkeyPromiseMissed
+        expr: >-
+          (shardconsole_plans_missed_promise > 0)
+          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        labels:
+          severity: warning
+        annotations:
+          summary: "A plan for {{ $labels.cluster }} missed its promise, and policies approve no plan for its primaries."
+          runbook: docs/operations/troubleshooting.md#a-plan-missed-its-promise
+
       - alert: ValkeyForecastStale
         expr: >-
           (shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120)

@@ -35,6 +35,8 @@ internal static class PlanEndpoints
         Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Unschedule a plan and return it to the proposed state");
         Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Reject a plan with a reason");
         Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, running ones are rolled back and completed ones remain");
+        change.MapPost("/{id}/acknowledge", AcknowledgeAsync).WithName("AcknowledgePlan").WithSummary("Acknowledge that a plan missed its promise")
+            .WithDescription("Ends the alert, and lets policies approve plans for its nodes again.").Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
         change.MapPost("/{id}/edit", EditAsync).WithName("EditPlan").WithSummary("Replace a plan with a re-simulated copy that omits some moves")
             .WithDescription(MatchNote).Produces<Outcome>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412).ProducesProblem(503);
         change.MapPost("/{id}/refresh", RefreshAsync).WithName("RefreshPlan").WithSummary("Recompute a plan for the same segments from current data")
@@ -58,6 +60,19 @@ internal static class PlanEndpoints
 
         var all = await desk.ListAsync(cancellation);
         return Results.Ok(paging.Of("plans", all.Where(p => wanted(p.State)), p => p.MadeAt.UtcTicks, p => p.Id, http));
+    }
+
+    private static async Task<IResult> AcknowledgeAsync(string id, ReasonBody body, HttpContext http, IPromises promises, CancellationToken cancellation)
+    {
+        var check = new RequestCheck();
+        var reason = check.Text("reason", body.Reason, 1, MaxReason);
+        if (check.Refusal is { } refusal)
+        {
+            return refusal;
+        }
+
+        var outcome = await promises.AcknowledgeAsync(id, Caller.ActorOf(http), reason, cancellation);
+        return outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
     }
 
     private static Func<PlanState, bool> StatesOf(string? state, RequestCheck check)

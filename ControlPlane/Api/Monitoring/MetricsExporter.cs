@@ -13,7 +13,7 @@ namespace ShardConsole.ControlPlane.Api.Monitoring;
 internal sealed partial class MetricsExporter(
     IClusterQueries queries, IForecastReader forecasts, IForecastTrigger schedule, IDbContextFactory<ControlPlaneDb> databases,
     JobMetrics jobs, Readiness readiness, TlsCertificates certificates, IInstanceQueries instances, TimeProvider time,
-    ICapacityQueries capacity, ILogger<MetricsExporter> log)
+    ICapacityQueries capacity, IPromises promises, ILogger<MetricsExporter> log)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -34,6 +34,8 @@ internal sealed partial class MetricsExporter(
         ServerGauges.Add(gauges, queries.Summary(), queries.Nodes(), queries.Clients(TimeSpan.Zero));
         cluster.AddCapacity(capacity.Latest);
         cluster.AddPlans(await CountPlansAsync());
+        gauges.Add(
+            "shardconsole_plans_missed_promise", "Plans that missed their promise and hold back policies.", promises.Missed?.Count ?? double.NaN);
         cluster.AddMigrations(queries.Migrations());
         gauges.Add("shardconsole_control_plane_healthy", "1 while /health returns 200.", readiness.NotServing is null);
         AddInstances(gauges, instances.Current());

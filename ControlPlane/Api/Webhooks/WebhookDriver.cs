@@ -14,7 +14,7 @@ namespace ShardConsole.ControlPlane.Api.Webhooks;
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
     WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log,
-    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null) : BackgroundService
+    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null, IPromises? promises = null) : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
 
@@ -111,7 +111,7 @@ internal sealed partial class WebhookDriver(
     {
         var state = fleet.State;
         return state.AnsweredAt is null ? null
-            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead, capacity?.Latest, plans?.Overload);
+            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead, capacity?.Latest, plans?.Overload) { Missed = promises?.Missed };
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": delivery of {Kind} failed permanently after {Attempts} attempts. {Error}")]

@@ -41,6 +41,8 @@ internal sealed class PlanCommands
         wait.AddTo(verb.Add("schedule", "Approves a plan for a later start.", ScheduleAsync).With(id, at, optionalReason));
         verb.Add("reject", "Rejects a plan.", RejectAsync).With(id, requiredReason);
         verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync).With(id, requiredReason);
+        verb.Add("acknowledge", "Acknowledges that a plan missed its promise, so that policies act again.", AcknowledgeAsync)
+            .With(id, requiredReason);
         return verb.Runs(run => ListAsync(run, null, DefaultRows));
     }
 
@@ -87,6 +89,9 @@ internal sealed class PlanCommands
 
     private async Task<int> AcceptAsync(Invocation run) =>
         run.Report(await run.PostAsync($"{PathOf(run)}/accept-fewer-copies", new ReasonBody(run.Parsed.GetValue(requiredReason))));
+
+    private async Task<int> AcknowledgeAsync(Invocation run) =>
+        run.Report(await run.PostAsync($"{PathOf(run)}/acknowledge", new ReasonBody(run.Parsed.GetValue(requiredReason))));
 
     private async Task<int> StartAsync(Invocation run, string action, object body)
     {

@@ -34,7 +34,19 @@ internal static class PlanViews
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
             ("Fewer copies", detail.FewerCopies is { } loss ? $"{loss.Reason} {(loss.Accepted ? "Accepted." : "Not accepted.")}" : null),
             ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
+            ("Promise", plan.Promise is null ? null : PromiseText.Of(plan.Promise)),
         ]);
+        if (plan.Promise is { Nodes: [_, ..] nodes })
+        {
+            print.Table(
+                ["NODE", "PROMISED", "AT MEASURED DEMAND", "MEASURED", "RESULT"],
+                nodes.Select(node => new Cell[]
+                {
+                    node.Name, Show.Percent(node.Promised), Show.Percent(node.Expected), Show.Percent(node.Measured),
+                    PromiseText.Of(node.Miss),
+                }));
+        }
+
         print.Table(
             ["#", "ACTION", "FROM", "TO", "SIZE", "STATE", "REASON"],
             [.. detail.Moves.Select(move => Row(move, terms)), .. detail.Transfers.Select(Row), .. detail.Replacements.Select(Row)]);

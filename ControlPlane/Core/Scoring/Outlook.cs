@@ -77,7 +77,7 @@ internal sealed record Outlook(
     {
         var field = LoadField.Certain(
             [input.Now], [TimeSpan.FromMinutes(options.ReactiveHorizonMinutes)], Field.SegmentCount,
-            (role, segment, _) => input.Measured.Of(role, segment) ?? Field.Means(role, segment)[0]);
+            (role, segment, _) => input.Measured.Unbatched(role, segment) ?? Field.Means(role, segment)[0]);
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, Placement.Alive(input.Members), options.ComfortZone);
         return new Outlook(field, Gap, [.. input.Map.Shards.Select(shard => shard.Id)], Trust, resources);
     }

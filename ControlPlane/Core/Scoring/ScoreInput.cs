@@ -34,8 +34,6 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 /// <param name="FollowerCpu">CPU of one follower.</param>
 internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 {
-    private const float Assumed = (float)Saturation.DemandFactor;
-
     private readonly RecentLoad lead = new([]);
     private readonly RecentLoad follow = new([]);
 
@@ -57,7 +55,15 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 
     /// <summary>The load that clients ask for, which exceeds what a saturated node serves; null if it was not measured.</summary>
     public float? Demand(LoadRole role, int segment) =>
-        Of(role, segment) * (IsSaturated(segment) ? DemandFactors?.GetValueOrDefault(segment, Assumed) ?? Assumed : 1);
+        !IsSaturated(segment) ? Of(role, segment)
+        : DemandFactors?.TryGetValue(segment, out var factor) == true ? factor * Of(role, segment)
+        : (float)Saturation.DemandFactor * Unbatched(role, segment);
+
+    /// <summary>Per segment: what its requests cost on a less busy node ÷ on its saturated one. May be empty.</summary>
+    public float[] BatchingGains { get; init; } = [];
+
+    /// <summary>The load that is served now, at what it would cost on a less busy node; null if it was not measured.</summary>
+    public float? Unbatched(LoadRole role, int segment) => Of(role, segment) * (segment < BatchingGains.Length ? BatchingGains[segment] : 1);
 
     /// <summary>Demand ÷ load of the saturated segments for which more is known than <see cref="Saturation.DemandFactor"/>.</summary>
     public IReadOnlyDictionary<int, float>? DemandFactors { get; init; }

@@ -9,6 +9,8 @@ internal static class Labels
     /// <summary>Label of a plan's state.</summary>
     public static string Label(this PlanState state) => state == PlanState.NothingToDo ? "Nothing to do" : state.ToString();
 
+    public static string Tone(this PromiseVerdict verdict) => verdict switch { PromiseVerdict.Kept => "ok", PromiseVerdict.Missed => "err", _ => "plain" };
+
     /// <summary>CSS class of a plan's state: which of the few meanings of colour it has.</summary>
     public static string Tone(this PlanState state) => state switch
     {

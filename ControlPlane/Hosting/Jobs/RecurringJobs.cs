@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Hosting.Jobs;
 
 /// <summary>
 /// Registers the recurring jobs at every start and triggers them on time; Hangfire runs and records them. It also loads the last forecast,
-/// and triggers a new one as soon as the cluster is known.
+/// and triggers a new one as soon as the cluster is known, and when the calendar or the model changes.
 /// </summary>
 internal sealed partial class RecurringJobs(
     IRecurringJobManager recurring, ForecastJob forecast, ForecastStore store, HistoryStore history, JobsOptions options, ModelClock clock,
@@ -33,19 +33,30 @@ internal sealed partial class RecurringJobs(
         var forecasts = new IntervalTimer(forecast.Interval, () => ForecastSchedule.ReportedUntil(clock), clock.Factor, realTime);
         var trims = new IntervalTimer(TimeSpan.FromMinutes(options.TrimMinutes), realTime.GetUtcNow, 1, realTime);
         await SteadyWork.TogetherAsync(
-            stopping, FirstForecastAsync, stop => RepeatAsync(JobSchedule.ForecastId, forecasts, stop),
+            stopping, FollowInputsAsync, stop => RepeatAsync(JobSchedule.ForecastId, forecasts, stop),
             stop => RepeatAsync(TrimId, trims, stop));
     }
 
-    private async Task FirstForecastAsync(CancellationToken stopping)
+    private async Task FollowInputsAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), realTime);
-        while (history.SegmentCount == 0 && await timer.WaitForNextTickAsync(stopping))
+        int? seen = null;
+        do
         {
-            // The first forecast of this run waits for the cluster, not for its turn.
+            try
+            {
+                if (history.SegmentCount > 0 && forecast.InputsVersion is var version && version != seen)
+                {
+                    seen = version;
+                    Trigger(JobSchedule.ForecastId);
+                }
+            }
+            catch (System.Data.Common.DbException)
+            {
+                // The health check reports the database, and the next tick reads it again.
+            }
         }
-
-        Trigger(JobSchedule.ForecastId);
+        while (await timer.WaitForNextTickAsync(stopping));
     }
 
     private async Task RepeatAsync(string job, IntervalTimer timer, CancellationToken stopping)

@@ -27,6 +27,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly float[] latestCpu = [.. Enumerable.Repeat(float.NaN, segments)];
     private readonly HotKeySketch?[] hotKeys = new HotKeySketch?[segments];
     private readonly OperationCost cost = new();
+    private readonly BatchingGain batching = new(segments);
     private readonly CostModel prices = new(segments);
     private readonly Dictionary<NodeId, NodeUse> uses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
@@ -126,6 +127,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         lock (gate)
         {
             return Array.ConvertAll(marks, mark => mark.IsSet);
+        }
+    }
+
+    /// <summary>Per segment, its <see cref="BatchingGain"/>; 1 unless its leader is saturated.</summary>
+    public float[] BatchingGains()
+    {
+        lock (gate)
+        {
+            return [.. marks.Select((mark, s) => mark.IsSet ? batching.Of(s, Of(LoadMetric.Cpu)[s], TrafficOf(s)) : 1)];
         }
     }
 
@@ -243,6 +253,11 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         {
             if (covers)
             {
+                if (isSaturated && !marks[segment].IsSet)
+                {
+                    batching.Saturated(segment, Of(LoadMetric.Cpu)[segment], TrafficOf(segment));
+                }
+
                 weights[segment] = marks[segment].Update(isSaturated, reportMs, weight);
             }
         }
@@ -351,6 +366,8 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             servedAt = realTime.GetTimestamp();
         }
     }
+
+    private float TrafficOf(int segment) => Of(LoadMetric.BytesIn)[segment] + Of(LoadMetric.BytesOut)[segment];
 
     private float[] Of(LoadMetric metric)
     {

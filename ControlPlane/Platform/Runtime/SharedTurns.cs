@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Platform.Runtime;
 /// Runs one turn at a time for all who ask: whoever asks while one is under way waits for that one. Where it began before something that the caller knows of, or made nothing,
 /// one more follows. One that nobody waits for any more is cancelled. Safe for concurrent use.
 /// </summary>
-/// <param name="version">Grows with what a turn must have seen to be an answer.</param>
+/// <param name="version">Changes with what a turn must have seen to be an answer.</param>
 internal sealed class SharedTurns(Func<long> version)
 {
     private readonly Lock gate = new();
@@ -17,9 +17,10 @@ internal sealed class SharedTurns(Func<long> version)
     /// <summary>Whether a turn is under way that will do for who need not wait for it.</summary>
     public bool TryLeave()
     {
+        var asked = version();
         lock (gate)
         {
-            var isUnderWay = running is { Made.IsCompleted: false, Waiting: > 0 };
+            var isUnderWay = running is { Made.IsCompleted: false, Waiting: > 0 } && running.Version == asked;
             merged += isUnderWay ? 1 : 0;
             return isUnderWay;
         }
@@ -33,7 +34,7 @@ internal sealed class SharedTurns(Func<long> version)
         var asked = version();
         var (turn, isJoined) = BeginOrJoin(run);
         var isMade = await WaitAsync(turn, cancellation);
-        return isJoined && (!isMade || turn.Version < asked) ? await WaitAsync(BeginOrJoin(run).Turn, cancellation) : isMade;
+        return isJoined && (!isMade || turn.Version != asked) ? await WaitAsync(BeginOrJoin(run).Turn, cancellation) : isMade;
     }
 
     private (Turn Turn, bool IsJoined) BeginOrJoin(Func<CancellationToken, Task<bool>> run)

@@ -41,6 +41,13 @@ internal sealed class EventDesk(IDbContextFactory<ControlPlaneDb> dbs, AuditTrai
         return [.. rows.Select(row => View(row, now))];
     }
 
+    /// <summary>Changes whenever an event is added, edited or deleted, by whichever way.</summary>
+    public int ReadVersion()
+    {
+        using var db = dbs.CreateDbContext();
+        return db.Events.OrderBy(e => e.Id).Select(e => new { e.Id, e.ChangedAt }).AsEnumerable().Aggregate(0, HashCode.Combine);
+    }
+
     /// <summary>All events as the forecast takes them.</summary>
     public async Task<IReadOnlyList<ScopedEvent>> EventsAsync(CancellationToken cancellation)
     {

@@ -21,6 +21,9 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
     private readonly LocalBuckets buckets = new(options.Zone);
     private DateTimeOffset lookedAt;
 
+    /// <inheritdoc cref="EventDesk.ReadVersion"/>
+    public int Version => desk.ReadVersion();
+
     /// <summary>The calendar as the forecast takes it.</summary>
     public async Task<IReadOnlyList<FleetEvent>> EventsAsync(CancellationToken cancellation) =>
         [.. (await desk.EventsAsync(cancellation)).Select(e => new FleetEvent(e.Event, e.Scope.Segments, e.FactorInForce) { Id = e.Id })];

@@ -19,6 +19,7 @@ namespace ShardConsole.ControlPlane.Prediction.Forecasts;
 /// Makes the forecasts, one turn after the other. A turn learns the 5 min frames that came since the last one (of each segment, the CPU that its leader uses, and the metrics
 /// that were chosen beside it), forecasts these metrics, derives the others from CPU, and stores everything. The effect of calendar events is taken out of what is learnt, and
 /// added again to what is forecast. A turn that comes due while one runs is left out: on a fast clock or a busy machine they would queue up.
+/// It follows at once only if an import, the calendar or the model has changed since the running one began.
 /// </summary>
 internal sealed partial class ForecastJob(
     HistoryStore history, ForecastStore store, EventLearner calendar, ForecastOptions options, SettingsStore settings, JobsOptions jobs, ForecastStateFile file, ModelClock clock, TimeProvider realTime, ILogger<ForecastJob> log,
@@ -39,7 +40,7 @@ internal sealed partial class ForecastJob(
     private static readonly LoadMetric[] Others =
         [LoadMetric.FollowerCpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut];
 
-    private readonly SharedTurns turns = new(history.ReadSourcesVersion);
+    private readonly SharedTurns turns = new(() => HashCode.Combine(history.ReadSourcesVersion(), CalendarVersion(calendar, settings)));
 
     // Guards what was learnt: one turn or one question at a time.
     private readonly SemaphoreSlim learning = new(1);
@@ -65,6 +66,9 @@ internal sealed partial class ForecastJob(
         get => awaitsHistory;
         set => awaitsHistory = value;
     }
+
+    /// <summary>Changes with the calendar and with the model that is chosen.</summary>
+    public int InputsVersion => CalendarVersion(calendar, settings);
 
     /// <summary>The recurring turn; while a history is being learnt, the next one follows at once. One that fails is not tried again: the next one comes soon.</summary>
     /// <param name="stopping">Ends it when the program stops.</param>
@@ -153,6 +157,9 @@ internal sealed partial class ForecastJob(
             learning.Release();
         }
     }
+
+    private static int CalendarVersion(EventLearner calendar, SettingsStore settings) =>
+        HashCode.Combine(calendar.Version, settings.Now.Values.ForecastModel);
 
     private FleetForecaster? Learnt_NeedsLock(LoadMetric metric) => learners?.FirstOrDefault(l => l.Metric == metric)?.Learnt?.Fleet;
 

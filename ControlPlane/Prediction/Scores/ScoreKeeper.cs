@@ -196,7 +196,11 @@ internal sealed class ScoreKeeper(
             Evicts = n.Evicts,
             MayEvictBytes = n.MayEvictBytes,
         }).ToList();
-        var measured = recent with { Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), Saturated = live.Saturated(), LatestCpu = live.LatestCpu() };
+        var measured = recent with
+        {
+            Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), LatestCpu = live.LatestCpu(),
+            Saturated = live.Saturated(), BatchingGains = live.BatchingGains(),
+        };
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
         {
             Bytes = new MeasuredBytes(live.Now(LoadMetric.BytesIn), live.Now(LoadMetric.BytesOut), live.Now(LoadMetric.DataBytes), sizes)

@@ -31,7 +31,7 @@ internal sealed class PlanMaker(
     public async Task<Outcome> MakeAsync(Actor by, IReadOnlyList<SegmentId>? only, CancellationToken cancellation, string? refreshes = null)
     {
         var isLowPriority = refreshes is not null && await plans.FindAsync(refreshes, cancellation) is { IsLowPriority: true };
-        return (await RunAsync(isLowPriority ? PlanOccasion.Rebalance : PlanOccasion.Requested, by, only, refreshes, cancellation)).Outcome;
+        return (await RunAsync(isLowPriority ? PlanOccasion.Recompute : PlanOccasion.Requested, by, only, refreshes, cancellation)).Outcome;
     }
 
     /// <summary>Runs the planner on its own behalf. Returns the plan that a policy approves, if there is one.</summary>
@@ -42,10 +42,7 @@ internal sealed class PlanMaker(
 
     /// <summary>Proposes a low-priority plan and returns its id; null if none is worthwhile, or another plan is open.</summary>
     public async Task<string?> RebalanceAsync(Actor by, CancellationToken cancellation) =>
-        await RunAsync(PlanOccasion.Rebalance, by, null, null, cancellation)
-            is (var outcome, PlanDecision.Propose { Result.Plan.Kind: RebalancePlanner.Kind })
-            ? outcome.Id
-            : null;
+        await RunAsync(PlanOccasion.Rebalance, by, null, null, cancellation) is (var outcome, PlanDecision.Propose) ? outcome.Id : null;
 
     /// <summary>Keeps the plan of the given moves and transfers, with what it would do now, in the place of the plan that it was made from. Id of the outcome is the new plan's.</summary>
     /// <param name="headline">The first sentence of its reason.</param>

@@ -11,8 +11,6 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>Drives <see cref="PromiseCheck"/> for every plan that has started, and stores its results. Safe for concurrent use.</summary>
 internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelClock clock) : IPromises, IDisposable
 {
-    public const string MissedAction = "promise-missed";
-
     /// <summary>After three of its time constants, a moving mean has followed 95 % of a change.</summary>
     private const int TimeConstants = 3;
 
@@ -99,7 +97,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     {
         var (held, holds) = (plan.Findings.Promise?.Promise.HoldsPolicies == true, state.Promise.HoldsPolicies);
         var entry = held == holds ? null
-            : new AuditEntry(by, holds ? MissedAction : "promise-cleared", plan.Id, $"{PromiseText.Of(state.Promise)} {reason}".Trim(), plan.Id);
+            : new AuditEntry(by, holds ? "promise-missed" : "promise-cleared", plan.Id, $"{PromiseText.Of(state.Promise)} {reason}".Trim(), plan.Id);
         return ReferenceEquals(state, plan.Findings.Promise)
             ? Task.CompletedTask
             : plans.UpdateFindingsAsync(plan.Id, findings => findings with { Promise = state }, entry, cancellation);

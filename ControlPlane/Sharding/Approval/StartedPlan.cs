@@ -6,7 +6,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>A stored plan as the check of its promise reads it. Times are model time.</summary>
-/// <param name="Actions">Those that have started or were carried out by hand.</param>
+/// <param name="Actions">Those that have started or ended.</param>
 internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.Action> Actions)
 {
     private DateTimeOffset StartedAt => Stored.Log.First(entry => entry.State is PlanState.Running or PlanState.Done).At;
@@ -25,8 +25,8 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
 
         NodeId[] Holders(ShardId shard) => [.. map.Find(shard)?.Replicas ?? []];
         Action? ActionOf(int number, NodeId? source, NodeId[] nodes) =>
-            stored.Moves.FirstOrDefault(row => row.Number == number) is { } row && (row.StartedAt is not null || MoveOutcome.HasMoved(row.Outcome))
-                ? new Action(source, nodes, row.StartedAt, row.EndedAt)
+            stored.Moves.FirstOrDefault(row => row.Number == number) is { } row && (row.StartedAt ?? row.EndedAt) is not null
+                ? new Action(source, row.StartedAt is not null || MoveOutcome.HasMoved(row.Outcome) ? nodes : [], row.StartedAt, row.EndedAt)
                 : null;
 
         var actions = plan.Moves.Select(m => ActionOf(m.Number, map.Find(m.From)?.PreferredLeader, [.. Holders(m.From), .. Holders(m.To)]))
@@ -59,9 +59,9 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
         return
             from node in sample.Board.Members
             let id = node.Member.Id
-            let changedAt = Actions.Where(action => action.Nodes.Contains(id))
+            let changedAt = Actions.Where(action => action.Source == id || action.Nodes.Contains(id))
                 .Max(action => action.EndedAt ?? (action.Source == id ? sample.Now : action.StartedAt))
-            where changedAt is not null && Restraint.IsSettling(node, changedAt.Value, disputed.Exists(other => other.Node == id), sample)
+            where Restraint.IsSettling(node, changedAt, EndedAt ?? StartedAt, disputed.Exists(other => other.Node == id), sample)
             select new Restraint(id, node.Member.Name, Stored.Id, IsMiss: false);
     }
 
@@ -75,13 +75,11 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
             : (Pledge?)null);
         var (due, ended) = (findings.CrossesAt ?? StartedAt, EndedAt ?? StartedAt);
         var until = findings.PlannedUntil > ended.AddHours(1) ? findings.PlannedUntil.Value : ended + PlanAftermath.Length;
-
-        // A plan that moved nothing has promised nothing.
-        var isSuperseded = involved.Count == 0 || Later(all).Any(later => later.Actions.Any(action => involved.Overlaps(action.Nodes)));
+        var isSuperseded = Later(all).Any(later => later.Actions.Any(action => involved.Overlaps(action.Nodes)));
         return new PromiseTerms([.. pledges.OfType<Pledge>()], EndedAt, due, until, isSuperseded);
     }
 
     /// <param name="Source">The node that it offloads.</param>
-    /// <param name="Nodes">All nodes whose load it changes.</param>
+    /// <param name="Nodes">All nodes whose load it changes; none if it was skipped.</param>
     internal sealed record Action(NodeId? Source, NodeId[] Nodes, DateTimeOffset? StartedAt, DateTimeOffset? EndedAt);
 }

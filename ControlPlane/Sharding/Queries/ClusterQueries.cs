@@ -24,7 +24,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
     ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null) : IClusterQueries
+    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);
@@ -250,6 +250,7 @@ internal sealed class ClusterQueries(
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
         found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));
+        found.InsertRange(0, Needs.OfPromises(promises));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })
         {

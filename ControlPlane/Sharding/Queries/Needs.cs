@@ -29,6 +29,10 @@ internal static class Needs
     public static IEnumerable<NeedsYou> OfAlerts(FleetState state, bool hasDoctor) => state.Alerts.Distinct().Select(alert =>
         new NeedsYou("alert", alert.Title, alert.Detail, hasDoctor ? Urls.Doctor : Urls.Fleet, hasDoctor ? "Run the doctor" : "View nodes", null));
 
+    /// <summary>The plans that missed their promise and hold back policies.</summary>
+    public static IEnumerable<NeedsYou> OfPromises(IPromises? promises) => promises?.Missed?.Select(plan => new NeedsYou(
+        "promise", PromiseText.Title(plan.Key), PromiseText.Of(plan.Value), Urls.Plan(plan.Key[..4]), $"Review plan {plan.Key[..4]}", null)) ?? [];
+
     /// <summary>A key that is in use and expires soon.</summary>
     public static NeedsYou OfKey(ApiKeyRow key) => new(
         "key", $"API key {key.Name} expires soon", string.Create(CultureInfo.InvariantCulture, $"The key is in use and expires on {key.ExpiresAt:yyyy-MM-dd HH:mm} UTC."), Urls.Access + "?tab=keys", "View API keys", null);

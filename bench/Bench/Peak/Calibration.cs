@@ -40,5 +40,5 @@ internal static class Calibration
         TimeProvider.System.GetTimestamp());
 
     // Roughly what a read costs compared with a GET. It sets only the warm-up rate and the first estimate.
-    private static double RelativeCost(PeakSettings settings) => 1 + (settings.ListLength / 1000.0);
+    private static double RelativeCost(PeakSettings settings) => 1 + (settings.ListLength / 1000.0) + (settings.ScriptLoops / 2000.0);
 }

@@ -28,7 +28,8 @@ internal sealed class CapacityGauge : IDisposable
     public static async Task<CapacityGauge> StartAsync(PeakSettings settings, Cleanup cleanup)
     {
         var cluster = PeakCluster.Start(settings, watched: false, cleanup);
-        var load = cleanup.Add(new PooledLoad(cluster, await Tenants.CreateAsync(cluster, settings.ListLength), settings.Connections));
+        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, loops: settings.ScriptLoops);
+        var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections));
         await Calibration.WarmUpAsync(settings, load);
         cleanup.Add(cluster.Limit(settings));
         var gauge = cleanup.Add(new CapacityGauge(settings, cluster, load));

@@ -11,9 +11,9 @@ internal static class HistoryLog
     /// <summary>Writes the log. Returns the number of requests that each row stands for.</summary>
     /// <param name="requestsPerStep">The requests in one step at a load of 1.</param>
     /// <param name="end">The model time at which the replay begins.</param>
-    public static int Write(string path, double[][] history, Tenants tenants, double requestsPerStep, DateTimeOffset end)
+    public static int Write(string path, double[][] history, Tenants tenants, double requestsPerStep, DateTimeOffset end, bool skew = false)
     {
-        var perTenant = requestsPerStep / Tenants.PerPrimary;
+        var (perTenant, shares) = (requestsPerStep / Tenants.PerPrimary, Tenants.Shares(skew));
         var amplify = (int)Math.Max(1, history.Average(loads => loads.Average()) * perTenant / RowsPerStep);
         var steps = history[0].Length;
 
@@ -28,7 +28,7 @@ internal static class HistoryLog
             var start = end.ToUnixTimeSeconds() - ((steps - step) * (long)PeakSeries.StepSeconds);
             for (var tenant = 0; tenant < Tenants.Count; tenant++)
             {
-                owed[tenant] += history[Tenants.HomeOf(tenant)][step] * perTenant / amplify;
+                owed[tenant] += history[Tenants.HomeOf(tenant)][step] * requestsPerStep * shares[tenant % Tenants.PerPrimary] / amplify;
                 var (rows, rest) = ((int)owed[tenant], $",{tenants.Value(tenant, step % Tenants.Values)},GET,c{tenant}");
                 owed[tenant] -= rows;
                 for (var row = 0; row < rows; row++)

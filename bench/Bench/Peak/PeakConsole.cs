@@ -11,7 +11,8 @@ namespace ShardConsole.Bench;
 /// <param name="ApprovedAt">Model time.</param>
 /// <param name="DoneAt">Model time; null if it did not complete.</param>
 internal sealed record AppliedPlan(
-    DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves, int MovesDone, string Reason);
+    DateTimeOffset ApprovedAt, DateTimeOffset? DoneAt, string State, string Basis, int Moves, int MovesDone, string Reason,
+    string Promise);
 
 /// <summary>The control plane of a <see cref="PeakCluster"/>, driven over REST.</summary>
 internal sealed class PeakConsole(ConsoleClient client)
@@ -99,7 +100,7 @@ internal sealed class PeakConsole(ConsoleClient client)
             {
                 var (moves, done) = (plan.GetProperty("moves").GetInt32(), plan.GetProperty("movesDone").GetInt32());
                 var state = $"{Text(plan, "state")} ({Text(log[^1], "reason")})";
-                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done, Text(plan, "reason")));
+                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done, Text(plan, "reason"), PromiseOf(plan)));
             }
         }
 
@@ -170,6 +171,19 @@ internal sealed class PeakConsole(ConsoleClient client)
         }
 
         return !isForecast.Contains(true) ? "measured load" : isForecast.Contains(false) ? "a forecast and measured load" : "a forecast";
+    }
+
+    private static string PromiseOf(JsonElement plan)
+    {
+        if (plan.GetProperty("promise") is not { ValueKind: JsonValueKind.Object } promise)
+        {
+            return "no promise";
+        }
+
+        string Percents(string figure) =>
+            string.Join('/', promise.GetProperty("nodes").EnumerateArray().Select(node => $"{100 * node.GetProperty(figure).GetDouble():0}"));
+        return $"promise {Text(promise, "verdict")}: promised {Percents("promised")}, at the measured demand {Percents("expected")}, "
+            + $"measured {Percents("measured")} %";
     }
 
     private static int MeasuredShards(JsonElement shards) =>

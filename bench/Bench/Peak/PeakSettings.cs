@@ -20,6 +20,12 @@ internal sealed record PeakSettings
     /// <summary>The length of the step's peak.</summary>
     public int Seconds { get; init; } = 360;
 
+    /// <summary>The height of the announced or learned peak ÷ the true one.</summary>
+    public double Told { get; init; } = 1;
+
+    /// <summary>A primary's tenants have the weights 1 ÷ √rank instead of equal ones.</summary>
+    public bool Skew { get; init; }
+
     /// <summary>Added to the step's lead-in, for a machine on which the control plane starts or imports slowly.</summary>
     public int ExtraLeadIn { get; init; }
 
@@ -31,6 +37,9 @@ internal sealed record PeakSettings
 
     /// <summary>If positive, a read searches a list of this length with LPOS; otherwise it is a GET.</summary>
     public int ListLength { get; init; }
+
+    /// <summary>If positive, a read is a script that loops this many times.</summary>
+    public int ScriptLoops { get; init; }
 
     /// <summary>"valkey" or "agents".</summary>
     public string Engine { get; init; } = "valkey";
@@ -74,6 +83,8 @@ internal sealed record PeakSettings
             .AcceptOnlyFromAmong("ramp", "step");
         var seconds = Given.Whole("--seconds", usual.Seconds, "The length of the peak, for --shape step", least: StepRun.WindowSeconds);
         var extra = Given.Whole("--extra-lead-in", 0, "Seconds added before the jump on a slow machine, for --shape step", least: 0);
+        var told = Given.Number("--told", usual.Told, "The announced or learned height ÷ the true one, for --shape step", 0.2, 100);
+        var skew = new Option<bool>("--skew") { Description = "Tenants have the weights 1 ÷ √rank, for --shape step" };
         var engine = Given.Text("--engine", usual.Engine, "The servers").AcceptOnlyFromAmong("valkey", "agents");
         var data = Given.Data($"The folder of series, with {PeakSeries.FileName}");
         var series = Given.Text("--series", usual.Series, "Three series ids, one per primary; the first has the peak");
@@ -88,7 +99,7 @@ internal sealed record PeakSettings
         var only = Given.Only("Run one part only", [.. rampParts.Union(StepRun.Policies)]);
         var command = new Command("peak", "A daily peak saturates one of three primaries: what clients see under each balancing policy.")
         {
-            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, extra, cgroup, only,
+            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, extra, told, skew, cgroup, only,
         };
         bool NamesStep(SymbolResult given) => given.GetResult(shape)?.Tokens is [{ Value: "step" }];
 
@@ -104,7 +115,7 @@ internal sealed record PeakSettings
         command.Validators.Add(given =>
         {
             var isStep = NamesStep(given);
-            Option[] foreign = isStep ? [data, series, day, hours, clock, peak, others] : [seconds, extra];
+            Option[] foreign = isStep ? [data, series, day, hours, clock, peak, others] : [seconds, extra, told, skew];
             var misplaced = foreign.Where(option => given.GetResult(option) is { Implicit: false }).Select(option => option.Name).ToList();
             if (given.GetResult(only)?.Tokens is [var part] && !(isStep ? StepRun.Policies : rampParts).Contains(part.Value))
             {
@@ -118,6 +129,8 @@ internal sealed record PeakSettings
             Shape = given.GetValue(shape)!,
             Seconds = given.GetValue(seconds),
             ExtraLeadIn = given.GetValue(extra),
+            Told = given.GetValue(told),
+            Skew = given.GetValue(skew),
             Engine = given.GetValue(engine)!,
             Data = given.GetValue(data)!.FullName,
             Series = given.GetValue(series)!,

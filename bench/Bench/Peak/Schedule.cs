@@ -24,23 +24,30 @@ internal static class Schedule
         Steady(loads, () => capacity, from, to);
 
     /// <summary>The same for a capacity that changes. It is read as each request is taken.</summary>
-    public static IEnumerable<Request> Steady(double[] loads, Func<double> capacity, double from, double to) =>
-        Arrivals(loads, capacity, from, to, new Random(2));
+    public static IEnumerable<Request> Steady(double[] loads, Func<double> capacity, double from, double to, bool skew = false) =>
+        Arrivals(loads, capacity, from, to, new Random(2), skew);
 
-    private static IEnumerable<Request> Arrivals(double[] loads, Func<double> capacity, double from, double to, Random random)
+    private static IEnumerable<Request> Arrivals(
+        double[] loads, Func<double> capacity, double from, double to, Random random, bool skew = false)
     {
-        var total = loads.Sum();
+        var (total, shares) = (loads.Sum(), Tenants.Shares(skew));
         double Gap() => -Math.Log(1 - random.NextDouble()) / (total * capacity());
         for (var due = from + Gap(); due < to; due += Gap())
         {
-            var primary = 0;
-            for (var rest = random.NextDouble() * total; primary < loads.Length - 1 && rest >= loads[primary]; primary++)
-            {
-                rest -= loads[primary];
-            }
-
-            var (tenant, isWrite) = ((primary * Tenants.PerPrimary) + random.Next(Tenants.PerPrimary), random.NextDouble() < WriteShare);
+            var primary = Pick(loads, random.NextDouble() * total);
+            var (tenant, isWrite) = ((primary * Tenants.PerPrimary) + Pick(shares, random.NextDouble()), random.NextDouble() < WriteShare);
             yield return new Request(due, tenant, random.Next(isWrite ? Tenants.Counters : Tenants.Values), isWrite);
         }
+    }
+
+    private static int Pick(double[] weights, double rest)
+    {
+        var index = 0;
+        for (; index < weights.Length - 1 && rest >= weights[index]; index++)
+        {
+            rest -= weights[index];
+        }
+
+        return index;
     }
 }

@@ -16,9 +16,10 @@ internal static class StepBench
 
         // Reads search a list so that CPU use is proportional to the rate. A GET costs twice as much on an idle server as on a busy
         // one, which batches: a quarter of the capacity would take half of the quota, and the cluster would have no room for the peak.
-        // With shorter lists, waking an unthrottled Valkey is a large part of a request, and "25 %" takes up to 42 % of the quota.
-        var length = given.Engine == "valkey" ? 40_000 : 10_000;
-        var settings = given with { PeakRatio = 1.4, OthersRatio = 0.25, Connections = 16, ColdBytes = 200_000_000, ListLength = length };
+        // With shorter lists, waking an unthrottled server is a large part of a request, and "25 %" takes up to 42 % of the quota.
+        // Our nodes search a list twice as fast with warm caches as with cold ones, so their reads compute instead.
+        var settings = given with { PeakRatio = 1.4, OthersRatio = 0.25, Connections = 16, ColdBytes = 200_000_000 };
+        settings = given.Engine == "valkey" ? settings with { ListLength = 40_000 } : settings with { ScriptLoops = 100_000 };
         var report = new StepReport(settings);
         var lost = 0L;
         foreach (var policy in StepRun.Policies.Where(policy => settings.Only is null || settings.Only == policy))

@@ -25,6 +25,7 @@ internal sealed class StepReport(PeakSettings settings)
             .. result.Notes,
             .. result.Policy == PolicyRun.None ? [] : result.Plans.Select(plan => Describe(plan, result.ModelStart)).Append(Moves(result)),
             Cpu(result),
+            LastMinute(result),
             $"p99 of the load generator's own delay: {PolicyResult.Quantile(result.Samples.Select(sample => sample.LateMs), 0.99):0.0} ms",
         ];
         Console.WriteLine($"{result.Policy}\n  {string.Join("\n  ", lines)}\n");
@@ -37,14 +38,14 @@ internal sealed class StepReport(PeakSettings settings)
         var plans = totals.TryGetValue(PolicyRun.Reactive, out var reactive) ? $"{reactive.Plans}" : "n/a";
         Console.WriteLine(
             $"RESULT peak shape=step engine={settings.Engine} lost={lost} {Slow(PolicyRun.None)} {Slow(PolicyRun.Reactive)} "
-            + $"plans_reactive={plans} {Slow(PolicyRun.Ahead)} {Slow(StepRun.Event)}");
+            + $"plans_reactive={plans} {Slow(PolicyRun.Ahead)} {Slow(StepRun.Event)} told={settings.Told} skew={(settings.Skew ? 1 : 0)}");
     }
 
     private static string Describe(AppliedPlan plan, DateTimeOffset jump)
     {
         string At(DateTimeOffset at) => $"{(at - jump).TotalSeconds:+0;-0} s";
         return $"plan on {plan.Basis}: approved {At(plan.ApprovedAt)}, {(plan.DoneAt is { } done ? $"done {At(done)}" : "not done")}, "
-            + $"{plan.MovesDone} of {plan.Moves} moves, {plan.State}\n    {plan.Reason}";
+            + $"{plan.MovesDone} of {plan.Moves} moves, {plan.State}\n    {plan.Reason}\n    {plan.Promise}";
     }
 
     private static string Moves(PolicyResult result)
@@ -52,6 +53,14 @@ internal sealed class StepReport(PeakSettings settings)
         var (before, after) = (result.Moves.Count(move => move.At <= 0), result.Moves.Count(move => move.At > 0));
         var inTime = before > 0 && after == 0 && result.Plans.All(plan => plan.DoneAt <= result.ModelStart);
         return $"all moves done before the jump: {(inTime ? "yes" : "no")} ({before} tenants moved before it, {after} after it)";
+    }
+
+    private string LastMinute(PolicyResult result)
+    {
+        var windows = result.Millicores.TakeLast(60 / StepRun.WindowSeconds).ToList();
+        var percents = Enumerable.Range(0, PeakSeries.Primaries)
+            .Select(primary => $"{100 * windows.Average(used => used[primary]) / settings.QuotaMillicores:0}");
+        return $"measured CPU of each primary in the last minute: {string.Join('/', percents)} % of its quota";
     }
 
     private string Cpu(PolicyResult result)

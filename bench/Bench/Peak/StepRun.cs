@@ -31,6 +31,8 @@ internal sealed class StepRun(PeakSettings settings, string policy)
 
     public static IReadOnlyList<string> Policies { get; } = [PolicyRun.None, PolicyRun.Reactive, PolicyRun.Ahead, Event];
 
+    private double ToldRatio => settings.Told * settings.PeakRatio;
+
     private double LeadInSeconds => policy switch
     {
         PolicyRun.None => 2 * WindowSeconds,
@@ -42,7 +44,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     {
         using var cleanup = new Cleanup();
         var cluster = PeakCluster.Start(settings, watched: policy != PolicyRun.None, cleanup);
-        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, settings.ColdBytes);
+        var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, settings.ColdBytes, settings.ScriptLoops);
         var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections, TimeoutSeconds));
         await Calibration.WarmUpAsync(settings, load);
         var gauge = await CapacityGauge.StartAsync(settings, cleanup);
@@ -57,8 +59,8 @@ internal sealed class StepRun(PeakSettings settings, string policy)
 
         var timeline = new Timeline(TimeProvider.System.GetUtcNow().AddSeconds(LeadInSeconds));
         var usual = settings.OthersRatio;
-        var requests = Schedule.Steady([usual, usual, usual], Capacity, timeline.Now, 0)
-            .Concat(Schedule.Steady([settings.PeakRatio, usual, usual], Capacity, 0, settings.Seconds));
+        var requests = Schedule.Steady([usual, usual, usual], Capacity, timeline.Now, 0, settings.Skew)
+            .Concat(Schedule.Steady([settings.PeakRatio, usual, usual], Capacity, 0, settings.Seconds, settings.Skew));
         var replay = load.RunAsync(requests, timeline.Zero);
         var measuring = timeline.MillicoresAsync(cluster, -WindowSeconds, 1 + (settings.Seconds / WindowSeconds), WindowSeconds);
         var console = policy == PolicyRun.None ? null : await LeadInAsync(cluster, tenants, gauge, timeline, cleanup);
@@ -96,10 +98,10 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         {
             // The import is priced by the cost of the requests measured until then, so its volume is for the same time.
             var capacity = await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds));
-            var amplify = HistoryLog.Write(path, History(), tenants, capacity * PeakSeries.StepSeconds, jump - bucket);
+            var amplify = HistoryLog.Write(path, History(), tenants, capacity * PeakSeries.StepSeconds, jump - bucket, settings.Skew);
             if (policy == Event)
             {
-                await console.AnnounceAsync(jump, PeakMinutes, tenants.HotSegments, settings.PeakRatio / settings.OthersRatio);
+                await console.AnnounceAsync(jump, PeakMinutes, tenants.HotSegments, ToldRatio / settings.OthersRatio);
             }
 
             await console.ImportAsync(path, amplify);
@@ -116,7 +118,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         const int stepsPerDay = 24 * 3600 / PeakSeries.StepSeconds;
         bool IsPeak(int step) => policy == PolicyRun.Ahead && step % stepsPerDay is >= 1 and <= PeakMinutes * 60 / PeakSeries.StepSeconds;
         return [.. Enumerable.Range(0, PeakSeries.Primaries).Select(primary => Enumerable.Range(0, HistoryDays * stepsPerDay)
-            .Select(step => primary == 0 && IsPeak(step) ? settings.PeakRatio : settings.OthersRatio).ToArray())];
+            .Select(step => primary == 0 && IsPeak(step) ? ToldRatio : settings.OthersRatio).ToArray())];
     }
 
     // Shows how well the rate has followed the cost of a request.

@@ -6,7 +6,7 @@ using StackExchange.Redis;
 namespace ShardConsole.Bench;
 
 /// <summary>
-/// The keys of a cluster. Each primary starts with the same number of tenants, which share its series equally. A tenant is a hash
+/// The keys of a cluster. Each primary starts with the same number of tenants, which share its series. A tenant is a hash
 /// tag in a segment of its own, with values that are read and counters that are incremented.
 /// </summary>
 internal sealed class Tenants
@@ -24,9 +24,13 @@ internal sealed class Tenants
     private readonly string[] tags;
     private readonly int listLength;
     private readonly int coldValues;
+    private readonly string? script;
 
-    private Tenants(string[] tags, int listLength, int coldValues) =>
+    private Tenants(string[] tags, int listLength, int coldValues, int loops)
+    {
         (this.tags, this.listLength, this.coldValues) = (tags, listLength, coldValues);
+        script = loops > 0 ? $"local sum = 0 for i = 1, {loops} do sum = sum + i end return redis.call('GET', KEYS[1])" : null;
+    }
 
     /// <summary>The segments of the tenants that start on the first primary.</summary>
     public IEnumerable<int> HotSegments => tags.Take(PerPrimary).Select(SegmentOf);
@@ -34,7 +38,8 @@ internal sealed class Tenants
     /// <summary>Chooses hash tags that fit the cluster's slot map, and writes the values.</summary>
     /// <param name="listLength">See <see cref="PeakSettings.ListLength"/>.</param>
     /// <param name="coldBytes">See <see cref="PeakSettings.ColdBytes"/>.</param>
-    public static async Task<Tenants> CreateAsync(PeakCluster cluster, int listLength = 0, int coldBytes = 0)
+    /// <param name="loops">See <see cref="PeakSettings.ScriptLoops"/>.</param>
+    public static async Task<Tenants> CreateAsync(PeakCluster cluster, int listLength = 0, int coldBytes = 0, int loops = 0)
     {
         await using var client = await cluster.ConnectAsync();
         var map = (await client.GetServer(IPAddress.Loopback, cluster.Ports[0]).ClusterNodesAsync())!;
@@ -47,7 +52,8 @@ internal sealed class Tenants
             throw new InvalidOperationException($"A primary owns fewer than {PerPrimary} segments.");
         }
 
-        var (tenants, value) = (new Tenants(tags, listLength, coldBytes / PerPrimary / ColdValueBytes), new string('v', ValueBytes));
+        var tenants = new Tenants(tags, listLength, coldBytes / PerPrimary / ColdValueBytes, loops);
+        var value = new string('v', ValueBytes);
         for (var tenant = 0; tenant < Count; tenant++)
         {
             var pairs = Enumerable.Range(0, Values)
@@ -78,13 +84,22 @@ internal sealed class Tenants
     /// <summary>The index of the primary on which a tenant starts.</summary>
     public static int HomeOf(int tenant) => tenant / PerPrimary;
 
+    /// <summary>Each tenant's share of its primary's load.</summary>
+    public static double[] Shares(bool skew)
+    {
+        double[] weights = [.. Enumerable.Range(1, PerPrimary).Select(rank => skew ? 1 / Math.Sqrt(rank) : 1)];
+        return [.. weights.Select(weight => weight / weights.Sum())];
+    }
+
     public string Value(int tenant, int key) => $"{tags[tenant]}v{key}";
 
     public string Counter(int tenant, int key) => $"{tags[tenant]}c{key}";
 
     /// <summary>The command of a read. A search is for the list's last element.</summary>
     public string[] Read(int tenant, int key) =>
-        listLength > 0 ? ["LPOS", List(tenant), Element(listLength - 1)] : ["GET", Value(tenant, key)];
+        script is not null ? ["EVAL_RO", script, "1", Value(tenant, key)]
+        : listLength > 0 ? ["LPOS", List(tenant), Element(listLength - 1)]
+        : ["GET", Value(tenant, key)];
 
     /// <summary>Reads everything back. Returns the acknowledged increments that the counters lack, plus the missing values.</summary>
     /// <param name="acknowledged">Per tenant and counter, the increments that were acknowledged.</param>

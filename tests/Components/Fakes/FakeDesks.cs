@@ -8,7 +8,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.Components.Fakes;
 
 /// <summary>Plans, moves and imports that remember what was asked of them.</summary>
-internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDesk, IImportDesk
+internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDesk, IImportDesk, IPromises
 {
     private readonly FakeCluster cluster;
 
@@ -46,6 +46,14 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
 
     /// <summary>How often the plans were listed.</summary>
     public int Reads { get; private set; }
+
+    public IReadOnlyDictionary<string, PlanPromise>? Missed => null;
+
+    public Task<Outcome> AcknowledgeAsync(string id, Actor by, string reason, CancellationToken cancellation)
+    {
+        Asked.Add($"acknowledge {id[..4]} by {by.Name}: {reason}");
+        return Task.FromResult(Answer);
+    }
 
     public Task<IReadOnlyList<PlanSummary>> ListAsync(CancellationToken cancellation)
     {

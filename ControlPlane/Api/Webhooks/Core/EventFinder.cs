@@ -33,7 +33,11 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
 /// <summary>How the cluster stands.</summary>
 /// <param name="Away">Names of members that neither answer nor report.</param>
 /// <param name="Skill">1 − error ÷ error of repeating yesterday, one hour ahead; null or NaN while unknown.</param>
-internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, CapacityReport? Capacity = null, OverloadVerdict? Overload = null);
+internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, CapacityReport? Capacity = null, OverloadVerdict? Overload = null)
+{
+    /// <inheritdoc cref="IPromises.Missed"/>
+    public IReadOnlyDictionary<string, PlanPromise>? Missed { get; init; }
+}
 
 /// <summary>Finds what webhooks tell of: in the rows of the audit, and in how the cluster stands now against what was told before.</summary>
 internal static class EventFinder
@@ -71,6 +75,7 @@ internal static class EventFinder
         WebhookKinds.ClusterStatus => memory.Status != ClusterStatus.Ok,
         WebhookKinds.NodeLost => memory.Lost.Contains(e.Subject),
         WebhookKinds.SkillLost => memory.SkillLost,
+        WebhookKinds.PromiseMissed => sight?.Missed?.ContainsKey(e.Plan),
         WebhookKinds.CapacityShort => sight?.Capacity?.IsShort,
         _ => sight is null ? null : LoadEvents.Holds(e, sight),
     };

@@ -18,7 +18,8 @@ internal static class Incidents
     /// <summary>Incidents with the same key replace each other. Null for an event that has no end.</summary>
     public static string? KeyOf(WebhookEvent e) => e.Kind switch
     {
-        WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut => $"{e.Kind} {e.Subject}",
+        WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut or WebhookKinds.PromiseMissed =>
+            $"{e.Kind} {e.Subject}",
         WebhookKinds.SkillLost or WebhookKinds.CapacityShort or WebhookKinds.Overload => e.Kind,
         WebhookKinds.ClusterStatus when e.Severity != EventSeverity.Info => e.Kind,
         _ => null,

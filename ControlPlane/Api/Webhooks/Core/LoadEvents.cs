@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
-/// <summary>The events for an overload that no plan helps, and for capacity that runs out.</summary>
+/// <summary>The events for an overload that no plan helps, for a missed promise, and for capacity that runs out.</summary>
 internal static class LoadEvents
 {
     /// <summary>Those whose incident is not open yet, or has become more severe.</summary>
@@ -23,6 +23,15 @@ internal static class LoadEvents
                 Urls.Overview)
             {
                 Severity = overload.IsSevere ? EventSeverity.Critical : EventSeverity.Warning,
+            };
+        }
+
+        foreach (var (plan, promise) in sight.Missed ?? new Dictionary<string, PlanPromise>())
+        {
+            yield return new WebhookEvent(
+                WebhookKinds.PromiseMissed, now, PromiseText.Title(plan), PromiseText.Of(promise), "system", plan, plan, Urls.Plan(plan))
+            {
+                Severity = EventSeverity.Warning,
             };
         }
 

@@ -15,6 +15,7 @@ internal static class WebhookKinds
     public const string PlanFinished = "plan-finished";
     public const string Overload = "overload";
     public const string CapacityRunsOut = "capacity-runs-out";
+    public const string PromiseMissed = "promise-missed";
 
     /// <summary>The end of any other event that the webhook receives. Only the JSON format has to ask for it.</summary>
     public const string Resolved = "resolved";
@@ -30,7 +31,8 @@ internal static class WebhookKinds
             + "baseline"),
         (ClusterStatus, "The cluster's status changes"), (CapacityShort, "More primaries are needed within a day"),
         (ResizeFailed, "A resize fails"), (PlanFinished, "A plan finishes or fails"), (Overload, "No plan relieves an overload"),
-        (CapacityRunsOut, "CPU or memory runs out within four weeks"), (Resolved, "One of these conditions ends"),
+        (CapacityRunsOut, "CPU or memory runs out within four weeks"), (PromiseMissed, "A plan misses its promise"),
+        (Resolved, "One of these conditions ends"),
     ];
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>

@@ -88,7 +88,9 @@ internal static class SecondLook
         bool IsOverflow(Subject target, double utilisation, int step)
         {
             var without = after.With(after.Changes.Select(c => c.Reversed).Where(back => after.Model.SourcesOf(back).Contains(target)));
-            var hasRoom = !target.IsNode || utilisation <= PlanLimits.Full + 1e-6;
+
+            // The planner fills a target up to the limit, and noise must not undo that.
+            var hasRoom = !target.IsNode || utilisation <= PlanLimits.Hot * PlanLimits.Full;
             return Array.Exists(sources, source => (!target.IsNode || (source.IsNode && source.Resource == target.Resource))
                 && without.Peak(source, steps) is var peak && after.Peak(source, steps) < peak && utilisation < peak / source.Capacity
                 && (hasRoom || (step > 0 && peak > source.Capacity && target.Resource != NodeResource.Memory)));

@@ -65,8 +65,8 @@ internal static class OverloadGoal
             });
             offloading.Transfer([source], _ => 1);
             offloading.Move([source], _ => 1);
-            var isWorthIt = search.Current.Peak(source, objective.Steps) / source.Capacity <= peak - PlanLimits.Margin;
-            search.Current = isWorthIt ? search.Current : start;
+            var relief = peak - (search.Current.Peak(source, objective.Steps) / source.Capacity);
+            search.Current = relief >= (predicted is null ? PlanLimits.Margin : PlanLimits.Far) ? search.Current : start;
         }
     }
 }

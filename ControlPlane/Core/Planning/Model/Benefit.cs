@@ -43,9 +43,11 @@ internal static class Benefit
     public static bool IsSplit(Evaluation placement, SegmentLink link) =>
         (placement.OwnerOf(link.One.Value), placement.OwnerOf(link.Other.Value)) is ( >= 0 and var one, >= 0 and var other) && one != other;
 
-    // A mild overload is not worth passing on to another node, which noise would make the source of the next plan.
+    // A mild overload is not worth passing on to another node, which noise would make the source of the next plan. Nor is a full node's,
+    // if the other would be nearly as full.
     private static bool OnlyShifts(Evaluation after, Subject source, int steps) =>
-        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is < PlanLimits.Full - PlanLimits.Margin and var before
+        source.IsNode && after.Baseline.Peak(source, steps) / source.Capacity is var before
+        && (before < PlanLimits.Full - PlanLimits.Margin || after.Model.Input.IsUrgent)
         && Array.Exists(after.Model.Subjects, target => target is { IsNode: true, IsLimited: true } && target.Resource == source.Resource
             && after.Peak(target, steps) is var peak
             && peak > Math.Max(after.Baseline.Peak(target, steps), (1 - PlanLimits.Margin) * target.Limit)

@@ -62,6 +62,9 @@ public sealed partial class PlanPage
     private IMoveGuard Guard { get; set; } = null!;
 
     [Inject]
+    private IPromises Promises { get; set; } = null!;
+
+    [Inject]
     private IPlanBench Bench { get; set; } = null!;
 
     [Inject]
@@ -206,6 +209,18 @@ public sealed partial class PlanPage
             "If a target fails, the slots that moved there can be unavailable or lost.", "Reject the plan, or add the replicas.",
             new ApiCall("POST", $"/api/v1/plans/{id}/accept-fewer-copies", JsonSerializer.Serialize(new { reason = "…" })),
             why => Guard.AcceptFewerCopiesAsync(id, UserName, why, Gone));
+        await ReloadAsync();
+        StateHasChanged();
+    }
+
+    private async Task AcknowledgeAsync()
+    {
+        var id = plan!.Summary.Id;
+        await AskAsync(
+            $"Acknowledge the miss of plan {Labels.ShortId(id)}", ["The alert ends.", "Policies may approve plans for its nodes again."],
+            "If the cause remains, the next plan copies data and does not help either.", "Turn off the policy.",
+            new ApiCall("POST", $"/api/v1/plans/{id}/acknowledge", JsonSerializer.Serialize(new { reason = "…" })),
+            why => Promises.AcknowledgeAsync(id, UserName, why, Gone));
         await ReloadAsync();
         StateHasChanged();
     }

@@ -23,8 +23,11 @@ internal enum PlanOccasion
 
     Requested,
 
-    /// <summary>A low-priority plan is wanted, unless a hot spot needs one.</summary>
+    /// <summary>Imbalance has lasted, so only a low-priority plan is wanted.</summary>
     Rebalance,
+
+    /// <summary>A low-priority plan is recomputed on request, unless a hot spot needs a plan.</summary>
+    Recompute,
 }
 
 /// <summary>Everything that a decision rests on.</summary>
@@ -66,7 +69,9 @@ internal static class PlanDecider
         facts = facts with { Input = overtaken.Aggregate(facts.Input, Without) };
 
         var result = Planner.Run(facts.Input, facts.Settings.Planning);
-        var decision = result.Plan is { } plan ? WithPlan(facts, result, plan) : WithoutPlan(facts, result);
+        var decision = facts.Occasion == PlanOccasion.Rebalance ? LowPriority(facts, null) ?? (PlanDecision)new PlanDecision.Wait(result)
+            : result.Plan is { } plan ? WithPlan(facts, result, plan)
+            : WithoutPlan(facts, result);
         return decision with
         {
             Planned = facts.Input,
@@ -115,12 +120,9 @@ internal static class PlanDecider
     {
         var (input, options) = (facts.Input, facts.Settings.Planning);
         var waiting = facts.Open.LastOrDefault(open => input.Only is null && open is { IsLowPriority: true, State: PlanState.Proposed });
-        if (facts.Occasion == PlanOccasion.Rebalance)
+        if (facts.Occasion == PlanOccasion.Recompute)
         {
-            return facts.Open.All(open => open == waiting || open.Plan.Kind == SteeringPlanner.Kind)
-                && RebalancePlanner.Run(input, options) is { } rebalance
-                    ? new PlanDecision.Propose(rebalance)
-                    : new PlanDecision.Rest(result);
+            return LowPriority(facts, waiting) ?? (PlanDecision)new PlanDecision.Rest(result);
         }
 
         if (waiting is not null)
@@ -132,6 +134,12 @@ internal static class PlanDecider
 
         return Staying(facts, result, options) is { } kept ? new PlanDecision.Keep(result, kept) : new PlanDecision.Rest(result);
     }
+
+    private static PlanDecision.Propose? LowPriority(PlanFacts facts, OpenPlan? replaced) =>
+        facts.Open.All(open => open == replaced || open.Plan.Kind == SteeringPlanner.Kind)
+        && RebalancePlanner.Run(facts.Input, facts.Settings.Planning) is { } result
+            ? new PlanDecision.Propose(result)
+            : null;
 
     private static OpenPlan? Staying(PlanFacts facts, PlanningResult result, PlanningOptions options) =>
         facts.Input.Only is null

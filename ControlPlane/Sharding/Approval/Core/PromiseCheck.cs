@@ -74,7 +74,8 @@ internal static class PromiseCheck
             return MaybeClear(state, nodes, sample);
         }
 
-        if (terms.IsSuperseded || now > terms.Until)
+        var hasMoved = terms.Pledges.Any(pledge => pledge.IsInvolved);
+        if (terms.IsSuperseded || now > (hasMoved ? terms.Until : ended + sample.Settling))
         {
             return new(promise.Verdict == PromiseVerdict.Pending ? promise with { Verdict = PromiseVerdict.Unknown } : promise, null);
         }
@@ -91,7 +92,7 @@ internal static class PromiseCheck
         double Demand(IEnumerable<NodePromise> all) => all.Take(MostNodes).Select(node => node.Expected).DefaultIfEmpty().Max();
 
         var isSettled = now - ended >= sample.Settling && now - terms.DueAt >= sample.Settling;
-        var isComplete = terms.Pledges.All(pledge => !pledge.IsInvolved || nodes.Exists(node => node.Node == pledge.Node));
+        var isComplete = hasMoved && terms.Pledges.All(pledge => !pledge.IsInvolved || nodes.Exists(node => node.Node == pledge.Node));
         return isSettled && isComplete && (promise.MeasuredAt is null || Demand(nodes) > Demand(promise.Nodes) + PlanLimits.Margin)
             ? new(measured with { Verdict = PromiseVerdict.Kept }, state.Costs)
             : state.DisputedSince is null ? state : state with { DisputedSince = null };

@@ -12,19 +12,21 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 internal sealed record Restraint(NodeId Node, string Name, string Plan, bool IsMiss)
 {
     /// <summary>A full node waits for this share of the settling time, which is enough to see that it is still full.</summary>
-    private const double FullNodeShare = 0.15;
+    private const double FullNodeShare = 0.2;
 
     /// <summary>On a fast clock, a plan waits no longer than this for the measurement.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(5);
 
     /// <summary>Whether the next plan for a node has to wait until the effect of the last one is measured.</summary>
-    /// <param name="changedAt">When an action last started or ended on the node; now while one is taking load off it.</param>
+    /// <param name="changedAt">When an action last started or ended on the node; now while one offloads it; null if none has.</param>
+    /// <param name="plannedAt">When the last plan ended, or else started. Plans for other nodes wait too, so that they come as one.</param>
     /// <param name="isDisputed">Its measured load contradicts the promise, and may turn out to be a miss.</param>
-    public static bool IsSettling(MemberLoad node, DateTimeOffset changedAt, bool isDisputed, PromiseSample sample)
+    public static bool IsSettling(
+        MemberLoad node, DateTimeOffset? changedAt, DateTimeOffset plannedAt, bool isDisputed, PromiseSample sample)
     {
         var load = node.BaseMillicores + sample.Hosted[node.Member.Id].Sum(held => sample.Cpu.Of(held.Role, held.Segment) ?? 0);
         var isFull = node.Member.Capacity.CpuMillicores is > 0 and var capacity && load > PlanLimits.Full * capacity;
         var wait = sample.Settling < LongestWait ? sample.Settling : LongestWait;
-        return isDisputed || sample.Now - changedAt < (isFull ? FullNodeShare * wait : wait);
+        return isDisputed || (isFull ? sample.Now - changedAt < FullNodeShare * wait : sample.Now - changedAt < wait || sample.Now - plannedAt < wait);
     }
 }

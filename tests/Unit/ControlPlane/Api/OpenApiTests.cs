@@ -28,7 +28,7 @@ public sealed class OpenApiTests(ApiServer server) : IClassFixture<ApiServer>
                 "POST /events/proposals/{id}/dismiss", "POST /forecasts", "POST /forecasts/backtest", "POST /halt", "POST /integrity/comparisons", "POST /integrity/orphans/{id}/drop", "POST /join-tokens",
                 "POST /members", "POST /members/{id}/drain", "POST /members/{id}/fill", "POST /members/{id}/leave", "POST /members/{id}/plan", "POST /members/{id}/remove",
                 "POST /migrations/{id}/cancel", "POST /migrations/{id}/finish", "POST /migrations/{id}/pause", "POST /migrations/{id}/resume",
-                "POST /migrations/{id}/rollback", "POST /operations/{id}/cancel", "POST /password-reset", "POST /patterns/monitor", "POST /plans", "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/approve",
+                "POST /migrations/{id}/rollback", "POST /operations/{id}/cancel", "POST /password-reset", "POST /patterns/monitor", "POST /plans", "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge", "POST /plans/{id}/approve",
                 "POST /plans/{id}/edit", "POST /plans/{id}/refresh", "POST /plans/{id}/reject", "POST /plans/{id}/schedule", "POST /plans/{id}/stop", "POST /plans/{id}/undo", "POST /plans/{id}/unschedule",
                 "POST /query-logs", "POST /query-logs/prometheus", "POST /replicas/{id}/cancel", "POST /session", "POST /settings/preview", "POST /settings/versions/{version}/undo", "POST /setup",
                 "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /tokens", "POST /users", "POST /users/{id}/password-reset", "POST /webhooks", "POST /webhooks/{id}/secret",

@@ -37,6 +37,7 @@ internal sealed class ControlLoop : IDisposable
     private readonly ForecastJob forecaster;
     private readonly ThresholdDriver threshold;
     private readonly ScoreKeeper scores;
+    private readonly PromiseMonitor promises;
     private readonly PlanDesk desk;
     private readonly PlanJob planner;
     private readonly RolloutDriver rollout;
@@ -61,21 +62,19 @@ internal sealed class ControlLoop : IDisposable
 
         var plans = new PlanStore(database, start.Approval, audit, fleet);
         var inputs = new PlanningInputs(fleet, intake, scores, plans, settings, new ScriptedPatterns(), start.Approval, clock);
-        Promises = new PromiseMonitor(plans, intake, clock);
-        var maker = new PlanMaker(fleet, inputs, plans, Promises, settings);
+        promises = new PromiseMonitor(plans, intake, clock);
+        var maker = new PlanMaker(fleet, inputs, plans, promises, settings);
         var check = new PlanCheck(fleet, scores, inputs, settings);
         var membership = new MembershipPlans(fleet, intake, scores, new(intake, scores, inputs, start.Approval), plans, settings, clock);
         var steering = new SteeringDesk(fleet, scores, inputs, plans, settings, clock);
         desk = new PlanDesk(plans, maker, inputs, membership, check, settings, fleet, clock);
         planner = new PlanJob(
-            forecasts, scores, plans, maker, inputs, desk, check, steering, Promises, settings, clock, time, NullLogger<PlanJob>.Instance);
+            forecasts, scores, plans, maker, inputs, desk, check, steering, promises, settings, clock, time, NullLogger<PlanJob>.Instance);
         rollout = new RolloutDriver(
             plans, check, fleet, settings, () => intake.Live!.ClientP99Ms, start.Rollout, clock, time, NullLogger<RolloutDriver>.Instance);
 
         intake.Taken += fleet.Reported;
     }
-
-    public PromiseMonitor Promises { get; }
 
     /// <summary>Each node's predicted peak, as a share of its capacity.</summary>
     public double[] PredictedPeaks =>
@@ -111,6 +110,14 @@ internal sealed class ControlLoop : IDisposable
         await planner.PollAsync(default);
     }
 
+    public async Task AcknowledgeAsync()
+    {
+        foreach (var plan in promises.Missed!.Keys)
+        {
+            Assert.True((await promises.AcknowledgeAsync(plan, "ann", "a client polls CLUSTER NODES", default)).Done);
+        }
+    }
+
     public Task RollOutAsync() => rollout.TurnAsync(default);
 
     public Task<IReadOnlyList<PlanSummary>> PlansAsync() => desk.ListAsync(default);
@@ -119,14 +126,14 @@ internal sealed class ControlLoop : IDisposable
     public IEnumerable<NeedsYou> Alerts(IEnumerable<PlanSummary> plans)
     {
         var isPlanned = plans.Any(p => PlanStates.Open.Contains(p.State)) || forecasts.Latest(LoadMetric.Cpu) is null;
-        return Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned);
+        return Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned).Concat(Needs.OfPromises(promises));
     }
 
     public void Dispose()
     {
         rollout.Dispose();
         planner.Dispose();
-        Promises.Dispose();
+        promises.Dispose();
         threshold.Dispose();
         settings.Dispose();
         audit.Dispose();

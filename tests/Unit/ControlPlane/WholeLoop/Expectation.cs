@@ -21,6 +21,28 @@ internal sealed record Expectation(string Text, Func<RunLog, bool> Holds)
     public static readonly Expectation SizingAdvice =
         new("the newest result has sizing advice", run => run.Results.LastOrDefault()?.Sizing is not null);
 
+    public static readonly Expectation OneNothingToDo = new("\"nothing to do\" is listed at most once", run => run.MostNothingToDo <= 1);
+
+    public static readonly Expectation NoMiss =
+        new("no plan misses its promise", run => run.Results.All(p => p.Promise?.Verdict != PromiseVerdict.Missed));
+
+    public static readonly Expectation PromiseKept =
+        new("a plan keeps its promise", run => run.Results.Any(p => p.Promise?.Verdict == PromiseVerdict.Kept));
+
+    public static Expectation Executes(int count) => new($"exactly {count} plans are executed", run => run.Executed == count);
+
+    public static Expectation Alerts(string text) => new($"an alert says \"{text}\"", run => run.Alerts.Any(a => a.Text.Contains(text)));
+
+    public static Expectation Says(string text) => new($"a plan says \"{text}\"", run => run.Proposed.Any(p => p.Reason.Contains(text)));
+
+    public static Expectation NeedsPerson(string why) =>
+        new($"a plan waits because {why}", run => run.Results.Any(p => p.State == PlanState.Proposed && p.PolicyVerdict.Contains(why)));
+
+    public static Expectation FitsFrom(double minute) => new(
+        $"no result from minute {minute} on asks for a node",
+        run => run.Results.Where(p => Scenario.MinuteOf(p.MadeAt) >= minute).ToList() is [_, ..] later
+            && later.TrueForAll(p => p.Sizing?.StartsWith("Too small", StringComparison.Ordinal) != true));
+
     public static Expectation SaturatedAtMost(int seconds) => new($"at most {seconds} s saturated", run => run.SaturatedSeconds <= seconds);
 
     public static Expectation PlansAtMost(int count) => new($"at most {count} executed plans", run => run.Executed <= count);

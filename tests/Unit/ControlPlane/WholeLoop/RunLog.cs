@@ -43,6 +43,9 @@ internal sealed partial class RunLog(int nodes)
     /// <summary>The results that have actions, whether or not they ran.</summary>
     public IEnumerable<PlanSummary> Proposed => Results.Where(p => p.Moves + p.Transfers + p.Replacements > 0);
 
+    /// <summary>The most results without a plan that were ever listed at once.</summary>
+    public int MostNothingToDo { get; private set; }
+
     public int Executed => startedAt.Count;
 
     /// <summary>Each alert when it first appeared.</summary>
@@ -80,8 +83,9 @@ internal sealed partial class RunLog(int nodes)
         }
     }
 
-    public void AddPlans(double minute, IEnumerable<PlanSummary> listed)
+    public void AddPlans(double minute, IReadOnlyList<PlanSummary> listed)
     {
+        MostNothingToDo = Math.Max(MostNothingToDo, listed.Count(plan => plan.State == PlanState.NothingToDo));
         foreach (var plan in listed)
         {
             plans[plan.Id] = plan;
@@ -118,7 +122,7 @@ internal sealed partial class RunLog(int nodes)
             var line = plan.State == PlanState.NothingToDo
                 ? $"NothingToDo: {plan.Reason} {plan.Sizing}"
                 : $"{plan.State} ({plan.Kind}),{started} {plan.MovesDone}/{plan.Moves} moves, {plan.Transfers} transfers: {plan.Reason} "
-                    + $"{plan.Sizing} [{plan.Drift ?? plan.Held ?? plan.PolicyVerdict}]";
+                    + $"{plan.Sizing} [{plan.Drift ?? plan.Held ?? plan.PolicyVerdict}] {plan.Promise?.Verdict}";
             if (line != previous)
             {
                 text.AppendLine($"{Scenario.MinuteOf(plan.MadeAt),8:0.00}  {line}");

@@ -25,6 +25,12 @@ internal sealed record Scenario(string Name, TenantLoad Load, int HistoryDays, i
     /// <summary>Megabytes that the first tenant has gained by a given minute.</summary>
     public Func<double, double> Growth { get; init; } = _ => 0;
 
+    /// <summary>The first node's CPU that belongs to no key, by minute. Its reports charge that to its segments, as Valkey's do.</summary>
+    public Func<double, double> Keyless { get; init; } = _ => 0;
+
+    /// <summary>The minute at which an operator acknowledges every missed promise.</summary>
+    public int? AcknowledgesAt { get; init; }
+
     /// <summary>Whether a node's report is lost, by node index and minute.</summary>
     public Func<int, double, bool> IsSilent { get; init; } = (_, _) => false;
 

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
@@ -60,6 +61,11 @@ internal sealed class ScenarioRunner : IDisposable
                 await loop.ForecastAsync();
             }
 
+            if (Scenario.MinuteOf(start) == scenario.AcknowledgesAt)
+            {
+                await loop.AcknowledgeAsync();
+            }
+
             await loop.PlanAsync();
             await RollOutAsync();
             log.AddView(Minute, loop.PredictedPeaks, loop.Alerts(plans));
@@ -76,7 +82,7 @@ internal sealed class ScenarioRunner : IDisposable
     {
         var soon = Now.AddSeconds(QuietReportSeconds);
         var (before, after) = (Utilisation(workload.Expected(Now.AddMinutes(-2))), Utilisation(workload.Expected(soon)));
-        return !IsRolloutBusy
+        return !IsRolloutBusy && scenario.Keyless(Minute) == 0
             && !plans.Any(p => p.State is PlanState.Approved or PlanState.Running || (p.State == PlanState.Scheduled && p.StartAt <= soon))
             && after.Max() < 0.68
             && before.Zip(after, (a, b) => Math.Abs(a - b)).Max() < 0.1;
@@ -122,12 +128,24 @@ internal sealed class ScenarioRunner : IDisposable
             processes[node] = isSilent && scenario.Restarts ? (boot + 1, 0) : (boot, sequence + 1);
             if (!isSilent)
             {
-                await loop.AcceptAsync(report with { Boot = boot, Sequence = sequence + 1 });
+                var charged = WithKeyless(report, node == 0 ? scenario.Keyless(Minute) : 0);
+                await loop.AcceptAsync(charged with { Boot = boot, Sequence = sequence + 1 });
             }
         }
 
         // Publishes the reports in the fleet's state.
         fleet.Advance(0);
+    }
+
+    private static LoadReport WithKeyless(LoadReport report, double share)
+    {
+        var (use, millicores) = (report.Status.Use, share * Topology.NodeMillicores);
+        var factor = 1 + (millicores * report.BucketMs / Math.Max(1, report.Segments.Sum(load => load.CpuMicros)));
+        return report with
+        {
+            Segments = [.. report.Segments.Select(load => load with { CpuMicros = (long)(factor * load.CpuMicros) })],
+            Status = report.Status with { Use = use with { CpuMillicores = use.CpuMillicores + millicores } },
+        };
     }
 
     private async Task RollOutAsync()

@@ -20,7 +20,7 @@ internal static class Scenarios
         // Name, load, days of history, first and last minute of the run, expectations.
 
         // Peaks that the history or the calendar foretells.
-        new("daily step", Primaries.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan),
+        new("daily step", Primaries.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan, PromiseKept),
         new("daily step, identical days", Primaries.Peaking(Every(Day)), 4, -45, 10, NeverSaturated, OnePlan) { HasSlowNoise = false },
         new("weekly step", Primaries.Peaking(Every(Week)), 21, -45, 35, NeverSaturated),
         new("weekly step, the day after", Primaries.Peaking(Every(Week, at: -Day)), 21, -45, 10, NeverSaturated, NoPlan),
@@ -36,10 +36,21 @@ internal static class Scenarios
         new("usual peak, absent", Primaries.Peaking(DailyButToday(_ => 0)), 4, -45, 35, PlansAtMost(1)),
 
         // Peaks that were announced too high.
-        new("event announced at twice its height", Tall.Peaking(Once()), 2, -25, 15, SaturatedAtMost(30), EndsAtMost(0.9), PlansAtMost(3))
+        new("event announced at twice its height", Tall.Peaking(Once()), 2, -25, 15, NeverSaturated, PlansAtMost(2), NoMiss)
         {
             Event = Announcement(Tall) with { Factor = 2 * Tall.PeakFactor },
         },
+        new("event with a factor of 1,000", Primaries.Peaking(Once()), 2, -25, 15, NeverSaturated, Says("cannot carry"), FitsFrom(0.2))
+        {
+            Event = Announcement(Primaries) with { Factor = 1000 },
+        },
+
+        // CPU that belongs to no key, and so stays when slots move.
+        new("keyless load", Flat(0.3), 2, -5, 12, OnePlan, Alerts("n001 was not relieved"), NeedsPerson("missed its promise on n001"))
+        {
+            Keyless = minute => minute < 0 ? 0 : 0.58,
+        },
+        new("keyless load, acknowledged", Flat(0.3), 2, -5, 12, Executes(2)) { Keyless = minute => minute < 0 ? 0 : 0.58, AcknowledgesAt = 6 },
 
         // Three replicas, and four shards per node.
         new("replicated daily step", Replicated.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },

@@ -14,7 +14,8 @@ public sealed class WholeLoopTests(ITestOutputHelper output)
 
         var run = await runner.RunAsync();
 
-        var unmet = scenario.Expected.Append(Expectation.NoFailedPlan).Where(e => !e.Holds(run)).Select(e => e.Text).ToList();
+        var unmet = scenario.Expected.Append(Expectation.NoFailedPlan).Append(Expectation.OneNothingToDo)
+            .Where(e => !e.Holds(run)).Select(e => e.Text).ToList();
         var report = $"{name}: {run.Figures}\n{run}";
         Assert.True(unmet.Count == 0, $"Expected: {string.Join("; ", unmet)}\n{report}");
         output.WriteLine(report);

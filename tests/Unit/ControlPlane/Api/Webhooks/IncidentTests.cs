@@ -117,6 +117,17 @@ public sealed class IncidentTests : IDisposable
     }
 
     [Fact]
+    public async Task A_missed_promise_is_one_incident_until_it_is_cleared()
+    {
+        await AddAsync("json", "promise-missed", "resolved");
+        var missed = Calm with { Missed = new Dictionary<string, PlanPromise> { ["7c1e94"] = new(PromiseVerdict.Missed) } };
+
+        var sent = await StepsAsync((0, missed, 0), (1, missed, 0), (1, Calm, 0), (1, Calm with { Missed = new Dictionary<string, PlanPromise>() }, 0));
+
+        Assert.Equal(["promise-missed", "resolved"], sent.Select(e => e.GetProperty("event").GetString()));
+    }
+
+    [Fact]
     public async Task PagerDuty_needs_a_key_and_keeps_it_when_the_url_changes()
     {
         var refused = await desk.AddAsync(new WebhookInput("p", "https://hooks.example", "pagerduty", ["overload"]), "ann", default);

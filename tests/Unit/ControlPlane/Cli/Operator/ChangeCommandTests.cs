@@ -36,6 +36,19 @@ public sealed class ChangeCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_missed_promise_is_shown_and_can_be_acknowledged_once()
+    {
+        await server.World.ProposeAsync(Plan);
+        var promise = new PlanPromise(PromiseVerdict.Missed) { Nodes = [new(default, "n1", 0.71, 0.7, 0.93, PromiseMiss.NotRelieved)] };
+        await server.World.Plans.UpdateFindingsAsync(Plan.Hash, findings => findings with { Promise = new(promise, []) }, null, default);
+        Task<CommandResult> RunAsync(params string[] words) => new CommandRun(server).RunAsync(["plans", .. words, Plan.Hash[..4]]);
+
+        Assert.Matches(@"n1 +71\s% +70\s% +93\s% +not relieved", (await RunAsync("show")).Output);
+        Assert.Equal(ExitCodes.Ok, (await RunAsync("acknowledge", "--reason", "seen")).ExitCode);
+        Assert.Contains("no missed promise", (await RunAsync("acknowledge", "--reason", "seen")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_scheduled_plan_stays_scheduled_when_the_wait_times_out()
     {
         await server.World.ProposeAsync(Plan);

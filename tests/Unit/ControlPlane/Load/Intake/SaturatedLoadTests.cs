@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.Shared.Cluster;
@@ -45,6 +46,19 @@ public sealed class SaturatedLoadTests : IDisposable
 
         await intake.AcceptAsync(Report(200) with { Node = Reports.N2, Status = Reports.Status(Reports.N2) }, default);
         Assert.Equal((false, 200f), (Live.Saturated()[4], Live.Now(LoadMetric.Cpu)[4]));
+    }
+
+    [Fact]
+    public async Task A_saturated_nodes_requests_are_priced_at_what_they_cost_before()
+    {
+        await StartAsync();
+        await PollAsync(120);
+        await intake.AcceptAsync(Report(500) with { Segments = [Reports.Load(4, 500, cpuMicros: 500 * 5000)] }, default);
+
+        var measured = new MeasuredLoad(Live.Now(LoadMetric.Cpu), []) { Saturated = Live.Saturated(), BatchingGains = Live.BatchingGains() };
+
+        Assert.Equal(600, measured.Unbatched(LoadRole.Lead, 4)!.Value, 1f);
+        Assert.Equal(900, measured.Demand(LoadRole.Lead, 4)!.Value, 1f);
     }
 
     [Fact]

@@ -52,6 +52,18 @@ public sealed class SharedTurnsTests
     }
 
     [Fact]
+    public async Task A_turn_that_began_before_a_change_is_not_enough_for_a_caller_that_need_not_wait()
+    {
+        var first = Ask();
+        version--;
+
+        Assert.False(turns.TryLeave());
+
+        (await NextAsync()).SetResult(true);
+        Assert.True(await first);
+    }
+
+    [Fact]
     public async Task A_joined_turn_that_made_nothing_is_followed_by_one_more_and_an_own_one_is_not()
     {
         var (first, second) = (Ask(), Ask());

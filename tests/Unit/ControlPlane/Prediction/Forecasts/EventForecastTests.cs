@@ -70,6 +70,20 @@ public sealed class EventForecastTests : IDisposable
     }
 
     [Fact]
+    public async Task Each_change_of_the_calendar_is_a_new_input()
+    {
+        var sale = new EventInput("sale", "daily 10:00", 60, "UTC", "all", 2);
+        List<int> versions = [job.InputsVersion];
+
+        await desk.AddAsync(sale, "ann", Stop);
+        versions.Add(job.InputsVersion);
+        real.Advance(TimeSpan.FromSeconds(1));
+        await desk.ChangeAsync(1, sale with { Factor = 3 }, "ann", Stop);
+
+        Assert.Distinct(versions.Append(job.InputsVersion));
+    }
+
+    [Fact]
     public async Task After_a_restart_the_skill_is_told_as_before_until_the_next_forecast()
     {
         await BeginAsync();

@@ -319,17 +319,20 @@ public sealed class PlanDeskTests : IDisposable
     }
 
     [Fact]
-    public async Task Entries_that_there_was_nothing_to_do_are_kept_up_to_the_limit_and_the_same_one_once()
+    public async Task Nothing_to_do_is_one_entry_beside_a_recent_one_that_a_caller_asked_for()
     {
         var findings = new PlanFindings(0, null, null, 0, 0, 0, null, null, [], [], "");
-        for (var i = 0; i < 6; i++)
+        async Task<IEnumerable<string>> AfterAsync(int minute, string by)
         {
-            await world.Plans.NothingToDoAsync(TestClock.Start.AddMinutes(i), 1, $"reason {i / 2 * 2}", findings, "planner", default);
-            await world.Plans.NothingToDoAsync(TestClock.Start.AddMinutes(i + 0.5), 1, $"reason {i}", findings, "planner", default);
+            await world.Plans.NothingToDoAsync(TestClock.Start.AddMinutes(minute), 1, $"{by} {minute}", findings, by, default);
+            return (await world.Plans.ListAsync(default)).Select(p => p.Plan.Reason);
         }
 
-        var kept = await world.Plans.ListAsync(default);
-        Assert.Equal(["reason 5", "reason 4", "reason 3"], kept.Select(p => p.Plan.Reason));
+        await AfterAsync(0, "planner");
+        Assert.Equal(["planner 1"], await AfterAsync(1, "planner"));
+        Assert.Equal(["ann 2"], await AfterAsync(2, "ann"));
+        Assert.Equal(["planner 3", "ann 2"], await AfterAsync(3, "planner"));
+        Assert.Equal(["planner 20"], await AfterAsync(20, "planner"));
     }
 
     private async Task AddUsersAsync(params string[] names)

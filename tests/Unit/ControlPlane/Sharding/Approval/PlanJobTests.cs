@@ -65,9 +65,9 @@ public sealed class PlanJobTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true, 1)]
-    [InlineData(false, 0)]
-    public async Task Where_a_policy_acts_measured_overload_does_not_wait_for_the_next_forecast(bool isEnabled, int plans)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Measured_overload_does_not_wait_for_the_next_forecast(bool isEnabled)
     {
         await world.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", isEnabled, 100, long.MaxValue, 0, 0)] });
         await MeasureAsync();
@@ -78,7 +78,7 @@ public sealed class PlanJobTests : IDisposable
         await job.PollAsync(default);
         await job.PollAsync(default);
 
-        Assert.Equal(Enumerable.Repeat(PlanState.Approved, plans), (await world.Plans.ListAsync(default)).Select(p => p.State));
+        Assert.Equal([isEnabled ? PlanState.Approved : PlanState.Proposed], (await world.Plans.ListAsync(default)).Select(p => p.State));
     }
 
     private async Task MeasureAsync()

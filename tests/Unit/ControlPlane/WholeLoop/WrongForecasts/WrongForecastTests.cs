@@ -57,6 +57,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
             (run.Executed <= mostPlans, $"{run.Executed} plans were executed, more than {mostPlans:0.#}"),
             (!run.ReturnedSegments.Any(), $"segments {string.Join(", ", run.ReturnedSegments)} went back and forth"),
             (Expectation.NoFailedPlan.Holds(run), "a plan failed"),
+            (Expectation.NoMiss.Holds(run), "a wrong forecast was reported as a missed promise"),
         ];
         return properties.Where(property => !property.Holds).Select(property => $"{name}, {property.Otherwise}");
     }

@@ -1,0 +1,60 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Unit.ControlPlane.Core.Planning;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
+
+/// <summary>n1 and n2 are at 84 %, and n3 and n4 have room.</summary>
+public sealed class PlanDeciderTests
+{
+    private static readonly SettingsStart Start = new(new(), new(), new(), new(), new());
+    private static readonly SettingsSnapshot People = new(1, null, "", "", Start.Values, new(), new());
+    private static readonly SettingsSnapshot Policy =
+        People with { Values = Start.Values with { Policies = [new("all", true, 100, long.MaxValue, 0, 0)] } };
+
+    private static readonly PlanningInput Input = new ClusterCase { Nodes = 4, Shards = 4, Threshold = 900 }
+        .With(1, 280, 280, 280).With(2, 280, 280, 280).With(3, 100).With(4, 100).Plan();
+
+    private static readonly PlanSignals Signals = new(new object(), People, Input.Scores, []);
+
+    [Fact]
+    public void The_planner_is_due_for_each_new_input_and_not_otherwise()
+    {
+        var second = TimeSpan.FromSeconds(1);
+
+        Assert.False(PlanDecider.IsDue(Signals, Signals, TimeSpan.FromHours(1)));
+        Assert.True(PlanDecider.IsDue(Signals, Signals with { Forecast = new object() }, second));
+        Assert.True(PlanDecider.IsDue(Signals, Signals with { Settings = People with { Version = 2 } }, second));
+        Assert.True(PlanDecider.IsDue(Signals with { Restraints = [On(1, isMiss: true)] }, Signals, second));
+        var lowered = Input.Scores with { Outlook = Input.Scores.Outlook with { Lowered = [ClusterCase.Shard(1)] } };
+        Assert.True(PlanDecider.IsDue(Signals, Signals with { Scores = lowered }, second));
+    }
+
+    [Fact]
+    public void No_plan_is_stored_while_the_last_one_is_being_measured() =>
+        Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
+
+    [Fact]
+    public void A_request_does_not_wait() =>
+        Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Requested, On(1, false), On(2, false))).Approval);
+
+    [Fact]
+    public void A_miss_on_one_node_does_not_keep_a_policy_from_relieving_another()
+    {
+        var proposal = Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Due, On(1, isMiss: true)));
+
+        Assert.NotNull(proposal.Approval);
+        Assert.Equal([ClusterCase.Shard(2)], proposal.Result.Plan!.Moves.Select(move => move.From).Distinct());
+    }
+
+    [Fact]
+    public void After_a_miss_the_next_plan_for_the_node_needs_a_person() =>
+        Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Due, On(1, true), On(2, true))).Approval);
+
+    private static Restraint On(int node, bool isMiss) => new(ClusterCase.Node(node), $"n{node}", "abcdef", isMiss);
+
+    private static PlanDecision Decide(PlanOccasion occasion, params Restraint[] restraints) =>
+        PlanDecider.Decide(new PlanFacts(occasion, Input, Policy, [], restraints));
+}

@@ -1,0 +1,81 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.ControlPlane.Core.Planning;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
+
+/// <summary>A plan promised to take n1 from 90 to 60 %, and n2 from 20 to 50 %. A byte a second cost a millicore before it.</summary>
+public sealed class PromiseCheckTests
+{
+    private static readonly PromiseTerms Terms = new(
+        [new(ClusterCase.Node(1), 0.9, 0.6, true), new(ClusterCase.Node(2), 0.2, 0.5, true)], ClusterCase.Now, ClusterCase.Now,
+        ClusterCase.Now.AddHours(2), false);
+
+    private PromiseState state = PromiseCheck.Begin(Sample(0, (600, 600), (500, 500)));
+    private int seconds;
+
+    [Theory]
+    [InlineData(600, 630, 500, 540, null, null)]
+    [InlineData(950, 980, 800, 830, null, null)]
+    [InlineData(600, 880, 500, 250, PromiseMiss.NotRelieved, null)]
+    [InlineData(600, 300, 500, 1000, null, PromiseMiss.AbovePromise)]
+    [InlineData(300, 690, 250, 690, null, null)]
+    internal void Only_load_that_the_traffic_does_not_explain_is_a_miss(
+        float traffic1, float cpu1, float traffic2, float cpu2, PromiseMiss? first, PromiseMiss? second)
+    {
+        var promise = Observe(90, (traffic1, cpu1), (traffic2, cpu2));
+
+        Assert.Equal([first, second], promise.Nodes.Select(node => node.Miss));
+        Assert.Equal((first ?? second) is null ? PromiseVerdict.Kept : PromiseVerdict.Missed, promise.Verdict);
+    }
+
+    [Fact]
+    public void A_short_spike_is_no_miss()
+    {
+        Assert.Equal(PromiseVerdict.Pending, Observe(50, (600, 950), (500, 500)).Verdict);
+        Observe(10, (600, 600), (500, 500));
+
+        Assert.NotEqual(PromiseVerdict.Missed, Observe(50, (600, 950), (500, 500)).Verdict);
+    }
+
+    [Fact]
+    public void The_sample_with_the_highest_demand_stands()
+    {
+        Observe(90, (200, 200), (200, 200));
+        Observe(20, (650, 660), (500, 500));
+
+        Assert.Equal(0.66, Observe(20, (100, 100), (100, 100)).Nodes[0].Measured, 3);
+    }
+
+    [Fact]
+    public void Traffic_that_is_unknown_is_not_taken_for_none() =>
+        Assert.Equal(PromiseVerdict.Kept, Observe(90, (float.NaN, 880), (500, 500)).Verdict);
+
+    [Theory]
+    [InlineData(600, 880, true)]
+    [InlineData(100, 150, true)]
+    [InlineData(600, 610, false)]
+    [InlineData(900, 1000, false)]
+    public void A_miss_holds_policies_until_its_cause_has_changed(float traffic, float cpu, bool holds)
+    {
+        Assert.True(Observe(90, (600, 880), (500, 500)).HoldsPolicies);
+
+        Assert.Equal(holds, Observe(700, (traffic, cpu), (500, 500)).HoldsPolicies);
+    }
+
+    private static PromiseSample Sample(int seconds, params (float Traffic, float Cpu)[] nodes) => new(
+        ClusterCase.Now.AddSeconds(seconds), new ClusterCase { Use = n => new NodeUse(nodes[n - 1].Cpu, 0, 0, 0) }.Loaded(1, 1).Board(),
+        new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []), [.. nodes.Select(node => node.Traffic)], TimeSpan.FromMinutes(1));
+
+    private PlanPromise Observe(int duration, params (float Traffic, float Cpu)[] nodes)
+    {
+        for (var end = seconds + duration; seconds < end; seconds += 10)
+        {
+            state = PromiseCheck.Next(state, Terms, Sample(seconds, nodes));
+        }
+
+        return state.Promise;
+    }
+}
