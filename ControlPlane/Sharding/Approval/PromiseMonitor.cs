@@ -35,7 +35,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
             {
                 var sample = new PromiseSample(
                     clock.GetUtcNow(), board, new MeasuredLoad(live.Now(LoadMetric.Cpu), live.Now(LoadMetric.FollowerCpu)),
-                    [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.BytesOut), (received, sent) => received + sent)], settling);
+                    [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.BytesOut))], settling);
                 foreach (var plan in open)
                 {
                     var state = plan.Next(started, sample);

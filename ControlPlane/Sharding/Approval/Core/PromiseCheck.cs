@@ -8,7 +8,9 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 /// <summary>The state of checking one plan's promise.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>
-/// <param name="Costs">Each segment's millicores per byte a second when the plan started, as floats; null once the check has ended.</param>
+/// <param name="Costs">
+/// Each segment's millicores per byte received and per byte sent a second when the plan started, as floats; null once the check has ended.
+/// </param>
 internal sealed record PromiseState(PlanPromise Promise, byte[]? Costs)
 {
     /// <summary>Since when the measurement has contradicted the verdict; null while it agrees.</summary>
@@ -29,9 +31,10 @@ internal sealed record PromiseTerms(
 
 /// <summary>The cluster as it is measured now.</summary>
 /// <param name="Board">Only its map, members and limits are read.</param>
-/// <param name="Traffic">Each segment's bytes in and out a second; NaN if unknown.</param>
+/// <param name="Traffic">Each segment's bytes received and sent a second; NaN if unknown.</param>
 /// <param name="Settling">The model time that the measurement takes to follow a change.</param>
-internal sealed record PromiseSample(DateTimeOffset Now, ScoreBoard Board, MeasuredLoad Cpu, float[] Traffic, TimeSpan Settling)
+internal sealed record PromiseSample(
+    DateTimeOffset Now, ScoreBoard Board, MeasuredLoad Cpu, (float In, float Out)[] Traffic, TimeSpan Settling)
 {
     public ILookup<NodeId, (int Segment, LoadRole Role)> Hosted { get; } = Placement.Hosted(Board.Map, Placement.Alive(Board.Members));
 }
@@ -52,10 +55,10 @@ internal static class PromiseCheck
 
     public static PromiseState Begin(PromiseSample sample)
     {
-        float[] costs =
-        [
-            .. sample.Traffic.Select((bytes, s) => bytes >= LeastTraffic ? sample.Cpu.Of(LoadRole.Lead, s) / bytes ?? float.NaN : float.NaN),
-        ];
+        float Cost(int segment, float bytes) =>
+            bytes >= LeastTraffic && sample.Cpu.Of(LoadRole.Lead, segment) is { } cpu ? cpu / bytes : float.NaN;
+
+        float[] costs = [.. sample.Traffic.SelectMany((bytes, segment) => new[] { Cost(segment, bytes.In), Cost(segment, bytes.Out) })];
         return new PromiseState(new PlanPromise(PromiseVerdict.Pending), MemoryMarshal.AsBytes(costs.AsSpan()).ToArray());
     }
 
@@ -109,11 +112,13 @@ internal static class PromiseCheck
         var costs = MemoryMarshal.Cast<byte, float>(state.Costs).ToArray();
         var members = sample.Board.Members.ToDictionary(member => member.Member.Id);
 
+        // A bulk load or a dump before the plan makes one direction look cheap, so the higher estimate counts.
+        float Priced(int s) =>
+            2 * s < costs.Length ? float.MaxNumber(costs[2 * s] * sample.Traffic[s].In, costs[(2 * s) + 1] * sample.Traffic[s].Out) : float.NaN;
+
         // A segment whose cost is unknown counts as it is measured now, so that it neither hides nor causes a miss.
         double CpuOf((int Segment, LoadRole Role) held) =>
-            held.Role == LoadRole.Lead && held.Segment < costs.Length && costs[held.Segment] * sample.Traffic[held.Segment] is >= 0 and var cpu
-                ? cpu
-                : sample.Cpu.Of(held.Role, held.Segment) ?? 0;
+            held.Role == LoadRole.Lead && Priced(held.Segment) is >= 0 and var cpu ? cpu : sample.Cpu.Of(held.Role, held.Segment) ?? 0;
 
         return
         [

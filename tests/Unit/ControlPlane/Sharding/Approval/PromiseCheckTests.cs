@@ -53,6 +53,14 @@ public sealed class PromiseCheckTests
     public void Traffic_that_is_unknown_is_not_taken_for_none() =>
         Assert.Equal(PromiseVerdict.Kept, Observe(90, (float.NaN, 880), (500, 500)).Verdict);
 
+    [Fact]
+    public void A_bulk_load_before_the_plan_causes_no_miss()
+    {
+        state = PromiseCheck.Begin(Sample(0, (600, 600), (500, 500)) with { Traffic = [(60_000, 600), (500, 500)] });
+
+        Assert.Equal(PromiseVerdict.Kept, Observe(90, (900, 900), (500, 500)).Verdict);
+    }
+
     [Theory]
     [InlineData(600, 880, true)]
     [InlineData(100, 150, true)]
@@ -67,7 +75,8 @@ public sealed class PromiseCheckTests
 
     private static PromiseSample Sample(int seconds, params (float Traffic, float Cpu)[] nodes) => new(
         ClusterCase.Now.AddSeconds(seconds), new ClusterCase { Use = n => new NodeUse(nodes[n - 1].Cpu, 0, 0, 0) }.Loaded(1, 1).Board(),
-        new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []), [.. nodes.Select(node => node.Traffic)], TimeSpan.FromMinutes(1));
+        new MeasuredLoad([.. nodes.Select(node => node.Cpu)], []), [.. nodes.Select(node => (node.Traffic, node.Traffic))],
+        TimeSpan.FromMinutes(1));
 
     private PlanPromise Observe(int duration, params (float Traffic, float Cpu)[] nodes)
     {
