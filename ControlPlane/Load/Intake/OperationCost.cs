@@ -27,6 +27,11 @@ internal sealed class OperationCost
     private const double CostlyMicros = 200;
     private const double MaxWeight = 16;
 
+    /// <summary>Costly commands that take more CPU than this in one report are a workload, and not an idle server's health checks.</summary>
+    private const double BusyMicros = 10_000;
+
+    private const double MaxBusyWeight = 4;
+
     private double readRead = Prior, readWrite, writeWrite = Prior, readCpu = Prior * DefaultRead, writeCpu = Prior * DefaultWrite;
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
@@ -38,6 +43,7 @@ internal sealed class OperationCost
     {
         // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
         var weight = reads + writes > 0 ? Math.Clamp(cpuMicros / (reads + writes) / CostlyMicros, 1, MaxWeight) : 1;
+        weight *= weight > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
         (reads, writes, cpuMicros) = (weight * reads, weight * writes, weight * cpuMicros);
         readRead = Decay(readRead, Prior) + (reads * reads);
         readWrite = (readWrite * Keep) + (reads * writes);

@@ -120,25 +120,28 @@ internal static class PromiseCheck
         double CpuOf((int Segment, LoadRole Role) held) =>
             held.Role == LoadRole.Lead && Priced(held.Segment) is >= 0 and var cpu ? cpu : sample.Cpu.Of(held.Role, held.Segment) ?? 0;
 
-        return
+        List<NodePromise> nodes =
         [
             .. from pledge in terms.Pledges.OrderByDescending(pledge => pledge.IsInvolved)
                let member = members.GetValueOrDefault(pledge.Node)
                where member is { Alive: true, Use: not null, Member.Capacity.CpuMillicores: > 0 }
                let capacity = member.Member.Capacity.CpuMillicores
                let expected = (member.BaseMillicores + sample.Hosted[pledge.Node].Sum(CpuOf)) / capacity
-               let measured = member.Use!.CpuMillicores / capacity
-               select new NodePromise(
-                   pledge.Node, member.Member.Name, pledge.After, expected, measured, MissOf(pledge, expected, measured, sample.Board)),
+               select new NodePromise(pledge.Node, member.Member.Name, pledge.After, expected, member.Use!.CpuMillicores / capacity, null),
         ];
+
+        // The cost of a request drifts on all nodes alike. That must not turn a small relief into a miss.
+        var drift = Math.Max(0, nodes.Select(node => node.Measured - node.Expected).Order().ElementAtOrDefault((nodes.Count - 1) / 2));
+        var pledges = terms.Pledges.ToDictionary(pledge => pledge.Node);
+        return nodes.ConvertAll(node => node with { Miss = MissOf(pledges[node.Node], node, drift, sample.Board.ComfortZone) });
     }
 
-    private static PromiseMiss? MissOf(Pledge pledge, double expected, double measured, ScoreBoard board)
+    private static PromiseMiss? MissOf(Pledge pledge, NodePromise node, double drift, double comfortZone)
     {
-        var (relief, excess) = (pledge.Before - pledge.After, measured - Math.Max(pledge.After, expected));
-        return !pledge.IsInvolved || measured <= board.ComfortZone ? null
-            : relief > 0 ? (excess > Math.Clamp(relief / 2, PlanLimits.Margin, PlanLimits.Far) ? PromiseMiss.NotRelieved : null)
-            : excess > PlanLimits.Far ? PromiseMiss.AbovePromise : null;
+        var (relief, excess) = (pledge.Before - pledge.After, node.Measured - Math.Max(node.Promised, node.Expected));
+        var tolerance = relief > 0 ? Math.Min(PlanLimits.Far, Math.Max(PlanLimits.Margin, relief / 2) + drift) : PlanLimits.Far;
+        return !pledge.IsInvolved || node.Measured <= comfortZone || excess <= tolerance ? null
+            : relief > 0 ? PromiseMiss.NotRelieved : PromiseMiss.AbovePromise;
     }
 
     // A quiet night hides an error of the model, and does not end it. So the miss has to be gone at a demand like the one that showed it.

@@ -43,7 +43,7 @@ public sealed class ChangeCommandTests : IAsyncLifetime
         await server.World.Plans.UpdateFindingsAsync(Plan.Hash, findings => findings with { Promise = new(promise, []) }, null, default);
         Task<CommandResult> RunAsync(params string[] words) => new CommandRun(server).RunAsync(["plans", .. words, Plan.Hash[..4]]);
 
-        Assert.Matches(@"n1 +71\s% +70\s% +93\s% +not relieved", (await RunAsync("show")).Output);
+        Assert.Matches(@"n1\s+71\s%\s+70\s%\s+93\s%\s+not relieved", (await RunAsync("show")).Output);
         Assert.Equal(ExitCodes.Ok, (await RunAsync("acknowledge", "--reason", "seen")).ExitCode);
         Assert.Contains("no missed promise", (await RunAsync("acknowledge", "--reason", "seen")).Error, StringComparison.Ordinal);
     }

@@ -31,4 +31,16 @@ public sealed class MixedCostTests
 
         Assert.InRange(cost.Current().Read, 350, 1000);
     }
+
+    [Fact]
+    public void A_quarter_of_a_minute_of_few_costly_requests_overrules_the_default()
+    {
+        var cost = new OperationCost();
+        for (var report = 0; report < 45; report++)
+        {
+            cost.Add(20, 0, 20 * 1800);
+        }
+
+        Assert.InRange(cost.Current().Read, 0.97 * 1800, 1800);
+    }
 }

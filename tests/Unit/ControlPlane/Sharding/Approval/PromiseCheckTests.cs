@@ -31,6 +31,18 @@ public sealed class PromiseCheckTests
         Assert.Equal((first ?? second) is null ? PromiseVerdict.Kept : PromiseVerdict.Missed, promise.Verdict);
     }
 
+    [Theory]
+    [InlineData(500, true)]
+    [InlineData(570, false)]
+    public void A_small_relief_is_missed_unless_all_nodes_drift_alike(float other, bool isMissed)
+    {
+        var small = Terms with { Pledges = [new(ClusterCase.Node(1), 0.76, 0.66, true), Terms.Pledges[1]] };
+
+        var nodes = PromiseCheck.Compare(state, small, Sample(90, (660, 750), (500, other)));
+
+        Assert.Equal(isMissed, nodes[0].Miss is not null);
+    }
+
     [Fact]
     public void A_short_spike_is_no_miss()
     {

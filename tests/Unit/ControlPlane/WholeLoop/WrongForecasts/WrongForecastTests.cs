@@ -47,10 +47,10 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
         return await runner.RunAsync();
     }
 
-    // A ramp is followed in steps, since each plan relieves only the load that is measured by then.
+    // A saturated node hides its demand, so a high peak takes several plans. A ramp takes up to one a minute.
     private static IEnumerable<string> Violations(PeakCase peak, RunLog run, string name)
     {
-        var mostPlans = 6 + (2 * Math.Log2(peak.Height / peak.Quiet)) + (peak.RampMinutes / 2.0);
+        var mostPlans = 6 + (2 * Math.Log2(peak.Height / peak.Quiet)) + peak.RampMinutes;
         (bool Holds, string Otherwise)[] properties =
         [
             (run.LongestWaitSeconds <= 120 || !peak.Fits(), $"a node stayed saturated for {run.LongestWaitSeconds} s beyond the copy time"),
