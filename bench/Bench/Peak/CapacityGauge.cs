@@ -58,15 +58,17 @@ internal sealed class CapacityGauge : IDisposable
     }
 
     // A throttled server batches its requests, which makes them cheaper. The step has to exceed that higher capacity, so the first
-    // primary is overloaded here. Returns what a request costs on the two others, relative to one there.
+    // primary is overloaded here. Our nodes gain so much from batching that three could then not carry the peak, so they are measured at
+    // an even share of it. Returns what a request costs on the two others, relative to one on the first.
     private async Task<double> CalibrateAsync()
     {
         var ratios = new List<double>();
+        var even = (settings.PeakRatio + ((PeakSeries.Primaries - 1) * settings.OthersRatio)) / PeakSeries.Primaries;
         for (var round = 0; round < Rounds; round++)
         {
-            var (throttled, usual) = await CostsAsync(settings.PeakRatio);
-            capacity = (float)(settings.QuotaMillicores / throttled);
-            ratios.Add(usual / throttled);
+            var (busy, usual) = await CostsAsync(settings.Engine == "valkey" ? settings.PeakRatio : even);
+            capacity = (float)(settings.QuotaMillicores / busy);
+            ratios.Add(usual / busy);
         }
 
         return ratios.TakeLast(5).Order().ElementAt(2);
