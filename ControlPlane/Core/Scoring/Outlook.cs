@@ -53,7 +53,7 @@ internal sealed record Outlook(
             : LoadField.Certain(
                 [input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
         float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(s => gap is null ? TrustOf(input, s) : TrustWithoutForecast)];
-        var (raised, correction) = (new List<ShardId>(), new PeakCorrection([], input.Measured));
+        var (raised, correction) = (new List<ShardId>(), new PeakCorrection([], input.Measured, new HashSet<int>()));
         if (gap is null)
         {
             foreach (var led in input.Map.Shards.GroupBy(shard => Placement.LeaderOf(shard, alive)))
@@ -64,8 +64,10 @@ internal sealed record Outlook(
             var comfortZones = input.Members.Select(m => options.ComfortZone * m.Member.Capacity.CpuMillicores).Where(limit => limit > 0);
             var noise = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
             correction = PeakCorrection.Apply(field, input, owned, noise);
-            raised.AddRange(input.Map.Shards.Select(s => s.Id)
-                .Where(id => MaybeRaise(field, owned.Of(id), correction.Measured, input.Now + lasts, noise)));
+
+            // A predicted peak that has not come must not hide a real one on the shard's other segments.
+            raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => owned.Of(id).GroupBy(correction.Peaking.Contains)
+                .Count(part => MaybeRaise(field, [.. part], correction.Measured, input.Now + lasts, noise)) > 0));
         }
 
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);

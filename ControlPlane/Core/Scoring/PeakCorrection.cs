@@ -8,13 +8,14 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// </summary>
 /// <param name="Lowered">The shards whose predicted peak was too high.</param>
 /// <param name="Measured">The measurement, with the demand on saturated nodes that the rest of their peak implies.</param>
-internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLoad Measured)
+/// <param name="Peaking">The segments that are predicted to be in a peak now, whether or not it has begun.</param>
+internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLoad Measured, IReadOnlySet<int> Peaking)
 {
     /// <summary>A rise or fall by this factor sets a peak apart from the course of a day.</summary>
     private const double Sharp = 1.5;
 
-    /// <summary>A peak has begun when its segments exceed their usual load by this factor.</summary>
-    private const double Onset = 1.25;
+    /// <summary>A peak has begun when this share of its predicted rise is measured, or when its load has doubled.</summary>
+    private const double Onset = 0.25;
 
     /// <summary>Heights within this factor of each other count as the same.</summary>
     private const double Same = 1.12;
@@ -23,10 +24,21 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
     /// <param name="noise">The least rise that is no noise, in millicores.</param>
     public static PeakCorrection Apply(LoadField field, ScoreInput input, OwnedSegments owned, double noise)
     {
-        var measured = input.Measured;
+        var (measured, usual) = (input.Measured, new Dictionary<int, float>());
+        for (var segment = 0; segment < field.SegmentCount; segment++)
+        {
+            var means = field.Means(LoadRole.Lead, segment);
+            var level = float.MinNumber(measured.LastHour(segment).Median, LevelAfter(means));
+            if (means[0] > Sharp * level && measured.Of(LoadRole.Lead, segment) is not null)
+            {
+                usual[segment] = level;
+            }
+        }
+
         List<Peak> begun =
         [
-            .. input.Map.Shards.Select(shard => PeakOf(shard.Id, owned.Of(shard.Id), field, input, noise)).OfType<Peak>(),
+            .. input.Map.Shards.Select(shard => PeakOf(shard.Id, [.. owned.Of(shard.Id).Where(usual.ContainsKey)], usual, field, input, noise))
+                .OfType<Peak>(),
         ];
 
         // A saturated node hides its demand. The part of the peak that other nodes serve shows how wrong the forecast is.
@@ -53,36 +65,33 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
             }
         }
 
-        return new PeakCorrection(lowered, measured with { DemandFactors = factors });
+        return new PeakCorrection(lowered, measured with { DemandFactors = factors }, usual.Keys.ToHashSet());
     }
 
     // The part of a shard whose predicted peak is at its height now and has begun; null if there is none.
-    private static Peak? PeakOf(ShardId shard, int[] owned, LoadField field, ScoreInput input, double noise)
+    private static Peak? PeakOf(
+        ShardId shard, List<int> segments, Dictionary<int, float> levels, LoadField field, ScoreInput input, double noise)
     {
-        var (measured, segments, usual, before) = (input.Measured, new List<int>(), 0.0, 0.0);
-        foreach (var segment in owned)
-        {
-            var means = field.Means(LoadRole.Lead, segment);
-            var (median, last) = measured.LastHour(segment);
-            var level = float.MinNumber(median, LevelAfter(means));
-            if (means[0] > Sharp * level && measured.Of(LoadRole.Lead, segment) is not null)
-            {
-                segments.Add(segment);
-                (usual, before) = (usual + level, before + last);
-            }
-        }
-
-        // The mean lags behind a jump, and would pass for a low peak until it has covered half of it.
+        var measured = input.Measured;
+        var (usual, before) = (segments.Sum(s => (double)levels[s]), segments.Sum(s => (double)measured.LastHour(s).Last));
         var mean = segments.Sum(segment => (double)measured.Of(LoadRole.Lead, segment)!);
         var height = Math.Max(mean, segments.Sum(measured.Latest));
-        if (mean < Math.Max(Onset * usual, usual + noise) || 2 * (mean - usual) < height - usual)
+
+        // The mean lags behind a jump, and would pass for a low peak until it has covered half of it.
+        if (mean - usual < Math.Max(noise, Onset * usual) || 2 * (mean - usual) < height - usual)
+        {
+            return null;
+        }
+
+        // History that is priced a little too low must not pass for the onset either.
+        var sum = LoadSum.Of(field, LoadRole.Lead, [.. segments]);
+        if (mean - usual < Math.Min(usual, Onset * (sum.Mean(0) - usual)))
         {
             return null;
         }
 
         // A peak that began within this step fills only a part of it, and shows its height in the next.
-        var sum = LoadSum.Of(field, LoadRole.Lead, [.. segments]);
-        var first = before < Onset * usual && field.StepCount > 1 ? 1 : 0;
+        var first = before < Sharp * usual && field.StepCount > 1 ? 1 : 0;
         var predicted = Math.Max(sum.Mean(0), sum.Mean(first));
         double[] course =
         [

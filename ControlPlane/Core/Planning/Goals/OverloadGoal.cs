@@ -48,7 +48,7 @@ internal static class OverloadGoal
     // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.
     private static void Overflow(LocalSearch search, Objective objective, Subject source, Func<Subject, double>? predicted)
     {
-        var start = search.Current;
+        var (start, input) = (search.Current, search.Model.Input);
         var peak = start.Peak(source, objective.Steps) / source.Capacity;
         var highest = Math.Min(peak - PlanLimits.Margin, source.IsNode ? PlanLimits.Full : double.MaxValue);
         double Ceiling(Subject subject) =>
@@ -60,8 +60,10 @@ internal static class OverloadGoal
         {
             var offloading = new Offloading(search, objective with
             {
-                Ceiling = Ceiling,
-                ForecastCeiling = predicted is null ? null : subject => Math.Max(Ceiling(subject), predicted(subject)),
+                // Only an overload that is measured justifies one on a target now.
+                Ceiling = source.Resource is not null || input.Scores.MeasuredOverloads.Any(over => over.Subject == source.Name)
+                    || input.Scores.Reactive is not null ? Ceiling : _ => 1,
+                ForecastCeiling = subject => Math.Max(Ceiling(subject), predicted?.Invoke(subject) ?? 1),
             });
             offloading.Transfer([source], _ => 1);
             offloading.Move([source], _ => 1);

@@ -149,22 +149,28 @@ internal static class PlanDecider
             ? waiting
             : null;
 
-    // The result itself if all of it qualifies; null if nothing useful does.
+    // The result itself if all of it qualifies; null if nothing does.
     private static PlanningResult? DueAndFree(PlanFacts facts, PlanningResult result, Plan plan)
     {
-        var input = facts.Input.For(result.Basis);
-        var due = DuePart.Of(plan, input.Now, TimeSpan.FromMinutes(facts.Settings.Scoring.ForecastMaxAgeMinutes));
-        var restrained = facts.Restraints.Select(restraint => restraint.Node).ToHashSet();
-        var free = new DuePart(
-            [.. due.Moves.Where(move => !restrained.Contains(LeaderOf(move.From, input)))],
-            [.. due.Transfers.Where(transfer => !restrained.Contains(transfer.From))]);
-        if (free.Count == plan.ActionCount || free.Count == 0)
+        // Planning again keeps a move together with those that make room for it, which cutting the plan would not.
+        var (input, options) = (facts.Input, facts.Settings.Planning);
+        if (facts.Restraints.Any(restraint => Offloads(plan, restraint.Node, input)))
         {
-            return free.Count == 0 ? null : result;
+            var nodes = facts.Restraints.Select(restraint => restraint.Node).ToHashSet();
+            var shards = input.Scores.Map.Shards.Select(shard => shard.Id).Where(id => nodes.Contains(LeaderOf(id, input))).ToHashSet();
+            var segments = input.Scores.Segments.Select(score => score.Segment).Where(id => shards.Contains(input.Scores.Map.OwnerOf(id)));
+            var rest = input with { Pinned = segments.ToHashSet(), ReplicasChanging = shards.Union(input.ReplicasChanging).ToHashSet() };
+            result = Planner.Run(rest, options with { MaxRefusals = 0 });
+            if (result.Plan is null || !AutoApply.Decide(facts.Settings.Values, PolicyFactsOf(result, facts), input.Now).Approves)
+            {
+                return null;
+            }
         }
 
-        var part = Planner.Evaluate(input, facts.Settings.Planning, free.Moves, free.Transfers, result.PlannedUntil);
-        return part.Plan is not null && (free.Count == due.Count || part.Figures.GainMinutes > 0) ? part with { Basis = result.Basis } : null;
+        var due = DuePart.Of(result.Plan!, input.Now, TimeSpan.FromMinutes(facts.Settings.Scoring.ForecastMaxAgeMinutes));
+        return due.Count == 0 ? null
+            : due.Count == result.Plan!.ActionCount ? result
+            : Planner.Evaluate(input.For(result.Basis), options, due.Moves, due.Transfers, result.PlannedUntil) with { Basis = result.Basis };
     }
 
     private static bool Offloads(Plan plan, NodeId node, PlanningInput input) =>

@@ -9,6 +9,9 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
     private static readonly Dictionary<string, PeakCase> Fixed = new()
     {
         ["twice too high"] = new() { Height = 1.7, Told = 2 },
+        ["the wrong tenants, too high to fit"] =
+            new() { Nodes = 8, Quiet = 0.41, Height = 3.45, Skew = 0.45, Minutes = 18, Told = 1.92, LateMinutes = 6, WrongTenants = true },
+        ["tenants of half a node"] = new() { Nodes = 12, Quiet = 0.18, Height = 6.98, Minutes = 15, RampMinutes = 10, Told = 0.81 },
     };
 
     public static TheoryData<string> Names => [.. Fixed.Keys];
