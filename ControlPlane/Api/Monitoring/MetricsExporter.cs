@@ -35,7 +35,8 @@ internal sealed partial class MetricsExporter(
         cluster.AddCapacity(capacity.Latest);
         cluster.AddPlans(await CountPlansAsync());
         gauges.Add(
-            "shardconsole_plans_missed_promise", "Plans that missed their promise and hold back policies.", promises.Missed?.Count ?? double.NaN);
+            "shardconsole_plans_missed_promise", "Plans that missed their promise and hold back policies.",
+            promises.Missed?.Count ?? double.NaN);
         cluster.AddMigrations(queries.Migrations());
         gauges.Add("shardconsole_control_plane_healthy", "1 while /health returns 200.", readiness.NotServing is null);
         AddInstances(gauges, instances.Current());

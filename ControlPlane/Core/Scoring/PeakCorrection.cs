@@ -37,8 +37,8 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
 
         List<Peak> begun =
         [
-            .. input.Map.Shards.Select(shard => PeakOf(shard.Id, [.. owned.Of(shard.Id).Where(usual.ContainsKey)], usual, field, input, noise))
-                .OfType<Peak>(),
+            .. input.Map.Shards.Select(shard => shard.Id)
+                .Select(id => PeakOf(id, [.. owned.Of(id).Where(usual.ContainsKey)], usual, field, input, noise)).OfType<Peak>(),
         ];
 
         // A saturated node hides its demand. The part of the peak that other nodes serve shows how wrong the forecast is.

@@ -4,8 +4,8 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 namespace ShardConsole.ControlPlane.Prediction.Scores;
 
 /// <summary>Refreshes the scores every two real seconds, and at once after a forecast.</summary>
-internal sealed partial class ScoreRefresher(ScoreKeeper scores, ForecastStore forecasts, TimeProvider realTime, ILogger<ScoreRefresher> log)
-    : BackgroundService
+internal sealed partial class ScoreRefresher(
+    ScoreKeeper scores, ForecastStore forecasts, TimeProvider realTime, ILogger<ScoreRefresher> log) : BackgroundService
 {
     private const int TicksPerRefresh = 8;
 

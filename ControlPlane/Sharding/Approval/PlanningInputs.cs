@@ -35,7 +35,8 @@ internal sealed class PlanningInputs(
         }
 
         var (now, state, planning) = (clock.GetUtcNow(), fleet.State, settings.Now.Planning);
-        double[] minutes = [60 * options.PastHours, planning.CoolDownMinutes, planning.ReturnCoolDownMinutes, planning.ReturnTransferMinutes];
+        double[] minutes =
+            [60 * options.PastHours, planning.CoolDownMinutes, planning.ReturnCoolDownMinutes, planning.ReturnTransferMinutes];
         var since = now.AddMinutes(-minutes.Max());
         var past = await PastAsync(since, cancellation);
         var bytes = live.Now(LoadMetric.DataBytes).Take(board.Map.SegmentCount).Select(size => float.IsNaN(size) ? 0L : (long)size);

@@ -39,7 +39,7 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
                 foreach (var plan in open)
                 {
                     var state = plan.Next(started, sample);
-                    await SaveAsync(plan.Stored, state, state.Promise.ClearedBy ?? PlanJob.By, "", cancellation);
+                    await SaveAsync(plan.Stored, state, state.Promise.ClearedBy ?? PlanJob.By, Cause(state), cancellation);
                     restraints.AddRange(plan.Restraints(state, started, sample));
                     if (state.Promise.HoldsPolicies)
                     {
@@ -73,7 +73,8 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
 
             await SaveAsync(plan, PromiseCheck.Clear(state, clock.GetUtcNow(), by.Name), by.Name, reason, cancellation);
             Missed = Missed?.Where(other => other.Key != plan.Id).ToDictionary();
-            return new Outcome(null, $"Acknowledged the miss of plan {plan.Id[..4]}. Policies may approve plans for its nodes again.", plan.Id);
+            var detail = $"Acknowledged the miss of plan {plan.Id[..4]}. Policies may approve plans for its nodes again.";
+            return new Outcome(null, detail, plan.Id);
         }
         finally
         {
@@ -82,6 +83,9 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     }
 
     public void Dispose() => gate.Dispose();
+
+    private static string Cause(PromiseState state) =>
+        state.Promise.ClearedBy is null ? "the cause has changed" : "approved a later plan for the node";
 
     private async Task<List<StartedPlan>> StartedAsync(ScoreBoard board, CancellationToken cancellation)
     {
@@ -97,7 +101,8 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     {
         var (held, holds) = (plan.Findings.Promise?.Promise.HoldsPolicies == true, state.Promise.HoldsPolicies);
         var entry = held == holds ? null
-            : new AuditEntry(by, holds ? "promise-missed" : "promise-cleared", plan.Id, $"{PromiseText.Of(state.Promise)} {reason}".Trim(), plan.Id);
+            : holds ? new AuditEntry(by, "promise-missed", plan.Id, PromiseText.Misses(state.Promise), plan.Id)
+            : new AuditEntry(by, "promise-cleared", plan.Id, reason, plan.Id);
         return ReferenceEquals(state, plan.Findings.Promise)
             ? Task.CompletedTask
             : plans.UpdateFindingsAsync(plan.Id, findings => findings with { Promise = state }, entry, cancellation);

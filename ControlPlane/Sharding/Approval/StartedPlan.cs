@@ -26,7 +26,8 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
         NodeId[] Holders(ShardId shard) => [.. map.Find(shard)?.Replicas ?? []];
         Action? ActionOf(int number, NodeId? source, NodeId[] nodes) =>
             stored.Moves.FirstOrDefault(row => row.Number == number) is { } row && (row.StartedAt ?? row.EndedAt) is not null
-                ? new Action(source, row.StartedAt is not null || MoveOutcome.HasMoved(row.Outcome) ? nodes : [], row.StartedAt, row.EndedAt)
+                ? new Action(source, row.StartedAt is not null || MoveOutcome.HasMoved(row.Outcome) ? nodes : [],
+                    row.StartedAt, row.EndedAt)
                 : null;
 
         var actions = plan.Moves.Select(m => ActionOf(m.Number, map.Find(m.From)?.PreferredLeader, [.. Holders(m.From), .. Holders(m.To)]))
@@ -70,9 +71,10 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
     private PromiseTerms Terms(IReadOnlyList<StartedPlan> all)
     {
         var (findings, involved) = (Stored.Findings, Actions.SelectMany(action => action.Nodes).ToHashSet());
-        var pledges = findings.Nodes.Select(node => NodeId.TryParse(node.Node, out var id) && node is { Before: { } before, After: { } after }
-            ? new Pledge(id, before, after, involved.Contains(id))
-            : (Pledge?)null);
+        var pledges = findings.Nodes.Select(node =>
+            NodeId.TryParse(node.Node, out var id) && node is { Before: { } before, After: { } after }
+                ? new Pledge(id, before, after, involved.Contains(id))
+                : (Pledge?)null);
         var (due, ended) = (findings.CrossesAt ?? StartedAt, EndedAt ?? StartedAt);
         var until = findings.PlannedUntil > ended.AddHours(1) ? findings.PlannedUntil.Value : ended + PlanAftermath.Length;
         var isSuperseded = Later(all).Any(later => later.Actions.Any(action => involved.Overlaps(action.Nodes)));

@@ -54,8 +54,8 @@ internal sealed record StoredPlan(
         return (Log.FirstOrDefault(l => l.State == PlanState.Running)?.At ?? (State.IsEnded() ? null : now)) >= due;
     }
 
-    public OpenPlan AsOpen(DateTimeOffset now) =>
-        new(Id, State, Plan, State == PlanState.Scheduled && StartAt > now && Log[^1].By.StartsWith(PolicyPrefix, StringComparison.Ordinal));
+    public OpenPlan AsOpen(DateTimeOffset now) => new(
+        Id, State, Plan, State == PlanState.Scheduled && StartAt > now && Log[^1].By.StartsWith(PolicyPrefix, StringComparison.Ordinal));
 
     /// <summary>Changes with every change of state.</summary>
     public string Etag => $"\"{Id[..8]}-{Version}\"";

@@ -15,13 +15,15 @@ internal sealed class RollbackWindows(IFleet fleet, PlanStore plans)
     {
         var segment = plan.Plan.Moves[row.Number - 1].Segment;
         if (plan.Findings.Basis is not { IsUrgent: true }
-            || fleet.State.Migrations.FirstOrDefault(m => m.Segment == segment && m.Phase.IsCommitted() && !m.Phase.IsEnded()) is not { } last)
+            || fleet.State.Migrations.FirstOrDefault(m => m.Segment == segment && m.Phase.IsCommitted() && !m.Phase.IsEnded())
+                is not { } last)
         {
             return true;
         }
 
         var reason = $"plan {plan.Id[..4]} moves segment {segment} on to relieve a full node";
-        if (last.Phase.IsRetained() && (await fleet.ChangeMoveAsync(last.Id, MoveChange.Finish, RolloutDriver.By, reason, cancellation)).Accepted)
+        if (last.Phase.IsRetained()
+            && (await fleet.ChangeMoveAsync(last.Id, MoveChange.Finish, RolloutDriver.By, reason, cancellation)).Accepted)
         {
             var entry = new AuditEntry(RolloutDriver.By, "retention-ended", $"migration {last.Id}", reason, plan.Id);
             await plans.SaveMoveAsync(row, entry, cancellation);

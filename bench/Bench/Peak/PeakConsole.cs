@@ -100,7 +100,8 @@ internal sealed class PeakConsole(ConsoleClient client)
             {
                 var (moves, done) = (plan.GetProperty("moves").GetInt32(), plan.GetProperty("movesDone").GetInt32());
                 var state = $"{Text(plan, "state")} ({Text(log[^1], "reason")})";
-                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done, Text(plan, "reason"), PromiseOf(plan)));
+                plans.Add(new AppliedPlan(approved, When("Done"), state, BasisOf(plan), moves, done,
+                    Text(plan, "reason"), PromiseOf(plan)));
             }
         }
 
@@ -181,7 +182,8 @@ internal sealed class PeakConsole(ConsoleClient client)
         }
 
         string Percents(string figure) =>
-            string.Join('/', promise.GetProperty("nodes").EnumerateArray().Select(node => $"{100 * node.GetProperty(figure).GetDouble():0}"));
+            string.Join('/', promise.GetProperty("nodes").EnumerateArray()
+                .Select(node => $"{100 * node.GetProperty(figure).GetDouble():0}"));
         return $"promise {Text(promise, "verdict")}: promised {Percents("promised")}, at the measured demand {Percents("expected")}, "
             + $"measured {Percents("measured")} %";
     }

@@ -35,7 +35,8 @@ internal static class OverloadGoal
             var worst = search.Model.Subjects.Where(subject => subject.IsLimited).GroupBy(subject => (subject.IsNode, subject.Resource))
                 .ToDictionary(kind => kind.Key, kind => kind.Max(subject => search.Current.Peak(subject, steps) / subject.Capacity));
             Overflow(search, objective, source, subject =>
-                subject is { IsLimited: true, Resource: not NodeResource.Memory } && worst[(subject.IsNode, subject.Resource)] is > 1 and var peak
+                subject is { IsLimited: true, Resource: not NodeResource.Memory }
+                    && worst[(subject.IsNode, subject.Resource)] is > 1 and var peak
                     ? (peak - PlanLimits.Margin) * subject.Capacity / subject.Limit
                     : 1);
         }

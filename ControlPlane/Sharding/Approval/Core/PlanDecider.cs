@@ -112,7 +112,8 @@ internal static class PlanDecider
             return new PlanDecision.Wait(result);
         }
 
-        var same = facts.Open.FirstOrDefault(open => open is { State: PlanState.Proposed, IsLowPriority: false } && IsSame(open.Plan, plan));
+        var same = facts.Open.FirstOrDefault(open => open is { State: PlanState.Proposed, IsLowPriority: false }
+            && IsSame(open.Plan, plan));
         return (Staying(facts, result, options) ?? same) is { } kept ? new PlanDecision.Keep(result, kept) : proposal;
     }
 
@@ -143,8 +144,8 @@ internal static class PlanDecider
 
     private static OpenPlan? Staying(PlanFacts facts, PlanningResult result, PlanningOptions options) =>
         facts.Input.Only is null
-        && facts.Open.LastOrDefault(open => open is { State: PlanState.Proposed, Plan.Kind: not (PlanKinds.Membership or PlanKinds.Resize) })
-            is { } waiting
+        && facts.Open.Where(open => open.State == PlanState.Proposed)
+            .LastOrDefault(open => open.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize)) is { } waiting
         && WaitingPlan.Stays(waiting.Plan, facts.Input, result, options)
             ? waiting
             : null;
@@ -170,7 +171,8 @@ internal static class PlanDecider
         var due = DuePart.Of(result.Plan!, input.Now, TimeSpan.FromMinutes(facts.Settings.Scoring.ForecastMaxAgeMinutes));
         return due.Count == 0 ? null
             : due.Count == result.Plan!.ActionCount ? result
-            : Planner.Evaluate(input.For(result.Basis), options, due.Moves, due.Transfers, result.PlannedUntil) with { Basis = result.Basis };
+            : Planner.Evaluate(input.For(result.Basis), options, due.Moves, due.Transfers, result.PlannedUntil)
+                with { Basis = result.Basis };
     }
 
     private static bool Offloads(Plan plan, NodeId node, PlanningInput input) =>

@@ -4,7 +4,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
-/// <summary>Which waiting plans a new result ends. Plans for load, for membership and for a resize each replace only their own kind.</summary>
+/// <summary>Which waiting plans a new result ends. Plans for load, membership and resizes each replace only their own kind.</summary>
 internal static class PlanSuccession
 {
     /// <param name="isSpared">The newer result has no forecast, and so cannot tell whether the waiting plan's peak will come.</param>

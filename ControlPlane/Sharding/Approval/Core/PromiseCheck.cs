@@ -114,7 +114,8 @@ internal static class PromiseCheck
 
         // A bulk load or a dump before the plan makes one direction look cheap, so the higher estimate counts.
         float Priced(int s) =>
-            2 * s < costs.Length ? float.MaxNumber(costs[2 * s] * sample.Traffic[s].In, costs[(2 * s) + 1] * sample.Traffic[s].Out) : float.NaN;
+            2 * s < costs.Length ? float.MaxNumber(costs[2 * s] * sample.Traffic[s].In, costs[(2 * s) + 1] * sample.Traffic[s].Out)
+                : float.NaN;
 
         // A segment whose cost is unknown counts as it is measured now, so that it neither hides nor causes a miss.
         double CpuOf((int Segment, LoadRole Role) held) =>

@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <summary>An earlier plan that keeps the planner from offloading a node on its own.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>
 /// <param name="IsMiss">
-/// The plan missed its promise on the node, so the next one needs a person. Otherwise its effect is not measured yet, and the next one waits.
+/// The plan missed its promise on the node, so the next one needs a person. Otherwise the next one waits until its effect is measured.
 /// </param>
 internal sealed record Restraint(NodeId Node, string Name, string Plan, bool IsMiss)
 {
@@ -27,6 +27,6 @@ internal sealed record Restraint(NodeId Node, string Name, string Plan, bool IsM
         var load = node.BaseMillicores + sample.Hosted[node.Member.Id].Sum(held => sample.Cpu.Of(held.Role, held.Segment) ?? 0);
         var isFull = node.Member.Capacity.CpuMillicores is > 0 and var capacity && load > PlanLimits.Full * capacity;
         var wait = sample.Settling < LongestWait ? sample.Settling : LongestWait;
-        return isDisputed || (isFull ? sample.Now - changedAt < FullNodeShare * wait : sample.Now - changedAt < wait || sample.Now - plannedAt < wait);
+        return isDisputed || sample.Now - changedAt < (isFull ? FullNodeShare * wait : wait) || (!isFull && sample.Now - plannedAt < wait);
     }
 }

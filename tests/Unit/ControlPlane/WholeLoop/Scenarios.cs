@@ -50,7 +50,10 @@ internal static class Scenarios
         {
             Keyless = minute => minute < 0 ? 0 : 0.58,
         },
-        new("keyless load, acknowledged", Flat(0.3), 2, -5, 12, Executes(2)) { Keyless = minute => minute < 0 ? 0 : 0.58, AcknowledgesAt = 6 },
+        new("keyless load, acknowledged", Flat(0.3), 2, -5, 12, Executes(2))
+        {
+            Keyless = minute => minute < 0 ? 0 : 0.58, AcknowledgesAt = 6,
+        },
 
         // Three replicas, and four shards per node.
         new("replicated daily step", Replicated.Peaking(Every(Day)), 8, -45, 35, NeverSaturated, OnePlan) { Cluster = Replicated },

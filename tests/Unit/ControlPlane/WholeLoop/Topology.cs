@@ -30,7 +30,7 @@ internal sealed record Topology(int Replicas, int ShardsPerNode, double Quiet, d
     /// <summary>The rollback window, in which a segment that has moved cannot move again. Valkey has none.</summary>
     public int RetainSeconds { get; init; } = MigrationLimits.Default.RetainSeconds;
 
-    /// <summary>The node on which each tenant starts. In a large cluster only the first two have 16, so that all fit the segments.</summary>
+    /// <summary>The node on which each tenant starts. In a large cluster only the first two have 16, so that all fit.</summary>
     public int[] Homes =>
         [.. Enumerable.Range(0, Nodes).SelectMany(node => Enumerable.Repeat(node, node < 2 || Nodes <= 4 ? TenantsPerNode : 3))];
 

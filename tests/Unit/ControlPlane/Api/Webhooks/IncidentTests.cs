@@ -122,7 +122,8 @@ public sealed class IncidentTests : IDisposable
         await AddAsync("json", "promise-missed", "resolved");
         var missed = Calm with { Missed = new Dictionary<string, PlanPromise> { ["7c1e94"] = new(PromiseVerdict.Missed) } };
 
-        var sent = await StepsAsync((0, missed, 0), (1, missed, 0), (1, Calm, 0), (1, Calm with { Missed = new Dictionary<string, PlanPromise>() }, 0));
+        var sent = await StepsAsync((0, missed, 0), (1, missed, 0), (1, Calm, 0),
+            (1, Calm with { Missed = new Dictionary<string, PlanPromise>() }, 0));
 
         Assert.Equal(["promise-missed", "resolved"], sent.Select(e => e.GetProperty("event").GetString()));
     }

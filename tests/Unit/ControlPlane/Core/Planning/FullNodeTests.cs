@@ -53,7 +53,8 @@ public sealed class FullNodeTests
     [InlineData(750, true)]
     public void Only_a_mean_that_does_not_fit_asks_for_a_node(double load, bool isTooSmall)
     {
-        var cluster = new ClusterCase { Threshold = 840, Spread = 0.25, Correlation = 1 }.With(1, load / 2, load / 2).With(2, load / 2, load / 2);
+        var cluster = new ClusterCase { Threshold = 840, Spread = 0.25, Correlation = 1 }
+            .With(1, load / 2, load / 2).With(2, load / 2, load / 2);
 
         var result = Worded.Run(cluster.Plan(), Options);
 

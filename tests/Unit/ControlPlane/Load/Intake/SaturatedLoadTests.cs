@@ -55,7 +55,10 @@ public sealed class SaturatedLoadTests : IDisposable
         await PollAsync(120);
         await intake.AcceptAsync(Report(500) with { Segments = [Reports.Load(4, 500, cpuMicros: 500 * 5000)] }, default);
 
-        var measured = new MeasuredLoad(Live.Now(LoadMetric.Cpu), []) { Saturated = Live.Saturated(), BatchingGains = Live.BatchingGains() };
+        var measured = new MeasuredLoad(Live.Now(LoadMetric.Cpu), [])
+        {
+            Saturated = Live.Saturated(), BatchingGains = Live.BatchingGains(),
+        };
 
         Assert.Equal(600, measured.Unbatched(LoadRole.Lead, 4)!.Value, 1f);
         Assert.Equal(900, measured.Demand(LoadRole.Lead, 4)!.Value, 1f);

@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.WrongForecasts;
 
-/// <summary>A peak on the first node's tenants at minute 0, and what the product is told about it. The defaults are the simplest case.</summary>
+/// <summary>A peak on the first node's tenants at minute 0, and what the product is told about it. The defaults are the simplest.</summary>
 internal sealed record PeakCase
 {
     private const int Day = 24 * 60;
@@ -123,7 +123,8 @@ internal sealed record PeakCase
     {
         var homes = Cluster.Homes;
         double[] weights = [.. homes.Select((home, tenant) => Math.Pow(1 + tenant - Array.IndexOf(homes, home), -Skew))];
-        double[] shares = [.. weights.Select((weight, tenant) => weight / weights.Where((_, other) => homes[other] == homes[tenant]).Sum())];
+        double[] shares =
+            [.. weights.Select((weight, tenant) => weight / weights.Where((_, other) => homes[other] == homes[tenant]).Sum())];
         return (tenant, minute) => shares[tenant] * (Quiet - Overhead + (homes[tenant] == node ? (height - Quiet) * shape(minute) : 0));
     }
 }

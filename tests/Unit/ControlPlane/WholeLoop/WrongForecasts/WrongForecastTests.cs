@@ -42,7 +42,8 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
     }
 
     private static int? Variable(string name) =>
-        Environment.GetEnvironmentVariable($"SHARDCONSOLE_SOAK_LOOP_{name}") is { } text ? int.Parse(text, CultureInfo.InvariantCulture) : null;
+        Environment.GetEnvironmentVariable($"SHARDCONSOLE_SOAK_LOOP_{name}") is { } text
+            ? int.Parse(text, CultureInfo.InvariantCulture) : null;
 
     private static async Task<RunLog> PlayAsync(Scenario scenario)
     {
