@@ -6,7 +6,7 @@ namespace ShardConsole.Unit.Tidy;
 public sealed class VersionTests
 {
     [Theory]
-    [InlineData("CHANGELOG.md", @"^## (\S+)")]
+    [InlineData("CHANGELOG.md", @"^## (\d\S+)")]
     [InlineData("deploy/helm/shardconsole/Chart.yaml", "^version: (.*)")]
     [InlineData("deploy/helm/shardconsole/Chart.yaml", "^appVersion: (.*)")]
     [InlineData("deploy/kubernetes/kustomization.yaml", "newTag: (.*)")]
