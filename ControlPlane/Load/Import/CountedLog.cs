@@ -14,4 +14,7 @@ internal sealed record CountedLog(HistoryTier Tier, SortedDictionary<long, Count
 
     /// <summary>Time of the last request.</summary>
     public DateTimeOffset Last { get; } = Buckets.Last().Value.Last;
+
+    /// <summary>The stretches whose load is unknown, ascending.</summary>
+    public IReadOnlyList<LogGap> Gaps { get; } = LogGaps.Of(Tier, Buckets);
 }

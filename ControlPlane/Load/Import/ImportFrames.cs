@@ -25,7 +25,7 @@ internal static class ImportFrames
 
     /// <summary>
     /// The frames of all tiers from the counts' own on. A log's count over an interval becomes a rate at N: what a node would feel if the log
-    /// were replayed at N log seconds per real second. From first to last request a segment without requests is a true zero.
+    /// were replayed at N log seconds per real second. From first to last request a segment without requests is a true zero, except in the log's gaps.
     /// </summary>
     /// <param name="log">What was counted, log time.</param>
     /// <param name="shift">By how much its times are shifted.</param>
@@ -41,9 +41,11 @@ internal static class ImportFrames
         var open = new Dictionary<HistoryTier, OpenFrame>();
         var shiftSeconds = (long)shift.TotalSeconds;
         var last = log.Buckets.Keys.Last();
+        var gapEnds = log.Gaps.ToDictionary(gap => gap.From, gap => gap.To);
         var (reads, writes) = (new long[segments], new long[segments]);
         for (var start = log.Buckets.Keys.First(); start <= last; start += step)
         {
+            start = gapEnds.GetValueOrDefault(start, start);
             Array.Clear(reads);
             Array.Clear(writes);
             log.Buckets.GetValueOrDefault(start)?.AddTo(reads, writes);

@@ -99,6 +99,7 @@ internal static class ImportRunner
         }
 
         var read = WithLeftOut(At(reader), log, options);
+        read = log.Gaps.Count == 0 ? read : read with { Warnings = [.. read.Warnings, LogGaps.Warning(log.Gaps)] };
         var shift = ImportFrames.Shift(log, task.Settings.Shift, task.Now, options.Retention(HistoryTier.FiveMinutes), reading.Zone);
         try
         {
