@@ -33,9 +33,11 @@ internal sealed class WeeklyForecast
     private readonly double error = UnknownError;
     private readonly double growthError = UnknownGrowthError;
 
-    public WeeklyForecast(IEnumerable<PastDay> history)
+    /// <param name="history">The days that are over.</param>
+    /// <param name="today">It counts only in place of the hours that the first day lacks.</param>
+    public WeeklyForecast(IEnumerable<PastDay> history, PastDay? today = null)
     {
-        days = [.. history.Where(day => day.IsComplete && day.Peak > 0).OrderBy(day => day.Day)];
+        days = [.. history.Where(day => day.IsComplete).Concat(PartialDay(history, today)).Where(day => day.Peak > 0).OrderBy(d => d.Day)];
         var pairs = Pairs(days).Where(pair => pair.Apart % Week == 0)
             .Select(pair => (pair.Apart, Change: Math.Log(pair.Later.Peak / pair.Earlier.Peak))).ToList();
         if (pairs.Count >= Week)
@@ -75,6 +77,19 @@ internal sealed class WeeklyForecast
         var (expected, ahead) = (lift * Usual(past => past.Peak), day.DayNumber - same.Average(past => past.Day.DayNumber));
         var spread = Math.Exp(Quantile90 * Math.Sqrt((error * error * (1 + (1.0 / same.Length))) + Math.Pow(growthError * ahead, 2)));
         return new DayPeak(expected / spread, expected, expected * spread);
+    }
+
+    // A history of N times 24 hours has N - 1 whole days and two parts. The part that has the usual hour of the peak counts as a day.
+    private static IEnumerable<PastDay> PartialDay(IEnumerable<PastDay> history, PastDay? today)
+    {
+        if (today is null || history.Where(day => day.Peak > 0).MinBy(day => day.Day) is not { IsComplete: false } first
+            || first.Hours.Concat(today.Hours).Count(double.IsFinite) < 24)
+        {
+            return [];
+        }
+
+        var busiest = Enumerable.Range(0, 24).MaxBy(hour => history.Where(d => d.IsComplete).Sum(d => double.MaxNumber(0, d.Hours[hour])));
+        return new[] { first, today }.Where(day => double.IsFinite(day.Hours[busiest])).OrderByDescending(day => day.Peak).Take(1);
     }
 
     private static IEnumerable<(PastDay Earlier, PastDay Later, int Apart)> Pairs(PastDay[] ordered) =>

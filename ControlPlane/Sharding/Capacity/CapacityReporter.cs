@@ -23,7 +23,9 @@ internal sealed class CapacityReporter(
         double Traffic(int step) => whatIf?.On(calendar.DayOf(basis.Steps[step].Start)) ?? 1;
 
         var schedule = SizeSchedule.Of([.. basis.Steps.Select((step, k) => step.Times(Traffic(k)))], rules);
-        var weeks = new WeeklyForecast([.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))]);
+        var weeks = new WeeklyForecast(
+            [.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))],
+            past.Select(day => day.Quiet).FirstOrDefault(day => day.Day == calendar.DayOf(now)));
         var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead)).ToList();
         CapacityEnd EndOf(CapacityLimit resource) => new(
             resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),

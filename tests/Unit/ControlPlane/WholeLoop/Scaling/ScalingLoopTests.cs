@@ -234,6 +234,19 @@ public sealed class ScalingLoopTests
         Assert.Equal(LossOutcome.Unavailable, report.PrimaryLoss!.Outcome);
     }
 
+    [Theory]
+    [InlineData(7.25)]
+    [InlineData(17)]
+    public async Task Fourteen_days_that_end_at_any_hour_give_a_trend(double hour)
+    {
+        await using var loop = await StartAsync(hour, 14, at => Noon(at) * 0.5 * Math.Exp(0.03 * (at - Midnight).TotalDays));
+        await loop.ChangeAsync(values => values with { Policies = [] });
+        await loop.RunAsync(TimeSpan.FromMinutes(2));
+
+        var report = await ReportAsync(loop);
+        Assert.Equal((14, 3, 5), (report.HistoryDays, report.Days[0].Primaries, report.Days[^1].Primaries));
+    }
+
     [Fact]
     public async Task The_report_prices_what_the_advice_would_have_saved()
     {
