@@ -101,11 +101,12 @@ function captions(context, frame, { plot, phone, X }) {
     const w = pillWidth(context, text);
     return w + 12 > to - from ? [] : [{ text, ink, w, h: 18, places: [[atEnd ? to - w - 6 : from + 6, plot.y + plot.h - 24]] }];
   };
+  const past = !frame.marks.estimatedUntil ? "Measured" : phone ? "History" : "Estimated from an import, or measured";
   const wanted = frame.cells.every((code) => code === noData)
     ? caption(frame.mode === 1 ? "No stored forecast covers this range yet" : "No data in this range yet", "text", plot.x, plot.x + plot.w)
     : frame.mode === 1 ? caption(phone ? "Measured − forecast" : "Measured − forecast (blue: below forecast, amber: above)", "text2", plot.x, plot.x + plot.w)
     // After a plan, the right edge is for the labels of the moves.
-    : [...caption(!phone && frame.cells.includes(noData) ? "Measured (hatched: no data)" : "Measured", "text2", plot.x, split), ...caption(phone ? "Forecast" : "Forecast (median)", "forecast", split, plot.x + plot.w, frame.mode !== 2)];
+    : [...caption(!phone && frame.cells.includes(noData) ? `${past} (hatched: no data)` : past, "text2", plot.x, split), ...caption(phone ? "Forecast" : "Forecast (median)", "forecast", split, plot.x + plot.w, frame.mode !== 2)];
   const fill = isDark() ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)";
   return placeLabels(wanted, plot).map((box) => pill(context, box.text, box.x, box.y, { fill, ink: token(box.ink), align: "left", bold: false }));
 }

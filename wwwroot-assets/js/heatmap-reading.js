@@ -110,7 +110,8 @@ export class HeatmapReading extends HeatmapCanvas {
     make("i", "swatch", head).style.background = facts.code === noData ? token("bg") : `rgb(${red},${green},${blue})`;
     make("b", "", head).textContent = facts.code === noData ? "no data" : this.amount(facts.v);
     const kind = make("span", frame.kind[this.cell.c] ? "chip forecast" : "chip", head);
-    kind.textContent = frame.mode === 1 ? "forecast error" : frame.kind[this.cell.c] ? "forecast" : "measured";
+    kind.textContent = frame.mode === 1 ? "forecast error" : frame.kind[this.cell.c] ? "forecast"
+      : frame.start[this.cell.c] < (frame.marks.estimatedUntil ?? 0) ? "estimated or measured" : "measured";
     const list = make("dl", "", tip);
     const row = (name, text, tone) => {
       make("dt", "", list).textContent = name;

@@ -33,6 +33,10 @@ internal sealed record HeatmapMarks(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPrimaries { get; init; }
 
+    /// <summary>The end of the imports that the view overlaps, in Unix milliseconds: earlier columns may be estimates. Left out if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long EstimatedUntil { get; init; }
+
     /// <summary>A primary's CPU in millicores, for percentages; left out without primaries.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double Capacity { get; init; }

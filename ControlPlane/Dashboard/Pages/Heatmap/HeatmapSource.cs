@@ -6,7 +6,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 /// <summary>Reads what a view needs and keeps, per view, the scale and the rows, so that neither jumps from one frame to the next. Safe for concurrent use.</summary>
-internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader history, IForecastReader forecasts, IPlanDesk plans)
+internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader history, IForecastReader forecasts, IPlanDesk plans, IImportDesk? imports = null)
 {
     private const int KeptViews = 64;
 
@@ -128,6 +128,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         var foldKey = $"{(view with { Brightness = 0, Pin = null }).ToQuery()}|{maxRows}|{input.Map.Epoch}|{input.ForecastMadeAt?.ToUnixTimeSeconds()}";
         input = input with { Fold = folds.GetValueOrDefault(foldKey) };
         var frame = HeatmapBuilder.Build(input, out var rows);
+        frame = frame with { Marks = frame.Marks with { EstimatedUntil = EstimatedUntil(frame) } };
         Keep(folds, foldKey, rows);
         if (!view.IsZoomed && view.Node is null && view.Shard == 0)
         {
@@ -136,6 +137,10 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
 
         return (frame, new Outcome(null, ""));
     }
+
+    private long EstimatedUntil(HeatmapFrame frame) => frame.FirstForecastColumn == 0 ? 0 : imports?.List()
+        .Where(row => row is { State: "done", IsGenerated: false } && row.To > frame.Columns[0].Start && row.From <= frame.Columns[frame.FirstForecastColumn - 1].Start)
+        .Max(row => row.To)?.ToUnixTimeMilliseconds() ?? 0;
 
     private async Task<HeatmapInput> GatherAsync(HeatmapView view, int maxRows, PlanDetail? plan, CancellationToken cancellation)
     {
