@@ -101,8 +101,8 @@ internal sealed class PrometheusFlags
             ["PRIMARY", "MEAN CPU", "PEAK CPU", "SERIES"],
             preview.Shards.Select(shard => new Cell[]
             {
-                shard.Primary, Show.Percent(shard.MeanMillicores / 1000), Show.Percent(shard.PeakMillicores / 1000),
-                    string.Join(", ", shard.Series),
+                shard.Primary, Show.Percent(shard.MeanMillicores / preview.CapacityMillicores),
+                Show.Percent(shard.PeakMillicores / preview.CapacityMillicores), string.Join(", ", shard.Series),
             }).Concat(preview.Former.Count == 0 ? [] : [["former primaries", "", "", string.Join(", ", preview.Former)]]));
         preview.Warnings.ToList().ForEach(warning => printer.Note($"warning: {warning}"));
     }

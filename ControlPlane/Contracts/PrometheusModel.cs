@@ -34,6 +34,9 @@ internal sealed record PrometheusPreview(
     /// <summary>The import's id; null if nothing was kept.</summary>
     public long? Id { get; init; }
 
+    /// <summary>The CPU of a server that counts as 100 % (--node-cpu).</summary>
+    public double CapacityMillicores { get; init; } = 1000;
+
     public string Summary =>
         $"{Show.Number((To - From).TotalDays)} days of {Show.Of(Shards.Count, "shard")}; the split among slots is estimated.";
 }

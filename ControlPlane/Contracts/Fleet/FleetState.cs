@@ -119,6 +119,9 @@ internal sealed record FleetNode(
     /// <summary>The run_id of a Valkey or Redis server, which changes with each start; empty for our nodes.</summary>
     public string RunId { get; init; } = "";
 
+    /// <summary>A Valkey or Redis server that is configured with I/O threads.</summary>
+    public bool HasIoThreads { get; init; }
+
     /// <summary>What gossip says of it at the nodes that answer, itself included.</summary>
     public IReadOnlyList<MemberOpinion> Opinions { get; init; } = [];
 

@@ -40,6 +40,10 @@ internal sealed class EstimateStore(IDbContextFactory<ControlPlaneDb> databases,
             ? estimate : null;
     }
 
+    /// <summary>The time that the stored import covers; null without one.</summary>
+    public async Task<TimeSpan?> ReadSpanAsync(CancellationToken cancellation) => await ReadAsync(cancellation) is { } estimate
+        ? estimate.To - (await new ImportStore(databases).FindAsync(estimate.Import, cancellation))?.From : null;
+
     /// <summary>The name of an imported query log that overlaps the time; the two would add up.</summary>
     public async Task<string?> FindOverlapAsync(PrometheusPreview preview, CancellationToken cancellation) =>
         (await new ImportStore(databases).ListLogsAsync(cancellation))

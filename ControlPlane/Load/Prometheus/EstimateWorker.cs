@@ -106,6 +106,12 @@ internal sealed class EstimateWorker(
             primaries,
             [.. state.Nodes.Select(
                 n => new WatchedServer(n.Member.Name, n.RunId, n.Replicas is [var own, ..] ? shards.IndexOf(own.Shard) : -1))],
-            [.. state.Map.Owners.Select(shard => shards.IndexOf(shard))]);
+            [.. state.Map.Owners.Select(shard => shards.IndexOf(shard))])
+        {
+            CapacityMillicores = state.Nodes.Max(node => node.Member.Capacity.CpuMillicores),
+            MemoryLimitBytes = state.Nodes.Max(node => node.Member.Capacity.MemoryBytes),
+            IsValkey = state.Nodes.Any(node => node.Version.StartsWith("Valkey", StringComparison.Ordinal)),
+            HasIoThreads = state.Nodes.Any(node => node.HasIoThreads),
+        };
     }
 }

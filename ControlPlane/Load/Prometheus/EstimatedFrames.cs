@@ -8,7 +8,8 @@ namespace ShardConsole.ControlPlane.Load.Prometheus;
 /// <summary>Turns the history of shards into frames of segments. CPU gets five-minute and hourly frames, the rest hourly ones.</summary>
 internal sealed class EstimatedFrames(FrameTable table, IReadOnlyList<int> owners)
 {
-    private const int Hour = 3600, Day = 24 * Hour;
+    private const int Hour = 3600, Day = 24 * Hour, ComparedSteps = 3;
+    private const double MinCoverage = 0.9;
 
     private static readonly LoadMetric[] Metrics =
         [LoadMetric.Cpu, LoadMetric.FollowerCpu, LoadMetric.BytesIn, LoadMetric.BytesOut, LoadMetric.DataBytes, LoadMetric.Keys];
@@ -40,6 +41,21 @@ internal sealed class EstimatedFrames(FrameTable table, IReadOnlyList<int> owner
         }
 
         return rows;
+    }
+
+    /// <summary>The CPU of each shard in the last steps of the past day in which nearly all segments were measured.</summary>
+    public async Task<List<ShardStep>> LastMeasuredAsync(DateTimeOffset now, CancellationToken cancellation)
+    {
+        var end = now.ToUnixTimeSeconds() + 1;
+        var frames = await table.ReadAsync(HistoryTier.FiveMinutes, LoadMetric.Cpu, end - Day, end, cancellation);
+        var measured = frames.Where(frame => frame.Source == HistoryColumns.Measured).OrderBy(frame => frame.Start).TakeLast(ComparedSteps);
+        return
+        [
+            .. Decode(measured, HistoryTier.FiveMinutes).Where(column => column.Values.Count(float.IsFinite) >= MinCoverage * owners.Count)
+                .Select(column => new ShardStep(
+                    column.At,
+                    new Dictionary<LoadMetric, double[]> { [LoadMetric.Cpu] = SlotSplit.Sum(column.Values, owners, owners.Max() + 1) })),
+        ];
     }
 
     /// <summary>Divides the CPU again, each hour by the shares of that hour of the last day. Null until a whole day was measured.</summary>

@@ -88,6 +88,8 @@ internal sealed class PrometheusClient : IDisposable
     {
         try
         {
+            // By default, Thanos and VictoriaMetrics leave out what a failed store holds, and report success.
+            (fields["partial_response"], fields["deny_partial_response"]) = ("false", "1");
             using var form = new FormUrlEncodedContent(fields);
             using var response = await http.PostAsync(new Uri($"api/v1/{path}", UriKind.Relative), form, cancellation);
             if (Refusal((int)response.StatusCode) is { } refusal)
@@ -98,8 +100,13 @@ internal sealed class PrometheusClient : IDisposable
             using var json = await JsonDocument.ParseAsync(await response.Content.ReadAsStreamAsync(cancellation), default, cancellation);
             if (json.RootElement.TryGetProperty("error", out var error))
             {
-                throw new PrometheusException(
-                    $"{name} rejected a query: {Line(error.ToString())}. Check the selector, or read fewer days.");
+                var remedy = (int)response.StatusCode >= 500 ? "Retry later" : "Check the selector";
+                throw new PrometheusException($"{name} rejected a query: {Line(error.ToString())}. {remedy}, or read fewer days.");
+            }
+
+            if (WhyPartial(json.RootElement) is { } partial)
+            {
+                throw new PrometheusException($"{name} sent a partial response ({partial}). Retry when all of its stores are up.");
             }
 
             foreach (var series in json.RootElement.GetProperty("data").GetProperty("result").EnumerateArray())
@@ -129,9 +136,18 @@ internal sealed class PrometheusClient : IDisposable
         }
     }
 
+    // The query engine's remarks, such as that on a counter's name, share "warnings" with the stores' errors, and lose no data.
+    private static string? WhyPartial(JsonElement response) =>
+        response.TryGetProperty("isPartial", out var partial) && partial.ValueKind == JsonValueKind.True ? "isPartial is true"
+        : response.TryGetProperty("warnings", out var warnings) && warnings.ValueKind == JsonValueKind.Array
+            ? warnings.EnumerateArray().Select(warning => Line(warning.ToString()))
+                .FirstOrDefault(warning => !warning.StartsWith("PromQL ", StringComparison.Ordinal))
+            : null;
+
     private static string? Refusal(int status) => status switch
     {
-        401 or 403 => "Give a user and password, a bearer token, or the tenant's header.",
+        401 or 403 => "Give a user and password, a bearer token, or the tenant's header. Amazon Managed Prometheus accepts only SigV4: "
+            + "for that, give the URL of a signing proxy such as aws-sigv4-proxy.",
         404 or 405 => "Give its base URL, without /api/v1 or /graph.",
         >= 300 and < 400 => "Redirects are not followed; give the final URL.",
         429 or 500 or 502 or 504 => "Retry later, or read fewer days.",

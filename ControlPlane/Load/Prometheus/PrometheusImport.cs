@@ -13,6 +13,8 @@ internal sealed record PreparedImport(string Name, PrometheusPreview Preview, Es
 /// <summary>Imports the history of redis_exporter in two steps, so that a preview can come between them.</summary>
 internal sealed class PrometheusImport(EstimateStore store, FrameTable table)
 {
+    private const double ShorterShare = 0.75;
+
     /// <summary>The limit for one query.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromMinutes(1);
 
@@ -51,9 +53,19 @@ internal sealed class PrometheusImport(EstimateStore store, FrameTable table)
                 $"The imported log {log} covers some of these days, and the two would add up. Delete that import first.");
         }
 
+        var (frames, preview) = (new EstimatedFrames(table, cluster.Owners), history.Preview);
+        var doubts = LoadComparison.Doubts(history.Steps, await frames.LastMeasuredAsync(now, cancellation), cluster);
+        string[] warnings =
+        [
+            .. HistoryDoubt.Warnings(doubts, cluster.CapacityMillicores), .. preview.Warnings,
+            .. await store.ReadSpanAsync(cancellation) is { } replaced && preview.To - preview.From < ShorterShare * replaced
+                ? [$"This import replaces a longer one of {Show.Number(replaced.TotalDays)} days. Check the days and the retention."]
+                : Array.Empty<string>(),
+        ];
         return new PreparedImport(
-            source.ToString(), history.Preview, new Estimate(0, history.Preview.To, cluster.Owners, history.LayoutSince, IsRefined: false),
-            await new EstimatedFrames(table, cluster.Owners).DivideAsync(history, now, cancellation));
+            source.ToString(), preview with { Warnings = warnings },
+            new Estimate(0, preview.To, cluster.Owners, history.LayoutSince, IsRefined: false),
+            await frames.DivideAsync(history, now, cancellation));
     }
 
     public async Task<PrometheusPreview> KeepAsync(PreparedImport import, string by, DateTimeOffset now, CancellationToken cancellation)

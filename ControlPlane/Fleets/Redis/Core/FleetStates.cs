@@ -71,6 +71,7 @@ internal static class FleetStates
         {
             ServerId = server.Id,
             RunId = info?["run_id"] ?? "",
+            HasIoThreads = server.Latest?.Setup.IoThreads > 1 || info?.HasIoThreads == true,
             Evicts = info?.Evicts ?? false,
             RefusesPolls = server.PollError != PollError.None,
         };

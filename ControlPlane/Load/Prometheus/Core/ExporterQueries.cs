@@ -24,6 +24,8 @@ internal static partial class ExporterQueries
             Signal.Info => $"max by ({Server}, role) ({Current(selector)})",
             Signal.ClusterSize => $"max(redis_cluster_size{selector})",
             Signal.Cpu => $"1000 * max by ({Server}) ({Cpu("_main_thread")} or {Cpu("")})",
+            Signal.ActiveTime => $"1000 * max by ({Server}) {Rate("active_time_main_thread_seconds_total")}",
+            Signal.IoThreads => $"max by ({Server}) (redis_io_threads_active{selector})",
             Signal.BytesIn => $"max by ({Server}) {Rate("net_input_bytes_total")}",
             Signal.BytesOut => $"max by ({Server}) {Rate("net_output_bytes_total")}",
             Signal.Memory => $"max by ({Server}) (redis_memory_used_bytes{selector})",

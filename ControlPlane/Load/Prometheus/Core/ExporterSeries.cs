@@ -13,6 +13,12 @@ internal enum Signal
     BytesOut,
     Memory,
     Keys,
+
+    /// <summary>The millicores for which Valkey's main thread had work.</summary>
+    ActiveTime,
+
+    /// <summary>1 while I/O threads are in use.</summary>
+    IoThreads,
 }
 
 /// <summary>One series, with a value for each step; NaN is a gap.</summary>
@@ -32,7 +38,19 @@ internal sealed record ExporterHistory(
 
 /// <summary>The cluster that a control plane watches, as far as an import needs it. Persisted as JSON.</summary>
 /// <param name="Owners">For each segment, its shard as an index of <paramref name="Primaries"/>.</param>
-internal sealed record WatchedCluster(IReadOnlyList<string> Primaries, IReadOnlyList<WatchedServer> Servers, IReadOnlyList<int> Owners);
+internal sealed record WatchedCluster(IReadOnlyList<string> Primaries, IReadOnlyList<WatchedServer> Servers, IReadOnlyList<int> Owners)
+{
+    /// <summary>The CPU capacity of a server (--node-cpu).</summary>
+    public double CapacityMillicores { get; init; } = 1000;
+
+    /// <summary>The highest memory limit of a server; 0 if unknown.</summary>
+    public long MemoryLimitBytes { get; init; }
+
+    public bool IsValkey { get; init; }
+
+    /// <summary>Some server is configured with I/O threads.</summary>
+    public bool HasIoThreads { get; init; }
+}
 
 /// <param name="Shard">-1 for a server whose shard has no slots.</param>
 internal sealed record WatchedServer(string Address, string RunId, int Shard);

@@ -3,7 +3,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 namespace ShardConsole.ControlPlane.Load.Prometheus.Core;
 
 /// <summary>The series by server. Where a server has several at once, as after a restart, the highest value counts.</summary>
-internal sealed class ServerTimelines(ExporterHistory history, ServerMatch match)
+internal sealed class ServerTimelines
 {
     private static readonly (LoadMetric Metric, Signal Signal)[] Metrics =
     [
@@ -11,11 +11,18 @@ internal sealed class ServerTimelines(ExporterHistory history, ServerMatch match
         (LoadMetric.DataBytes, Signal.Memory), (LoadMetric.Keys, Signal.Keys),
     ];
 
-    private readonly Dictionary<Signal, Dictionary<string, float[]>> signals =
-        history.Series.ToDictionary(signal => signal.Key, signal => Merged(signal.Value, match));
+    private readonly Dictionary<Signal, Dictionary<string, float[]>> signals;
+    private readonly Dictionary<string, float[]> asPrimary;
 
-    private readonly Dictionary<string,
-        float[]> asPrimary = Merged(history.Series[Signal.Info].Where(s => s["role"] is "master" or "primary"), match);
+    public ServerTimelines(ExporterHistory history, ServerMatch match, WatchedCluster cluster)
+    {
+        signals = history.Series.ToDictionary(signal => signal.Key, signal => Merged(signal.Value, match));
+        asPrimary = Merged(history.Series[Signal.Info].Where(s => s["role"] is "master" or "primary"), match);
+        var audit = new ServerAudit(signals, cluster);
+        (signals[Signal.Cpu], Doubts) = (audit.Load, audit.Doubts);
+    }
+
+    public IReadOnlyList<HistoryDoubt> Doubts { get; }
 
     /// <summary>The primaries whose CPU is known.</summary>
     public List<string> Primaries(int step) =>

@@ -19,7 +19,7 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
     public static ShardHistory Of(ExporterHistory history, WatchedCluster cluster, string selector)
     {
         var match = new ServerMatch(history.Current, cluster, selector);
-        var servers = new ServerTimelines(history, match);
+        var servers = new ServerTimelines(history, match, cluster);
         var (shards, steps, since) = (new Dictionary<string, int>(match.Shards), new List<ShardStep>(), 0L);
         var (former, crowded) = (new SortedSet<string>(StringComparer.Ordinal), 0);
 
@@ -60,7 +60,8 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
         }
 
         steps.Reverse();
-        return new ShardHistory(steps, since, PreviewOf(steps, since, history, cluster, shards) with { Former = [.. former] });
+        List<string> doubts = [.. HistoryDoubt.Warnings(servers.Doubts, cluster.CapacityMillicores)];
+        return new ShardHistory(steps, since, PreviewOf(steps, since, history, cluster, shards, doubts) with { Former = [.. former] });
     }
 
     private static void Inherit(List<string> primaries, Dictionary<string, int> shards, int count, bool isSameLayout)
@@ -89,11 +90,15 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
         values.ToDictionary(metric => metric.Key, metric => new[] { metric.Value.Sum() });
 
     private static PrometheusPreview PreviewOf(
-        List<ShardStep> steps, long since, ExporterHistory history, WatchedCluster cluster, Dictionary<string, int> shards)
+        List<ShardStep> steps, long since, ExporterHistory history, WatchedCluster cluster, Dictionary<string, int> shards,
+        List<string> doubts)
     {
+        // Steps that were skipped as implausible may be the cause of the gaps.
+        PrometheusException Refusal(string reason) => new(string.Join(' ', doubts.Prepend(reason)));
+
         if (steps.Count < HourSteps)
         {
-            throw new PrometheusException(
+            throw Refusal(
                 $"Only {steps.Count * Step / 60} minutes have the CPU of every primary, and an import needs 60. "
                 + "Check that every primary is scraped, or import later.");
         }
@@ -107,7 +112,7 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
             + $"from {Time(gapAt)}.";
         if (missing > 0.5)
         {
-            throw new PrometheusException($"{gaps} Check that every primary was scraped, or read only the days after the gap.");
+            throw Refusal($"{gaps} Check that every primary was scraped, or read only the days after the gap.");
         }
 
         string?[] warnings =
@@ -125,7 +130,10 @@ internal sealed record ShardHistory(IReadOnlyList<ShardStep> Steps, long LayoutS
                     primary, [.. shards.Where(s => s.Value == shard).Select(s => s.Key).Order(StringComparer.Ordinal)],
                     split.Average(cpu => (double?)cpu[shard]) ?? double.NaN, split.Max(cpu => (double?)cpu[shard]) ?? double.NaN)),
             ],
-            [], [.. warnings.OfType<string>()]);
+            [], [.. doubts, .. warnings.OfType<string>()])
+        {
+            CapacityMillicores = cluster.CapacityMillicores,
+        };
     }
 
     private static string Time(long seconds) =>

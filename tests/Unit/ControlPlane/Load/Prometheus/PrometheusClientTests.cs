@@ -31,8 +31,28 @@ public sealed class PrometheusClientTests
         Assert.DoesNotContain(Secret, source.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Partial_responses_are_turned_off_and_remarks_of_the_query_engine_are_ignored()
+    {
+        var seen = "";
+        await using var server = await ServeAsync(async http =>
+        {
+            var form = await http.Request.ReadFormAsync();
+            seen = $"{form["partial_response"]} {form["deny_partial_response"]}";
+            await http.Response.WriteAsync(
+                """{"isPartial":false,"warnings":["PromQL info: metric might not be a counter"],"data":{"result":[{"metric":{}}]}}""");
+        });
+        using var client = new PrometheusClient(new(server.Urls.Single(), ""), TimeSpan.FromMinutes(5));
+
+        Assert.Single(await client.InstantAsync("up", default));
+        Assert.Equal("false 1", seen);
+    }
+
     [Theory]
     [InlineData(401, Secret, "answered 401. Give a user and password")]
+    [InlineData(403, """{"message":"Missing Authentication Token"}""", "SigV4: for that, give the URL of a signing proxy")]
+    [InlineData(200, """{"data":{"result":[]},"warnings":["PromQL info: x","store 3: EOF"]}""", "partial response (store 3: EOF)")]
+    [InlineData(200, """{"status":"success","isPartial":true,"data":{"result":[]}}""", "sent a partial response")]
     [InlineData(302, "", "Redirects are not followed")]
     [InlineData(422, """{"error":"too many\nsamples"}""", "rejected a query: too many samples.")]
     [InlineData(200, "<html>", "did not answer as the Prometheus API does")]

@@ -134,6 +134,7 @@ public sealed class ShardHistoryTests
             Signal.ClusterSize => [new(new Dictionary<string, string>(), [.. Enumerable.Range(0, Steps).Select(size)])],
             Signal.Cpu => Of((life, _) => life.Cpu),
             Signal.Keys => Of((life, step) => life.Keys?.Invoke(step) ?? 1000),
+            Signal.ActiveTime or Signal.IoThreads => [],
             _ => Of((_, _) => 1),
         });
         return ShardHistory.Of(new ExporterHistory(0, Steps, [.. series[Signal.Info].Where(s => s.Values[^1] > 0)], series), Cluster, "{}");
