@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using k8s;
 using k8s.Models;
+using ShardConsole.ControlPlane.Fleets.Provisioning;
 using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.EndToEnd.Scaling;
@@ -79,6 +80,8 @@ public sealed class HelmTests : IDisposable
             new V1Patch(new { spec = new { replicas = 5 } }, V1Patch.PatchType.MergePatch), "own-node", Space);
         await InstallAsync(rig, "own", Nodes + "\nname: renamed");
         Assert.Equal(5, (await rig.Admin.AppsV1.ReadNamespacedStatefulSetAsync("own-node", Space)).Spec.Replicas);
+        using var provisioner = new StatefulSetProvisioner(new() { StatefulSet = $"{Space}/own-node", Kubeconfig = rig.AdminKubeconfig });
+        Assert.Equal("5", await provisioner.PrepareAsync(TestContext.Current.CancellationToken));
     }
 
     private static async Task PrepareAsync(KubernetesRig rig)

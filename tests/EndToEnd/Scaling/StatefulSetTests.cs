@@ -100,6 +100,36 @@ public sealed class StatefulSetTests
         await RefusesAsync("denies \"get statefulsets\"", () => provisioner.PrepareAsync(Cancellation));
     }
 
+    [Theory]
+    [InlineData("helm")]
+    [InlineData("kubectl")]
+    [InlineData("kustomize-controller")]
+    public async Task A_set_whose_count_another_tool_manages_is_refused_until_that_tool_is_declared_harmless(string tool)
+    {
+        await using var rig = await KubernetesRig.StartAsync(3, 6379);
+        using var provisioner = new StatefulSetProvisioner(new ScalingOptions { StatefulSet = Target, Kubeconfig = rig.Kubeconfig });
+        Task AnnotateAsync(string name, string value) =>
+            rig.PatchSetAsync(new { metadata = new { annotations = new Dictionary<string, string> { [name] = value } } });
+        await Eventually.TrueAsync(
+            "the role applies", async () => await Record.ExceptionAsync(() => provisioner.PrepareAsync(Cancellation)) is null);
+        var manifest =
+            $$$"""{"apiVersion":"apps/v1","kind":"StatefulSet","metadata":{"name":"{{{KubernetesRig.Set}}}"},"spec":{"replicas":3}}""";
+
+        await (tool switch
+        {
+            "helm" => AnnotateAsync("meta.helm.sh/release-name", "shop"),
+            "kubectl" => AnnotateAsync("kubectl.kubernetes.io/last-applied-configuration", manifest),
+            _ => rig.Admin.AppsV1.PatchNamespacedStatefulSetAsync(
+                new V1Patch(manifest, V1Patch.PatchType.ApplyPatch), KubernetesRig.Set, KubernetesRig.Space, fieldManager: tool,
+                cancellationToken: Cancellation),
+        });
+
+        var refusal = await Assert.ThrowsAsync<ProvisionException>(() => provisioner.PrepareAsync(Cancellation));
+        Assert.StartsWith($"{tool} manages the replicas", refusal.Message, StringComparison.Ordinal);
+        await AnnotateAsync("shardconsole/ignore-managers", $"other, {tool}");
+        Assert.Equal("3", await provisioner.PrepareAsync(Cancellation));
+    }
+
     private static Task PodsAsync(KubernetesRig rig, int count) => Eventually.TrueAsync($"there are {count} pods", async () =>
         (await rig.Admin.CoreV1.ListNamespacedPodAsync(KubernetesRig.Space)).Items.Count(pod => pod.DeletionTimestamp() is null) == count);
 }

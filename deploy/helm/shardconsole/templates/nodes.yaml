@@ -27,6 +27,11 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
+  {{- if .Values.scaling.enabled }}
+  annotations:
+    # "helm upgrade" keeps the running count. Tools that only render the chart cannot, so ShardConsole does not resize under them.
+    shardconsole/ignore-managers: helm
+  {{- end }}
 spec:
   serviceName: {{ $name }}
   {{- /* An upgrade must not undo a resize: that would stop nodes that hold data. */}}
