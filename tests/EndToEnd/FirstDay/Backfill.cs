@@ -20,8 +20,10 @@ internal static class Backfill
 
     /// <summary>Every server restarts a day before the end, and the two of a pair change roles then.</summary>
     /// <param name="cores">The CPU of a server by whether it is a primary, and by the seconds before the end.</param>
+    /// <param name="activeCores">The active time of some servers. The packaged exporter is too old to report it.</param>
     public static async Task WriteAsync(
-        string folder, IReadOnlyList<EngineServer> servers, EngineServer[] pair, int days, Func<EngineServer, bool, long, double> cores)
+        string folder, IReadOnlyList<EngineServer> servers, EngineServer[] pair, int days, Func<EngineServer, bool, long, double> cores,
+        params (EngineServer Server, double Cores)[] activeCores)
     {
         var (scrapes, text) = (await ScrapeAsync(folder, servers), new StringBuilder());
         var end = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
@@ -41,6 +43,16 @@ internal static class Backfill
                 var value = name.EndsWith("_total", StringComparison.Ordinal) ? counter
                     : double.Parse(found.Groups[2].Value, CultureInfo.InvariantCulture);
                 text.Append(CultureInfo.InvariantCulture, $"{series} {value} {end - ago}\n");
+            }
+        }
+
+        foreach (var (server, active) in activeCores)
+        {
+            var series =
+                $"redis_active_time_main_thread_seconds_total{{job=\"valkey\",instance=\"exporter-{servers.ToList().IndexOf(server)}\"}}";
+            for (var passed = 0; passed <= days * 86_400; passed += Step)
+            {
+                text.Append(CultureInfo.InvariantCulture, $"{series} {active * passed} {end - (days * 86_400) + passed}\n");
             }
         }
 

@@ -72,6 +72,32 @@ public sealed class PrometheusImportTests : IDisposable
         await UntilAsync(rest, "/api/v1/webhooks/1/deliveries", "the shortage is announced", deliveries => deliveries.Items().Any());
     }
 
+    [Fact]
+    public async Task With_io_threads_active_time_counts_and_what_cannot_be_right_is_flagged()
+    {
+        RunningProgram.SkipWithout("promtool");
+        RunningProgram.SkipWithout("prometheus-redis-exporter");
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, ["io-threads 2"]);
+        await using var console = await ConsoleProcess.StartAsync(
+            new Dictionary<string, string> { ["SHARDCONSOLE_Redis__PollMs"] = "1000" },
+            "--fleet", "redis", "--redis", cluster.A.Name, "--node-cpu", "800");
+        await Backfill.WriteAsync(folder.FullName, cluster.Servers, [], 2, (_, _, _) => 0.92, (cluster.A, 0.2), (cluster.B, 0.04));
+        var url = $"https://127.0.0.1:{FreePorts.Take(1)[0]}";
+        using var prometheus = await StartPrometheusAsync(url);
+
+        var output = await Eventually.ValueAsync("load is stored", async () =>
+        {
+            using var import = new RunningProgram(folder.FullName, [
+                "dotnet", ConsoleProcess.Program, "import", "--data", console.Folder, "--prometheus", url, "--selector", "job=\"valkey\"",
+                "--prometheus-ca", "ca.pem", "--prometheus-user", "ann", "--prometheus-password-file", "password", "--dry-run"]);
+            return await import.WaitForExitAsync() == 0 ? import.Output : null;
+        });
+
+        Assert.Matches($@"{cluster.A.Name}\s+25\s%", output);
+        Assert.Contains("the CPU time of exporter-2 can overstate its load", output, StringComparison.Ordinal);
+        Assert.Contains("in the same minutes in which ShardConsole measured", output, StringComparison.Ordinal);
+    }
+
     private static Task UntilAsync(RestClient rest, string path, string what, Func<JsonElement, bool> condition)
     {
         JsonElement last = default;
