@@ -112,6 +112,8 @@ internal interface IScalingStatus
     IReadOnlyList<FleetAlert> Alerts { get; }
 
     /// <summary>The model time from the start of a scale-out until the new primaries carry load.</summary>
-    /// <param name="bytes">The data that one new primary receives.</param>
-    TimeSpan LeadTime(double bytes);
+    TimeSpan LeadTime(CopyVolume volume);
 }
+
+/// <summary>The data that a scale-out copies: to one new primary, and to all of them.</summary>
+internal readonly record struct CopyVolume(double PrimaryBytes, double TotalBytes);

@@ -14,6 +14,7 @@ internal static class CapacityText
         CapacityLimit.Cpu => "CPU",
         CapacityLimit.Disk => "disk I/O",
         CapacityLimit.HotSlot => "one hot slot",
+        CapacityLimit.MissingEvidence => "missing evidence",
         CapacityLimit.Minimum => "the minimum size",
         _ => Show.Word(limit),
     };

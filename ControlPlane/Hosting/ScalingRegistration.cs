@@ -13,7 +13,7 @@ internal static class ScalingRegistration
 {
     public static IServiceCollection AddScaling(this IServiceCollection services, ScalingOptions options)
     {
-        services.AddSingleton(options).AddSingleton<ScalingJournal>()
+        services.AddSingleton(options).AddSingleton<EvidenceReader>().AddSingleton<ScalingJournal>()
             .AddSingleton<IScalingStatus>(provider => provider.GetRequiredService<ScalingJournal>())
             .AddSingleton<CapacityAdvisor>().AddSingleton<ICapacityQueries>(provider => provider.GetRequiredService<CapacityAdvisor>())
             .AddHostedService(provider => provider.GetRequiredService<CapacityAdvisor>());
@@ -26,6 +26,7 @@ internal static class ScalingRegistration
         services.TryAddSingleton<IProvisioner>(provider => options.Command.Length > 0
             ? new CommandProvisioner(options, provider.GetRequiredService<TimeProvider>()) : new StatefulSetProvisioner(options));
         return services.AddSingleton<OwnServers>().AddSingleton<ResizePlanner>().AddSingleton<ResizeProposer>().AddSingleton<ServerSteps>()
+            .AddSingleton<ResizeFactsReader>().AddSingleton<ResizeTrials>()
             .AddSingleton<MoveSteps>().AddSingleton<ResizeDriver>().AddHostedService<ScalingJob>();
     }
 }

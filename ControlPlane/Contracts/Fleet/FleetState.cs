@@ -119,6 +119,12 @@ internal sealed record FleetNode(
     /// <summary>The run_id of a Valkey or Redis server, which changes with each start; empty for our nodes.</summary>
     public string RunId { get; init; } = "";
 
+    /// <summary>Every "host:port" under which a Valkey or Redis server is announced or reached.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
+    /// <summary>A server without maxmemory. Its capacity is then the machine's memory, of which a container may get only a part.</summary>
+    public bool LacksMemoryLimit { get; init; }
+
     /// <summary>A Valkey or Redis server that is configured with I/O threads.</summary>
     public bool HasIoThreads { get; init; }
 

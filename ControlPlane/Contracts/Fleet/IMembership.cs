@@ -22,7 +22,7 @@ internal sealed record Progress(ProgressState State, string Reason = "")
 {
     public static readonly Progress Done = new(ProgressState.Done);
 
-    /// <summary>The identity of a server that has passed its inspection.</summary>
+    /// <summary>The identity of an inspected server that is new and empty. If it is refused all the same, it may be stopped.</summary>
     public NodeId Node { get; init; }
 
     public static Progress Waiting(string reason) => new(ProgressState.Waiting, reason);
@@ -40,7 +40,10 @@ internal sealed record Newcomer(NodeId Node, string? Address);
 /// </summary>
 internal interface IMembership
 {
-    /// <summary>Whether a provisioned server is new and empty. Changes nothing.</summary>
+    /// <summary>What an inspection will not be able to compare, and the remedy; null if it can compare everything.</summary>
+    string? InspectionCaveat => null;
+
+    /// <summary>Whether a provisioned server is new, empty and like the members. Changes nothing.</summary>
     /// <param name="members">The members from before it was requested.</param>
     Task<Progress> InspectAsync(string name, string address, IReadOnlyList<NodeId> members, CancellationToken cancellation);
 

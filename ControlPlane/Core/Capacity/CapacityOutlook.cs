@@ -23,11 +23,14 @@ internal static class CapacityOutlook
         var byId = primaries.ToDictionary(member => member.Member.Id);
         var courses = board.Resources.Where(course => byId.ContainsKey(course.Node)).ToLookup(course => course.Resource);
 
+        // A primary that is down or unreadable still has its data. It counts as an average one.
+        var unseen = (double)board.Members.Count(member => member.TakesLoad) / primaries.Count;
+
         Demand? Other(NodeResource resource, CapacityLimit limit, int step, IReadOnlyList<float> shares)
         {
             var (nodes, basis) = (courses[resource].ToList(), resource == NodeResource.Memory ? memoryBase : 0);
             var room = (board.ComfortZone * Median(nodes.Select(node => CapacityOf(byId[node.Node], resource)))) - basis;
-            var total = nodes.Sum(node => Math.Max(0, (node.PerStep[step] * CapacityOf(byId[node.Node], resource)) - basis));
+            var total = unseen * nodes.Sum(node => Math.Max(0, (node.PerStep[step] * CapacityOf(byId[node.Node], resource)) - basis));
             return room > 0 ? new Demand(limit, room, total / (1 + followers)) { Shares = shares, Followers = followers } : null;
         }
 

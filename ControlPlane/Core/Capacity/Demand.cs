@@ -12,6 +12,9 @@ internal enum CapacityLimit
 
     /// <summary>One segment exceeds a primary's limit by itself. It counts as one primary, and more do not relieve it.</summary>
     HotSlot,
+
+    /// <summary>Fewer primaries might do, but a primary is not measured, or the load is far below its history.</summary>
+    MissingEvidence,
 }
 
 /// <summary>The cluster's demand for one resource in one step, to be packed onto equal primaries.</summary>

@@ -1,15 +1,23 @@
+using System.Net;
+using System.Net.Sockets;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Members;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Carries out what <see cref="MemberRules"/> decides, on connections of its own.</summary>
-internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, TimeProvider time) : IMembership, IDisposable
+internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, ModelClock clock, TimeProvider time) : IMembership, IDisposable
 {
     private const int MaxRemoved = 256;
+
+    /// <summary>ShardConsole's own connections to a member: that of the fleet, and that of this class.</summary>
+    private const int OwnConnections = 2;
+
     private const string ReplicaMigration = "cluster-allow-replica-migration";
 
     /// <summary>A reset server answers CLUSTERDOWN, so it first has to have redirected no client for this long.</summary>
@@ -23,6 +31,9 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
 
     private ClusterRecord Record => fleet.Ledger!.Record;
 
+    public string? InspectionCaveat => fleet.Checks().FirstOrDefault(check => check.Id == MoveChecks.UsersId)?.NotChecked is { } why
+        ? $"The new servers' ACL users cannot be compared with the cluster's: {why} Grant +acl|list, or check them yourself." : null;
+
     public async Task<Progress> InspectAsync(string name, string address, IReadOnlyList<NodeId> members, CancellationToken cancellation)
     {
         if (ReaderOf(address) is not { } reader || await SurveyAsync(cancellation) is not { } cluster)
@@ -31,7 +42,9 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
         }
 
         return await reader.PollAsync(PollDepth.Topology, cancellation) is { } server
-            ? MemberRules.WhyUnfit(name, server, cluster) is { } why ? Progress.Refused(why) : Progress.Done with { Node = IdOf(server) }
+            ? NewcomerRules.WhyUsed(name, server, cluster) is { } used ? Progress.Refused(used)
+                : NewcomerRules.WhyUnlike(name, server, cluster, fleet.Policy) is { } unlike
+                    ? Progress.Refused(unlike) with { Node = IdOf(server) } : Progress.Done with { Node = IdOf(server) }
             : new Progress(
                 reader.Error switch
                 {
@@ -61,7 +74,16 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
             return Progress.Waiting(client!.Problem);
         }
 
-        var work = MemberRules.Join([.. shards.Select(shard => shard.Select(server => polled[server.Node]).ToList())], cluster);
+        var provisioned = new Dictionary<string, IPAddress>();
+        foreach (var server in all)
+        {
+            if (await ResolveAsync(server.Address!, cancellation) is { } ip)
+            {
+                provisioned[polled[server.Node].Self.Id] = ip;
+            }
+        }
+
+        var work = MemberRules.Join([.. shards.Select(shard => shard.Select(s => polled[s.Node]).ToList())], cluster, provisioned);
         if (work.Progress.State == ProgressState.Done)
         {
             await fleet.ChangeRecordAsync(record => record with { InTransit = [] });
@@ -128,9 +150,9 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
         }
 
         await MarkAsync(ids);
-        if (running.Count > 0 && IsRedirecting(running))
+        if (running.Count > 0 && HasClients(running))
         {
-            return Progress.Waiting("Clients are still being redirected from the servers.");
+            return Progress.Waiting("Clients are still connected to the servers, or being redirected from them.");
         }
 
         await fleet.ChangeRecordAsync(record => record with { Removed = [.. record.Removed.Union(ids).TakeLast(MaxRemoved)] });
@@ -157,11 +179,28 @@ internal sealed class RedisMembership(RedisFleet fleet, RedisAccess access, Time
 
     private static NodeId IdOf(NodeSnapshot server) => new Server(server.Self, "", server).NodeId;
 
-    private bool IsRedirecting(List<NodeSnapshot> servers)
+    private static async Task<IPAddress?> ResolveAsync(string address, CancellationToken cancellation)
+    {
+        try
+        {
+            var found = await Dns.GetHostAddressesAsync(ServerAddress.Parse(address)!.Value.Host, cancellation);
+            return found.OrderBy(ip => ip.AddressFamily != AddressFamily.InterNetwork).FirstOrDefault();
+        }
+        catch (Exception e) when (e is SocketException or ArgumentException)
+        {
+            // A name that only --redis-map knows. The newcomer can still call the members.
+            return null;
+        }
+    }
+
+    // An idle client learns of the new owner only from its next request. A faster clock shortens its grace, like a resize's other waits.
+    private bool HasClients(List<NodeSnapshot> servers)
     {
         var (redirects, now) = (servers.Sum(server => server.Info.Count("errorstat_MOVED")), time.GetTimestamp());
         lingering = lingering is { } seen && seen.Redirects == redirects ? seen : (redirects, now, lingering?.Began ?? now);
-        return time.GetElapsedTime(lingering.Value.ChangedAt) < Quiet && time.GetElapsedTime(lingering.Value.Began) < MaxLinger;
+        var waited = time.GetElapsedTime(lingering.Value.Began);
+        return (time.GetElapsedTime(lingering.Value.ChangedAt) < Quiet && waited < MaxLinger)
+            || (servers.Exists(server => server.Info.Number("connected_clients") > OwnConnections) && clock.ToModel(waited) < MaxLinger);
     }
 
     private Task MarkAsync(IEnumerable<string> ids) => ids.All(Record.InTransit.Contains) ? Task.CompletedTask

@@ -15,7 +15,7 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
     ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
-    EstimateWorker? estimates = null)
+    EvidenceReader evidence, EstimateWorker? estimates = null)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -32,12 +32,14 @@ internal sealed class CapacityAdvisor(
         await one.WaitAsync(cancellation);
         try
         {
+            var known = await evidence.ReadAsync(cancellation);
             var inputs = new Inputs(
                 whatIf, settings.Now, forecasts.Latest(LoadMetric.Cpu)?.MadeAt, CapacityBasis.SizeOf(fleet.State, fleet.Capabilities),
-                history.ReadSourcesVersion());
+                history.ReadSourcesVersion(), known.IsInDoubt);
             if (cached?.Inputs != inputs || realTime.GetElapsedTime(cached.At) > Period / 2)
             {
                 var report = await ComputeThreads.RunAsync(() => ComputeAsync(whatIf, cancellation), cancellation);
+                report = report is null ? null : known.Limit(report);
                 cached = report is null ? null : new Cached(inputs, report, realTime.GetTimestamp());
                 latest = whatIf is null ? report : latest;
             }
@@ -64,7 +66,8 @@ internal sealed class CapacityAdvisor(
         while (await timer.WaitForNextTickAsync(stopping))
         {
             // The weeks ahead change only with a forecast or a setting, and a large cluster's report takes a second.
-            if (latest is not { HasForecast: true } report || report.At < forecasts.Latest(LoadMetric.Cpu)?.MadeAt.AddMinutes(1)
+            if ((await evidence.ReadAsync(stopping)).IsInDoubt != cached?.Inputs.IsInDoubt
+                || latest is not { HasForecast: true } report || report.At < forecasts.Latest(LoadMetric.Cpu)?.MadeAt.AddMinutes(1)
                 || cached?.Inputs.Settings != settings.Now || report.Present != CapacityBasis.SizeOf(fleet.State, fleet.Capabilities))
             {
                 await ReportAsync(null, stopping);
@@ -89,7 +92,8 @@ internal sealed class CapacityAdvisor(
         };
     }
 
-    private sealed record Inputs(CapacityWhatIf? WhatIf, SettingsSnapshot Settings, DateTimeOffset? ForecastAt, int Size, long Sources);
+    private sealed record Inputs(
+        CapacityWhatIf? WhatIf, SettingsSnapshot Settings, DateTimeOffset? ForecastAt, int Size, long Sources, bool IsInDoubt);
 
     private sealed record Cached(Inputs Inputs, CapacityReport Report, long At);
 }

@@ -29,8 +29,17 @@ internal sealed record CapacityBasis(
 
         // No group of our own nodes can have more replicas than there are nodes.
         var minimum = Math.Max(settings.MinPrimaries, fleet.Capabilities.HasPrimaries ? 0 : Math.Max(copies, state.MetaReplicas.Count));
-        var rules = new SizeRules(present, minimum, int.MaxValue, scaling.LeadTime(bytes.Sum() / (present + 1.0)));
-        return CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0) is { Count: > 0 } steps
-            ? new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0) : null;
+        if (CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0) is not { Count: > 0 } steps)
+        {
+            return null;
+        }
+
+        // The lead time is that of the largest scale-out in sight: from this size, or else from the lowest that a scale-in could reach.
+        int[] needs = [.. steps.Select(step => step.Need(minimum).Primaries)];
+        var from = needs.Max() <= present && settings.ScaleIn ? needs.Min() : present;
+        var to = Math.Max(from + 1.0, Math.Min(needs.Max(), settings.MaxPrimaries));
+        var lead = scaling.LeadTime(new CopyVolume(bytes.Sum() / (present + 1.0), bytes.Sum() * (1 - (from / to))));
+        var rules = new SizeRules(present, minimum, int.MaxValue, lead);
+        return new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0);
     }
 }

@@ -43,10 +43,14 @@ internal sealed class MoveSteps(
         var isDone = resize.Step == ResizeStep.Draining ? rules.Empty(resize).Count == resize.Servers.Count
             : moves?.State == PlanState.Done && rules.Empty(resize).Count == 0;
         var why = moves is null ? "" : $"Plan {moves.Id[..4]} is {Show.Word(moves.State)}: {moves.Log[^1].Reason.TrimEnd('.')}.";
-        return isDone || plan.State.IsEnded() ? await EndAsync(resize, rules, cancellation)
-            : resize.Attempts >= MaxPlans || moves?.State is PlanState.Halted or PlanState.Rejected
-                ? await EndAsync(resize.Fail(why), rules, cancellation)
+        var result = isDone || plan.State.IsEnded() ? await EndAsync(resize, rules, cancellation)
+            : moves?.State is PlanState.Halted or PlanState.Rejected
+                ? await EndAsync(resize.Fail(why, FailureKind.Stopped), rules, cancellation)
+            : resize.Attempts >= MaxPlans ? await EndAsync(resize.Fail(why), rules, cancellation)
             : await PlanAsync(resize, plan, state, rules, cancellation);
+        var hasFillEnded = resize.Step == ResizeStep.Filling && (result.IsLast || result.Resize.Step != resize.Step);
+        return hasFillEnded && rules.WhyShortOfReplicas(resize, plan.Plan.Resize!.Replicas) is { } loss
+            ? result with { Resize = result.Resize.Fail(loss) } : result;
     }
 
     private async Task<StepResult> PlanAsync(

@@ -12,7 +12,8 @@ internal sealed class NodeMembership(IFleet fleet, TimeProvider realTime) : IMem
 
     /// <summary>The member with this name, or with this address for clients.</summary>
     public static FleetNode? Find(FleetState state, string name, string address) => state.Nodes.FirstOrDefault(node =>
-        node.Member.Name == name || node.Member.Addresses.Endpoint(node.Member.Addresses.ClientPort) == address);
+        node.Member.Name == name || node.Member.Addresses.Endpoint(node.Member.Addresses.ClientPort) == address
+        || node.Aliases.Contains(address));
 
     public async Task<Progress> InspectAsync(string name, string address, IReadOnlyList<NodeId> members, CancellationToken cancellation) =>
         Find(fleet.State, name, address) is { } node

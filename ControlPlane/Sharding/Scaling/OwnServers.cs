@@ -7,7 +7,10 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 /// <summary>The members that a scale-in may remove: those that ShardConsole added, and those that the operator handed over.</summary>
 internal sealed class OwnServers(ScalingJournal journal, ScalingOptions options, IProvisioner provisioner)
 {
-    /// <summary>Newest first.</summary>
+    public IReadOnlyList<string> HandedOver { get; } =
+        options.HandedOver.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+
+    /// <summary>Newest first. A server that was both added and handed over is listed under both names.</summary>
     /// <exception cref="ProvisionException">The provisioner cannot be asked.</exception>
     public async Task<IReadOnlyList<NamedServer>> ListAsync(FleetState state, CancellationToken cancellation)
     {
@@ -20,8 +23,7 @@ internal sealed class OwnServers(ScalingJournal journal, ScalingOptions options,
                 + "\"replicas\" out of Git and of other autoscalers.");
         }
 
-        var handed = options.HandedOver.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        foreach (var name in handed.Reverse().Where(name => stoppable?.Contains(name) != false))
+        foreach (var name in HandedOver.Reverse().Where(name => stoppable?.Contains(name) != false))
         {
             if (await provisioner.LocateAsync(name, cancellation) is { } address && NodeMembership.Find(state, name, address) is { } node)
             {
@@ -29,6 +31,6 @@ internal sealed class OwnServers(ScalingJournal journal, ScalingOptions options,
             }
         }
 
-        return [.. own.DistinctBy(server => server.Node)];
+        return own;
     }
 }

@@ -123,6 +123,8 @@ internal sealed partial class ResizeDriver(
         if (resize.Failure is { } failure && failure != before?.Failure)
         {
             record = record with { Failure = new ResizeFailure(plan.Id, failure, now) };
+            var count = (record.FailedScaleOuts?.Count ?? 0) + (before?.Failure is null ? 1 : 0);
+            record = plan.Plan.Resize!.Change > 0 ? record with { FailedScaleOuts = new(count, plan.Id, resize.FailureKind, now) } : record;
             Failed(log, plan.Id[..4], failure);
         }
 
@@ -164,12 +166,14 @@ internal sealed partial class ResizeDriver(
             }
 
             record = state == PlanState.Done ? record with { Failure = null } : record;
+            record = state == PlanState.Done && wanted.Change > 0 ? record with { FailedScaleOuts = null } : record;
             record = state == PlanState.Done && wanted.Change > 0 && double.IsFinite(resize.StartSeconds) ? record.With(new ResizeTiming(
-                resize.StartSeconds, (realTime.GetUtcNow() - resize.Since).TotalSeconds, (double)plan.Findings.Bytes / wanted.Change))
-                : record;
+                resize.StartSeconds, (realTime.GetUtcNow() - resize.Since).TotalSeconds, (double)plan.Findings.Bytes / wanted.Change,
+                plan.Findings.Bytes)) : record;
         }
 
-        await journal.SaveAsync(record with { Active = null });
+        var released = record.Released.Union(resize.Step == ResizeStep.Stopping ? resize.Servers.Select(server => server.Name) : []);
+        await journal.SaveAsync(record with { Active = null, Released = [.. released.Intersect(own.HandedOver)] });
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Resize {Plan} waits. {Reason}")]

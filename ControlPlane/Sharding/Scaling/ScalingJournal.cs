@@ -6,6 +6,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Capacity;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 using ShardConsole.Shared.Startup;
 
@@ -13,8 +14,8 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
 /// <summary>Stores the <see cref="ScalingRecord"/> in the database, and tells the rest of the control plane about scaling.</summary>
 internal sealed class ScalingJournal(
-    IDbContextFactory<ControlPlaneDb> databases, ScalingOptions options, IFleet fleet, SettingsStore settings, ModelClock clock)
-    : IScalingStatus
+    IDbContextFactory<ControlPlaneDb> databases, ScalingOptions options, IFleet fleet, SettingsStore settings, ModelClock clock,
+    EvidenceReader evidence) : IScalingStatus
 {
     private const string Name = "scaling";
 
@@ -50,9 +51,14 @@ internal sealed class ScalingJournal(
 
     public IReadOnlyList<FleetAlert> Alerts => [.. AlertsOf(record, outlook).OfType<FleetAlert>()];
 
-    public TimeSpan LeadTime(double bytes) => clock.ToModel(TimeSpan.FromSeconds(record.LeadSeconds(
-        bytes, Math.Max(MinStartSeconds, clock.ToReal(TimeSpan.FromMinutes(options.StartMinutes)).TotalSeconds),
-        Math.Clamp(fleet.State.Limits.NodeBytesPerSecond, 1, settings.Now.Planning.CopyBytesPerSecond))));
+    public TimeSpan LeadTime(CopyVolume volume)
+    {
+        var limits = fleet.State.Limits;
+        var nodeRate = Math.Clamp(limits.NodeBytesPerSecond, 1, settings.Now.Planning.CopyBytesPerSecond);
+        return clock.ToModel(TimeSpan.FromSeconds(record.LeadSeconds(
+            volume, Math.Max(MinStartSeconds, clock.ToReal(TimeSpan.FromMinutes(options.StartMinutes)).TotalSeconds), nodeRate,
+            Math.Clamp(limits.ClusterBytesPerSecond, 1, Math.Max(1, limits.MaxConcurrentMoves) * nodeRate))));
+    }
 
     /// <summary>Reads the record again if a save failed, since the database may have committed it all the same.</summary>
     public void ResolveDoubt() => (record, isInDoubt) = (isInDoubt ? Load(databases) : record, false);
@@ -90,10 +96,18 @@ internal sealed class ScalingJournal(
             ? new($"Resize {active.Plan[..4]} is unfinished", "Start with --allow-scaling, so that it can finish or release its servers.")
             : null,
         latest.Problem is { } problem ? new("Scaling is on hold", problem) : null,
+        latest.UnknownServer is { } name
+            ? new("A handed-over server was not found", $"--handed-over names {name}, which is not a member of the cluster. "
+                + "Use the address that the Nodes page shows or the pod's name, or remove it from the list.") : null,
+        evidence.Alert,
     ];
 }
 
 /// <param name="GrowthAt">See <see cref="IScalingStatus.GrowthAt"/>.</param>
 /// <param name="NoResize">See <see cref="IScalingStatus.NoResize"/>.</param>
 /// <param name="Problem">A fault of the provisioner that needs an operator.</param>
-internal sealed record ScalingOutlook(DateTimeOffset? GrowthAt = null, string? NoResize = null, string? Problem = null);
+internal sealed record ScalingOutlook(DateTimeOffset? GrowthAt = null, string? NoResize = null, string? Problem = null)
+{
+    /// <summary>A name in --handed-over that matches no member; null if there is none.</summary>
+    public string? UnknownServer { get; init; }
+}

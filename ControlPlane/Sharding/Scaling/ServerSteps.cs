@@ -61,16 +61,19 @@ internal sealed class ServerSteps(
                 : Progress.Done with { Node = server.Node };
             var isTwice = found.State == ProgressState.Done && servers.Exists(other => other.Node == found.Node);
 
-            // A server that responds but has not passed inspection may be in use. One that never started is only stopped.
-            if (isTwice || found.State == ProgressState.Refused || (isLate && found.State == ProgressState.Waiting))
+            // A server that responds but has not proved to be empty may be in use. One that never started is only stopped.
+            var isRefused = found.State == ProgressState.Refused;
+            if (isTwice || (isRefused && found.Node.IsNone) || (isLate && found.State == ProgressState.Waiting))
             {
-                next = next.Fail(isTwice ? $"{server.Name} was delivered twice." : $"{found.Reason} It was not touched.");
+                next = next.Fail(
+                    isTwice ? $"{server.Name} was delivered twice." : $"{found.Reason} It was not touched.", FailureKind.Permanent);
                 continue;
             }
 
             servers.Add(server with { Node = found.Node });
+            next = isRefused ? next.Fail(found.Reason, FailureKind.Permanent) : next;
             next = isLate && !isAbandoned && found.State == ProgressState.Silent ? next.Fail(found.Reason) : next;
-            waitsFor ??= found.State == ProgressState.Done || isLate ? null : found.Reason;
+            waitsFor ??= found.State == ProgressState.Done || isRefused || isLate ? null : found.Reason;
         }
 
         next = servers.SequenceEqual(resize.Servers) ? next : next with { Servers = servers };
@@ -83,7 +86,9 @@ internal sealed class ServerSteps(
         var progress = await membership.JoinAsync([.. (await LocateAsync(resize, cancellation)).Chunk(1 + replicas)], cancellation);
         var shards = new ResizeRules(fleet.State, fleet.Capabilities.HasPrimaries).ShardsOf(resize.Servers.Select(server => server.Node));
         return progress.State == ProgressState.Done ? new(resize.Enter(ResizeStep.Filling, Now) with { Shards = shards })
-            : FailureOf(progress, resize, Deadline) is { } failure ? new(resize.Fail(failure).Enter(ResizeStep.Removing, Now))
+            : FailureOf(progress, resize, Deadline) is { } failure ? new(resize
+                .Fail(failure, progress.State == ProgressState.Refused ? FailureKind.Permanent : FailureKind.Transient)
+                .Enter(ResizeStep.Removing, Now))
             : new(resize, progress.Reason);
     }
 
@@ -114,7 +119,7 @@ internal sealed class ServerSteps(
     }
 
     private static StepResult Leave(Resize resize, string reason) => new(resize.Fail(
-        $"{reason} These servers still run: {string.Join(", ", resize.Servers.Select(server => server.Name))}."))
+        $"{reason} These servers still run: {string.Join(", ", resize.Servers.Select(server => server.Name))}.", FailureKind.Permanent))
     {
         IsLast = true,
     };

@@ -66,6 +66,24 @@ public sealed class AccessTests
         await scene.AssertOwnerAsync(cluster.B);
     }
 
+    [Theory]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task No_slot_moves_to_a_primary_that_would_refuse_the_application(Engine engine)
+    {
+        const string App = "ACL SETUSER app on >app-secret ~* +@read +@write (~log:* +xadd)";
+        await using var scene = await Scene.StartAsync(engine);
+        var (steering, cluster) = (scene.Steering, scene.Cluster);
+        await cluster.A.RunAsync(App);
+
+        Assert.Contains(
+            $"{cluster.B.Name} lacks the ACL user app", await steering.AbortedAsync(await steering.MoveAsync(0, cluster.B)),
+            StringComparison.Ordinal);
+
+        await cluster.B.RunAsync(App);
+        await steering.DoneAsync(await steering.MoveAsync(0, cluster.B));
+    }
+
     [Fact]
     public async Task The_doctors_lines_mend_missing_statistics_and_primaryauth()
     {

@@ -6,7 +6,7 @@ namespace ShardConsole.EndToEnd.Scaling;
 [Trait("Tier", "Slow")]
 public sealed class BadProvisionerTests
 {
-    // One control plane meets them all. Its fast clock shortens the half hour between two attempts.
+    // One control plane meets them all. Its fast clock shortens the pauses between attempts. From the fifth failure on, a person approves.
     [Fact]
     public async Task A_bad_delivery_stops_the_plan_with_its_reason_and_only_empty_servers_are_stopped()
     {
@@ -33,8 +33,9 @@ public sealed class BadProvisionerTests
         scene.Pool.OnStart = names => cases[Math.Min(calls++, cases.Length - 1)].Answer(names);
 
         await scene.Console.LimitAsync(5, 5);
-        foreach (var (reason, _) in cases)
+        foreach (var (attempt, (reason, _)) in cases.Index())
         {
+            await (attempt < 5 ? Task.CompletedTask : scene.Console.RetryAsync());
             Assert.Contains(reason, await scene.Console.FailureAsync(), StringComparison.Ordinal);
             await scene.Console.LogsAsync(reason);
         }

@@ -55,6 +55,12 @@ internal sealed class ClusterWriter : IAsyncDisposable
                 var isDone = await TryAsync(slot, "INCR") is not null;
                 slots[slot] = slots[slot] with { Acknowledged = slots[slot].Acknowledged + (isDone ? 1 : 0) };
             }
+
+            foreach (var port in connections.Keys.Except(slots.Values.Select(slot => slot.Port)).ToList())
+            {
+                connections.Remove(port, out var unused);
+                unused!.Dispose();
+            }
         }
     }
 

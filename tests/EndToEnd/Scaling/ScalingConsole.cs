@@ -38,6 +38,15 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
 
     public async Task DoneAsync() => Assert.True(await EndAsync() is ("Done", _), $"{evidence}\n{process.Output}");
 
+    /// <summary>Waits until a resize is proposed whose reason contains a text, and returns its id.</summary>
+    public Task<string> ProposedAsync(string text) => Eventually.ValueAsync($"a resize says \"{text}\"", async () =>
+        (await rest.GetAsync("/api/v1/plans?limit=200")).GetProperty("items").EnumerateArray()
+            .Where(plan => Text(plan, "state") == "Proposed" && Text(plan, "reason").Contains(text, StringComparison.Ordinal))
+            .Select(plan => Text(plan, "id")).FirstOrDefault());
+
+    /// <summary>Approves the scale-out that waits for a person after a failure.</summary>
+    public async Task RetryAsync() => Assert.True(await rest.ApproveAsync(await ProposedAsync("no policy will")));
+
     /// <summary>Waits for the next resize to fail, and returns the reason.</summary>
     public async Task<string> FailureAsync()
     {

@@ -27,6 +27,9 @@ internal sealed class ServerPool : IAsyncDisposable
     /// <summary>Changes the lines that "start" prints. An exception makes it fail with that message.</summary>
     public Func<string[], Task<string[]>> OnStart { get; set; } = Task.FromResult;
 
+    /// <summary>Runs for each server once it has started.</summary>
+    public Func<EngineServer, Task> OnLaunch { get; set; } = _ => Task.CompletedTask;
+
     /// <summary>Runs instead of stopping a server, and gets the action that does.</summary>
     public Func<Func<Task>, Task> OnStop { get; set; } = stop => stop();
 
@@ -54,6 +57,7 @@ internal sealed class ServerPool : IAsyncDisposable
         }
 
         await server.StartAsync();
+        await OnLaunch(server);
         return server;
     }
 

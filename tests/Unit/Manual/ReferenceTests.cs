@@ -20,6 +20,9 @@ public sealed class ReferenceTests
     public void The_reference_of_checks_is_current() => AssertCurrent("checks.md", ChecksPage.Generate());
 
     [Fact]
+    public void The_reference_of_resize_checks_is_current() => AssertCurrent("resize-checks.md", ResizeChecksPage.Generate());
+
+    [Fact]
     public void Every_configuration_key_has_a_summary()
     {
         Assert.Contains(ConfigurationKey.All, key => key is { Key: "Scoring:Quantile", Default: "0.9", Flag.Name: "--quantile" });

@@ -20,7 +20,7 @@ internal enum PollDepth
 /// <summary>Polls the server at one address, and reconnects to it. One caller at a time.</summary>
 internal sealed class NodeReader(ServerAddress address, RedisAccess access, TimeProvider time) : IDisposable
 {
-    private static readonly TimeSpan SetupKept = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SetupKept = TimeSpan.FromSeconds(30), RefusalKept = TimeSpan.FromMinutes(10);
 
     /// <summary>A poll waits this long for a server that failed before. The attempt goes on, and a later poll gets its result.</summary>
     private static readonly TimeSpan ShortWait = TimeSpan.FromMilliseconds(200);
@@ -29,6 +29,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private Task<ServerConnection>? connecting;
     private NodeSnapshot? last;
     private DateTimeOffset setupAt;
+    private DateTimeOffset usersAt;
     private bool isCancelRightDue;
 
     /// <summary>Why the last poll failed; null if it did not.</summary>
@@ -119,6 +120,13 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         }
 
         setup = depth.HasFlag(PollDepth.Rights) ? await SetupProbe.WithRightsAsync(server, access, setup) : setup;
+        var users = last?.Users;
+        if (last is null || depth.HasFlag(PollDepth.Rights)
+            || (users is null ? time.GetUtcNow() - usersAt > RefusalKept : isSetupDue || (mayStartJob && self.IsPrimary)))
+        {
+            (users, usersAt) = (await SetupProbe.UsersAsync(server), time.GetUtcNow());
+        }
+
         var owned = view.FirstOrDefault(line => line.Id == (self.PrimaryId ?? self.Id))?.Slots ?? SlotSet.Empty;
 
         // INFO comes last, so that a reset of the counters while they are read shows in it.
@@ -129,6 +137,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var snapshot = new NodeSnapshot(address, at, info, clusterInfo["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
+            Users = users,
             Counters = counted?.Slots,
             PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,
             Errors = last?.Errors.Next(last.Info, info, at) ?? RecentErrors.None,

@@ -36,7 +36,7 @@ internal static class SetupProbe
     {
         var (reply, error) = await server.AskAsync(
             "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
-            "cluster-databases").OrErrorAsync();
+            "cluster-databases", "cluster-announce-client-ipv?").OrErrorAsync();
         var config = reply?.Texts();
         long? Number(string name) => long.TryParse(config?.GetValueOrDefault(name), out var value) ? value : null;
 
@@ -46,6 +46,8 @@ internal static class SetupProbe
             HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
             LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
+            AnnouncesClientAddress = config?.Any(setting =>
+                setting.Key.StartsWith("cluster-announce", StringComparison.Ordinal) && setting.Value.Length > 0),
             IoThreads = Number("io-threads"),
             MinReplicasToWrite = Number("min-replicas-to-write"),
             Databases = Number("cluster-databases"),
@@ -63,6 +65,11 @@ internal static class SetupProbe
             library => library.GetValueOrDefault("library_name")?.ToString() ?? throw new FormatException("FUNCTION LIST has no name."),
             library => Convert.ToHexString(SHA256.HashData(
                 (byte[]?)library.GetValueOrDefault("library_code") ?? throw new FormatException("FUNCTION LIST has no code."))));
+
+    /// <inheritdoc cref="NodeSnapshot.Users"/>
+    public static async Task<AclUsers?> UsersAsync(ServerConnection server) =>
+        (await server.AskAsync("ACL", "LIST").OrErrorAsync()).Reply is { } reply
+            ? new(reply.Items().Select(line => line.ToString())) : null;
 
     /// <summary>Adds the rights that only moves and hot keys need. The server checks a right before it rejects invalid arguments.</summary>
     public static async Task<NodeSetup> WithRightsAsync(ServerConnection server, RedisAccess access, NodeSetup setup)

@@ -72,6 +72,8 @@ internal static class FleetStates
             ServerId = server.Id,
             RunId = info?["run_id"] ?? "",
             HasIoThreads = server.Latest?.Setup.IoThreads > 1 || info?.HasIoThreads == true,
+            Aliases = [.. server.Line.Addresses.Append(server.Latest?.Address ?? address).Select(known => known.ToString())],
+            LacksMemoryLimit = !(info?.Number("maxmemory") > 0),
             Evicts = info?.Evicts ?? false,
             RefusesPolls = server.PollError != PollError.None,
         };

@@ -1,6 +1,4 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Core.Capacity;
-using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
@@ -9,24 +7,6 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 /// <param name="hasPrimaries">Servers come and go as whole shards. Otherwise they do one by one.</param>
 internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
 {
-    /// <summary>The share of the load for which the forecast may be in doubt before a scale-in needs more headroom.</summary>
-    private const double MaxDoubt = 0.4;
-
-    /// <summary>Why too little is known for a scale-in; null if enough is.</summary>
-    public static string? WhyUncertain(ScoreBoard board, double historyDays) =>
-        board.Reactive is not null || historyDays < 1 ? "A scale-in needs a forecast from at least a day of history."
-        : board.Segments.Any(segment => double.IsNaN(segment.Now)) ? "A scale-in needs the measured load of every segment."
-        : null;
-
-    /// <summary>The factor on the traffic that a scale-in leaves room for: 1, or up to 2 after unreliable forecasts.</summary>
-    public static double Headroom(ScoreBoard board, Demand cpu)
-    {
-        var doubt = Enumerable.Range(0, board.Field.SegmentCount)
-            .Sum(segment => board.Field.Means(LoadRole.Lead, segment)[0] * (1.0 - board.Outlook.Trust[segment]))
-            / Math.Max(cpu.Total, cpu.Room);
-        return doubt > MaxDoubt ? 1 + doubt : 1;
-    }
-
     /// <summary>A zone for each new server: the emptiest, and another for each server of a shard. Empty if there are no zones.</summary>
     public IReadOnlyList<string> Zones(int primaries, int replicas)
     {
@@ -48,7 +28,8 @@ internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
     public IReadOnlyList<(int Primaries, IReadOnlyList<NamedServer> Servers)> Removable(
         IReadOnlyList<NamedServer> own, IReadOnlyList<string>? stopOrder)
     {
-        var byNode = own.DistinctBy(server => server.Node).ToDictionary(server => server.Node);
+        own = [.. own.DistinctBy(server => server.Node)];
+        var byNode = own.ToDictionary(server => server.Node);
         var ordered = stopOrder?.Select(name => own.FirstOrDefault(server => server.Name == name)).TakeWhile(server => server is not null)
             ?? own;
         var (sets, taken, primaries) = (new List<(int, IReadOnlyList<NamedServer>)>(), new List<NamedServer>(), 0);
@@ -87,6 +68,14 @@ internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
             .Select(node => $"{NameOf(node)} now serves a shard with {NameOf(UnitOf(node).Except(nodes).First())}, which is to stay.")
             .FirstOrDefault()
         ?? (hasPrimaries && ShardsOf(nodes).Count != primaries ? "The servers no longer form the shards that were to be removed." : null);
+
+    /// <summary>Why a new shard that owns segments is less redundant than it was meant to be; null if none is.</summary>
+    public string? WhyShortOfReplicas(Resize resize, int replicas) => (
+        from shard in resize.Shards.Where(state.Map.Owners.Contains).Select(state.Map.Find).OfType<ShardInfo>()
+        let working = shard.Replicas.Count(node => node != shard.PreferredLeader && state.Find(node) is { IsServing: true })
+        where working < replicas
+        select $"{NameOf(shard.PreferredLeader)} owns slots with {working} of {replicas} replicas, because a new server failed. "
+            + "Attach another server to it with CLUSTER REPLICATE.").FirstOrDefault();
 
     /// <summary>The nodes that lead the shards of a resize now. A failover changes them.</summary>
     public IReadOnlyList<NodeId> Leaders(Resize resize) => hasPrimaries

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
 
@@ -14,6 +15,18 @@ internal enum ResizeStep
     Draining,
     Removing,
     Stopping,
+}
+
+/// <summary>What a failure says about the next attempt, in ascending severity. Persisted by number, append-only.</summary>
+internal enum FailureKind
+{
+    Transient,
+
+    /// <summary>A person stopped the moves.</summary>
+    Stopped,
+
+    /// <summary>The next attempt would fail alike, or servers were left running.</summary>
+    Permanent,
 }
 
 /// <summary>A server by the provisioner's name for it.</summary>
@@ -46,6 +59,8 @@ internal sealed record Resize(string Plan, ResizeStep Step, DateTimeOffset Since
     /// <summary>Why the resize failed; null while it has not.</summary>
     public string? Failure { get; init; }
 
+    public FailureKind FailureKind { get; init; }
+
     /// <summary>Real seconds in the steps before the fill; NaN after a hold, which says nothing about the next time.</summary>
     public double StartSeconds { get; init; }
 
@@ -57,14 +72,20 @@ internal sealed record Resize(string Plan, ResizeStep Step, DateTimeOffset Since
         StartSeconds = StartSeconds + (Step < ResizeStep.Filling ? (now - Since).TotalSeconds : 0),
     };
 
-    public Resize Fail(string reason) => this with { Failure = Failure is null ? reason : $"{Failure} {reason}" };
+    public Resize Fail(string reason, FailureKind kind = FailureKind.Transient) =>
+        this with { Failure = Failure is null ? reason : $"{Failure} {reason}", FailureKind = kind > FailureKind ? kind : FailureKind };
 }
 
 internal sealed record ShardCopies(ShardId Shard, int Servers);
 
 /// <summary>How long a scale-out took, in real seconds.</summary>
 /// <param name="Bytes">The data that each new primary received.</param>
-internal sealed record ResizeTiming(double StartSeconds, double FillSeconds, double Bytes);
+/// <param name="TotalBytes">The data that all of them received; 0 in older records.</param>
+internal sealed record ResizeTiming(double StartSeconds, double FillSeconds, double Bytes, double TotalBytes = 0);
+
+/// <summary>The scale-outs that have failed since the last one that succeeded.</summary>
+/// <param name="Plan">With <paramref name="Kind"/> and <paramref name="At"/> in model time, the latest of them.</param>
+internal sealed record FailedScaleOuts(int Count, string Plan, FailureKind Kind, DateTimeOffset At);
 
 /// <summary>The latest resize, if it failed.</summary>
 /// <param name="At">Model time.</param>
@@ -87,11 +108,22 @@ internal sealed record ScalingRecord
 
     public ResizeFailure? Failure { get; init; }
 
+    public FailedScaleOuts? FailedScaleOuts { get; init; }
+
+    /// <summary>The handed-over servers that a scale-in has removed.</summary>
+    public IReadOnlyList<string> Released { get; init; } = [];
+
     public ScalingRecord With(ResizeTiming timing) => this with { Timings = [.. Timings.TakeLast(KeptTimings - 1), timing] };
 
     /// <summary>Real seconds until a new primary carries load, by the slowest recent scale-out.</summary>
-    /// <param name="startSeconds">With <paramref name="bytesPerSecond"/>, what is assumed before the first.</param>
-    public double LeadSeconds(double bytes, double startSeconds, double bytesPerSecond) => (1 + Reserve) * (Timings.Count == 0
-        ? startSeconds + (bytes / bytesPerSecond)
-        : Timings.Max(t => t.StartSeconds) + Timings.Max(t => t.FillSeconds + (Math.Max(0, bytes - t.Bytes) / bytesPerSecond)));
+    /// <param name="startSeconds">What is assumed before the first.</param>
+    /// <param name="nodeRate">With <paramref name="clusterRate"/>, the limits of copying in bytes per second.</param>
+    public double LeadSeconds(CopyVolume volume, double startSeconds, double nodeRate, double clusterRate)
+    {
+        double CopySeconds(double primaryBytes, double totalBytes) => Math.Max(primaryBytes / nodeRate, totalBytes / clusterRate);
+
+        var copy = CopySeconds(volume.PrimaryBytes, volume.TotalBytes);
+        return (1 + Reserve) * (Timings.Count == 0 ? startSeconds + copy
+            : Timings.Max(t => t.StartSeconds) + Timings.Max(t => t.FillSeconds + Math.Max(0, copy - CopySeconds(t.Bytes, t.TotalBytes))));
+    }
 }

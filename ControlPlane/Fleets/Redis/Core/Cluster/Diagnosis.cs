@@ -97,6 +97,9 @@ internal static class Diagnosis
                 FindingLevel.Note,
                 "This server allows replica migration. A scale-in has to turn that off on it, and needs +config|set for that.",
                 server.Run("CONFIG SET cluster-allow-replica-migration no")),
+            now.Users is not null || now.Setup.Dialect == MigrationDialect.None ? null : new(
+                FindingLevel.Note, "Without ACL LIST, a move is not checked for users that its target lacks.",
+                server.Run($"ACL SETUSER {user} '+acl|list'")),
             .. now.Setup.Denied.Select(right => Right(server, user, right, LevelOf(right, now.Setup))),
             now.Setup is not { Dialect: MigrationDialect.Export, DeniedJobList: null } ? null : now.Setup.MayCancel switch
             {

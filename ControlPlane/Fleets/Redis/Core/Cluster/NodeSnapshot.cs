@@ -21,6 +21,9 @@ internal sealed record NodeSnapshot(
     /// <summary>A digest of the code of each function library, by name; null if they cannot be listed.</summary>
     public IReadOnlyDictionary<string, string>? Libraries { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>Null if they cannot be listed.</summary>
+    public AclUsers? Users { get; init; } = AclUsers.None;
+
     /// <summary>Its atomic migrations, ended ones too. Current only in polls that read them.</summary>
     public ImmutableArray<EngineJob> Jobs { get; init; } = [];
 
@@ -49,6 +52,9 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     public long? MinReplicasToWrite { get; init; }
 
     public long? Databases { get; init; }
+
+    /// <summary>CLUSTER NODES shows its address for clients, which need not reach its cluster bus. Null without CONFIG GET.</summary>
+    public bool? AnnouncesClientAddress { get; init; }
 
     /// <summary>The server refuses clients that do not authenticate.</summary>
     public bool RequiresAuth { get; init; }

@@ -1,4 +1,4 @@
-using ShardConsole.ControlPlane.Contracts;
+using System.Net;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
@@ -15,23 +15,10 @@ internal sealed record MemberWork(Progress Progress, params IReadOnlyList<Member
 /// <summary>Decides how servers join and leave a Valkey or Redis Cluster.</summary>
 internal static class MemberRules
 {
-    /// <summary>Why a server cannot become a member; null if it is new, empty and like the others.</summary>
-    public static string? WhyUnfit(string name, NodeSnapshot server, Topology cluster)
-    {
-        var primaries = cluster.Servers.Where(s => cluster.Owners.Contains(s.Id)).Select(s => s.Latest?.Info).OfType<ServerInfo>().ToList();
-        return cluster.Servers.Any(s => s.Id == server.Self.Id) ? $"{name} is already a member of the cluster."
-            : server.View.Length > 1 ? $"{name} belongs to another cluster, or did and has its nodes.conf."
-            : server.Info.Keys > 0 ? $"{name} has {Show.Of(server.Info.Keys, "key")}. A new server needs an empty data folder."
-            : server.Self.Slots.Count > 0 ? $"{name} owns slots. A new server needs an empty data folder."
-            : primaries.Find(info => info.IsValkey != server.Info.IsValkey || info.Release > server.Info.Release) is { } other
-                ? $"{name} runs {server.Info.Version}, and the cluster {other.Version}."
-            : primaries.Exists(info => info["aof_enabled"] == "1") && server.Info["aof_enabled"] != "1"
-                ? $"{name} has no AOF, unlike the cluster's primaries."
-            : null;
-    }
-
     /// <param name="shards">Each a primary, then its replicas.</param>
-    public static MemberWork Join(IReadOnlyList<IReadOnlyList<NodeSnapshot>> shards, Topology cluster)
+    /// <param name="provisioned">By a newcomer's id, the IP address that its provisioner gave it, where that is known.</param>
+    public static MemberWork Join(
+        IReadOnlyList<IReadOnlyList<NodeSnapshot>> shards, Topology cluster, IReadOnlyDictionary<string, IPAddress> provisioned)
     {
         var newcomers = shards.SelectMany(shard => shard).ToList();
         var members = cluster.Servers.Select(s => s.Now).OfType<NodeSnapshot>().ToList();
@@ -41,8 +28,12 @@ internal static class MemberRules
         // Meeting every member takes a fraction of the time that gossip needs.
         MemberCommand[] meetings =
         [
-            .. newcomers.SelectMany(server => known.Where(line => !Knows(server, line.Id))
-                .Select(line => new MemberCommand(server, "MEET", line.Ip, line.Port, line.BusPort))),
+            .. from server in newcomers
+               from line in known
+               where !Knows(server, line.Id)
+               let member = members.First(m => m.Self.Id == line.Id)
+               from meeting in Meetings(server, member, line, provisioned.GetValueOrDefault(server.Self.Id))
+               select meeting,
         ];
         var unknown = newcomers.Find(server => !members.Concat(newcomers).All(m => Knows(m, server.Self.Id) && Knows(server, m.Self.Id)));
         if (unknown is not null || meetings.Length > 0)
@@ -114,6 +105,21 @@ internal static class MemberRules
         from line in member.Now!.View
         where removed.Contains(line.Id) && !cluster.Owners.Contains(line.Id) && member.Line.PrimaryId != line.Id
         select new MemberCommand(member.Now!, "FORGET", line.Id);
+
+    // MEET takes only the IP address of a cluster bus. Where the member may list a name or its clients' address, it calls the newcomer.
+    private static IEnumerable<MemberCommand> Meetings(NodeSnapshot newcomer, NodeSnapshot member, NodeEntry listed, IPAddress? ip)
+    {
+        var isBusAddress = IPAddress.TryParse(listed.Ip, out _) ? !member.Setup.AnnouncesClientAddress : false;
+        if (isBusAddress != false)
+        {
+            yield return new MemberCommand(newcomer, "MEET", listed.Ip, listed.Port, listed.BusPort);
+        }
+
+        if (isBusAddress != true && ip is not null)
+        {
+            yield return new MemberCommand(member, "MEET", ip.ToString(), newcomer.Self.Port, newcomer.Self.BusPort);
+        }
+    }
 
     private static bool Knows(NodeSnapshot server, string id) => server.View.Any(line => line.Id == id && !line.InHandshake);
 }

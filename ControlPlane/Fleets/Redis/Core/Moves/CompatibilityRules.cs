@@ -39,6 +39,11 @@ internal static class CompatibilityRules
                 + $"{library.Key} of {pair.From.Name}. Load the same code on every primary with FUNCTION LOAD REPLACE."));
     }
 
+    // ShardConsole's own rights have checks of their own.
+    public static IEnumerable<Objection?> Users(PairCase pair) => UsersExcept(pair.Policy.User, pair);
+
+    public static IEnumerable<Objection?> AllUsers(PairCase pair) => UsersExcept(null, pair);
+
     public static IEnumerable<Objection?> Databases(PairCase pair) =>
     [
         (pair.From.Now!.Info.HighestDatabase, pair.To.Now!.Setup.Databases) switch
@@ -56,4 +61,13 @@ internal static class CompatibilityRules
             $"{pair.To.Name} has maxmemory-policy {pair.To.Now.Info["maxmemory_policy"]}, so it could evict keys that {pair.From.Name} "
             + $"keeps under {pair.From.Now.Info["maxmemory_policy"]}. Give both the same policy."),
     ];
+
+    private static IEnumerable<Objection?> UsersExcept(string? exempt, PairCase pair) =>
+        (pair.From.Now!.Users, pair.To.Now!.Users) is not ({ } source, { } target) ? []
+        : source.LostOn(target).Where(lost => lost.User != exempt).Select(lost => new Objection(pair.To, lost.Loss switch
+        {
+            AclLoss.User => $"{pair.To.Name} lacks the ACL user {lost.User} of {pair.From.Name}, or has it disabled.",
+            AclLoss.Password => $"The ACL user {lost.User} lacks a password on {pair.To.Name} that it has on {pair.From.Name}.",
+            _ => $"The ACL user {lost.User} has other rights on {pair.To.Name} than on {pair.From.Name}.",
+        } + " Its clients would be refused there. Make ACL LIST the same on both."));
 }

@@ -7,6 +7,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 /// <summary>The one table of the checks of a move. The jobs, the doctor, the Migrations page and the manual all use it.</summary>
 internal static class MoveChecks
 {
+    public const string UsersId = "users";
+
     /// <summary>In the order in which they are made.</summary>
     public static readonly IReadOnlyList<MoveCheck> All =
     [
@@ -33,6 +35,13 @@ internal static class MoveChecks
         new MoveCheck<PairCase>(
             "functions", Refused, "the target has the source's function libraries, with the same code. Redis copies missing ones",
             CompatibilityRules.Functions),
+        new MoveCheck<PairCase>(
+            UsersId, Refused,
+            "the source's other ACL users have their passwords and rights on the target. Without ACL LIST, it is reported as not checked",
+            CompatibilityRules.Users)
+        {
+            Caveat = server => server.Now is { Users: null } ? $"{server.Name} does not allow ACL LIST." : null,
+        },
         new MoveCheck<PairCase>("databases", Refused, "the target has every database that the source uses", CompatibilityRules.Databases),
         new MoveCheck<PairCase>(
             "eviction-policy", Refused, "keys that the source never evicts do not become evictable", CompatibilityRules.EvictionPolicy),

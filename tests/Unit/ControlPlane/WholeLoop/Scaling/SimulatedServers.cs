@@ -14,8 +14,16 @@ internal sealed class SimulatedServers(SimulatedFleet fleet, TimeSpan delay, Tim
 
     public int Requests => requests.Count;
 
+    /// <summary>While it is set, every request fails with this message.</summary>
+    public string? Fault { get; set; }
+
     public async Task<Delivery> StartAsync(ServerRequest request, CancellationToken cancellation)
     {
+        if (Fault is not null)
+        {
+            throw new ProvisionException(Fault);
+        }
+
         requests.TryAdd(request.Id, (time.GetUtcNow() + delay, request.Count, []));
         var (readyAt, count, names) = requests[request.Id];
         if (time.GetUtcNow() < readyAt)

@@ -1,0 +1,106 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Sharding.Capacity.Core;
+using ShardConsole.ControlPlane.Sharding.Scaling.Core;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Scaling;
+
+/// <summary>Five primaries with room for 100 millicores each, and a day of nearly level load.</summary>
+public sealed class ResizeDecisionTests
+{
+    private const double Low = 200, High = 650;
+
+    private static readonly DateTimeOffset Now = new(2026, 3, 4, 11, 0, 0, TimeSpan.Zero);
+
+    /// <summary>For each check, a change of the facts that makes it fail.</summary>
+    private static readonly Dictionary<string, Func<ResizeFacts, ResizeFacts>> Faults = new()
+    {
+        ["moves"] = f => f with { AdviceOnly = "It only watches." },
+        ["provisioner"] = f => f with { ProvisionerFault = "Forbidden." },
+        ["primaries-up"] = f => f with { DownPrimary = "a" },
+        ["first-report"] = f => f with { Evidence = f.Evidence with { Unreported = "a" } },
+        ["not-refused"] = f => f with { Ended = [Ended(7, PlanState.Rejected)] },
+        ["retry"] = f => f with { Failures = new(3, "abcd", FailureKind.Transient, Now.AddMinutes(-8)) },
+        ["fill"] = f => f with { FillObstacle = "No segment could move." },
+        ["will-not-repeat"] = f => f with { Failures = new(1, "abcd", FailureKind.Permanent, Now.AddDays(-3)) },
+        ["maximum"] = f => f with { Settings = f.Settings with { MaxPrimaries = 6 } },
+        ["enabled"] = f => f with { Settings = f.Settings with { ScaleIn = false } },
+        ["removable"] = f => f with { Removable = 0 },
+        ["servers-up"] = f => f with { DownServer = "replica" },
+        ["measured"] = f => f with { Evidence = f.Evidence with { Unmeasured = "a" } },
+        ["not-failed"] = f => f with { Ended = [Ended(4, PlanState.Failed)] },
+        ["forecast"] = f => f with { HasForecast = false },
+        ["usual-load"] = f => f with { Evidence = f.Evidence with { UsualMillicores = 2.1 * f.Evidence.Millicores } },
+        ["limits"] = f => f with { UnlimitedPrimary = "a" },
+        ["margin"] = f => f with { ForecastDoubt = 1, Steps = [.. f.Steps.Select(step => step.Times(1.02))] },
+        ["rest"] = f => f with { Ended = [Ended(5, PlanState.Done)] },
+        ["lasting"] = f => f with { Fits = [new(Now.AddMinutes(-11), 3), new(Now.AddMinutes(-9), 5), new(Now.AddMinutes(-1), 3)] },
+        ["drain"] = f => f with { DrainObstacle = "b would be overloaded." },
+    };
+
+    public static TheoryData<string> Checks => [.. ResizeChecks.All.Select(check => check.Id)];
+
+    [Theory]
+    [MemberData(nameof(Checks))]
+    public void A_failed_check_has_the_effect_of_its_row_and_no_other(string id)
+    {
+        var lowered = Facts(Low) with { Settings = new() { ScaleIn = true, MaxPrimaries = 4 } };
+        ResizeDecision[] decisions = [.. new[] { Facts(High), Facts(Low), lowered }.Select(facts => ResizeDecision.Of(Faults[id](facts)))];
+
+        int?[] sizes = ResizeChecks.All.Single(check => check.Id == id).Otherwise switch
+        {
+            ResizeEffect.NoResize => [null, null, null],
+            ResizeEffect.NoScaleOut => [null, 3, 4],
+            ResizeEffect.NeedsPerson => [7, 3, 4],
+            ResizeEffect.SmallerScaleOut => [6, 3, 3],
+            ResizeEffect.NoScaleIn => [7, null, null],
+            _ => [7, null, 4],
+        };
+        Assert.Equal(sizes, decisions.Select(decision => decision.Change?.To));
+        Assert.Equal([id], decisions.Select(decision => decision.Hold?.Check.Id).OfType<string>().Distinct());
+    }
+
+    [Theory]
+    [InlineData(6, true)]
+    [InlineData(7, false)]
+    public void A_refused_scale_out_does_not_delay_one_that_is_larger_or_has_become_due(int refused, bool wasDue) => Assert.Equal(
+        7, ResizeDecision.Of(Facts(High) with { Ended = [Ended(refused, PlanState.Rejected) with { WasDue = wasDue }] }).Change?.To);
+
+    [Theory]
+    [InlineData(Low, Low, null)]
+    [InlineData(330, Low, "the load now needs 4 primaries")]
+    [InlineData(20, Low, "the load is far below its history")]
+    public void A_scale_in_is_cancelled_by_a_surge_or_an_outage(double load, double usual, string? reason) =>
+        Assert.Equal(reason, ResizeDecision.WhyCancel(Facts(load) with { Evidence = new(load, usual, 10) }, new PlanResize(5, 3, 0, [])));
+
+    [Theory]
+    [InlineData("100 90 0 110 95 105 98 101", 100)]
+    [InlineData("100 90 104 110 95 105 0 101", 100)]
+    [InlineData("100 90 104 110 95 31 30 29", 30)]
+    [InlineData("10 12 11 9 95 105 98 101", 12)]
+    public void The_usual_load_ignores_a_past_outage_and_follows_a_weekend_or_a_lasting_drop(string lows, double usual) => Assert.Equal(
+        usual, LoadEvidence.Usual(LoadEvidence.DaysAgo.Zip(lows.Split(' ').Select(low => double.Parse(low, null))).ToDictionary()), 2.0);
+
+    private static EndedResize Ended(int to, PlanState state) => new(
+        "abcd", new PlanResize(state == PlanState.Done ? 4 : 5, to, 0, []), state, Now.AddMinutes(-20), HasRun: state == PlanState.Done,
+        IsRefused: state == PlanState.Rejected, WasDue: true);
+
+    private static ResizeFacts Facts(double load)
+    {
+        var (random, span) = (new Random(7), TimeSpan.FromMinutes(30));
+        StepDemand[] steps =
+        [
+            .. Enumerable.Range(0, 48)
+                .Select(k => new StepDemand(Now + (k * span), span, [new(CapacityLimit.Cpu, 100, load + random.Next(9))])),
+        ];
+        return new ResizeFacts(
+            Now, new() { ScaleIn = true, MaxPrimaries = 9 }, steps, new SizeRules(5, 3, int.MaxValue, span), new(load, load, 10))
+        {
+            HasForecast = true,
+            DataBytes = 1 << 30,
+            Removable = 2,
+            Fits = [new(Now.AddMinutes(-11), 3)],
+        };
+    }
+}
