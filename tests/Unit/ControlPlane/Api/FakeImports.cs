@@ -10,7 +10,9 @@ internal sealed class FakeImports : IImportDesk
 {
     public List<(string FileName, string Content, string By)> Taken { get; } = [];
 
-    public IReadOnlyList<ImportRow> List() => [.. Taken.Select((t, i) => new ImportRow(
+    public List<ImportRow> Ended { get; } = [];
+
+    public IReadOnlyList<ImportRow> List() => [.. Ended, .. Taken.Select((t, i) => new ImportRow(
         i + 1, t.FileName, "waiting", 0, t.Content.Length, 0, 0, [], null, null, null, TestClock.Start))];
 
     public async Task<Outcome> UploadAsync(string fileName, Stream content, ImportSettings settings, string by, CancellationToken cancellation)

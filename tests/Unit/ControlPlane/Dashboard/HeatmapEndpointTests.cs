@@ -13,6 +13,7 @@ namespace ShardConsole.Unit.ControlPlane.Dashboard;
 public sealed class HeatmapEndpointTests : IDisposable
 {
     private readonly PlanWorld world = new();
+    private readonly FakeImports imports = new();
 
     public void Dispose() => world.Dispose();
 
@@ -40,6 +41,20 @@ public sealed class HeatmapEndpointTests : IDisposable
         Assert.Contains(expected, problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("done", 2, true)]
+    [InlineData("done", 900, false)]
+    [InlineData("taken back", 2, false)]
+    public async Task A_view_that_overlaps_an_import_is_marked_as_estimated(string state, int endedHoursAgo, bool isMarked)
+    {
+        var end = new FakeCluster(world.Fleet).Summary().Now.AddHours(-endedHoursAgo);
+        imports.Ended.Add(new ImportRow(1, "Prometheus", state, 0, 0, 0, 0, [], end.AddDays(-3), end, null, end) { IsEstimated = true });
+
+        var (_, frame) = await AskAsync("");
+
+        Assert.Equal(isMarked ? end.ToUnixTimeMilliseconds() : 0, frame.GetProperty("marks").TryGetProperty("estimatedUntil", out var until) ? until.GetInt64() : 0);
+    }
+
     private async Task<(int Status, JsonElement Problem)> AskAsync(string query)
     {
         var cluster = new FakeCluster(world.Fleet);
@@ -47,12 +62,13 @@ public sealed class HeatmapEndpointTests : IDisposable
         builder.WebHost.UseTestServer();
         builder.Services.AddAuthentication();
         builder.Services.AddAuthorizationBuilder().AddPolicy("viewer", p => p.RequireAssertion(_ => true));
-        builder.Services.AddSingleton<IClusterQueries>(cluster).AddSingleton<IHistoryReader>(cluster).AddSingleton<IForecastReader>(cluster).AddSingleton<IPlanDesk>(world.Desk).AddSingleton<HeatmapSource>();
+        builder.Services.AddSingleton<IClusterQueries>(cluster).AddSingleton<IHistoryReader>(cluster).AddSingleton<IForecastReader>(cluster).AddSingleton<IPlanDesk>(world.Desk).AddSingleton<IImportDesk>(imports).AddSingleton<HeatmapSource>();
         await using var app = builder.Build();
         app.UseAuthorization();
         HeatmapEndpoint.Map(app);
         await app.StartAsync(TestContext.Current.CancellationToken);
         using var client = app.GetTestClient();
+        client.DefaultRequestHeaders.Accept.ParseAdd("application/json");
 
         using var answer = await client.GetAsync(new Uri($"{HeatmapEndpoint.Path}?{query}", UriKind.Relative), TestContext.Current.CancellationToken);
 
