@@ -36,7 +36,8 @@ internal static class NewcomerRules
         return WhyOtherSettings(name, server.Info, primaries.ConvertAll(primary => primary.Now!.Info))
             ?? (server.Users is null && primaries.Exists(primary => primary.Now!.Users is not null)
                 ? $"{name} refuses ACL LIST, unlike the cluster's primaries. Give its users the same rights." : null)
-            ?? pairs.SelectMany(pair => MoveRules.SelectMany(rule => rule(pair))).FirstOrDefault(objection => objection is not null)?.Reason;
+            ?? pairs.SelectMany(pair => MoveRules.SelectMany(rule => rule(pair)))
+                .FirstOrDefault(objection => objection is not null)?.Reason;
     }
 
     private static string? WhyOtherSettings(string name, ServerInfo info, List<ServerInfo> primaries) =>
