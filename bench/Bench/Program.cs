@@ -23,6 +23,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     ForecastBench.Create(),
     AccuracyBench.Create(),
     CycleBench.Create(),
+    IrregularBench.Create(),
     ScoreBench.Create(),
     EventBench.Create(),
     PatternBench.Create(),

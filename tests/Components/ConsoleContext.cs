@@ -57,6 +57,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IPatternQueries>(Patterns).AddSingleton<ISeasonQueries>(Patterns);
         Services.AddSingleton<IEventDesk>(Events).AddSingleton<IScoreQueries>(Scores);
         Services.AddSingleton<ICapacityQueries>(new Unit.ControlPlane.Api.FakeCapacity());
+        Services.AddSingleton<IUnusualQueries, FakeUnusual>();
         Services.AddSingleton<IClusterDirectory, FakeDirectory>();
         Services.AddSingleton<IHistoryLoader, Unit.ControlPlane.Api.FakePrometheus>();
         Services.AddSingleton<IMemberQueries>(Members).AddSingleton<IMemberDesk>(Members).AddSingleton<IJoinDesk>(Members).AddSingleton<IIntegrityQueries>(Members).AddSingleton<IIntegrityDesk>(Members);

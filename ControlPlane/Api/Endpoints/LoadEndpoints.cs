@@ -39,6 +39,7 @@ internal static class LoadEndpoints
             .Produces<QualityReport>().ProducesValidationProblem();
         HorizonEndpoints.Map(api);
         BacktestEndpoints.Map(api);
+        UnusualEndpoints.Map(api);
         api.MapPost("/forecasts", RunAsync).RequireAuthorization(Roles.Operator).WithTags("forecasts").WithName("RunForecast")
             .WithSummary("Run a forecast now, or wait for the running one").WithDescription(AsyncAnswer.Words)
             .Produces<ForecastMade>().Produces<OperationView>(StatusCodes.Status202Accepted).ProducesProblem(StatusCodes.Status409Conflict);

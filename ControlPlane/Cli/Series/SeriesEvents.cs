@@ -27,7 +27,7 @@ internal sealed class SeriesEvents(EventFile file, InputWarnings warnings)
 
         foreach (var entry in events)
         {
-            if (unmatched.TryAdd(entry.Line, entry.Target) && entry.Event is { Factor: null, Rule.Repeat: EventRepeat.Once })
+            if (unmatched.TryAdd(entry.Line, entry.Target) && entry.Event is { Factor: null, IsMark: false, Rule.Repeat: EventRepeat.Once })
             {
                 warnings.Add(entry.Line, EventFile.NoFactor);
             }

@@ -11,7 +11,10 @@ internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, Fo
     /// <summary>Whether it is the forecast of CPU times a ratio per segment.</summary>
     public bool IsDerived { get; init; }
 
-    /// <summary>The mean of every five minutes of the day, [bucket][segment]. It is not stored, and empty in a derived forecast.</summary>
+    /// <summary>
+    /// The load to plan for in every five minutes of the day, [bucket][segment]: the mean, or a peak that may come. It is not stored, and
+    /// empty in a derived forecast.
+    /// </summary>
     public IReadOnlyList<float[]> Path { get; init; } = [];
 }
 

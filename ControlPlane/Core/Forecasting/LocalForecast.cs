@@ -14,14 +14,21 @@ internal static class LocalForecast
     {
         if ((zone.BaseUtcOffset == TimeSpan.Zero && !zone.SupportsDaylightSavingTime) || state.Length < 2 || step >= TimeSpan.FromDays(1))
         {
+            // Step numbers tell the day of the week.
+            if (step > TimeSpan.Zero && step < TimeSpan.FromDays(1))
+            {
+                state.First = (last.UtcTicks / step.Ticks) - state.Length + 1;
+            }
+
             core.Fit(state);
             core.Forecast(state, path);
             return;
         }
 
         var buckets = new LocalBuckets(zone, step);
-        var laid = new SeriesState(state.Cadence);
-        foreach (var k in buckets.Order(last - (step * (state.Length - 1)), state.Length))
+        var start = last - (step * (state.Length - 1));
+        var laid = new SeriesState(state.Cadence) { First = buckets.NextAt(start) };
+        foreach (var k in buckets.Order(start, state.Length))
         {
             SeriesIntake.Push(laid, k == LocalBuckets.Skipped || float.IsNegative(state.Values[k]) ? float.NaN : state.Values[k]);
         }

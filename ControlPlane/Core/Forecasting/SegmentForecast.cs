@@ -35,7 +35,7 @@ internal sealed class SegmentForecast
 
     public double[] Sd { get; } = new double[ForecastSteps.Count];
 
-    /// <summary>The mean of every five minutes of the day.</summary>
+    /// <summary>The load to plan for in every five minutes of the day: the mean plus <see cref="ForecastPath.Reserve"/>.</summary>
     public float[] Path { get; } = new float[ForecastSteps.BucketsPerDay];
 
     /// <summary>Expert that weighs most an hour ahead.</summary>
@@ -64,7 +64,6 @@ internal sealed class SegmentForecast
     {
         var forecast = new SegmentForecast();
         core.Forecast(state, path, fleet);
-        RecurringPeaks.Restore(state, path);
         if (fleet is not { HasProfile: true })
         {
             YoungForecast.Limit(state, path);
@@ -72,7 +71,7 @@ internal sealed class SegmentForecast
 
         for (var bucket = 0; bucket < forecast.Path.Length; bucket++)
         {
-            forecast.Path[bucket] = (float)path.Mean[ahead[bucket] - 1];
+            forecast.Path[bucket] = (float)(path.Mean[ahead[bucket] - 1] + path.Reserve[ahead[bucket] - 1]);
         }
 
         forecast.Model = Experts.Names[path.Best[Array.IndexOf(state.Cadence.Grid, 12)]];
@@ -166,10 +165,11 @@ internal sealed class SegmentForecast
         for (var group = 0; group < Groups; group++)
         {
             var g = Array.IndexOf(cadence.Grid, GroupHorizons[group]);
+            var ring = core.OrdinaryErrors(state, g);
             Errors[group] = new float[Moments];
             for (var k = 0; k < Moments; k++)
             {
-                Errors[group]![k] = Residual(state, g, k * Math.Max(1, 12 / cadence.ResidualEvery[g]));
+                Errors[group]![k] = Residual(state, ring, g, k * Math.Max(1, 12 / cadence.ResidualEvery[g]));
             }
 
             if (group > 0)
@@ -192,15 +192,16 @@ internal sealed class SegmentForecast
         }
 
         var hour = Array.IndexOf(cadence.Grid, 12);
-        Coverage = CoverageOf([.. Enumerable.Range(0, 336).Select(k => Residual(state, hour, k)).Where(r => !float.IsNaN(r))]);
+        Coverage = CoverageOf([.. Enumerable.Range(0, 336)
+            .Select(k => Residual(state, state.Residuals.AsSpan(cadence.ResidualAt[hour]), hour, k)).Where(r => !float.IsNaN(r))]);
     }
 
     // The error that is age × ResidualEvery steps old, in units of √(forecast + c); NaN = none.
-    private static float Residual(SeriesState state, int g, int age)
+    private static float Residual(SeriesState state, ReadOnlySpan<Half> ring, int g, int age)
     {
         var (every, kept) = (state.Cadence.ResidualEvery[g], state.Cadence.ResidualKept[g]);
         var slot = ((state.First + state.Length - 1) / every) - age;
-        return age < kept && slot >= 0 ? (float)state.Residuals[state.Cadence.ResidualAt[g] + (int)(slot % kept)] : float.NaN;
+        return age < kept && slot >= 0 ? (float)ring[(int)(slot % kept)] : float.NaN;
     }
 
     private static float CoverageOf(float[] newestFirst)

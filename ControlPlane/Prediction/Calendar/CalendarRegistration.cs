@@ -7,5 +7,6 @@ internal static class CalendarRegistration
 {
     /// <summary>Adds its desk, and what learns from the history for it.</summary>
     public static IServiceCollection AddCalendar(this IServiceCollection services) =>
-        services.AddSingleton<EventDesk>().AddSingleton<EventLearner>().AddSingleton<IEventDesk>(p => p.GetRequiredService<EventDesk>());
+        services.AddSingleton<EventDesk>().AddSingleton<EventLearner>().AddSingleton<IEventDesk>(p => p.GetRequiredService<EventDesk>())
+            .AddSingleton<IUnusualQueries, UnusualReader>();
 }

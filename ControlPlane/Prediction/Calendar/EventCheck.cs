@@ -48,7 +48,10 @@ internal static class EventCheck
         }
 
         var (scope, problem) = EventScope.Parse(input.Scope, segmentCount);
-        return scope is null ? $"scope: {problem}." : null;
+        return scope is null ? $"scope: {problem}."
+            : rule.Mark != HistoryMark.Keep ? null
+            : scope.Segments is not null ? $"scope: \"{input.Scope}\" is not valid; 'keep' applies to all segments, so write all."
+            : input.Factor is not null ? "factor: 'keep' does not change the load; omit the factor." : null;
     }
 
     /// <summary>The event with its rule in the standard spelling and its length in whole seconds. Invalid parts stay as they are.</summary>

@@ -12,6 +12,7 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
     public const int ExpandedDays = 90;
 
     private const int MaxScope = 1000;
+    private const int LearntDays = 28;
 
     /// <summary>Validates the defaults that a caller gives. Returns the field at fault and the error, or null.</summary>
     public static (string Field, string Error)? Problem(string zone, double? factor) =>
@@ -33,7 +34,7 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
     }
 
     /// <param name="zone">With the factor, valid by <see cref="Problem"/>.</param>
-    /// <param name="now">Model time. Occurrences of an iCalendar file that are over are left out.</param>
+    /// <param name="now">Model time. Occurrences of an iCalendar file that are over are left out, except recent breaks.</param>
     /// <exception cref="InputException">The file cannot be read, or has no event to come.</exception>
     public static EventImport Read(byte[] content, string zone, double? factor, DateTimeOffset now, CancellationToken cancellation)
     {
@@ -42,7 +43,8 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
         var file = new EventFile(new MemoryStream(content), defaults, warnings, cancellation);
         var until = now.AddDays(ExpandedDays);
         var events = new List<(long, EventInput)>();
-        foreach (var (line, target, entry, isExpanded) in file.Between(now, until).SelectMany(one => WithoutEarlyStart(one, now, until)))
+        var wanted = file.Between(now, until).Union(file.Between(now.AddDays(-LearntDays), now).Where(one => one.Event.IsBreak));
+        foreach (var (line, target, entry, isExpanded) in wanted.SelectMany(one => WithoutEarlyStart(one, now, until)))
         {
             if (target.Length > MaxScope || target.Any(char.IsControl))
             {
@@ -59,7 +61,7 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
                 warnings.Add(line, $"recurrences were added as single events up to {until:yyyy-MM-dd}; import the file again before then");
             }
 
-            if (entry is { Factor: null, Rule.Repeat: EventRepeat.Once })
+            if (entry is { Factor: null, IsMark: false, Rule.Repeat: EventRepeat.Once })
             {
                 warnings.Add(line, EventFile.NoFactor);
             }

@@ -30,8 +30,14 @@ internal sealed class EventLearner(HistoryStore history, EventDesk desk, Forecas
     public async Task TurnAsync(DateTimeOffset from, DateTimeOffset to, DateTimeOffset oldest, CancellationToken cancellation)
     {
         var events = await desk.EventsAsync(cancellation);
-        var ended = events.Where(e => !e.IsNew && e.Event.Occurrences(from - CalendarEvent.MaxLength, to).Any(s => s.To > from && s.To <= to)).ToList();
-        var added = events.Where(e => e.IsNew).ToList();
+        var ended = events.Where(e => !e.IsNew && !e.Event.IsMark
+            && e.Event.Occurrences(from - CalendarEvent.MaxLength, to).Any(s => s.To > from && s.To <= to)).ToList();
+        var added = events.Where(e => e.IsNew && !e.Event.IsMark).ToList();
+        foreach (var mark in events.Where(e => e.IsNew && e.Event.IsMark))
+        {
+            await desk.PlaceAsync(mark.Id, null, cancellation);
+        }
+
         var look = to - lookedAt >= TimeSpan.FromDays(1);
         if (ended.Count + added.Count == 0 && !look)
         {

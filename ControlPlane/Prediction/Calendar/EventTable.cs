@@ -100,7 +100,7 @@ internal static partial class EventTable
             warnings.Add(line, $"the event names no zone and was read as {zone.Id}");
         }
 
-        var factor = FactorOf(fields[4], line, defaults);
+        var factor = FactorOf(fields[4], line, rule.Mark == HistoryMark.None ? defaults : defaults with { Factor = null });
         return new FileEvent(line, target, new CalendarEvent(name, rule, TimeSpan.FromMinutes(value), zone, factor));
     }
 

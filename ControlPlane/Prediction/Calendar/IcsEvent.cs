@@ -56,10 +56,15 @@ internal sealed partial class IcsEvent
         var name = string.IsNullOrWhiteSpace(source.Summary) ? "Untitled event" : source.Summary.Trim();
 
         // An all-day event is an hour longer when clocks go back.
-        length = !start.HasTime && length > CalendarEvent.MaxLength && length.Days == 2 ? CalendarEvent.MaxLength : length;
-        if (length <= TimeSpan.Zero || length > CalendarEvent.MaxLength)
+        length = !start.HasTime && length.Hours == 1 && (length.Days == 2 || length > CalendarEvent.MaxBreak)
+            ? TimeSpan.FromDays(length.Days) : length;
+
+        // A break in every week or month would leave little to learn from.
+        var longest = source.RecurrenceRule is null or { Frequency: FrequencyType.Yearly }
+            ? CalendarEvent.MaxBreak : CalendarEvent.MaxLength;
+        if (length <= TimeSpan.Zero || length > longest)
         {
-            warnings.Add(line, $"skipped '{RawText.Excerpt(name)}': it must last more than 0 minutes and at most 2 days");
+            warnings.Add(line, $"skipped '{RawText.Excerpt(name)}': it must last more than 0 minutes and at most {longest.Days} days");
             return;
         }
 

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.ControlPlane.Load.History;
@@ -53,6 +54,7 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
     public async Task<LearntState> TurnAsync(DateTimeOffset now, DateTimeOffset oldest, IReadOnlyList<FleetEvent> events, Action<double> progress, CancellationToken cancellation)
     {
         Recall();
+        streams.Kept = StepRange.KeptBy(events.Select(e => e.Event), new LocalBuckets(streams.Zone));
         var from = ForecastInput.Floor(now.AddDays(-options.HistoryDays));
         from = oldest > from ? ForecastInput.Floor(oldest) : from;
         var sources = history.ReadSourcesVersion();

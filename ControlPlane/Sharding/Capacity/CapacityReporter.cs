@@ -24,7 +24,7 @@ internal sealed class CapacityReporter(
 
         var schedule = SizeSchedule.Of([.. basis.Steps.Select((step, k) => step.Times(Traffic(k)))], rules);
         var weeks = new WeeklyForecast([.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))]);
-        var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead)).ToList();
+        var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead, schedule)).ToList();
         CapacityEnd EndOf(CapacityLimit resource) => new(
             resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),
             FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.High))));
@@ -56,26 +56,34 @@ internal sealed class CapacityReporter(
         }
     }
 
-    private (CapacityDay Row, StepDemand Expected, StepDemand High) DayOf(WeeklyForecast weeks, int ahead)
+    private (CapacityDay Row, StepDemand Expected, StepDemand High) DayOf(WeeklyForecast weeks, int ahead, SizeSchedule schedule)
     {
         var day = calendar.DayOf(now).AddDays(ahead);
         var (start, end) = (calendar.TimeOf(day), calendar.TimeOf(day.AddDays(1)));
         var announced = EventColumns.Announced(events, start, end);
         var shares = announced.Select(e => ShareOf(e.Segments?.Select(segment => (int)segment.Value))).ToList();
-        var cpu = weeks.PeakOf(day, hour => announced.Zip(shares)
+        double Factor(int hour) => announced.Zip(shares)
             .Where(e => e.First.From < calendar.TimeOf(day, hour) + Hour && e.First.To > calendar.TimeOf(day, hour))
-            .Aggregate(whatIf?.On(day) ?? 1, (factor, e) => factor * (1 + (e.Second * (e.First.Factor - 1)))));
+            .Aggregate(whatIf?.On(day) ?? 1, (factor, e) => factor * (1 + (e.Second * (e.First.Factor - 1))));
+
+        // The hours that the next 24 cover are taken from there, so that the two never contradict each other.
+        var hours = Hours(schedule).Where(hour => calendar.DayOf(hour.At) == day).ToList();
+        var cpu = weeks.PeakOf(day, Factor);
+        var rest = weeks.PeakOf(day, hour => hours.Exists(known => known.At >= calendar.TimeOf(day, hour)) ? 0 : Factor(hour));
 
         // The size is that of the day's end. Shrinking data are not counted on.
         var stored = basis.SegmentBytes.Sum();
         var data = stored > 0 ? 1 + (Math.Max(0, weeks.BytesPerDay) * (end - now).TotalDays / stored) : 1;
         StepDemand At(double load) => Like(load, data, hasMargin: false) with { Start = start, Span = end - start };
 
-        var (need, low, high) = (At(cpu.Expected).Need(rules.Minimum), At(cpu.Low).Need(rules.Minimum), At(cpu.High).Need(rules.Minimum));
+        var need = hours.Select(hour => new Need(hour.Primaries, hour.LimitedBy)).Append(At(rest.Expected).Need(rules.Minimum))
+            .MaxBy(n => (n.Primaries, n.LimitedBy));
+        var (low, high) = (At(cpu.Low).Need(rules.Minimum).Primaries, At(cpu.High).Need(rules.Minimum).Primaries);
         return (
             new CapacityDay(
-                day, need.Primaries, low.Primaries, high.Primaries, need.LimitedBy, [.. announced.Select(e => e.Name).Distinct()]),
-            At(cpu.Expected), At(cpu.High));
+                day, need.Primaries, Math.Min(low, need.Primaries), Math.Max(high, need.Primaries), need.LimitedBy,
+                [.. announced.Select(e => e.Name).Distinct()]),
+            At(rest.Expected), At(cpu.High));
     }
 
     private double ShareOf(IEnumerable<int>? segments)

@@ -1,19 +1,20 @@
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Load.History;
 
 namespace ShardConsole.ControlPlane.Sharding.Capacity;
 
 /// <summary>A past day of the whole cluster.</summary>
-/// <param name="Quiet">Without the effect of calendar events.</param>
+/// <param name="Quiet">Without the effect of calendar events and unusual stretches, at the present level.</param>
 /// <param name="Measured">The CPU of the busiest five minutes of each measured hour.</param>
 internal sealed record DayTotals(PastDay Quiet, IReadOnlyList<(DateTimeOffset Hour, double Cpu)> Measured);
 
 /// <summary>Reads the history one day at a time, and keeps only the sums of the days that are over. One caller at a time.</summary>
 internal sealed class DailyTotals(HistoryStore history, TimeZoneInfo zone)
 {
-    private Dictionary<DateOnly, DayTotals> kept = [];
+    private Dictionary<DateOnly, ReadDay> kept = [];
     private (long Sources, string Calendar) keptFor;
 
     public DateOnly DayOf(DateTimeOffset at) => DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(at, zone).DateTime);
@@ -29,7 +30,7 @@ internal sealed class DailyTotals(HistoryStore history, TimeZoneInfo zone)
         DateTimeOffset now, IReadOnlyList<FleetEvent> events, CancellationToken cancellation)
     {
         var inputs = (history.ReadSourcesVersion(), string.Join('\n', events.Select(e => $"{e.Event} {e.Factor} {e.Segments?.Count}")));
-        var (known, days) = (inputs == keptFor ? kept : [], new List<DayTotals>());
+        var (known, days) = (inputs == keptFor ? kept : [], new List<ReadDay>());
         for (var day = DayOf(now).AddDays(-WeeklyForecast.MaxDays); TimeOf(day) < ForecastInput.Floor(now); day = day.AddDays(1))
         {
             var end = TimeOf(day.AddDays(1));
@@ -41,24 +42,31 @@ internal sealed class DailyTotals(HistoryStore history, TimeZoneInfo zone)
         }
 
         // Late reports can still add to the last hour.
-        (kept, keptFor) = (days.Where(day => day.Quiet.Day < DayOf(now.AddHours(-1))).ToDictionary(day => day.Quiet.Day), inputs);
-        return days;
+        (kept, keptFor) = (days.Where(day => day.Day < DayOf(now.AddHours(-1))).ToDictionary(day => day.Day), inputs);
+        if (days.Count == 0)
+        {
+            return [];
+        }
+
+        var usual = new UsualHistory([.. days.SelectMany(day => day.Quiet)], TimeOf(days[0].Day), zone, events.Select(e => e.Event))
+            .Expected().ToLookup(step => (step.Day, step.Hour), step => step.Load);
+        double[] HoursOf(DateOnly day) => [.. Enumerable.Range(0, 24).Select(hour => usual[(day, hour)].DefaultIfEmpty(double.NaN).Max())];
+        return days.ConvertAll(day => new DayTotals(new PastDay(day.Day, HoursOf(day.Day), day.Bytes), day.Measured));
     }
 
-    private async Task<DayTotals> ReadAsync(
+    private async Task<ReadDay> ReadAsync(
         DateOnly day, DateTimeOffset end, IReadOnlyList<FleetEvent> events, CancellationToken cancellation)
     {
         var cpu = await history.ReadDemandAsync(TimeOf(day), end, ForecastInput.Bucket, cancellation);
         var sizes = await history.ReadAsync(LoadMetric.DataBytes, TimeOf(day), end, TimeSpan.FromHours(1), cancellation);
-        IEnumerable<(DateTimeOffset At, double Cpu)> Sums(IReadOnlyList<float[]> columns) =>
-            cpu.Starts.Zip(EventColumns.Total(columns, null), (at, sum) => (At: at, Cpu: (double)sum)).Where(s => double.IsFinite(s.Cpu));
-
-        var quiet = Sums(EventColumns.Quiet(cpu.Values, TimeOf(day), ForecastInput.Bucket, events))
-            .ToLookup(sum => TimeZoneInfo.ConvertTime(sum.At, zone).Hour, sum => sum.Cpu);
-        return new DayTotals(
-            new PastDay(
-                day, [.. Enumerable.Range(0, 24).Select(hour => quiet[hour].DefaultIfEmpty(double.NaN).Max())],
-                EventColumns.Total(sizes.Values, null).LastOrDefault(bytes => bytes > 0, float.NaN)),
-            [.. Sums(cpu.Values).GroupBy(sum => sum.At.AddMinutes(-sum.At.Minute), (hour, sums) => (hour, sums.Max(sum => sum.Cpu)))]);
+        var sums = cpu.Starts.Zip(EventColumns.Total(cpu.Values, null), (at, sum) => (At: at, Cpu: (double)sum))
+            .Where(sum => double.IsFinite(sum.Cpu));
+        return new ReadDay(
+            day, EventColumns.Total(EventColumns.Quiet(cpu.Values, TimeOf(day), ForecastInput.Bucket, events), null),
+            EventColumns.Total(sizes.Values, null).LastOrDefault(bytes => bytes > 0, float.NaN),
+            [.. sums.GroupBy(sum => sum.At.AddMinutes(-sum.At.Minute), (hour, its) => (hour, its.Max(sum => sum.Cpu)))]);
     }
+
+    /// <param name="Quiet">The CPU of every five minutes, without the effect of calendar events.</param>
+    private sealed record ReadDay(DateOnly Day, float[] Quiet, double Bytes, IReadOnlyList<(DateTimeOffset Hour, double Cpu)> Measured);
 }

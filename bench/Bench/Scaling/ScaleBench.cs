@@ -9,7 +9,7 @@ internal static class ScaleBench
 {
     public static Command Create()
     {
-        var engine = Given.Text("--engine", "simulated", "simulated: real series beside two other policies; valkey: a day on real servers")
+        var engine = Given.Text("--engine", "simulated", "simulated: real series beside other policies; valkey: a day on real servers")
             .AcceptOnlyFromAmong("simulated", "valkey");
         var data = Given.Text("--data", Path.Combine("..", "shared", "data"), "The folder of series, with manifest.csv");
         var days = Given.Whole("--days", 0, "Days that are replayed; 0: four simulated days, or one on real servers", least: 0);
@@ -28,42 +28,74 @@ internal static class ScaleBench
 
     private static async Task<int> ReplayAsync(string data, int days, string part)
     {
-        var all = File.Exists(Path.Combine(data, "manifest.csv"))
-            ? ScaleSeries.Read(data, days).FindAll(series => series.Name.Contains(part, StringComparison.Ordinal)) : [];
+        // The second group replays a quarter less, so that the whole run stays under an hour.
+        (string Name, string Prefix, List<ScaleSeries> Series)[] groups =
+        [
+            ("a daily pattern", "", ScaleSeries.Daily(data, days)),
+            ("a weekly or a weaker daily pattern", "weaker_", ScaleSeries.Weaker(data, days - (days / 4))),
+        ];
+        var all = groups.SelectMany(group => group.Series).Where(series => series.Name.Contains(part, StringComparison.Ordinal)).ToList();
         if (all.Count == 0)
         {
             Console.WriteLine($"missing: a series with a daily pattern and {days + 1} days in {data}/manifest.csv (see --data)");
             return 1;
         }
 
-        var peers = all.ConvertAll(series => new TargetTracking(series));
         var ahead = new ScaleResult[all.Count];
         Console.WriteLine($"{"",-48}{"servers",10}{"overload, min",15}{"resizes a day",15}");
         await Parallel.ForAsync(0, all.Count, async (i, _) => Print($"{all[i].Name}, ahead", ahead[i] = await RunAsync(all[i])));
 
-        var (ours, sized) = (ScaleResult.Mean(ahead), ScaleResult.Mean(peers.ConvertAll(peer => peer.Fixed())));
-        var tracked = Enumerable.Range(40, 36)
-            .Select(target => (Target: target, Result: ScaleResult.Mean(peers.ConvertAll(peer => peer.Track(target / 100.0))))).ToList();
-        var asSafe = tracked.MinBy(t => (Math.Max(t.Result.OverloadMinutes, ours.OverloadMinutes), t.Result.Servers));
-        var asCheap = tracked.MinBy(t => Math.Abs(t.Result.Servers - ours.Servers));
-        Console.WriteLine($"\nthe mean of {all.Count} series, {days} days each");
-        Print("fixed for the peak", sized);
-        foreach (var (target, result) in tracked.Where(t => t.Target % 5 == 0 || t == asSafe || t == asCheap))
+        var figures = new List<string>();
+        foreach (var (name, prefix, members) in groups)
         {
-            Print($"reacting, target {target} %", result);
+            if (members.FindAll(all.Contains) is { Count: > 0 } run)
+            {
+                Console.WriteLine($"\nthe mean of {run.Count} series with {name}, {run[0].Days} days each");
+                var ours = ScaleResult.Mean(run.ConvertAll(series => ahead[all.IndexOf(series)]));
+                figures.AddRange(Compare(run, ours).Select(figure => prefix + figure));
+            }
         }
 
-        Print("ahead", ours);
-        if (asSafe.Result.OverloadMinutes > ours.OverloadMinutes)
-        {
-            Console.WriteLine($"No target has as little overload, so servers_reactive is that of the safest, {asSafe.Target} %.");
-        }
-
-        Console.WriteLine(
-            $"RESULT scale servers_fixed={sized.Servers:0.00} servers_reactive={asSafe.Result.Servers:0.00} "
-            + $"servers_ahead={ours.Servers:0.00} overload_min_reactive={asCheap.Result.OverloadMinutes:0.0} "
-            + $"overload_min_ahead={ours.OverloadMinutes:0.0} resizes_per_day={ours.ResizesPerDay:0.0}");
+        Console.WriteLine($"RESULT scale {string.Join(' ', figures)}");
         return 0;
+    }
+
+    /// <returns>The figures of the line RESULT.</returns>
+    private static string[] Compare(List<ScaleSeries> group, ScaleResult ours)
+    {
+        var peers = group.ConvertAll(series => new TargetTracking(series));
+        (ScaleResult AsSafe, ScaleResult AsCheap) Sweep(string name, bool looksBack)
+        {
+            // Looking back adds servers, so it needs higher targets to cost the same.
+            var tracked = Enumerable.Range(40, looksBack ? 51 : 36).Select(target =>
+                (Target: target, Result: ScaleResult.Mean(peers.ConvertAll(peer => peer.Track(target / 100.0, looksBack))))).ToList();
+            var asSafe = tracked.MinBy(t => (Math.Max(t.Result.OverloadMinutes, ours.OverloadMinutes), t.Result.Servers));
+            var asCheap = tracked.MinBy(t => Math.Abs(t.Result.Servers - ours.Servers));
+            foreach (var (target, result) in tracked.Where(t => t.Target % 5 == 0 || t == asSafe || t == asCheap))
+            {
+                Print($"{name}, target {target} %", result);
+            }
+
+            if (asSafe.Result.OverloadMinutes > ours.OverloadMinutes)
+            {
+                Console.WriteLine($"No target has as little overload, so its servers are those of the safest, {asSafe.Target} %.");
+            }
+
+            return (asSafe.Result, asCheap.Result);
+        }
+
+        var sized = ScaleResult.Mean(peers.ConvertAll(peer => peer.Fixed()));
+        Print("fixed for the peak", sized);
+        var (reacting, lookingBack) = (Sweep("reacting", looksBack: false), Sweep("looking back and reacting", looksBack: true));
+        Print("ahead", ours);
+        return
+        [
+            $"servers_fixed={sized.Servers:0.00}", $"servers_reactive={reacting.AsSafe.Servers:0.00}",
+            $"servers_lookback={lookingBack.AsSafe.Servers:0.00}", $"servers_ahead={ours.Servers:0.00}",
+            $"overload_min_reactive={reacting.AsCheap.OverloadMinutes:0.0}",
+            $"overload_min_lookback={lookingBack.AsCheap.OverloadMinutes:0.0}",
+            $"overload_min_ahead={ours.OverloadMinutes:0.0}", $"resizes_per_day={ours.ResizesPerDay:0.0}",
+        ];
     }
 
     private static async Task<ScaleResult> RunAsync(ScaleSeries series)

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.IO.Compression;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
 using ShardConsole.Unit.ControlPlane.WholeLoop;
@@ -17,6 +15,7 @@ internal sealed class ScaleSeries
     private const int Segments = 128;
     private const int StepsPerDay = 288;
     private const int MaxHistoryDays = 14;
+    private const int WeakerSeries = 6;
 
     /// <summary>The standard deviation of the logarithm of the segments' weights.</summary>
     private const double Skew = 0.5;
@@ -55,32 +54,19 @@ internal sealed class ScaleSeries
     public ScalingSetup Setup { get; }
 
     /// <summary>Every five-minute series of the manifest that has a daily pattern, and a day more than is replayed.</summary>
-    public static List<ScaleSeries> Read(string folder, int days)
-    {
-        var rows = File.ReadLines(Path.Combine(folder, "manifest.csv")).Select(line => line.Split(',')).ToList();
-        var (step, daily) = (Array.IndexOf(rows[0], "step_seconds"), Array.IndexOf(rows[0], "acf_day"));
-        var sets = rows.Where(row => row[step] == "300" && row[daily].Length > 0 && Number(row[daily]) >= DecisionCluster.SeasonalFrom)
-            .GroupBy(row => row[0], row => row[1]);
-        return
-        [
-            .. from set in sets
-               from series in Rows(Path.Combine(folder, $"{set.Key}.csv.gz")).Where(row => set.Contains(row[0])).GroupBy(row => row[0])
-               where series.Count() >= (days + 1) * StepsPerDay
-               let begin = DateTimeOffset.Parse(series.First()[1], CultureInfo.InvariantCulture)
-               select new ScaleSeries(series.Key, begin, [.. series.Select(row => Number(row[2]))], days),
-        ];
-    }
+    public static List<ScaleSeries> Daily(string folder, int days) =>
+        Read(folder, days, entry => entry.Daily >= DecisionCluster.SeasonalFrom && entry.Length >= (days + 1) * StepsPerDay);
 
-    private static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
+    /// <summary>Of the others that have a week more than is replayed, those with the strongest daily or weekly pattern.</summary>
+    public static List<ScaleSeries> Weaker(string folder, int days) => Read(folder, days, PublicSeries.Manifest(folder)
+        .Where(entry => entry.Daily < DecisionCluster.SeasonalFrom && entry.Length >= (days + 7) * StepsPerDay)
+        .OrderByDescending(entry => entry.Pattern).Take(WeakerSeries).ToHashSet().Contains);
 
-    private static IEnumerable<string[]> Rows(string path)
-    {
-        using var reader = new StreamReader(new GZipStream(File.OpenRead(path), CompressionMode.Decompress));
-        while (reader.ReadLine() is { } line)
-        {
-            yield return line.Split(',');
-        }
-    }
+    /// <summary>The total load of a five-minute step, counted from the start of the replay; 0 before the history.</summary>
+    public double TotalAt(int step) => totals.Length - (Days * StepsPerDay) + step is >= 0 and var index ? totals[index] : 0;
+
+    private static List<ScaleSeries> Read(string folder, int days, Func<SeriesEntry, bool> isWanted) =>
+        PublicSeries.Read(folder, isWanted).ConvertAll(series => new ScaleSeries(series.Entry.Id, series.Begin, series.Values, days));
 
     // Each segment's five-minute mean also varies by 4 %, independently of the others.
     private double[] LoadAt(DateTimeOffset at)

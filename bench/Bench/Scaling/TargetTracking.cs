@@ -26,6 +26,7 @@ internal sealed class TargetTracking(ScaleSeries series)
     private const int HighMinutes = 3, LowMinutes = 15, CooldownMinutes = 10;
     private const double LowRatio = 0.75, MinGrowth = 1.2;
     private const int MinPrimaries = 3, MaxPrimaries = 32;
+    private const int EarlyMinutes = 30;
 
     private readonly double[][] loads =
         [.. Enumerable.Range(0, series.Days * 288).Select(step => series.Setup.Load(series.Setup.Start.AddMinutes((5 * step) + 1)))];
@@ -37,7 +38,8 @@ internal sealed class TargetTracking(ScaleSeries series)
             minute => new ScalingMinute(default, ScaleSeries.FixedPrimaries, Utilisation(minute, ScaleSeries.FixedPrimaries).Max()))], 0);
 
     /// <param name="target">The average CPU to track, as a ratio.</param>
-    public ScaleResult Track(double target)
+    /// <param name="looksBack">It also sizes for the load of a day and of a week ago, half an hour early.</param>
+    public ScaleResult Track(double target, bool looksBack)
     {
         var (minutes, averages, resizes) = (new List<ScalingMinute>(), new List<double>(), 0);
         var (serving, wanted, paid) = (series.Setup.Primaries, series.Setup.Primaries, series.Setup.Primaries);
@@ -54,7 +56,7 @@ internal sealed class TargetTracking(ScaleSeries series)
             var size = Math.Clamp(
                 Lasts(HighMinutes, cpu => cpu > target) ? Math.Max(tracking, (int)Math.Ceiling(MinGrowth * serving))
                 : minute >= shrinksFrom && Lasts(LowMinutes, cpu => cpu < LowRatio * target) ? tracking : serving,
-                MinPrimaries, MaxPrimaries);
+                looksBack ? Math.Clamp(SizeOfThePast(minute, target), MinPrimaries, MaxPrimaries) : MinPrimaries, MaxPrimaries);
             if (minute >= doneAt && size != serving)
             {
                 var (start, copy) =
@@ -65,6 +67,13 @@ internal sealed class TargetTracking(ScaleSeries series)
         }
 
         return ScaleResult.Of(minutes, resizes);
+    }
+
+    private int SizeOfThePast(int minute, double target)
+    {
+        var load = Enumerable.Range(minute / 5, (EarlyMinutes / 5) + 1)
+            .Max(step => Math.Max(series.TotalAt(step - 288), series.TotalAt(step - (7 * 288))));
+        return (int)Math.Ceiling(load / ((target * ScalingSetup.Millicores) - SimulatedLoad.BaseMillicores));
     }
 
     // At the rate limits that the product's own moves have.

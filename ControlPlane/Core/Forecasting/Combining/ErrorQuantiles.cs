@@ -21,13 +21,13 @@ internal sealed class ErrorQuantiles(StreamOptions options)
     public double Fill(Workspace work, SeriesState state, int g, Span<double> quantiles, out double mean, float largest = float.MaxValue)
     {
         var cadence = state.Cadence;
-        var (d, every, kept, at) = (cadence.Day, cadence.ResidualEvery[g], cadence.ResidualKept[g], cadence.ResidualAt[g]);
+        var (d, every, kept) = (cadence.Day, cadence.ResidualEvery[g], cadence.ResidualKept[g]);
 
         var days = options.QuantileDays + (options.QuantileDaysPerDay * cadence.Grid[g] / d);
         var newest = (state.First + state.Length - 1) / every;
         var count = 0;
         var (present, step) = (1.0, Math.Pow(0.5, every / (days * d)));
-        var ring = state.Residuals.AsSpan(at, kept);
+        var ring = work.Errors.Of(state, g);
         for (int age = state.Waits ? kept : 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, present *= step)
         {
             (items[count], weightsByAge[age]) = (Ranks.Item(ring[slot], age), (float)present);

@@ -165,7 +165,8 @@ internal sealed class CycleFinder
         var isCycle = !Cycle.IsSame(cycle.Period, series.Day) && tuner.IsBetterThanNone && evidence.Score >= bar * MinScore
             && evidence.Ratio <= 1 - (bar * MinGain) && saved >= bar * MinGain * energy
             && Math.Sqrt(saved / values.Length) >= bar * MinSize * values.Average()
-            && evidence.IsRegular(without, with, cycle.Period, held is null ? series.Values.AsSpan(0, start) : []);
+            && evidence.IsRegular(without, with, cycle.Period, held is null ? series.Values.AsSpan(0, start) : [])
+            && !DailyJitter.Explains(values, series.Day, cycle.Period, saved);
         return isCycle ? (cycle with { Strength = (float)(saved / energy) }, saved * (n - start) / values.Length) : default;
     }
 

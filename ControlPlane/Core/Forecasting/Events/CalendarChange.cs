@@ -24,11 +24,12 @@ internal sealed record CalendarChange(bool[] Touched, IReadOnlyList<FleetEvent> 
 
             var differs = Differs(was, now, from, end);
             Touch(touched, was, now, differs, from, end);
-            carried.Add(!differs && was?.Factor is { } factor && now.Factor is not null && now.Event.Occurrences(from, end).Any() ? now with { Factor = factor } : now);
+            carried.Add(!differs && !now.Event.IsBreak && was?.Factor is { } factor && now.Factor is not null
+                && now.Event.Occurrences(from, end).Any() ? now with { Factor = factor } : now);
         }
 
         // What came once does not come again: the profile is the better one without it.
-        foreach (var gone in before.Values.Where(e => e.Event.Rule.Repeat != EventRepeat.Once))
+        foreach (var gone in before.Values.Where(e => e.Event.Rule.Repeat != EventRepeat.Once || e.Event.IsBreak))
         {
             Touch(touched, gone, null, Differs(gone, null, from, end), from, end);
         }
@@ -55,6 +56,12 @@ internal sealed record CalendarChange(bool[] Touched, IReadOnlyList<FleetEvent> 
     private static bool Differs(FleetEvent? was, FleetEvent? now, DateTimeOffset from, DateTimeOffset end)
     {
         EventSpan[] before = [.. was?.Event.Occurrences(from, end) ?? []], after = [.. now?.Event.Occurrences(from, end) ?? []];
+        var (wasBreak, isBreak) = (was?.Event.IsBreak == true && before.Length > 0, now?.Event.IsBreak == true && after.Length > 0);
+        if (wasBreak || isBreak)
+        {
+            return wasBreak != isBreak || !before.SequenceEqual(after);
+        }
+
         if (!before.SequenceEqual(after))
         {
             return (before.Length > 0 && FactorLearning.IsClear(was!.Factor ?? 1)) || (after.Length > 0 && FactorLearning.IsClear(now!.Factor ?? 1));

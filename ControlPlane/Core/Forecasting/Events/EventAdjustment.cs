@@ -68,7 +68,8 @@ internal sealed class EventAdjustment
         return factor;
     }
 
-    private static (int From, int To) Steps(EventSpan span, DateTimeOffset first, TimeSpan step, int count)
+    /// <summary>The steps of a history that a span touches.</summary>
+    public static (int From, int To) Steps(EventSpan span, DateTimeOffset first, TimeSpan step, int count)
     {
         var from = (int)Math.Clamp(Math.Floor((span.From - first) / step), 0, count);
         var to = (int)Math.Clamp(Math.Ceiling((span.To - first) / step), from, count);

@@ -15,8 +15,8 @@ internal sealed record FleetEvent(CalendarEvent Event, IReadOnlyList<SegmentId>?
 internal static class EventColumns
 {
     /// <summary>
-    /// The columns without the events' effect: divided by the factor for the share of a step that an event covers, a gap where its factor is not known yet.
-    /// Columns that no event touches are those given; none is changed.
+    /// The columns without the events' effect: divided by the factor for the share of a step that an event covers, a gap in a break or
+    /// where its factor is not known yet. Columns that no event touches are those given; none is changed.
     /// </summary>
     /// <param name="columns">[time][segment], oldest first.</param>
     /// <param name="first">When the first one begins.</param>
@@ -24,7 +24,7 @@ internal static class EventColumns
     public static IReadOnlyList<float[]> Quiet(IReadOnlyList<float[]> columns, DateTimeOffset first, TimeSpan step, IReadOnlyList<FleetEvent> events)
     {
         var quiet = columns.ToArray();
-        foreach (var known in events)
+        foreach (var known in events.Where(e => e.Event.Rule.Mark != HistoryMark.Keep))
         {
             foreach (var span in known.Event.Occurrences(first, first + (step * columns.Count)))
             {
@@ -33,7 +33,8 @@ internal static class EventColumns
                     var share = span.ShareOf(first + (step * k), step);
                     if (share > 0)
                     {
-                        quiet[k] = Divided(quiet[k], known.Segments, known.Factor is { } factor ? 1 + ((factor - 1) * share) : double.NaN);
+                        var effect = known is { Event.IsBreak: false, Factor: { } factor } ? 1 + ((factor - 1) * share) : double.NaN;
+                        quiet[k] = Divided(quiet[k], known.Segments, effect);
                     }
                 }
             }

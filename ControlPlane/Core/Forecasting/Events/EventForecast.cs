@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
@@ -18,7 +19,15 @@ internal static class EventForecast
             values[i] = float.IsNegative(state.Values[i]) ? float.NaN : state.Values[i];
         }
 
-        var adjustment = EventAdjustment.Of(values, last - (step * (values.Length - 1)), step, state.Cadence.Day, events);
+        var first = last - (step * (values.Length - 1));
+        foreach (var span in events.Where(e => e.IsBreak).SelectMany(e => e.Occurrences(first, last + step)))
+        {
+            var (from, to) = EventAdjustment.Steps(span, first, step, values.Length);
+            values.AsSpan(from..to).Fill(float.NaN);
+        }
+
+        CalendarEvent[] effective = [.. events.Where(e => e.Rule.Mark != HistoryMark.Keep)];
+        var adjustment = EventAdjustment.Of(values, first, step, state.Cadence.Day, effective);
         var quiet = new SeriesState(state.Cadence);
         foreach (var value in adjustment.Quiet)
         {
@@ -27,7 +36,9 @@ internal static class EventForecast
 
         // A history that is nothing but event says nothing of the quiet load.
         var learnt = quiet.Length > 0 ? quiet : state;
+        core.Kept = StepRange.KeptBy(events, new LocalBuckets(zone ?? TimeZoneInfo.Utc, step));
         LocalForecast.Fill(core, learnt, last, step, zone ?? TimeZoneInfo.Utc, path);
+        core.Kept = [];
         for (var h = 1; h <= path.Horizon; h++)
         {
             path.Multiply(h, adjustment.FactorOf(last + (step * h), step));

@@ -18,6 +18,18 @@ internal enum EventRepeat
     Monthly,
 }
 
+/// <summary>What an entry that comes once says about the history of its time.</summary>
+internal enum HistoryMark
+{
+    None,
+
+    /// <summary>It is unusual, and is not learnt from.</summary>
+    Ignore,
+
+    /// <summary>It is part of the pattern, however unusual it looks.</summary>
+    Keep,
+}
+
 /// <summary>
 /// When an event begins, in local time: "once 2026-03-01 18:00", "daily 09:00", "weekly friday 18:00", "monthly 1 00:00", "monthly last 20:00". A month that
 /// does not have the day (monthly 31) is skipped.
@@ -29,12 +41,19 @@ internal enum EventRepeat
 internal sealed record EventRule(EventRepeat Repeat, DateOnly Date, DayOfWeek Weekday, int MonthDay, TimeOnly Time)
 {
     /// <summary>What a rule may look like, for messages.</summary>
-    public const string Forms = "'once 2026-03-01 18:00', 'daily 09:00', 'weekly friday 18:00', 'monthly 1 00:00' or 'monthly last 20:00'";
+    public const string Forms = "'once 2026-03-01 18:00', 'daily 09:00', 'weekly friday 18:00', 'monthly 1 00:00' or 'monthly last 20:00'"
+        + " ('ignore' or 'keep' in place of 'once' marks history)";
 
     /// <summary>Stands for the last day of every month, whichever that is.</summary>
     public const int LastDay = 0;
 
     private const int MostDays = 31;
+
+    /// <summary>Written in place of "once".</summary>
+    public HistoryMark Mark { get; init; }
+
+    /// <summary>The first word of its text.</summary>
+    public string Word => (Mark == HistoryMark.None ? Repeat.ToString() : Mark.ToString()).ToLowerInvariant();
 
     /// <summary>Reads a rule; false where it is none.</summary>
     public static bool TryParse(string text, out EventRule rule)
@@ -48,8 +67,12 @@ internal sealed record EventRule(EventRepeat Repeat, DateOnly Date, DayOfWeek We
 
         switch (words)
         {
-            case ["once", var day, _] when DateOnly.TryParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date):
-                rule = new EventRule(EventRepeat.Once, date, date.DayOfWeek, 1, time);
+            case ["once" or "ignore" or "keep", var day, _]
+                when DateOnly.TryParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date):
+                rule = new EventRule(EventRepeat.Once, date, date.DayOfWeek, 1, time)
+                {
+                    Mark = words[0] == "once" ? HistoryMark.None : Enum.Parse<HistoryMark>(words[0], ignoreCase: true),
+                };
                 return true;
             case ["daily", _]:
                 rule = rule with { Repeat = EventRepeat.Daily, Time = time };
@@ -90,7 +113,7 @@ internal sealed record EventRule(EventRepeat Repeat, DateOnly Date, DayOfWeek We
     /// <inheritdoc/>
     public override string ToString() => Repeat switch
     {
-        EventRepeat.Once => string.Create(CultureInfo.InvariantCulture, $"once {Date:yyyy-MM-dd} {Time:HH:mm}"),
+        EventRepeat.Once => string.Create(CultureInfo.InvariantCulture, $"{Word} {Date:yyyy-MM-dd} {Time:HH:mm}"),
         EventRepeat.Daily => string.Create(CultureInfo.InvariantCulture, $"daily {Time:HH:mm}"),
         EventRepeat.Weekly => string.Create(CultureInfo.InvariantCulture, $"weekly {Weekday.ToString().ToLowerInvariant()} {Time:HH:mm}"),
         _ => string.Create(CultureInfo.InvariantCulture, $"monthly {(MonthDay == LastDay ? "last" : MonthDay)} {Time:HH:mm}"),

@@ -26,6 +26,9 @@ internal sealed class ForecastPath(int horizon)
     /// <summary>Standard deviation of the error per step.</summary>
     public double[] Sd { get; } = new double[horizon];
 
+    /// <summary>The load beyond the mean to plan for at each step, where a peak may or may not come.</summary>
+    public double[] Reserve { get; } = new double[horizon];
+
     /// <summary>Per grid horizon: the expert that weighs most.</summary>
     public int[] Best { get; } = new int[64];
 
@@ -41,6 +44,7 @@ internal sealed class ForecastPath(int horizon)
         Point[step - 1] *= factor;
         Mean[step - 1] *= factor;
         Sd[step - 1] *= factor;
+        Reserve[step - 1] *= factor;
         for (var q = 0; q < Levels.Length; q++)
         {
             quantiles[((step - 1) * Levels.Length) + q] *= factor;
@@ -51,6 +55,7 @@ internal sealed class ForecastPath(int horizon)
     public void Take(int step, ForecastPath from, int its)
     {
         (Point[step - 1], Mean[step - 1], Sd[step - 1]) = (from.Point[its - 1], from.Mean[its - 1], from.Sd[its - 1]);
+        Reserve[step - 1] = from.Reserve[its - 1];
         for (var q = 0; q < Levels.Length; q++)
         {
             Set(step, q, from.Quantile(its, q));

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Combining;
 using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -33,6 +34,9 @@ internal sealed class StreamCore
     private readonly ExpertWeights weigher;
     private readonly Judgement judgement;
     private readonly ErrorQuantiles errors;
+    private readonly LevelsAhead levelsAhead;
+    private readonly UsualShape shape;
+    private readonly PossiblePeaks peaks;
     private readonly double[] forecasts = new double[Experts.Count];
     private readonly double[] weights = new double[Experts.Count];
     private ForecastPath? reused;
@@ -48,7 +52,14 @@ internal sealed class StreamCore
         judgement = new Judgement(options, experts, weigher);
         errors = new ErrorQuantiles(options);
         cycles = new CycleSelector(Train);
+        work.Kept = options.Kept;
+        levelsAhead = new LevelsAhead(work.Days);
+        shape = new UsualShape(work.Days, work.Unusual, levelsAhead);
+        peaks = new PossiblePeaks(work.Days, work.Unusual, levelsAhead);
     }
+
+    /// <summary>Steps that are never set aside; at first those of the options.</summary>
+    public IReadOnlyList<StepRange> Kept { get => work.Kept; set => work.Kept = value; }
 
     // A forced model forecasts alone, without the cycles.
     private bool UsesCycles => options.Forced is null or Experts.Cycle;
@@ -169,8 +180,20 @@ internal sealed class StreamCore
             }
         }
 
-        NewLevel.Of(work, state).Bend(work, state, path);
+        var newLevel = NewLevel.Of(work, state);
+        newLevel.Bend(work, state, path);
         fleet?.Bend(state, path);
+        Array.Clear(path.Reserve);
+        if (work.Days.IsActive && options.Forced is null)
+        {
+            levelsAhead.Find(path, newLevel.Ratio);
+            shape.Correct(path);
+            if (options.CoversPeaks)
+            {
+                peaks.Cover(path, ClockChange.Near(state, path.Horizon, options.Zone));
+            }
+        }
+
         work.Cycles.Restore(state, path);
         path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of(state.Cycles, cadence) : [];
     }
@@ -186,6 +209,9 @@ internal sealed class StreamCore
         }
     }
 
+    /// <summary>The errors at a grid horizon that intervals are made of. Of the series that was forecast last.</summary>
+    public ReadOnlySpan<Half> OrdinaryErrors(SeriesState state, int g) => work.Errors.Of(state, g);
+
     /// <summary>
     /// What whole hours lay off their forecasts, in units of √(forecast + c), an hour apart and the newest first; NaN = not known. The forecast is that for the middle of the hour. An hour errs by less
     /// than its buckets, the more so the more restless they are. Of the series that was forecast last.
@@ -194,14 +220,15 @@ internal sealed class StreamCore
     public void HourErrors(SeriesState state, int g, Span<float> errors)
     {
         var (cadence, half) = (state.Cadence, Math.Max(1, state.Cadence.Day / 48));
-        var (every, kept, at) = (cadence.ResidualEvery[g], cadence.ResidualKept[g], cadence.ResidualAt[g]);
+        var (every, kept) = (cadence.ResidualEvery[g], cadence.ResidualKept[g]);
+        var ring = OrdinaryErrors(state, g);
         var (apart, newest) = (Math.Max(1, 2 * half / every), (state.First + state.Length - 1) / every);
         for (var k = 0; k < errors.Length; k++)
         {
             errors[k] = float.NaN;
             var slot = newest - (k * apart);
             var middle = (int)((slot * every) - state.First);
-            var error = k * apart < kept && slot >= 0 ? (double)state.Residuals[at + (int)(slot % kept)] : double.NaN;
+            var error = k * apart < kept && slot >= 0 ? (double)ring[(int)(slot % kept)] : double.NaN;
             if (double.IsNaN(error) || middle < half || middle + half > state.Length)
             {
                 continue;

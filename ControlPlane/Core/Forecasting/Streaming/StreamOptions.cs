@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -13,6 +14,12 @@ internal sealed class StreamOptions
 
     /// <summary>The zone whose days and weeks a fleet's seasons are.</summary>
     public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
+
+    /// <summary>Steps of a fleet's history that are never set aside.</summary>
+    public IReadOnlyList<StepRange> Kept { get; set; } = [];
+
+    /// <summary>Whether the upper bound includes <see cref="PossiblePeaks"/>. The benchmark compares the two.</summary>
+    public bool CoversPeaks { get; init; } = true;
 
     /// <summary>Half-life of the regressions, days.</summary>
     public double RidgeDays { get; init; } = 10;

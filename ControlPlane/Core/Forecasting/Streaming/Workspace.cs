@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 
 namespace ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -21,13 +22,25 @@ internal sealed class Workspace
     /// <summary>Constants of the flat exponential means.</summary>
     public static readonly double[] Alphas = [0.5, 0.2, 0.05];
 
-    private readonly SinglePeaks peaks = new();
-    private readonly SingleBursts bursts = new();
+    public Workspace()
+    {
+        Unusual = new UnusualStretches(Days);
+        Errors = new OrdinaryErrors(Unusual);
+    }
+
+    public ComparableDays Days { get; } = new();
+
+    public UnusualStretches Unusual { get; }
+
+    public OrdinaryErrors Errors { get; }
+
+    /// <summary>Steps that are never set aside.</summary>
+    public IReadOnlyList<StepRange> Kept { get; set; } = [];
 
     /// <summary>Values without their <see cref="Cycles"/>, index 0 the oldest; what rises out of nothing is limited, see <see cref="Limit"/>.</summary>
     public float[] Values { get; private set; } = [];
 
-    /// <summary>Values as they are expected to come again: without <see cref="SinglePeaks"/> and <see cref="SingleBursts"/>.</summary>
+    /// <summary>Values as they are expected to come again: without the <see cref="Unusual"/> stretches.</summary>
     public float[] Usual { get; private set; } = [];
 
     /// <summary>Which of them were measured.</summary>
@@ -75,9 +88,11 @@ internal sealed class Workspace
         }
 
         Cycles.Remove(state, Values.AsSpan(0, n), Known.AsSpan(0, n), ahead);
+        Days.Load(state.Cadence.Day, state.First, Values.AsSpan(0, n), Known.AsSpan(0, n));
+        Unusual.Find(Kept, state.First);
         Limit(state.Cadence, n);
-        peaks.Cut(state.Cadence, Values.AsSpan(0, n), Usual.AsSpan(0, n));
-        bursts.Cut(state.Cadence, Values.AsSpan(0, n), Usual.AsSpan(0, n));
+        Values.AsSpan(0, n).CopyTo(Usual);
+        Unusual.Replace(Usual);
 
         // One loop for the three means, so that their chains of dependent additions overlap.
         var (usual, fast, medium, slow) = (Usual, Levels[0], Levels[1], Levels[2]);

@@ -19,6 +19,7 @@ public sealed partial class EventDialog
 
     private string name = "";
     private string repeat = "once";
+    private string onceWord = "once";
     private string date = "";
     private string weekday = "friday";
     private string monthDay = "1";
@@ -61,7 +62,7 @@ public sealed partial class EventDialog
 
     private string RuleText => repeat switch
     {
-        "once" => $"once {date} {time}",
+        "once" => $"{onceWord} {date} {time}",
         "weekly" => $"weekly {weekday} {time}",
         "monthly" => $"monthly {monthDay.Trim()} {time}",
         _ => $"daily {time}",
@@ -91,6 +92,7 @@ public sealed partial class EventDialog
 
         (name, zone, minutes, scope, factor) = (known.Name, known.Zone, known.Minutes, known.Scope, known.Factor?.ToString(CultureInfo.InvariantCulture) ?? "");
         (repeat, time) = (rule.Repeat.ToString().ToLowerInvariant(), rule.Time.ToString("HH:mm", CultureInfo.InvariantCulture));
+        onceWord = rule.Repeat == EventRepeat.Once ? rule.Word : onceWord;
         date = rule.Repeat == EventRepeat.Once ? rule.Date.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) : date;
         weekday = rule.Repeat == EventRepeat.Weekly ? rule.Weekday.ToString().ToLowerInvariant() : weekday;
         monthDay = rule.Repeat == EventRepeat.Monthly ? known.Rule.Split(' ')[1] : monthDay;

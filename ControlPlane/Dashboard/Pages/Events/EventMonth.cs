@@ -50,7 +50,9 @@ internal static class EventMonth
 
     private static IEnumerable<EventMark> Marks(EventView view, DateTimeOffset from, DateTimeOffset to) =>
         EventRule.TryParse(view.Rule, out var rule) && TimeZones.TryFind(view.Zone, out var zone)
-            ? rule.Beginnings(from, to, zone).Select(at => new EventMark(rule.Repeat == EventRepeat.Once ? "once" : "recurring", $"{view.Name} {Times(view.Factor ?? view.FactorInForce)}", at, view.Id))
+            ? rule.Beginnings(from, to, zone).Select(at => new EventMark(
+                rule.Repeat == EventRepeat.Once ? "once" : "recurring",
+                $"{view.Name} {(rule.Mark == HistoryMark.None ? Times(view.Factor ?? view.FactorInForce) : $"({rule.Word})")}", at, view.Id))
             : [];
 
     private static IEnumerable<EventMark> Marks(EventProposalView view, DateTimeOffset from, DateTimeOffset to) =>

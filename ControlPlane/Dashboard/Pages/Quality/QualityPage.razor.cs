@@ -118,6 +118,7 @@ public sealed partial class QualityPage
             new NamedCall("Forecast now", new ApiCall("POST", "/api/v1/forecasts")),
             .. BacktestCard.Calls(Metric),
         ] : (NamedCall[])[],
+        UnusualCard.Call(Scope),
         .. IsAdministrator ? [new NamedCall("Model", new ApiCall("PUT", "/api/v1/settings", JsonSerializer.Serialize(new { forecastModel = Settings.Current().Values.ForecastModel }), Settings.Current().Etag))] : (NamedCall[])[],
     ];
 

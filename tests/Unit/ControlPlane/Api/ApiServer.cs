@@ -75,7 +75,8 @@ public sealed class ApiServer : IAsyncLifetime
             .AddSingleton<IEventDesk>(new EventDesk(World.Database, World.Audit, World.Database.Folder, TimeProvider.System));
         builder.Services.AddSingleton<ICourseDesk>(new CourseDesk(World.Maker, World.Settings, World.Real, Microsoft.Extensions.Logging.Abstractions.NullLogger<CourseDesk>.Instance));
         builder.Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster)
-            .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons());
+            .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons())
+            .AddSingleton<IUnusualQueries, FakeUnusual>();
         var drains = new DrainStore(World.Database.Folder.Documents);
         var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
         var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);

@@ -65,9 +65,21 @@ public sealed class EventFileTests
     [InlineData("DTSTART;TZID=Moon/Crater:20260302T140000|DURATION:PT1H", "Moon/Crater")]
     [InlineData("DTSTART:10000101T000000Z|DURATION:PT1H|RRULE:FREQ=HOURLY", "too far in the past")]
     [InlineData(Start + "STATUS:CANCELLED", "no future event")]
-    [InlineData("DTSTART:20260302T140000Z|DURATION:P7D", "at most 2 days")]
+    [InlineData("DTSTART:20260302T140000Z|DURATION:P3D|RRULE:FREQ=WEEKLY", "at most 2 days")]
+    [InlineData("DTSTART:20260302T140000Z|DURATION:P22D", "at most 21 days")]
     public void A_calendar_that_cannot_be_used_is_refused_with_the_cause(string properties, string cause) =>
         Assert.Contains(cause, Assert.Throws<InputException>(() => Read(Calendar(properties))).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void A_break_is_one_entry_even_if_it_is_over()
+    {
+        var read = Read(Calendar($"DTSTART;VALUE=DATE:{Now.AddDays(-12):yyyyMMdd}|DURATION:P9D"));
+
+        Assert.Equal(
+            new EventInput("Untitled event", $"once {Now.AddDays(-12):yyyy-MM-dd} 00:00", 9 * 1440, "UTC", "all", null),
+            Assert.Single(read.Events).Input);
+        Assert.Empty(read.Warnings);
+    }
 
     [Fact]
     public void The_number_of_events_is_limited()
