@@ -76,7 +76,8 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<IPromises>(World.Promises);
         builder.Services.AddSingleton<ICourseDesk>(new CourseDesk(World.Inputs, World.Settings, World.Real, Microsoft.Extensions.Logging.Abstractions.NullLogger<CourseDesk>.Instance));
         builder.Services.AddSingleton<IClusterQueries>(Cluster).AddSingleton<IHistoryReader>(Cluster).AddSingleton<IForecastReader>(Cluster)
-            .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons());
+            .AddSingleton<ISegmentList>(Cluster).AddSingleton<IForecastTrigger>(Cluster).AddSingleton<IHorizonQueries>(new FakeHorizons())
+            .AddSingleton<IUnusualQueries, FakeUnusual>();
         var drains = new DrainStore(World.Database.Folder.Documents);
         var join = Join ?? new JoinDesk(World.Fleet, Key, new FleetOptions(), World.Audit, TimeProvider.System);
         var members = new MemberQueries(World.Fleet, drains, () => new Dictionary<ShardConsole.Shared.Cluster.ShardId, long>(), Starter is not null, join);
