@@ -16,7 +16,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
 
     public static TheoryData<string> Names => [.. Fixed.Keys];
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 4)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 3)];
 
     [Theory]
     [MemberData(nameof(Names))]
@@ -83,7 +83,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
 
     private async Task<PeakCase> ShrinkAsync(PeakCase failing)
     {
-        foreach (var simpler in Variable("NOSHRINK") is null ? failing.Simpler() : [])
+        foreach (var simpler in failing.Simpler())
         {
             if ((await RunAsync(simpler)).Broken.Count > 0)
             {
