@@ -7,8 +7,12 @@ internal static class Benefit
     public static bool IsRelieved(Evaluation after, Subject subject, int steps) =>
         after.Baseline.Peak(subject, steps) is var peak && peak > subject.Limit && Falls(subject, peak, after.Peak(subject, steps));
 
-    /// <summary>The minutes of overload that a placement ends or clearly eases, for the relieved subject that gains most.</summary>
+    /// <summary>
+    /// The minutes of overload that a placement ends or clearly eases, for the relieved subject that gains most. An urgent plan has to
+    /// relieve a node.
+    /// </summary>
     public static double Minutes(Evaluation after, int steps) => after.Model.Subjects
+        .Where(subject => subject.IsNode || !after.Model.Input.IsUrgent)
         .Where(subject => IsRelieved(after, subject, steps) && !OnlyShifts(after, subject, steps))
         .Select(subject => Enumerable.Range(0, steps)
             .Where(k => after.Baseline.Scores(subject)[k] is var before && before > subject.Limit
