@@ -97,7 +97,10 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
         [
             .. Enumerable.Range(0, field.StepCount).TakeWhile(k => k <= first || sum.Mean(k) <= Sharp * sum.Mean(k - 1)).Select(sum.Mean),
         ];
-        var risesFurther = course.Take(field.StepsBefore(input.Now.AddHours(1))).Max() > Same * predicted;
+
+        // A forecast that is several times too high now is no evidence of a further rise.
+        var risesFurther = height > Onset * sum.Mean(0)
+            && course.Take(field.StepsBefore(input.Now.AddHours(1))).Max() > Same * predicted;
         return risesFurther ? null : new Peak(shard, segments, usual, predicted, height, course, segments.Exists(measured.IsSaturated));
     }
 
