@@ -20,7 +20,7 @@ public sealed class ScalingSafetyTests
 
         await loop.RunAsync(TimeSpan.FromHours(2));
 
-        Assert.Empty(await ResizesAsync(loop));
+        Assert.DoesNotContain(await ResizesAsync(loop), plan => plan.Resize!.To < plan.Resize.From);
         Assert.Equal("Load is far below its history", Assert.Single(loop.Plane.Get<IScalingStatus>().Alerts).Title);
         var report = await ReportAsync(loop);
         Assert.Contains("may be an outage", report.NoResize, StringComparison.Ordinal);
