@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Administration.Settings;
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Unit.ControlPlane.Core.Planning;

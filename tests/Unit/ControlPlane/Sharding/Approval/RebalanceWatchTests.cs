@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
