@@ -14,6 +14,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     private const int TargetsPerUnit = 6;
     private const int SegmentsPerKind = 10;
     private const int ChainBreadth = 6;
+    private const int MostPartners = 24;
     private const int LongestTransferChain = 4;
 
     /// <summary>
@@ -62,6 +63,11 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         if (best.Changes is null && IsAbove(source, 1))
         {
             ConsiderChains(source, units, targets);
+        }
+
+        if (best.Changes is null && search.Model.Input.IsUrgent && Current.FullNodes().Contains(source))
+        {
+            ConsiderExchanges(source, units, targets);
         }
 
         return TakeBest();
@@ -185,6 +191,35 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
                         Consider([.. Array.ConvertAll(partner, move => move with { To = place }), .. first], relief, ChainSurcharge);
                     }
                 }
+            }
+        }
+    }
+
+    // A full node with only heavy segments exchanges one for as many of a target's light ones as even out the two.
+    private void ConsiderExchanges(Subject source, List<Unit> units, int[] targets)
+    {
+        var step = Current.PeakStep(source, objective.Steps);
+        double Load(Change[] moves) => moves.Sum(move => source.Field.Means(LoadRole.Lead, move.Item)[step]);
+
+        foreach (var (moves, relief) in units.Take(ChainBreadth))
+        {
+            foreach (var target in targets.Where(shard => shard != moves[0].From).Take(ChainBreadth))
+            {
+                var partners = Current.SegmentsOf(target).Where(search.MayMove).Order().DistinctBy(s => search.Rules.UnitOf(s)[0])
+                    .Select(segment => search.Moves([segment], moves[0].From))
+                    .Where(partner => Load(partner) > 0 && Load(partner) < Load(moves) / 2).OrderByDescending(Load);
+                var (exchange, left) = (Array.ConvertAll(moves, move => move with { To = target }), Load(moves));
+                var (evenest, most) = (Array.Empty<Change>(), 0.0);
+                foreach (var partner in partners.Take(MostPartners).TakeWhile(partner => (left -= Load(partner)) > 0))
+                {
+                    exchange = [.. partner, .. exchange];
+                    if (search.Try(exchange, objective) is { Harm: null } effect && effect.Gain > most)
+                    {
+                        (evenest, most) = (exchange, effect.Gain);
+                    }
+                }
+
+                Consider(evenest, relief);
             }
         }
     }

@@ -12,6 +12,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
         ["the wrong tenants, too high to fit"] =
             new() { Nodes = 8, Quiet = 0.41, Height = 3.45, Skew = 0.45, Minutes = 18, Told = 1.92, LateMinutes = 6, WrongTenants = true },
         ["tenants of half a node"] = new() { Nodes = 12, Quiet = 0.18, Height = 6.98, Minutes = 15, RampMinutes = 10, Told = 0.81 },
+        ["three heavy tenants on a node"] = new() { Nodes = 10, Quiet = 0.3, Height = 5.24, Minutes = 13, Told = 0.68 },
     };
 
     public static TheoryData<string> Names => [.. Fixed.Keys];
