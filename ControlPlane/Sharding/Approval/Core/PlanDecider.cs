@@ -171,8 +171,10 @@ internal static class PlanDecider
         var due = DuePart.Of(result.Plan!, input.Now, TimeSpan.FromMinutes(facts.Settings.Scoring.ForecastMaxAgeMinutes));
         return due.Count == 0 ? null
             : due.Count == result.Plan!.ActionCount ? result
-            : Planner.Evaluate(input.For(result.Basis), options, due.Moves, due.Transfers, result.PlannedUntil)
-                with { Basis = result.Basis };
+            : Planner.Evaluate(input.For(result.Basis), options, due.Moves, due.Transfers, result.PlannedUntil) with
+            {
+                Basis = result.Basis,
+            };
     }
 
     private static bool Offloads(Plan plan, NodeId node, PlanningInput input) =>

@@ -57,7 +57,8 @@ public sealed class SaturatedLoadTests : IDisposable
 
         var measured = new MeasuredLoad(Live.Now(LoadMetric.Cpu), [])
         {
-            Saturated = Live.Saturated(), BatchingGains = Live.BatchingGains(),
+            Saturated = Live.Saturated(),
+            BatchingGains = Live.BatchingGains(),
         };
 
         Assert.Equal(600, measured.Unbatched(LoadRole.Lead, 4)!.Value, 1f);
