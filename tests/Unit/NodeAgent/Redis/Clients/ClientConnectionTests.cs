@@ -46,11 +46,7 @@ public sealed class ClientConnectionTests : OneNodeScript
         await kept;
         Assert.Equal(3, Replica.Kept.Count);
 
-        Replica.Keeps = false;
-        foreach (var proposal in Replica.Kept)
-        {
-            Replica.Apply(proposal);
-        }
+        Replica.Release();
 
         await client.ExpectAsync(string.Concat(Enumerable.Range(1, 10).Select(i => $":{i}\r\n")) + "$2\r\n10\r\n");
     }

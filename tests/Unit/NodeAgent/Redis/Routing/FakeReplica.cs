@@ -130,6 +130,14 @@ internal sealed class FakeReplica : IShardReplica
         proposal.Waiter.Complete(Execute(proposal, reply), reply.Written);
     }
 
+    /// <summary>Applies all kept proposals before it answers one, so that a write that an answer releases cannot overtake them.</summary>
+    public void Release()
+    {
+        var applied = Kept.ConvertAll(proposal => new ReplyBuffer() is var reply ? (proposal.Waiter, Outcome: Execute(proposal, reply), reply) : default);
+        Keeps = false;
+        applied.ForEach(write => write.Waiter.Complete(write.Outcome, write.reply.Written));
+    }
+
     private ProposalOutcome Execute(Proposal proposal, ReplyBuffer reply)
     {
         var segment = Segment(proposal.Segment);
