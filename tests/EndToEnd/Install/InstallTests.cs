@@ -180,6 +180,12 @@ public sealed partial class InstallTests(Installation installation)
 
         // So far below the hot shard's peak that even an uncertain forecast exceeds it. The other five shards have room.
         var threshold = 0.3 * peaks.Max();
+        if (threshold < 1)
+        {
+            // The forecast that includes the import has not been scored yet.
+            return false;
+        }
+
         await console.SendAsync(HttpMethod.Put, "settings", new { thresholdMillicores = threshold, reason = "test" });
         await console.SendAsync(HttpMethod.Post, "plans", new { });
         foreach (var plan in await console.ListAsync("plans?state=proposed&limit=1"))
