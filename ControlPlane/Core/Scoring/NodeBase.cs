@@ -11,11 +11,14 @@ internal sealed class NodeBase
 
     private const int MinuteMs = 60_000;
 
+    /// <summary>Until a whole minute was measured, a mean over this time is closer to the truth than 0.</summary>
+    private const int FirstEstimateMs = 5_000;
+
     private readonly Queue<double> minutes = new(Minutes);
     private double micros;
     private long milliseconds;
 
-    /// <summary>In mcore; 0 until a whole minute was measured.</summary>
+    /// <summary>In mcore; 0 until five seconds were measured.</summary>
     public double Millicores { get; private set; }
 
     /// <summary>Takes one bucket.</summary>
@@ -33,6 +36,7 @@ internal sealed class NodeBase
         milliseconds += bucketMs;
         if (milliseconds < MinuteMs)
         {
+            Millicores = minutes.Count == 0 && milliseconds >= FirstEstimateMs ? micros / milliseconds : Millicores;
             return;
         }
 

@@ -17,6 +17,16 @@ public sealed class NodeBaseTests
     }
 
     [Fact]
+    public void A_running_process_has_its_base_within_seconds_of_the_first_report()
+    {
+        age = 3600;
+
+        Pass(5, 17);
+
+        Assert.Equal(17, usual.Millicores, 1e-9);
+    }
+
+    [Fact]
     public void What_it_takes_to_compile_is_over_with_the_first_quiet_minute()
     {
         Pass(60, 480);
