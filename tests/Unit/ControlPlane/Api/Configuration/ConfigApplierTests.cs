@@ -45,6 +45,14 @@ public sealed class ConfigApplierTests : IDisposable
     }
 
     [Fact]
+    public async Task A_break_of_nine_days_is_one_entry()
+    {
+        await ApplyAsync("events:\n  - {name: Holidays, rule: once 2025-12-24 00:00, minutes: 12960}");
+
+        Assert.Equal(TimeSpan.FromDays(9).TotalSeconds, Rows(db => db.Events).Single().LengthSeconds);
+    }
+
+    [Fact]
     public async Task An_export_has_no_secret_and_applies_without_a_change_even_with_pruning()
     {
         await ApplyAsync(ConfigurationSample.Text.Replace("url: ${HOOK}", "url: ${HOOK}\n    secret: a-secret-of-the-test"));

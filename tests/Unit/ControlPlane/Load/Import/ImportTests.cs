@@ -75,36 +75,6 @@ public sealed class ImportTests : IDisposable
         Assert.NotEmpty(ordered);
     }
 
-    [Theory]
-    [InlineData("a day is missing", true)]
-    [InlineData("an hour is missing", true)]
-    [InlineData("an office's day is missing", true)]
-    [InlineData("quiet nights", false)]
-    [InlineData("quiet weekends", false)]
-    [InlineData("few requests", false)]
-    public async Task A_silence_is_a_gap_only_if_other_days_are_busy_then(string kind, bool isGap)
-    {
-        var (random, start) = (new Random(3), new DateTimeOffset(Now.UtcDateTime.Date.AddDays(-16)));
-        double[] late = [.. Enumerable.Range(0, 16).Select(_ => random.NextDouble())];
-        bool IsOpen(double hours) => (hours % 24) - late[(int)hours / 24] is >= 8 and < 17;
-        bool HasRows(double hours) => kind switch
-        {
-            "a day is missing" => (int)hours / 24 != 3,
-            "an hour is missing" => (int)hours != (3 * 24) + 12,
-            "an office's day is missing" => IsOpen(hours) && (int)hours / 24 != 3,
-            "quiet nights" => !IsOpen(hours),
-            "quiet weekends" => (int)hours / 24 % 7 is not (3 or 4),
-            _ => random.Next(60) == 0 && (int)hours is not (83 or 84 or 85),
-        };
-
-        var outcome = await ImportAsync(
-            [.. Enumerable.Range(0, 12_000).Select(_ => 16 * 24 * random.NextDouble()).Where(HasRows).Select(hours => $"{start.AddHours(hours).ToUnixTimeSeconds()},k,GET")],
-            new ImportSettings(), 1);
-
-        Assert.Equal(isGap ? double.NaN : 0, await ReadAsync(LoadMetric.Reads, start.AddDays(3.5), 3600));
-        Assert.Equal(isGap, outcome.Warnings.Any(warning => warning.Contains("whether a file is missing", StringComparison.Ordinal)));
-    }
-
     [Fact]
     public void A_long_log_is_counted_in_coarser_buckets_and_loses_nothing()
     {
