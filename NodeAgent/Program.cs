@@ -59,6 +59,7 @@ try
     Failpoint.Arm(failpoints);
     RecoveryFence.ThrowIfSet(options.Data);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
+    Rejoin.SetAside(options);
 
     var certificates = new TlsCertificates(TimeProvider.System);
     var tls = options.TlsCertificate.Length > 0 ? certificates.LoadServer(options.TlsCertificate, options.TlsKey) : null;

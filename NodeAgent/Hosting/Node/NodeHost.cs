@@ -92,9 +92,15 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         : !damaged.IsEmpty ? damaged.Values.First()
         : membership.Trouble is { } trouble ? trouble
         : genesis is null ? JoinRefusal.Length > 0 ? $"The cluster refused this node: {JoinRefusal}" : "The cluster has not been bootstrapped yet."
-        : knowledge.Map.Epoch > 1 && !knowledge.Members.ContainsKey(knowledge.Self)
+        : HasLeft
             ? "This node has left the cluster: stop it. To join again, start it with an empty data folder."
             : null;
+
+    /// <summary>The cluster no longer lists this node.</summary>
+    public bool HasLeft => knowledge.Map.Epoch > 1 && !knowledge.Members.ContainsKey(knowledge.Self);
+
+    /// <summary>The data folder already belonged to a cluster at the start.</summary>
+    public bool WasRestarted { get; private set; }
 
     /// <summary>Why the cluster that the node asked does not take it; empty where it was not refused.</summary>
     public string JoinRefusal { get; set; } = "";
@@ -110,6 +116,7 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         hub.ConnectionLost += OnConnectionLost;
         if (GenesisStore.Read(store) is { } known)
         {
+            WasRestarted = true;
             StartGroups(known, fresh: false);
             Loop.Ticked += FreeReplayedLogs;
         }

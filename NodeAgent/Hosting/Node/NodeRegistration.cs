@@ -58,7 +58,7 @@ internal static class NodeRegistration
         .AddSingleton(new ReplicaOptions { ReplaceDeadMs = options.ReplaceDeadSeconds * 1000L })
         .AddSingleton(p => ActivatorUtilities.CreateInstance<ReplicaDriver>(p, p.GetRequiredService<NodeHost>()))
         .AddSingleton<FoundingService>().AddHostedService(p => p.GetRequiredService<FoundingService>())
-        .AddHostedService<JoinService>()
+        .AddHostedService<JoinService>().AddHostedService<Rejoin>()
         .AddSingleton<StateExchange>().AddHostedService(p => p.GetRequiredService<StateExchange>())
         .AddHostedService<GossipPublisher>()
         .AddHostedService<StatsSampler>()

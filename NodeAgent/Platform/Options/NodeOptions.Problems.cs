@@ -133,6 +133,11 @@ internal sealed partial class NodeOptions
             yield return $"--join-token has {Shared.Security.JoinToken.WhyNot(JoinToken)}.";
         }
 
+        if (IfRemoved is not "stay" && (IfRemoved is not "rejoin" || Seeds.Count == 0))
+        {
+            yield return $"--if-removed {IfRemoved} is not valid. Use \"stay\", or \"rejoin\" together with --seed.";
+        }
+
         if (JoinToken.Length > 0 && (ClusterKeyFile.Length > 0 || Found > 0))
         {
             yield return $"--join-token cannot be combined with {(Found > 0 ? "--found" : "--cluster-key-file")}: a token fetches the key of an existing cluster. Remove one of them.";

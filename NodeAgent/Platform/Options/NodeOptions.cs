@@ -69,6 +69,9 @@ internal sealed partial class NodeOptions
     /// </summary>
     public int Found { get; set; }
 
+    /// <summary>What a node does that starts on the data folder of a member that has left: "stay" out, or "rejoin" as a new member.</summary>
+    public string IfRemoved { get; set; } = "stay";
+
     /// <summary>Failure zone label; empty for none.</summary>
     public string Zone { get; set; } = "";
 

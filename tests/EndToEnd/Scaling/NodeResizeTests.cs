@@ -6,7 +6,7 @@ namespace ShardConsole.EndToEnd.Scaling;
 public sealed class NodeResizeTests
 {
     [Fact]
-    public async Task A_node_of_ours_is_added_filled_drained_and_stopped_under_writes()
+    public async Task A_node_of_ours_is_added_removed_and_added_again_on_its_old_folder_under_writes()
     {
         var started = new TaskCompletionSource<NodeProcess>();
         var (stopped, ports) = (new TaskCompletionSource<string[]>(), FreePorts.Take(4));
@@ -21,6 +21,13 @@ public sealed class NodeResizeTests
             }
 
             node.Start();
+            if (stopped.Task.IsCompleted)
+            {
+                // As a kubelet would.
+                await node.WaitForExitAsync();
+                node.Start();
+            }
+
             return [$"127.0.0.1:{node.ClientPort}"];
         });
         await using var console = await ScalingConsole.StartAsync(
@@ -28,7 +35,8 @@ public sealed class NodeResizeTests
         var founders = await Eventually.ValueAsync("three nodes serve", async () =>
             await NodesAsync(console) is { Count: 3 } nodes && nodes.TrueForAll(node => node.Segments > 0) ? nodes : null);
         var folder = Path.Combine(console.Process.Folder, "added");
-        using var added = new NodeProcess("added", ports, folder, [.. NodeProcess.Flags("added", ports, folder), .. JoinFlags(console)]);
+        using var added = new NodeProcess(
+            "added", ports, folder, [.. NodeProcess.Flags("added", ports, folder), .. JoinFlags(console), "--if-removed", "rejoin"]);
         started.SetResult(added);
         await console.Rest.PatchAsync("/api/v1/limits", new { retainSeconds = 1 });
         var writer = LoadWriter.Start([.. founders.Select(node => node.Port)], Enumerable.Range(0, 200).Select(i => $"k{i}"), 2);
@@ -40,6 +48,9 @@ public sealed class NodeResizeTests
 
         Assert.Equal([$"127.0.0.1:{added.ClientPort}"], await stopped.Task);
         Assert.Equal(founders.Select(node => node.Port), (await NodesAsync(console)).Select(node => node.Port));
+
+        await console.ResizeAsync(4);
+        Assert.True(Directory.Exists($"{folder}.removed"), added.Output);
         await writer.StopAndVerifyAsync();
     }
 
