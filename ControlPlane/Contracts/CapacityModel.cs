@@ -4,16 +4,24 @@ namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>The primaries that one hour needs.</summary>
 /// <param name="At">The start of the hour.</param>
-/// <param name="Primaries">The fewest that keep every primary within its limits.</param>
+/// <param name="Primaries">The fewest that keep every primary within its limits, if slots are placed by load.</param>
 /// <param name="Present">The primaries that the cluster has now.</param>
 /// <param name="Advised">The size to run in this hour, with the lead time and a price on each resize.</param>
-internal sealed record CapacityHour(DateTimeOffset At, int Primaries, int Present, CapacityLimit LimitedBy, int Advised);
+internal sealed record CapacityHour(DateTimeOffset At, int Primaries, int Present, CapacityLimit LimitedBy, int Advised)
+{
+    /// <summary>The fewest whose busiest is likely to fit, if each gets the same number of slots.</summary>
+    public int PrimariesEvenSplit { get; init; } = Primaries;
+}
 
 /// <summary>The primaries that a day's peak needs.</summary>
 /// <param name="Day">In the forecast's time zone.</param>
 /// <param name="Low">With <paramref name="High"/>, the 80 % interval.</param>
 /// <param name="Events">The names of the calendar events that it includes.</param>
-internal sealed record CapacityDay(DateOnly Day, int Primaries, int Low, int High, CapacityLimit LimitedBy, IReadOnlyList<string> Events);
+internal sealed record CapacityDay(DateOnly Day, int Primaries, int Low, int High, CapacityLimit LimitedBy, IReadOnlyList<string> Events)
+{
+    /// <inheritdoc cref="CapacityHour.PrimariesEvenSplit"/>
+    public int PrimariesEvenSplit { get; init; } = Primaries;
+}
 
 /// <summary>When today's primaries leave their comfort zone for a resource.</summary>
 /// <param name="At">Null if that is not expected as far as the report reaches.</param>
@@ -66,6 +74,12 @@ internal sealed record CapacityReport(
 
     public CapacityWhatIf? WhatIf { get; init; }
 
+    /// <summary>ShardConsole does not place this cluster's slots, so the summary and the advice follow primariesEvenSplit.</summary>
+    public bool SplitByCount { get; init; }
+
+    /// <summary>The keys that are too hot for a primary at any size; null if there are none.</summary>
+    public string? HotTenant { get; init; }
+
     /// <summary>Whether ShardConsole may resize the cluster (--allow-scaling).</summary>
     public bool ScalingAllowed { get; init; }
 
@@ -79,10 +93,15 @@ internal sealed record CapacityReport(
     public IReadOnlyList<DateOnly> Covers { get; init; } = [];
 
     /// <summary>The first hour with the highest need.</summary>
-    internal CapacityHour Peak => Needed.MaxBy(hour => hour.Primaries)!;
+    internal CapacityHour Peak => Needed.MaxBy(NeedOf)!;
+
+    internal int PeakNeed => NeedOf(Peak);
 
     /// <summary>The load needs more primaries than there are, within the next day.</summary>
-    internal bool IsShort => Needed.Any(hour => hour.Primaries > Present && hour.LimitedBy != CapacityLimit.Minimum);
+    internal bool IsShort => Needed.Any(hour => NeedOf(hour) > Present && hour.LimitedBy != CapacityLimit.Minimum);
+
+    /// <summary>The one of an hour's two numbers that applies to this cluster.</summary>
+    internal int NeedOf(CapacityHour hour) => SplitByCount ? hour.PrimariesEvenSplit : hour.Primaries;
 }
 
 /// <summary>Answers how many primaries are needed. Safe for concurrent use.</summary>

@@ -21,15 +21,18 @@ internal static class CapacityText
 
     public static string Summary(CapacityReport report)
     {
-        var (peak, fewest) = (report.Peak, report.Needed.Min(hour => hour.Primaries));
+        var (peak, most, fewest) = (report.Peak, report.PeakNeed, report.Needed.Min(report.NeedOf));
         var when = !report.HasForecast ? "at its measured load"
-            : fewest == peak.Primaries ? "all day"
+            : fewest == most ? "all day"
             : peak.At <= report.At ? "now" : $"at {Words.Time(peak.At, report.At)}";
-        var trough = fewest < peak.Primaries ? $" The quietest hour needs {fewest}." : "";
-        var hot = report.Needed.Any(hour => hour.LimitedBy == CapacityLimit.HotSlot)
-            ? " One slot is too hot for any primary, and more primaries do not relieve it." : "";
-        return $"The cluster has {Primaries(report.Present)} and needs {peak.Primaries} {when}, limited by {Of(peak.LimitedBy)}."
-            + trough + hot;
+        var trough = fewest < most ? $" The quietest hour needs {fewest}." : "";
+        var placed = report.Needed.Max(hour => hour.Primaries) is var byLoad && byLoad < most
+            ? $" That is for slots split by count; placed by load, {byLoad} would do." : "";
+        var hot = !report.Needed.Any(hour => hour.LimitedBy == CapacityLimit.HotSlot) ? ""
+            : " One slot is too hot for any primary, and more primaries do not relieve it. "
+                + (report.HotTenant is { } tenant ? $"The cause is {tenant}." : "Open a MONITOR window to name its tenant.");
+        return $"The cluster has {Primaries(report.Present)} and needs {most} {when}, limited by {Of(peak.LimitedBy)}."
+            + placed + trough + hot;
     }
 
     public static string Of(PrimaryLoss loss, DateTimeOffset now) => loss.Outcome == LossOutcome.Unavailable

@@ -187,7 +187,7 @@ internal static class ControlPlaneHost
         services.AddSecurity(settings.Security, folder);
         services.AddApproval(settings.Approval, settings.Planning);
         services.AddRollout(settings.Rollout);
-        services.AddScaling(settings.Scaling);
+        services.AddScaling(settings.Scaling, settings.HasAgents);
         services.AddSettings().AddHostedService<TimeZoneCheck>();
         if (settings.DerivesThreshold)
         {

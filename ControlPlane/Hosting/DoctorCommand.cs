@@ -38,7 +38,7 @@ internal static class DoctorCommand
 
         using var configuration = HostSettings.Load(flags);
         var options = HostSettings.Bind<RedisOptions>(configuration, RedisOptions.Section);
-        options.AllowsScaling = HostSettings.Bind<ScalingOptions>(configuration, ScalingOptions.Section).Allow;
+        options.AllowsScaling = HostSettings.Bind<ScalingOptions>(configuration, ScalingOptions.Section).ChangesMembers;
         var timeout = TimeSpan.FromMilliseconds(HostSettings.Bind<FleetOptions>(configuration, FleetOptions.Section).TimeoutMs);
         var access = new RedisAccess(options, timeout, TimeProvider.System);
         if (access.Seeds.Count == 0)

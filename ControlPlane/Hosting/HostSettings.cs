@@ -110,7 +110,7 @@ internal sealed record HostSettings(
         }
 
         settings.Scaling.HasOwnServers = settings is { ControlPlane.Demo: true, Fleet.IsRedis: true };
-        settings.Redis.AllowsScaling = settings.Scaling.Allow;
+        (settings.Redis.AllowsScaling, settings.Redis.HasOwner) = (settings.Scaling.ChangesMembers, settings.Scaling is { Allow: true, HasOwner: true });
         settings.Redis.NoKeyNames = settings.Intake.NoKeyNames;
         settings.Intake.HasNominalCapacities = settings.ControlPlane.Demo;
         var problems = settings.Problems().ToList();
@@ -163,7 +163,7 @@ internal sealed record HostSettings(
             ? Bind<LocalClusterOptions>(configuration, LocalClusterOptions.Section).NodeCpuMillicores : redis.NodeCpuMillicores;
         derived["Redis:NodeCpuMillicores"] = Text(cpu);
         derived["ControlPlane:Data"] = Path.Combine(control.Data, control.Demo ? "demo-redis" : "redis");
-        derived["Redis:AllowMoves"] = $"{Bind<ScalingOptions>(configuration, ScalingOptions.Section).Allow}";
+        derived["Redis:AllowMoves"] = $"{Bind<ScalingOptions>(configuration, ScalingOptions.Section).ChangesMembers}";
         derived["Fleet:AliveSeconds"] = Text(Math.Clamp(5 + (2 * redis.PollMs / 1000.0), 5, 600));
         if (control.Demo)
         {
@@ -228,7 +228,12 @@ internal sealed record HostSettings(
             yield return "--local-nodes 0 needs --seed-admin with the admin address host:port of a node.";
         }
 
-        if (Scaling.Allow && (Fleet.IsSimulated || (Fleet.IsRedis && !Redis.AllowMoves)))
+        if (Scaling.HasOwner && (!Fleet.IsRedis || Redis.AllowMoves))
+        {
+            yield return "--resize-command needs --fleet redis, and leaves the slots to the cluster's owner. Leave out --allow-moves and --demo.";
+        }
+
+        if (Scaling.ChangesMembers && (Fleet.IsSimulated || (Fleet.IsRedis && !Redis.AllowMoves)))
         {
             yield return "--allow-scaling needs real servers and moves. Leave out --fleet simulated and Redis:AllowMoves=false.";
         }

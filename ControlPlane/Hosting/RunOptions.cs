@@ -117,7 +117,8 @@ internal sealed class RunOptions
         Add<double>(
             command, "--allow-eviction", "Redis:AllowEvictionPercent",
             "Let one plan make a full cache evict up to this percentage of its maxmemory, 0..50. Default: 0");
-        Add<bool>(command, "--allow-scaling", "Scaling:Allow", "Let approved plans add and remove servers through a provisioner. Includes --allow-moves");
+        Add<bool>(command, "--allow-scaling", "Scaling:Allow", "Let approved plans resize the cluster, through --resize-command or a provisioner. A provisioner includes --allow-moves");
+        Add<string>(command, "--resize-command", "Scaling:ResizeCommand", "Program that has the cluster's owner resize it and move the slots: PATH resize COUNT");
     }
 
     private void Add<T>(Command command, string name, string key, string description)

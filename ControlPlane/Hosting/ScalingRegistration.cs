@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Hosting;
 /// <summary>Adds the capacity advice and, if it is allowed, scaling.</summary>
 internal static class ScalingRegistration
 {
-    public static IServiceCollection AddScaling(this IServiceCollection services, ScalingOptions options)
+    public static IServiceCollection AddScaling(this IServiceCollection services, ScalingOptions options, bool hasOwnNodes)
     {
         services.AddSingleton(options).AddSingleton<EvidenceReader>().AddSingleton<ScalingJournal>()
             .AddSingleton<IScalingStatus>(provider => provider.GetRequiredService<ScalingJournal>())
@@ -22,11 +22,23 @@ internal static class ScalingRegistration
             return services;
         }
 
+        services.AddSingleton<ResizeFactsReader>().AddSingleton<ResizeProposer>().AddSingleton<ResizeDriver>()
+            .AddHostedService<ScalingJob>();
+        if (options.HasOwner)
+        {
+            services.TryAddSingleton<IClusterOwner, ResizeCommand>();
+            return services.AddSingleton<IResizeTrials, OwnerTrials>().AddSingleton<IResizeSteps, OwnerSteps>();
+        }
+
+        if (hasOwnNodes && options.StatefulSet.Length > 0)
+        {
+            services.AddHostedService<NodeSetStarter>();
+        }
+
         services.TryAddSingleton<IMembership, NodeMembership>();
         services.TryAddSingleton<IProvisioner>(provider => options.Command.Length > 0
             ? new CommandProvisioner(options, provider.GetRequiredService<TimeProvider>()) : new StatefulSetProvisioner(options));
-        return services.AddSingleton<OwnServers>().AddSingleton<ResizePlanner>().AddSingleton<ResizeProposer>().AddSingleton<ServerSteps>()
-            .AddSingleton<ResizeFactsReader>().AddSingleton<ResizeTrials>()
-            .AddSingleton<MoveSteps>().AddSingleton<ResizeDriver>().AddHostedService<ScalingJob>();
+        return services.AddSingleton<OwnServers>().AddSingleton<ResizePlanner>().AddSingleton<ServerSteps>().AddSingleton<MoveSteps>()
+            .AddSingleton<IResizeTrials, ProvisionerTrials>().AddSingleton<IResizeSteps, ProvisionerSteps>();
     }
 }

@@ -20,7 +20,7 @@ internal sealed class ClusterDirectory(
         int? primaries = nodes.Count == 0 ? null : nodes.Count(node => node.IsPrimary || !summary.Capabilities.HasPrimaries);
         return new ClusterBrief(
             summary.ClusterId, summary.Name, Version, summary.Status, summary.StatusReason, summary.Now, overload, summary.PlansWaiting,
-            capacity.Latest?.Present ?? primaries, capacity.Latest?.Peak.Primaries, oidc.IsEnabled)
+            capacity.Latest?.Present ?? primaries, capacity.Latest?.PeakNeed, oidc.IsEnabled)
         {
             HasForecast = summary.ForecastAt is not null,
             Process = process,

@@ -63,6 +63,9 @@ public sealed record ReplicaReplacement(int Number, ShardId Shard, NodeId From, 
 /// <param name="Moves">The segments to move, estimated.</param>
 public sealed record PlanResize(int From, int To, int Replicas, ImmutableArray<NodeId> Remove, int Moves = 0)
 {
+    /// <summary>The cluster's owner chooses the servers and moves the slots. Hashed only if set.</summary>
+    public bool ByOwner { get; init; }
+
     /// <summary>Negative for a scale-in.</summary>
     [JsonIgnore]
     public int Change => To - From;
@@ -176,7 +179,7 @@ public sealed record Plan(
         if (resize is not null)
         {
             text.Append(CultureInfo.InvariantCulture, $"\nresize {resize.From}|{resize.To}|{resize.Replicas}|{resize.Moves}|")
-                .AppendJoin(',', resize.Remove);
+                .AppendJoin(',', resize.Remove).Append(resize.ByOwner ? "|owner" : "");
         }
 
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));

@@ -7,11 +7,14 @@ internal sealed class ScalingOptions
 
     public const int MostPrimaries = 1000;
 
-    /// <summary>Let approved plans add and remove servers. It needs one provisioner, and includes --allow-moves.</summary>
+    /// <summary>Let approved plans resize the cluster. It needs a resize command, or a provisioner, which includes --allow-moves.</summary>
     public bool Allow { get; set; }
 
     /// <summary>The program that starts and stops servers. It runs without a shell.</summary>
     public string Command { get; set; } = "";
+
+    /// <summary>The program that has the cluster's owner add or remove servers and move the slots. It runs without a shell.</summary>
+    public string ResizeCommand { get; set; } = "";
 
     /// <summary>The Kubernetes StatefulSet of the servers, as NAMESPACE/NAME.</summary>
     public string StatefulSet { get; set; } = "";
@@ -37,18 +40,27 @@ internal sealed class ScalingOptions
     /// <summary>Model minutes to start and join a server, 0..1440. Measured times replace it after the first scale-out.</summary>
     public double StartMinutes { get; set; } = 10;
 
-    /// <summary>The limit in real seconds for each of starting, joining, removing and stopping servers, 1..86400.</summary>
+    /// <summary>
+    /// The limit in real seconds for each of starting, joining, removing and stopping servers, and for an owner's resize to make no
+    /// progress, 1..86400.
+    /// </summary>
     public int DeadlineSeconds { get; set; } = 900;
 
     /// <summary>The demo provisions its servers itself. Internal, so that it is no configuration key.</summary>
     internal bool HasOwnServers { get; set; }
 
+    internal bool HasOwner => ResizeCommand.Length > 0;
+
+    /// <summary>ShardConsole itself joins and removes servers, and moves the slots.</summary>
+    internal bool ChangesMembers => Allow && !HasOwner;
+
     public IEnumerable<string> Problems()
     {
-        var provisioners = new[] { Command, StatefulSet }.Count(value => value.Length > 0);
+        var provisioners = new[] { Command, StatefulSet, ResizeCommand }.Count(value => value.Length > 0);
         if (Allow && provisioners != 1 && !HasOwnServers)
         {
-            yield return "--allow-scaling needs either --provision-command PATH or --provision-statefulset NAMESPACE/NAME.";
+            yield return "--allow-scaling needs either --provision-command PATH or --provision-statefulset NAMESPACE/NAME, "
+                + "or else --resize-command PATH.";
         }
 
         if (StatefulSet.Length > 0 && StatefulSet.Split('/') is not [{ Length: > 0 }, { Length: > 0 }])

@@ -55,7 +55,10 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         gauges.Add("shardconsole_capacity_primaries", "Primaries that the cluster has.", report?.Present ?? double.NaN);
         gauges.Add(
             "shardconsole_capacity_needed_primaries", "Primaries needed in this hour, and at the peak of the next day.", "horizon",
-            report is null ? [] : [("1h", report.Needed[0].Primaries), ("24h", report.Peak.Primaries)]);
+            report is null ? [] : [("1h", report.Needed[0].Primaries), ("24h", report.Needed.Max(hour => hour.Primaries))]);
+        gauges.Add(
+            "shardconsole_capacity_needed_primaries_even_split", "Primaries needed if each gets the same number of slots.", "horizon",
+            report is null ? [] : [("1h", report.Needed[0].PrimariesEvenSplit), ("24h", report.Needed.Max(h => h.PrimariesEvenSplit))]);
         gauges.Add(
             "shardconsole_capacity_advised_primaries", "Primaries to run in this hour, with the lead time of a scale-out.",
             report?.Needed[0].Advised ?? double.NaN);

@@ -40,9 +40,11 @@ internal static class CapacityCommand
             ("No resize", report.NoResize),
         ]);
         print.Table(
-            ["HOUR", "NEEDED", "PRESENT", "ADVISED", "LIMITED BY"],
-            report.Needed.Select(hour =>
-                new[] { hour.At, Count(hour.Primaries), hour.Present, hour.Advised, CapacityText.Of(hour.LimitedBy) }));
+            ["HOUR", "NEEDED", "PRESENT", "ADVISED", "LIMITED BY", "EVEN SPLIT"],
+            report.Needed.Select(hour => new[]
+            {
+                hour.At, Count(hour.Primaries), hour.Present, hour.Advised, CapacityText.Of(hour.LimitedBy), hour.PrimariesEvenSplit,
+            }));
         if (report.Days.Count == 0)
         {
             print.Note($"The weeks ahead need seven complete days of history; there are {report.HistoryDays}.");

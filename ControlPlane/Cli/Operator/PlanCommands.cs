@@ -96,7 +96,7 @@ internal sealed class PlanCommands
     private async Task<int> StartAsync(Invocation run, string action, object body)
     {
         var path = PathOf(run);
-        if (await AdviceOnlyAsync(run) is { } why)
+        if (await AdviceOnlyAsync(run) is { } why && (await run.GetAsync(path)).Read<PlanDetail>().Summary.Resize is null)
         {
             throw new RemoteException(ExitCodes.Unsupported, $"ShardConsole does not execute plans in this cluster. {why}");
         }

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Capacity;
@@ -5,11 +6,10 @@ namespace ShardConsole.ControlPlane.Core.Capacity;
 /// <summary>Converts the planner's outlook into demand that is independent of the placement.</summary>
 internal static class CapacityOutlook
 {
-    private const int MaxShares = 512;
-
-    /// <summary>One for each step; empty if no primary is up. All primaries count as the median one.</summary>
+    /// <summary>One for each step, for an even split; empty if no primary is up. All primaries count as the median one.</summary>
     /// <param name="memoryBase">The bytes that a node's process takes without data.</param>
-    public static IReadOnlyList<StepDemand> Of(ScoreBoard board, IReadOnlyList<long> segmentBytes, double memoryBase)
+    /// <param name="isSplitByCount">The present placement is such a split, and ShardConsole cannot change it.</param>
+    public static IReadOnlyList<StepDemand> Of(ScoreBoard board, IReadOnlyList<long> segmentBytes, double memoryBase, bool isSplitByCount)
     {
         var primaries = board.Members.Where(member => member is { Alive: true, TakesLoad: true }).ToList();
         if (primaries.Count == 0)
@@ -19,29 +19,33 @@ internal static class CapacityOutlook
 
         // The replicas of a Valkey or Redis primary are servers of their own. Those of a Raft shard share the nodes.
         var followers = primaries[0].IsPrimary is null ? ResourcePrices.Replicas(board.Map) - 1 : 0;
-        var dataShares = SharesOf([.. segmentBytes.Select(bytes => (float)bytes)]);
+        var data = new Spread([.. segmentBytes.Select(bytes => (float)bytes)], board, isSplitByCount);
         var byId = primaries.ToDictionary(member => member.Member.Id);
         var courses = board.Resources.Where(course => byId.ContainsKey(course.Node)).ToLookup(course => course.Resource);
 
         // A primary that is down or unreadable still has its data. It counts as an average one.
         var unseen = (double)board.Members.Count(member => member.TakesLoad) / primaries.Count;
 
-        Demand? Other(NodeResource resource, CapacityLimit limit, int step, IReadOnlyList<float> shares)
+        Demand? Other(NodeResource resource, CapacityLimit limit, int step, Spread? spread)
         {
             var (nodes, basis) = (courses[resource].ToList(), resource == NodeResource.Memory ? memoryBase : 0);
             var room = (board.ComfortZone * Median(nodes.Select(node => CapacityOf(byId[node.Node], resource)))) - basis;
             var total = unseen * nodes.Sum(node => Math.Max(0, (node.PerStep[step] * CapacityOf(byId[node.Node], resource)) - basis));
-            return room > 0 ? new Demand(limit, room, total / (1 + followers)) { Shares = shares, Followers = followers } : null;
+            var demand = new Demand(limit, room, total / (1 + followers)) { Followers = followers };
+            return room > 0 ? spread?.Over(demand) ?? demand : null;
         }
 
         StepDemand Step(int step)
         {
-            var cpu = CpuOf(board, primaries, followers, step);
+            var load = new Spread(
+                [.. Enumerable.Range(0, board.Field.SegmentCount).Select(s => board.Field.Means(LoadRole.Lead, s)[step])], board,
+                isSplitByCount);
             Demand?[] all =
             [
-                cpu, Other(NodeResource.Memory, CapacityLimit.Memory, step, dataShares) ?? CacheOf(primaries),
-                Other(NodeResource.Network, CapacityLimit.Network, step, cpu.Shares),
-                Other(NodeResource.Disk, CapacityLimit.Disk, step, []),
+                load.Over(CpuOf(board, primaries, followers, step)),
+                Other(NodeResource.Memory, CapacityLimit.Memory, step, data) ?? CacheOf(primaries),
+                Other(NodeResource.Network, CapacityLimit.Network, step, load),
+                Other(NodeResource.Disk, CapacityLimit.Disk, step, null),
             ];
             return new StepDemand(board.Field.Starts[step], board.Field.Spans[step], [.. all.OfType<Demand>()]);
         }
@@ -52,11 +56,11 @@ internal static class CapacityOutlook
     private static Demand CpuOf(ScoreBoard board, List<MemberLoad> primaries, int followers, int step)
     {
         var field = board.Field;
-        var (means, shared) = (new float[field.SegmentCount], new double[field.FactorCount]);
+        var shared = new double[field.FactorCount];
         double total = 0, following = 0, own = 0;
-        for (var segment = 0; segment < means.Length; segment++)
+        for (var segment = 0; segment < field.SegmentCount; segment++)
         {
-            total += means[segment] = field.Means(LoadRole.Lead, segment)[step];
+            total += field.Means(LoadRole.Lead, segment)[step];
             following += followers * field.Means(LoadRole.Follow, segment)[step];
             own += field.OwnVariances(LoadRole.Lead, segment)[step];
             for (var factor = 0; factor < shared.Length; factor++)
@@ -75,7 +79,6 @@ internal static class CapacityOutlook
         var byComfort = comfort > 0 ? Math.Max(comfort / 2, comfort - Median(primaries.Select(m => m.BaseMillicores))) : byThreshold;
         return new Demand(CapacityLimit.Cpu, Math.Min(byComfort, byThreshold), total)
         {
-            Shares = SharesOf(means),
             Followers = Ratio(following),
             OwnMargin = field.Deviations * Ratio(Math.Sqrt(own)),
             SharedMargin = field.Deviations * Ratio(Math.Sqrt(shared.Sum(loading => loading * loading))),
@@ -98,12 +101,31 @@ internal static class CapacityOutlook
         _ => member.Member.Capacity.NetworkBytesPerSecond,
     };
 
-    private static float[] SharesOf(float[] sizes)
-    {
-        var total = sizes.Sum(size => (double)size);
-        return [.. sizes.Where(size => size > 0).OrderDescending().Take(MaxShares).Select(size => (float)(size / total))];
-    }
-
     private static double Median(IEnumerable<double> values) =>
         values.Order().ToList() is { Count: > 0 } sorted ? sorted[(sorted.Count - 1) / 2] : 0;
+
+    /// <summary>How a demand divides among the segments.</summary>
+    private sealed class Spread(float[] sizes, ScoreBoard board, bool isSplitByCount)
+    {
+        private readonly float[] descending = [.. sizes.OrderDescending()];
+        private readonly double sum = Math.Max(double.Epsilon, sizes.Sum(size => (double)size));
+
+        public Demand Over(Demand demand)
+        {
+            var largest = demand.Total > 0 ? demand.Room / demand.Total : 1;
+            var owners = sizes.Zip(board.Map.Owners).GroupBy(segment => segment.Second, segment => Math.Min(segment.First / sum, largest))
+                .Select(owned => owned.Sum()).ToList();
+
+            // An even split cannot keep every primary comfortable, so the busiest may be full.
+            var ceiling = Math.Max(PlanLimits.Full / board.ComfortZone, 1 + PlanLimits.Far);
+            return demand with
+            {
+                Shares = [.. descending.TakeWhile(size => size > 0).Take(EvenSplit.MaxSegments).Select(size => (float)(size / sum))],
+                Split = new EvenSplit(ceiling, descending[descending.Length / 2] / sum)
+                {
+                    Present = isSplitByCount ? (owners.Count, owners.Max()) : null,
+                },
+            };
+        }
+    }
 }

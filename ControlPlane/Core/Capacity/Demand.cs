@@ -27,6 +27,9 @@ internal sealed record Demand(CapacityLimit Resource, double Room, double Total)
 
     private const int MaxPrimaries = 16_384;
 
+    /// <summary>An even split that overloads a primary grows by this factor. One more primary would rarely take the right slots.</summary>
+    private const double Growth = 1.2;
+
     /// <summary>The largest segments as shares of <see cref="Total"/>, descending. A segment cannot be split.</summary>
     public IReadOnlyList<float> Shares { get; init; } = [];
 
@@ -39,16 +42,43 @@ internal sealed record Demand(CapacityLimit Resource, double Room, double Total)
     /// <summary>The same for the segments' own errors. They average out less on one primary than in the whole cluster.</summary>
     public double OwnMargin { get; init; }
 
+    /// <summary>Null where slots are placed by load.</summary>
+    public EvenSplit? Split { get; init; }
+
     public bool HasHotSegment => Shares is [var largest, ..] && largest * Total > Room;
+
+    /// <summary>A primary is overloaded at twice the size that should do. Its tenant is hidden, as it is without slot statistics.</summary>
+    public bool HasHiddenHotSpot => Split?.Present is { } present && Utilisation(present.Primaries) > 1
+        && present.Primaries >= 2 * LikelyEnough(Split, Packed());
 
     public Demand Times(double factor) => this with { Total = Total * factor };
 
     /// <summary>The smallest number of primaries that holds the demand.</summary>
     public int Primaries()
     {
+        var (packed, split) = (Packed(), Split);
+        var likely = split is null ? packed : LikelyEnough(split, packed);
+        return split?.Present?.Primaries is not { } present ? likely
+            : Utilisation(present) <= 1 ? Math.Min(likely, present)
+            : packed > present ? likely
+            : HasHiddenHotSpot ? present : Math.Max(likely, (int)Math.Ceiling(Growth * present));
+    }
+
+    /// <summary>The load of the busiest primary as a ratio of what it may carry.</summary>
+    public double Utilisation(int primaries) => Math.Max(PackedUtilisation(primaries), Split switch
+    {
+        null => 0,
+        { Present: { } present } when present.Primaries == primaries => present.BusiestShare * Bound(primaries) / (Split.Ceiling * Room),
+        _ => LikelyUtilisation(Split, primaries),
+    });
+
+    private double Bound(int primaries) => Total * (1 + Math.Sqrt((primaries * OwnMargin * OwnMargin) + (SharedMargin * SharedMargin)));
+
+    private int Packed()
+    {
         var excess = Shares.Sum(share => Math.Max(0, (share * Total) - Room));
         var count = (int)Math.Clamp(Math.Floor((Total - excess) / Room), 1, MaxPrimaries);
-        while (count < MaxPrimaries && Utilisation(count) > 1 + 1e-9)
+        while (count < MaxPrimaries && PackedUtilisation(count) > 1 + 1e-9)
         {
             count++;
         }
@@ -56,10 +86,33 @@ internal sealed record Demand(CapacityLimit Resource, double Room, double Total)
         return count;
     }
 
-    /// <summary>The load of the busiest primary as a ratio of its room, if the largest segment always goes to the emptiest one.</summary>
-    public double Utilisation(int primaries)
+    // Steps of 3 % keep the search short in a large cluster.
+    private int LikelyEnough(EvenSplit split, int count)
     {
-        var total = Total * (1 + Math.Sqrt((primaries * OwnMargin * OwnMargin) + (SharedMargin * SharedMargin)));
+        while (count < MaxPrimaries && LikelyUtilisation(split, count) > 1)
+        {
+            count += 1 + (count / 32);
+        }
+
+        return count;
+    }
+
+    // No size relieves a segment that exceeds a primary's room. It counts as that room, so that it asks for no endless primaries.
+    private double LikelyUtilisation(EvenSplit split, int primaries)
+    {
+        var total = Bound(primaries);
+        double[] large =
+        [
+            .. Shares.Select(share => Math.Min(share * total, Room) - (split.Floor * total)).TakeWhile(size => size > SmallShare * Room),
+        ];
+        return EvenSplit.Busiest(large, total - Shares.Sum(share => Math.Max(0, (share * total) - Room)), primaries)
+            / (split.Ceiling * Room);
+    }
+
+    // The largest segment always goes to the emptiest primary.
+    private double PackedUtilisation(int primaries)
+    {
+        var total = Bound(primaries);
         var followers = Followers * total / primaries;
         var (room, placed, busiest) = (Math.Max(0, Room - followers), total, 0.0);
         var loads = new PriorityQueue<double, double>(Enumerable.Repeat((0.0, 0.0), Math.Min(primaries, Shares.Count)));

@@ -18,12 +18,17 @@ internal sealed record StepDemand(DateTimeOffset Start, TimeSpan Span, IReadOnly
     public StepDemand Times(double traffic, double data = 1) =>
         this with { Resources = [.. Resources.Select(demand => demand.Times(demand.Resource == CapacityLimit.Memory ? data : traffic))] };
 
+    /// <summary>The same where slots are placed by load.</summary>
+    public StepDemand Placed() => this with { Resources = [.. Resources.Select(demand => demand with { Split = null })] };
+
+    public StepDemand WithoutMargin() => this with { Resources = [Cpu with { OwnMargin = 0, SharedMargin = 0 }, .. Resources.Skip(1)] };
+
     public Need Need(int minimum)
     {
         var (primaries, resource) = Resources.Select(demand => (Count: demand.Primaries(), demand.Resource)).MaxBy(need => need.Count);
         return new Need(
             Math.Max(minimum, primaries),
-            Cpu.HasHotSegment && (resource == CapacityLimit.Cpu || primaries <= minimum) ? CapacityLimit.HotSlot
+            (Cpu.HasHotSegment || Cpu.HasHiddenHotSpot) && (resource == CapacityLimit.Cpu || primaries <= minimum) ? CapacityLimit.HotSlot
             : primaries < minimum ? CapacityLimit.Minimum : resource);
     }
 

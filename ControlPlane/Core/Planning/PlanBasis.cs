@@ -10,4 +10,7 @@ internal readonly record struct PlanBasis(TimeSpan Ahead, bool IsMeasured)
 
     /// <inheritdoc cref="PlanningInput.IsUrgent"/>
     public bool IsUrgent { get; init; }
+
+    /// <summary>It empties the primaries of a scale-in, whatever their load is.</summary>
+    public bool IsDrain { get; init; }
 }

@@ -101,11 +101,12 @@ internal sealed class StatefulSetProvisioner : IProvisioner, IDisposable
             "get statefulsets", api => api.AppsV1.ReadNamespacedStatefulSetAsync(name, space, cancellationToken: cancellation)))!;
         return set.Metadata.OwnerReferences is [var owner, ..]
             ? throw new ProvisionException(
-                $"StatefulSet {space}/{name} belongs to {owner.Kind} {owner.Name}, whose operator would undo a resize. Scale that instead.")
+                $"StatefulSet {space}/{name} belongs to {owner.Kind} {owner.Name}, whose operator would undo a resize. "
+                + "Scale that instead, with --resize-command.")
             : ReplicaManagers.Find(set.Metadata) is { } tool ? throw new ProvisionException(
                 $"{tool} manages the replicas of StatefulSet {space}/{name}, and its next run would delete the pods that a resize adds. "
-                + $"Resize it with that tool. If the tool leaves \"replicas\" alone, annotate the set with "
-                + $"{ReplicaManagers.Ignored}={tool}.")
+                + $"Resize it with that tool, through --resize-command. If the tool leaves \"replicas\" alone, annotate the set "
+                + $"with {ReplicaManagers.Ignored}={tool}.")
             : new SetSize(set.Spec.Ordinals?.Start ?? 0, set.Spec.Replicas ?? 0, set.Metadata.ResourceVersion);
     }
 

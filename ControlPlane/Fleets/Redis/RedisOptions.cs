@@ -57,11 +57,18 @@ internal sealed class RedisOptions
     /// <summary>Follows Scaling:Allow, so that the doctor checks what scaling needs.</summary>
     internal bool AllowsScaling { get; set; }
 
+    /// <summary>Follows Scaling:ResizeCommand.</summary>
+    internal bool HasOwner { get; set; }
+
     /// <summary>Follows Intake:NoKeyNames.</summary>
     internal bool NoKeyNames { get; set; }
 
     public MovePolicy PolicyFor(string user) =>
-        new(AllowMoves, AllowIoThreads, user, TimeSpan.FromSeconds(MoveDeadlineSeconds)) { EvictionShare = AllowEvictionPercent / 100 };
+        new(AllowMoves, AllowIoThreads, user, TimeSpan.FromSeconds(MoveDeadlineSeconds))
+        {
+            EvictionShare = AllowEvictionPercent / 100,
+            HasOwner = HasOwner,
+        };
 
     /// <summary>Validates the numbers. Addresses and files are validated when they are read.</summary>
     public IEnumerable<string> Problems()

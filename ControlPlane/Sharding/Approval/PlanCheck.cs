@@ -82,13 +82,14 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
     /// <summary>What the newest scores have against an action of a plan that runs and has not begun it; null where they have nothing, or where the plan is not for the hours ahead. One caller at a time.</summary>
     public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)
     {
-        if (plan.Plan.Kind is PlanKinds.Membership or SteeringPlanner.Kind || scores.Current is not { } board)
+        var isScaleIn = plan.Findings is { PartOf: not null, Basis.IsDrain: true };
+        if ((plan.Plan.Kind is PlanKinds.Membership or SteeringPlanner.Kind && !isScaleIn) || scores.Current is not { } board)
         {
             return null;
         }
 
         var left = plan.Moves.Where(m => m is { MigrationId: 0, StartedAt: null, Outcome: null }).Select(m => m.Number).ToHashSet();
-        if (looked.Plan != plan.Id || looked.Left != left.Count || !ReferenceEquals(looked.Scores, board))
+        if (looked.Plan != plan.Id || (looked.Left != left.Count && !isScaleIn) || !ReferenceEquals(looked.Scores, board))
         {
             var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
             var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])

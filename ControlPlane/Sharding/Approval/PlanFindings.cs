@@ -81,6 +81,9 @@ internal sealed record PlanFindings(
     /// <inheritdoc cref="PolicyFacts.HeldBy"/>
     public Restraint? HeldBy { get; init; }
 
+    /// <inheritdoc cref="PolicyFacts.FollowsFailure"/>
+    public bool FollowsFailure { get; init; }
+
     /// <summary>Null until the plan starts, and if it promises no CPU load.</summary>
     public PromiseState? Promise { get; init; }
 

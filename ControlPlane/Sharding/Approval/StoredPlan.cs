@@ -25,7 +25,12 @@ internal sealed record StoredPlan(
     public PolicyFacts Facts =>
         PolicyFacts.Of(
             Plan, Findings.Bytes, Findings.Confidence, GainMinutes) with
-        { CutFrom = Findings.CutFrom, IsEstimated = Findings.IsEstimated, HeldBy = Findings.HeldBy };
+        {
+            CutFrom = Findings.CutFrom,
+            IsEstimated = Findings.IsEstimated,
+            HeldBy = Findings.HeldBy,
+            FollowsFailure = Findings.FollowsFailure,
+        };
 
     private double GainMinutes =>
         Findings.GainMinutes ?? Findings.MinutesOverBefore - Findings.MinutesOverAfter + Findings.InheritedMinutes;

@@ -4,10 +4,12 @@ using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Capacity.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Capacity;
 
@@ -15,7 +17,7 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
     ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
-    EvidenceReader evidence, EstimateWorker? estimates = null)
+    EvidenceReader evidence, TermsSource terms, EstimateWorker? estimates = null)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
@@ -38,7 +40,7 @@ internal sealed class CapacityAdvisor(
                 history.ReadSourcesVersion(), known.IsInDoubt);
             if (cached?.Inputs != inputs || realTime.GetElapsedTime(cached.At) > Period / 2)
             {
-                var report = await ComputeThreads.RunAsync(() => ComputeAsync(whatIf, cancellation), cancellation);
+                var report = await ComputeThreads.RunAsync(() => ComputeAsync(whatIf, known, cancellation), cancellation);
                 report = report is null ? null : known.Limit(report);
                 cached = report is null ? null : new Cached(inputs, report, realTime.GetTimestamp());
                 latest = whatIf is null ? report : latest;
@@ -75,17 +77,17 @@ internal sealed class CapacityAdvisor(
         }
     }
 
-    private async Task<CapacityReport?> ComputeAsync(CapacityWhatIf? whatIf, CancellationToken cancellation)
+    private async Task<CapacityReport?> ComputeAsync(CapacityWhatIf? whatIf, LoadEvidence known, CancellationToken cancellation)
     {
         var values = settings.Now.Values;
-        if (CapacityBasis.Of(fleet, intake, scores, values, scaling) is not { } basis)
+        if (CapacityBasis.Of(fleet, intake, scores, values, scaling, known) is not { } basis)
         {
             return null;
         }
 
         var events = await calendar.EventsAsync(cancellation);
         var past = await totals.ReadAsync(basis.Board.MadeAt, events, cancellation);
-        return new CapacityReporter(basis, past, events, totals, whatIf).Report(values.ServerHourPrice) with
+        return new CapacityReporter(basis, past, events, totals, whatIf).Report(values.ServerHourPrice, terms.Current.Keys) with
         {
             TimeZone = forecasting.Zone.Id,
             ScalingAllowed = scaling.IsAllowed,

@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Capacity.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Capacity;
 
@@ -13,10 +14,19 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed record CapacityBasis(
     FleetState State, ScoreBoard Board, IReadOnlyList<long> SegmentBytes, IReadOnlyList<StepDemand> Steps, SizeRules Rules, int Replicas)
 {
-    public static int SizeOf(FleetState state, FleetCapabilities can) => can.HasPrimaries ? state.Map.Shards.Length : state.Nodes.Count;
+    /// <summary>Another tool places the slots, so <see cref="Steps"/> are those of an even split.</summary>
+    public bool IsSplitByCount => State.AdviceOnly is not null;
+
+    /// <summary>The demand of an even split, whoever places the slots.</summary>
+    public IReadOnlyList<StepDemand> EvenSteps { get; init; } = [];
+
+    /// <summary>An empty primary counts only where ShardConsole can fill it.</summary>
+    public static int SizeOf(FleetState state, FleetCapabilities can) => !can.HasPrimaries ? state.Nodes.Count
+        : state.AdviceOnly is null ? state.Map.Shards.Length : state.Map.Owners.Distinct().Count();
 
     /// <summary>Null until the cluster was measured.</summary>
-    public static CapacityBasis? Of(IFleet fleet, LoadIntake intake, ScoreKeeper scores, SettingsValues settings, IScalingStatus scaling)
+    public static CapacityBasis? Of(
+        IFleet fleet, LoadIntake intake, ScoreKeeper scores, SettingsValues settings, IScalingStatus scaling, LoadEvidence evidence)
     {
         var state = fleet.State;
         if (scores.Score(scores.Options with { HorizonHours = 24 }) is not { } board || intake.Live is not { } live)
@@ -29,10 +39,14 @@ internal sealed record CapacityBasis(
 
         // No group of our own nodes can have more replicas than there are nodes.
         var minimum = Math.Max(settings.MinPrimaries, fleet.Capabilities.HasPrimaries ? 0 : Math.Max(copies, state.MetaReplicas.Count));
-        if (CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0) is not { Count: > 0 } steps)
+        if (CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0, state.AdviceOnly is not null) is not { Count: > 0 } even)
         {
             return null;
         }
+
+        // An outage makes the forecast's errors large, but all of them are too high. A margin for them would buy servers for no load.
+        even = evidence.IsFarBelowHistory ? [.. even.Select(step => step.WithoutMargin())] : even;
+        var steps = state.AdviceOnly is not null ? even : [.. even.Select(step => step.Placed())];
 
         // The lead time is that of the largest scale-out in sight: from this size, or else from the lowest that a scale-in could reach.
         int[] needs = [.. steps.Select(step => step.Need(minimum).Primaries)];
@@ -40,6 +54,6 @@ internal sealed record CapacityBasis(
         var to = Math.Max(from + 1.0, Math.Min(needs.Max(), settings.MaxPrimaries));
         var lead = scaling.LeadTime(new CopyVolume(bytes.Sum() / (present + 1.0), bytes.Sum() * (1 - (from / to))));
         var rules = new SizeRules(present, minimum, int.MaxValue, lead);
-        return new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0);
+        return new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0) { EvenSteps = even };
     }
 }

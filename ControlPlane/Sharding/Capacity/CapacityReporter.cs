@@ -18,10 +18,35 @@ internal sealed class CapacityReporter(
     /// <summary>Other days are assumed to spread over the segments like the next peak.</summary>
     private readonly StepDemand peak = basis.Steps.MaxBy(step => step.Cpu.Total)!;
 
-    public CapacityReport Report(double price)
+    /// <param name="keysOf">Names the keys of a segment.</param>
+    public CapacityReport Report(double price, Func<int, string> keysOf)
     {
-        double Traffic(int step) => whatIf?.On(calendar.DayOf(basis.Steps[step].Start)) ?? 1;
+        var own = Needs();
+        IReadOnlyList<StepDemand> steps = basis.IsSplitByCount ? [.. basis.Steps.Select(step => step.Placed())] : basis.EvenSteps;
+        var other = new CapacityReporter(basis with { Steps = steps }, past, events, calendar, whatIf).Needs();
+        var (placed, even) = basis.IsSplitByCount ? (other, own) : (own, other);
+        var (field, hot) = (basis.Board.Field, basis.Steps.Index().FirstOrDefault(s => s.Item.Times(Traffic(s.Index)).Cpu.HasHotSegment));
+        var report = own with
+        {
+            Needed =
+            [
+                .. own.Needed.Select((hour, i) =>
+                    hour with { Primaries = placed.Needed[i].Primaries, PrimariesEvenSplit = even.Needed[i].Primaries }),
+            ],
+            Days = [.. placed.Days.Zip(even.Days, (day, split) => day with { PrimariesEvenSplit = split.Primaries })],
+            SplitByCount = basis.IsSplitByCount,
+            HotTenant = hot.Item is null ? null
+                : keysOf(Enumerable.Range(0, field.SegmentCount).MaxBy(segment => field.Means(LoadRole.Lead, segment)[hot.Index])),
+            Savings = Savings(price),
+            PrimaryLoss = PrimaryLoss.Worst(basis.Board, Traffic),
+        };
+        return report with { Summary = CapacityText.Summary(report) };
+    }
 
+    private double Traffic(int step) => whatIf?.On(calendar.DayOf(basis.Steps[step].Start)) ?? 1;
+
+    private CapacityReport Needs()
+    {
         var schedule = SizeSchedule.Of([.. basis.Steps.Select((step, k) => step.Times(Traffic(k)))], rules);
         var weeks = new WeeklyForecast(
             [.. past.Select(day => day.Quiet).Where(day => day.Day < calendar.DayOf(now))],
@@ -31,7 +56,7 @@ internal sealed class CapacityReporter(
             resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),
             FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.High))));
 
-        var report = new CapacityReport(
+        return new CapacityReport(
             now, rules.Present, [.. Hours(schedule)], days.ConvertAll(day => day.Row),
             [EndOf(CapacityLimit.Cpu), EndOf(CapacityLimit.Memory)])
         {
@@ -39,11 +64,8 @@ internal sealed class CapacityReporter(
             Covers = [.. basis.Steps.Select(step => calendar.DayOf(step.Start)).Union(days.Select(day => day.Row.Day))],
             HistoryDays = weeks.HistoryDays,
             LeadMinutes = rules.Lead.TotalMinutes,
-            Savings = Savings(price),
-            PrimaryLoss = PrimaryLoss.Worst(basis.Board, Traffic),
             WhatIf = whatIf,
         };
-        return report with { Summary = CapacityText.Summary(report) };
     }
 
     private IEnumerable<CapacityHour> Hours(SizeSchedule schedule)

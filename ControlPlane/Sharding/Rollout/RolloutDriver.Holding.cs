@@ -15,7 +15,7 @@ internal sealed partial class RolloutDriver
     {
         var state = fleet.State;
         var values = settings.Now.Values;
-        if (state.AdviceOnly is { } why)
+        if (state.AdviceOnly is { } why && plan.Plan.Resize?.ByOwner != true)
         {
             return $"the plan is advice only. {why}";
         }

@@ -81,6 +81,11 @@ internal sealed class MoveSteps(
             return await EndAsync(resize, rules, cancellation);
         }
 
+        if (drains && found?.Overload is { } overload)
+        {
+            return await EndAsync(resize.Fail($"The drain was cancelled: {overload}"), rules, cancellation);
+        }
+
         if (found is not { Plan.Moves.IsEmpty: false } || (drains && found.Obstacle is not null))
         {
             var reason = obstacle ?? found?.Obstacle ?? "The load has not been measured yet.";

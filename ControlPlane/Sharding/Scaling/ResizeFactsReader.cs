@@ -24,16 +24,16 @@ internal sealed record ResizeSituation(ResizeFacts Facts, CapacityBasis Basis)
 
 /// <summary>Gathers the <see cref="ResizeFacts"/>. It decides nothing.</summary>
 internal sealed class ResizeFactsReader(
-    IFleet fleet, LoadIntake intake, ScoreKeeper scores, ForecastStore forecasts, EvidenceReader evidence, OwnServers own,
-    IProvisioner provisioner, ScalingJournal journal, SettingsStore settings)
+    IFleet fleet, LoadIntake intake, ScoreKeeper scores, ForecastStore forecasts, EvidenceReader evidence, ScalingJournal journal,
+    SettingsStore settings)
 {
-    /// <summary>All but what the provisioner knows; null until the cluster was measured.</summary>
+    /// <summary>All but what <see cref="IResizeTrials"/> adds; null until the cluster was measured.</summary>
     /// <param name="resizes">Newest first.</param>
     public async Task<ResizeSituation?> ReadAsync(IReadOnlyList<StoredPlan> resizes, CancellationToken cancellation)
     {
         // The evidence comes first. A report that arrives in between then makes it too cautious, and never too sure.
         var (known, values) = (await evidence.ReadAsync(cancellation), settings.Now.Values);
-        if (CapacityBasis.Of(fleet, intake, scores, values, journal) is not { State: var state, Board: var board } basis)
+        if (CapacityBasis.Of(fleet, intake, scores, values, journal, known) is not { State: var state, Board: var board } basis)
         {
             return null;
         }
@@ -52,29 +52,9 @@ internal sealed class ResizeFactsReader(
             IsDraining = state.Draining.Count > 0,
             Ended = [.. resizes.Where(plan => plan.State.IsEnded()).Select(EndOf)],
             Failures = journal.Record.FailedScaleOuts,
+            ScaleInFailures = journal.Record.FailedScaleIns,
         };
         return new ResizeSituation(facts, basis);
-    }
-
-    /// <summary>Adds what the provisioner knows. No resize may be running, since a provisioner takes one caller at a time.</summary>
-    public async Task<ResizeSituation> WithServersAsync(ResizeSituation situation, CancellationToken cancellation)
-    {
-        try
-        {
-            var servers = await own.ListAsync(situation.Basis.State, cancellation);
-            var removable = new ResizeRules(situation.Basis.State, fleet.Capabilities.HasPrimaries)
-                .Removable(servers, await provisioner.StopOrderAsync(cancellation));
-            return situation with
-            {
-                Facts = situation.Facts with { Removable = removable.LastOrDefault().Primaries },
-                Removable = removable,
-                UnknownServer = own.HandedOver.Except(servers.Select(s => s.Name)).Except(journal.Record.Released).FirstOrDefault(),
-            };
-        }
-        catch (ProvisionException e)
-        {
-            return situation with { Facts = situation.Facts with { ProvisionerFault = e.Message } };
-        }
     }
 
     private static EndedResize EndOf(StoredPlan plan) => new(

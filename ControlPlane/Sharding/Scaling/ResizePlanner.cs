@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -55,18 +56,27 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningIn
 
         // Servers come and go, so the findings keep their names.
         var result = Planner.Evaluate(input, options, moves, []);
-        var findings = PlanFindings.Of(result, "", input.Now) with { Sizing = null, SuggestedStart = null, CrossesAt = null, Causes = [] };
+        var drains = state.Draining.Contains(cluster.Nodes[0]);
+        var findings = PlanFindings.Of(result, "", input.Now) with
+        {
+            Sizing = null,
+            SuggestedStart = null,
+            CrossesAt = null,
+            Causes = [],
+            Basis = new PlanBasis(board.Field.Starts[^1] - input.Now + board.Field.Spans[^1], IsMeasured: false) { IsDrain = drains },
+        };
         var shown = findings.Nodes.Zip(board.Members).Where(node => node.Second.TakesLoad)
             .Select(node =>
                 cluster.Nodes.Contains(node.Second.Member.Id) ? node.First with { Node = node.Second.Member.Name } : node.First);
 
         var (after, steps) = (Evaluation.Of(input).With(moves, []), board.Field.StepCount);
-        var drains = state.Draining.Contains(cluster.Nodes[0]);
         var unserved = cluster.Nodes.FirstOrDefault(node => drains == state.Map.Shards.Index()
             .Any(shard => shard.Item.PreferredLeader == node && after.SegmentsOf(shard.Index).Length > 0));
         var obstacle = unserved.IsNone ? null
             : $"{state.Find(unserved)?.Member.Name} {(drains ? "cannot be emptied" : "would get no segment")}"
                 + $"{(refusal is null ? "" : $": {refusal}")}.";
+        obstacle ??= (drains && moves.Length > 0 ? PlanVerifier.BrokenRules(input, plan, findings.Basis.Value, options) : [])
+            .Select(rule => $"The drain fails a safety check: {rule}.").FirstOrDefault();
         var overload = after.HotSpots(steps).FirstOrDefault(spot => after.Peak(spot, steps) > after.Baseline.Peak(spot, steps) + 1e-6);
         return new ResizeMoves(
             plan, findings with { Nodes = [.. shown] },

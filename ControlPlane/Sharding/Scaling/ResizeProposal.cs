@@ -21,7 +21,8 @@ internal sealed record ResizeProposal(Plan Plan, PlanFindings Findings)
     {
         var (now, board, change, cause) = (situation.Facts.Now, situation.Basis.Board, decision.Change!, decision.Cause);
         var (headline, action) = cause is null ? ScaleInText(situation, change, trial.Resize) : ScaleOutText(cause, trial.Resize, now);
-        var (before, after) = (trial.Moves.Findings.Nodes.Max(node => node.Before), trial.Moves.Findings.Nodes.Max(node => node.After));
+        action = trial.Resize.ByOwner ? $"asks the cluster's owner for {CapacityText.Primaries(change.To)}" : action;
+        var (before, after) = (trial.Findings.Nodes.Max(node => node.Before), trial.Findings.Nodes.Max(node => node.After));
         var effect = before is null || after is null ? "."
             : $", and the busiest one then peaks at {Words.Percent(after.Value)} of its CPU instead of {Words.Percent(before.Value)}.";
         string?[] reason =
@@ -34,13 +35,14 @@ internal sealed record ResizeProposal(Plan Plan, PlanFindings Findings)
             new Plan(
                 PlanKinds.Resize, now, situation.Basis.State.Map.Epoch, string.Join(' ', reason.OfType<string>()), [],
                 new PlanPreconditions([], [], 1, []), Resize: trial.Resize),
-            trial.Moves.Findings with
+            trial.Findings with
             {
                 Headline = headline,
                 ForecastAt = board.ForecastAt,
                 SuggestedStart = change.StartAt > now ? change.StartAt : null,
                 CrossesAt = cause?.ShortAt,
                 IsEstimated = isHistoryEstimated && restsOnForecast,
+                FollowsFailure = decision.NeedsPerson,
             });
     }
 

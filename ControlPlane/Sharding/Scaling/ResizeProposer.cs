@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -9,7 +8,7 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
 /// <summary>Carries out <see cref="ResizeDecision"/>: it proposes, approves, withdraws and cancels resizes. One caller at a time.</summary>
 internal sealed class ResizeProposer(
-    ResizeFactsReader reader, ResizeTrials trials, PlanStore plans, PlanDesk desk, IMembership membership, ScalingJournal journal,
+    ResizeFactsReader reader, IResizeTrials trials, PlanStore plans, PlanDesk desk, ScalingJournal journal,
     EstimateWorker? estimates = null)
 {
     /// <summary>A scheduled scale-out that starts within this time stands in for one that is due.</summary>
@@ -31,7 +30,7 @@ internal sealed class ResizeProposer(
         }
         else if (journal.Record.Active is null)
         {
-            situation = await reader.WithServersAsync(situation, cancellation);
+            situation = await trials.CompleteAsync(situation, cancellation);
             var (decision, trial) = await DecideAsync(situation, cancellation);
             var growthAt = await ApplyAsync(situation, decision, trial, resizes, cancellation) ? decision.Cause?.ShortAt : null;
             fits = decision.Fits;
@@ -44,7 +43,7 @@ internal sealed class ResizeProposer(
 
     private async Task MaybeCancelAsync(StoredPlan plan, ResizeFacts facts, CancellationToken cancellation)
     {
-        if (plan.Plan.Resize is { Change: < 0 } scaleIn && !(journal.Record.Active?.Step > ResizeStep.Draining)
+        if (plan.Plan.Resize is { Change: < 0 } scaleIn && journal.Record.Active?.Step is null or ResizeStep.Draining or ResizeStep.Calling
             && ResizeDecision.WhyCancel(facts, scaleIn) is { } why)
         {
             var state = plan.State == PlanState.Running ? PlanState.Halted : PlanState.Stale;
@@ -83,10 +82,10 @@ internal sealed class ResizeProposer(
             return isScheduled;
         }
 
-        var proposal = ResizeProposal.Of(situation, decision, trial, estimates?.IsGuessed == true, membership.InspectionCaveat);
+        var proposal = ResizeProposal.Of(situation, decision, trial, estimates?.IsGuessed == true, trials.Caveat);
         var current = waiting is not null && decision.IsServedBy(waiting.Plan.Resize!, waiting.StartAt, now) ? waiting : null;
         var verdict = AutoApply.Decide(settings, proposal.Facts, startAt > now ? startAt : now);
-        if (!verdict.Approves || decision.NeedsPerson)
+        if (!verdict.Approves)
         {
             _ = current ?? await ProposeAsync(proposal, cancellation);
             return startAt <= now;

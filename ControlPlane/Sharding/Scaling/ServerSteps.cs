@@ -4,15 +4,6 @@ using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
-/// <summary>The result of one turn of a step.</summary>
-/// <param name="Resize">What is to be stored.</param>
-/// <param name="WaitsFor">Why the step is not done.</param>
-internal sealed record StepResult(Resize Resize, string? WaitsFor = null)
-{
-    /// <summary>Nothing is left to do.</summary>
-    public bool IsLast { get; init; }
-}
-
 /// <summary>The steps of a resize that start, inspect, join, remove and stop servers. Each can be repeated after a crash.</summary>
 internal sealed class ServerSteps(
     IFleet fleet, IProvisioner provisioner, IMembership membership, ScalingOptions options, TimeProvider realTime)

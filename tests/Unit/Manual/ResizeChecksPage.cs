@@ -22,6 +22,7 @@ internal static class ResizeChecksPage
         ResizeEffect.NoScaleOut => "no scale-out",
         ResizeEffect.NeedsPerson => "only a person can approve the scale-out",
         ResizeEffect.SmallerScaleOut => "the scale-out stops at the maximum",
+        ResizeEffect.ScaleInNeedsPerson => "only a person can approve the scale-in",
         ResizeEffect.NoScaleIn => "no scale-in",
         _ => "no scale-in, except to a lowered `maxPrimaries`",
     };

@@ -108,13 +108,13 @@ internal static class EventFinder
 
         // A lasting shortage is repeated daily, and at once if it grows.
         if (sight.Capacity is { IsShort: true } capacity
-            && (capacity.Peak.Primaries > before.NeededPrimaries || now >= before.NeededAt.AddDays(1)))
+            && (capacity.PeakNeed > before.NeededPrimaries || now >= before.NeededAt.AddDays(1)))
         {
             events.Add(new WebhookEvent(
-                WebhookKinds.CapacityShort, now, $"The cluster needs {CapacityText.Primaries(capacity.Peak.Primaries)}",
+                WebhookKinds.CapacityShort, now, $"The cluster needs {CapacityText.Primaries(capacity.PeakNeed)}",
                 capacity.Summary, System,
-                $"{capacity.Peak.Primaries}", "", Urls.Capacity));
-            before = before with { NeededPrimaries = capacity.Peak.Primaries, NeededAt = now };
+                $"{capacity.PeakNeed}", "", Urls.Capacity));
+            before = before with { NeededPrimaries = capacity.PeakNeed, NeededAt = now };
         }
 
         events = [.. events.Select(e => e with { Severity = EventSeverity.Warning }), .. LoadEvents.New(sight, before.Open, now)];

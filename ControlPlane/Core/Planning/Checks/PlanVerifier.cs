@@ -32,8 +32,13 @@ internal static class PlanVerifier
     public static IReadOnlyList<string> BrokenRules(PlanningInput input, Plan plan, PlanBasis basis, PlanningOptions options)
     {
         var found = new List<string>();
-        CheckMoves(input.For(basis), plan, options, found);
-        CheckHash(plan, found);
+        CheckMoves(input.For(basis), plan, options, basis.IsDrain, found);
+        if (!basis.IsDrain)
+        {
+            // A drain rests on no shard's peak.
+            CheckHash(plan, found);
+        }
+
         return found;
     }
 
@@ -61,12 +66,14 @@ internal static class PlanVerifier
         };
     }
 
-    private static void CheckMoves(PlanningInput input, Plan plan, PlanningOptions options, List<string> found)
+    private static void CheckMoves(PlanningInput input, Plan plan, PlanningOptions options, bool isDrain, List<string> found)
     {
         var map = input.Scores.Map;
         var alive = input.Scores.Members.Where(m => m.Alive).Select(m => m.Member.Id).ToHashSet();
         CheckTransfers(input, plan, alive, options, found);
-        if (plan.ActionCount == 0 || plan.ActionCount > options.MaxMoves || plan.Moves.Sum(m => m.Bytes) > options.MaxBytes)
+
+        // A drain has to move everything, also to fewer zones, and starts at once.
+        if (plan.ActionCount == 0 || (!isDrain && (plan.ActionCount > options.MaxMoves || plan.Moves.Sum(m => m.Bytes) > options.MaxBytes)))
         {
             found.Add($"{plan.Moves.Length} moves of {plan.Moves.Sum(m => m.Bytes)} bytes are outside the limits");
         }
@@ -79,7 +86,7 @@ internal static class PlanVerifier
         var zones = map.Shards.Zip(Placement.Zones(map, input.Scores.Members)).ToDictionary(z => z.First.Id, z => z.Second);
         CheckApart(input, plan, found);
         CheckTogether(input, plan, found);
-        CheckMemory(input, plan, found);
+        CheckMemory(input, plan, isDrain, found);
         for (var i = 0; i < plan.Moves.Length; i++)
         {
             var move = plan.Moves[i];
@@ -96,7 +103,7 @@ internal static class PlanVerifier
             Require(move.To != move.From && map.Find(move.To) is not null, "the target is not another shard of the map");
             Require(move.Bytes == input.SegmentBytes[move.Segment.Value], "wrong size");
             Require(!string.IsNullOrWhiteSpace(move.Reason), "no reason");
-            Require(move.StartAt is null == (input.Scores.Reactive is not null), "only forecast-based moves have a start time");
+            Require(move.StartAt is null == (input.Scores.Reactive is not null || isDrain), "only forecast-based moves have a start time");
             Require(move.StartAt is null || (move.StartAt >= input.Now && (i == 0 || move.StartAt >= plan.Moves[i - 1].StartAt)), "it starts in the past or before the previous move");
             Require(move.StartAt is null || move.StartAt == input.Now || !input.Frozen.Any(f => f.Start <= move.StartAt && move.StartAt < f.End), "it starts in a freeze window");
             Require(!input.Pinned.Contains(move.Segment), "pinned");
@@ -106,7 +113,7 @@ internal static class PlanVerifier
             var target = map.Find(move.To)?.Replicas ?? [];
             Require(target.Count(alive.Contains) * 2 > target.Length, "the target has no quorum");
             Require(!target.Any(input.Excluded.Contains), "the target is excluded");
-            Require(zones.GetValueOrDefault(move.To) >= zones.GetValueOrDefault(move.From), "the target is in fewer zones");
+            Require(isDrain || zones.GetValueOrDefault(move.To) >= zones.GetValueOrDefault(move.From), "the target is in fewer zones");
             Require(!input.Constraints.Any(c => c.Kind == ConstraintKind.Exclude && target.Any(c.Nodes.Contains)), "the target is excluded by a constraint");
             foreach (var past in input.Past.Where(p => p.Segment == move.Segment))
             {
@@ -153,13 +160,13 @@ internal static class PlanVerifier
     }
 
     // Whoever takes something on has room for all that comes: by the plan, and by what is under way.
-    private static void CheckMemory(PlanningInput input, Plan plan, List<string> found)
+    private static void CheckMemory(PlanningInput input, Plan plan, bool isDrain, List<string> found)
     {
         for (var i = 0; i < input.Scores.Members.Count; i++)
         {
             var (member, room) = (input.Scores.Members[i].Member, input.Scores.Nodes[i].MemoryHeadroomBytes);
             bool Holds(ShardId shard) => input.Scores.Map.Find(shard)?.Replicas.Contains(member.Id) == true;
-            var planned = plan.Moves.Where(m => Holds(m.To)).Sum(m => m.Bytes);
+            var planned = plan.Moves.Where(m => Holds(m.To) && !(isDrain && Holds(m.From))).Sum(m => m.Bytes);
             var coming = planned + input.UnderWay.Where(m => !m.HasArrived && Holds(m.To)).DistinctBy(m => m.Segment).Sum(m => input.SegmentBytes[m.Segment.Value]);
             if (planned > 0 && coming > room)
             {

@@ -34,7 +34,7 @@ internal static class SecondLook
         var objections = new Dictionary<int, Objection>();
 
         // Without a forecast, the load that a predictive plan is for may still come.
-        var needed = isLowPriority || (input.Scores.Reactive is not null && plan.Kind != Planner.Reactive)
+        var needed = isLowPriority || basis.IsDrain || (input.Scores.Reactive is not null && plan.Kind != Planner.Reactive)
             ? [.. numbers.Keys]
             : Needed(before, [.. numbers.Keys], options, hasStarted: left.Count < plan.ActionCount);
         foreach (var change in numbers.Keys.Except(needed))

@@ -9,11 +9,12 @@ internal static class CapacityCharts
     public static ChartModel Hours(CapacityReport report)
     {
         var times = Stairs(report.Needed.Select(hour => hour.At), TimeSpan.FromHours(1));
-        return Chart(report, "hours", report.Summary, report.Needed.Max(hour => Math.Max(hour.Primaries, hour.Advised))) with
+        return Chart(report, "hours", report.Summary, report.Needed.Max(hour => Math.Max(hour.PrimariesEvenSplit, hour.Advised))) with
         {
             Series =
             [
                 new ChartSeries("needed", "forecast", "area", times, Twice(report.Needed.Select(hour => hour.Primaries)), 2),
+                .. EvenSplit(times, report.Needed.Select(hour => (hour.Primaries, hour.PrimariesEvenSplit))),
                 new ChartSeries("advised", "after", "line", times, Twice(report.Needed.Select(hour => hour.Advised)), 2, Dashed: true),
             ],
         };
@@ -24,12 +25,20 @@ internal static class CapacityCharts
     {
         var (days, times) = (report.Days, Stairs(report.Days.Select(day => midnight(day.Day)), TimeSpan.FromDays(1)));
         var words = $"The busiest of the next {days.Count} days needs {CapacityText.Primaries(days.Max(day => day.Primaries))}.";
-        return Chart(report, "days", words, days.Max(day => day.High)) with
+        return Chart(report, "days", words, days.Max(day => Math.Max(day.High, day.PrimariesEvenSplit))) with
         {
             Bands = [new ChartBand("80 % interval", "forecast", times, Twice(days.Select(d => d.Low)), Twice(days.Select(d => d.High)))],
-            Series = [new ChartSeries("needed", "forecast", "line", times, Twice(days.Select(day => day.Primaries)), 2)],
+            Series =
+            [
+                new ChartSeries("needed", "forecast", "line", times, Twice(days.Select(day => day.Primaries)), 2),
+                .. EvenSplit(times, days.Select(day => (day.Primaries, day.PrimariesEvenSplit))),
+            ],
         };
     }
+
+    private static ChartSeries[] EvenSplit(long[] times, IEnumerable<(int Placed, int Even)> needs) =>
+        needs.All(need => need.Even == need.Placed) ? []
+            : [new ChartSeries("even split", "text2", "line", times, Twice(needs.Select(need => need.Even)), 1)];
 
     private static ChartModel Chart(CapacityReport report, string name, string words, int highest) =>
         new($"{name} {report.At:O} {report.WhatIf}", words, "count")

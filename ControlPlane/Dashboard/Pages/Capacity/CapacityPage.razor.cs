@@ -46,6 +46,14 @@ public sealed partial class CapacityPage
         : $"{(savings.Money is { } money ? $"worth {Show.Ratio(money)}, " : "")}in {Show.Of((savings.Hours + 12) / 24, "day")}, "
             + $"against {savings.FixedPrimaries} fixed primaries";
 
+    private string? SplitNote => (report!.Needed.Max(hour => hour.Primaries), report.Needed.Max(hour => hour.PrimariesEvenSplit)) switch
+    {
+        var (placed, even) when even > placed =>
+            $"The peak needs {placed} primaries with slots placed by load, and {even} with slots split evenly by count. "
+            + $"Placing by load {(report.SplitByCount ? "would save" : "saves")} {CapacityText.Primaries(even - placed)}.",
+        _ => null,
+    };
+
     /// <inheritdoc/>
     protected override Task OnParametersSetAsync() => Loaded && report?.WhatIf != WhatIf ? ReloadAsync() : Task.CompletedTask;
 

@@ -311,7 +311,7 @@ public sealed partial class PlanPage
         var done = await AskAsync(
             $"Schedule plan {Labels.ShortId(s.Id)} for the {word}",
             [timing == PlanTiming.Window ? "The plan starts when the next maintenance window opens, or now if one is open." : "The plan starts at the lowest forecast load before the overload.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
-            Queries.Summary().AdviceOnly is not null ? "None: this plan is advice only."
+            Queries.Summary().AdviceOnly is not null && s.Resize is null ? "None: this plan is advice only."
                 : Can.RetainsCopies ? "Commands for each segment wait a few milliseconds at its cut-over." : "The source pauses all writes briefly at each hand-over.",
             Can.RetainsCopies ? "Undo the schedule before the plan starts. After that, roll moves back within the rollback window." : "Undo the schedule before the plan starts. After that, revert the plan.",
             new ApiCall("POST", $"/api/v1/plans/{s.Id}/schedule", JsonSerializer.Serialize(new { when = timing.ToString().ToLowerInvariant(), reason = "…" }), plan.Etag),

@@ -52,12 +52,16 @@ internal static class FleetAlerts
                 $"{view.NameOf(m.To)} evicted {m.Job.Evicted} keys. Check its data, and raise its maxmemory before another move.")),
             .. ledger.Record.Halt is { IsAutomatic: true } halt
                 ? new[] { new FleetAlert("Rebalancing was paused automatically", halt.Reason) } : [],
-            .. PerNode("A slot is open on", Diagnosis.OpenSlot),
+            .. PerNode("A slot is open on", s => !policy.HasOwner || StaysOpen(s) ? Diagnosis.OpenSlot(s) : null),
             .. PerNode("A migration's fork is stuck on", StuckFork),
             .. PerNode("Slots cannot move from", s => willMove && s.Line.IsPrimary ? Diagnosis.Link(s, view.Topology) : null),
             .. PerNode("Moves are risky from", s => willMove && s.Line.IsPrimary ? Diagnosis.IoThreads(s, policy.User) : null),
         ];
     }
+
+    // An owner that moves key by key always has some slot open.
+    private static bool StaysOpen(Server server) =>
+        server is { Now: { } now, Earlier: { } earlier } && now.Self.OpenSlots.Intersect(earlier.Self.OpenSlots).Any();
 
     // A fork outlives its job for a moment, so it has to be seen twice.
     private static Finding? StuckFork(Server server) =>

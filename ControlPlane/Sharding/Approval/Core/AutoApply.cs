@@ -40,9 +40,8 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>The earlier plan that missed its promise on a node which this one offloads; otherwise null.</summary>
     public Restraint? HeldBy { get; init; }
 
-    /// <summary>The facts of a resize that has no plan yet.</summary>
-    public static PolicyFacts OfResize(int moves, long bytes, double confidence) =>
-        new(PlanKinds.Resize, moves, bytes, confidence, 0) { Actions = [PlanActions.Move, PlanActions.Resize] };
+    /// <summary>An earlier resize has failed in a way that would probably repeat.</summary>
+    public bool FollowsFailure { get; init; }
 
     /// <summary>The facts of a plan.</summary>
     public static PolicyFacts Of(Plan plan, long bytes, double confidence, double gainMinutes) => new(plan.Kind, plan.Resize?.Moves ?? plan.ActionCount, bytes, confidence, gainMinutes)
@@ -119,6 +118,11 @@ internal static class AutoApply
         if (facts.HeldBy is { } miss)
         {
             return $"plan {miss.Plan[..4]} missed its promise on {miss.Name}, so a person must approve";
+        }
+
+        if (facts.FollowsFailure)
+        {
+            return "an earlier resize failed, so a person must approve";
         }
 
         if (facts.IsEstimated)

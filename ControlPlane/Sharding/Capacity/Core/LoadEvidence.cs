@@ -54,11 +54,11 @@ internal sealed record LoadEvidence(double Millicores, double UsualMillicores, d
         report = report with
         {
             Needed = [.. report.Needed.Select(hour => new CapacityHour(
-                hour.At, Math.Max(present, hour.Primaries), present, LimitOf(hour.Primaries, hour.LimitedBy),
-                Math.Max(present, hour.Advised)))],
+                hour.At, Math.Max(present, hour.Primaries), present, LimitOf(report.NeedOf(hour), hour.LimitedBy),
+                Math.Max(present, hour.Advised)) { PrimariesEvenSplit = Math.Max(present, hour.PrimariesEvenSplit) })],
             Days = [.. report.Days.Select(day => new CapacityDay(
                 day.Day, Math.Max(present, day.Primaries), day.Low, Math.Max(present, day.High), LimitOf(day.Primaries, day.LimitedBy),
-                day.Events))],
+                day.Events) { PrimariesEvenSplit = Math.Max(present, day.PrimariesEvenSplit) })],
         };
         return report with { Summary = $"{CapacityText.Summary(report)} {Doubt}, so no smaller size is advised." };
     }

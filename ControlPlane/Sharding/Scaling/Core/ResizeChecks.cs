@@ -19,6 +19,9 @@ internal enum ResizeEffect
 
     /// <summary>No scale-in, except that to a lowered maximum.</summary>
     NoScaleInByLoad,
+
+    /// <summary>The scale-in is proposed, but no policy approves it.</summary>
+    ScaleInNeedsPerson,
 }
 
 /// <summary>A row of <see cref="ResizeChecks.All"/>.</summary>
@@ -42,8 +45,10 @@ internal static class ResizeChecks
     /// <summary>In the order in which they are made.</summary>
     public static readonly IReadOnlyList<ResizeCheck> All =
     [
-        new("moves", NoResize, "the cluster accepts moves from ShardConsole", (f, _) => f.AdviceOnly),
+        new("moves", NoResize, "the cluster accepts moves from ShardConsole, or has a resize command", (f, _) => f.AdviceOnly),
         new("provisioner", NoResize, "the provisioner can be used, and no other tool sets the size", (f, _) => f.ProvisionerFault),
+        new("owner-idle", NoResize, "with a resize command, no slot is migrating", (f, _) =>
+            f.IsOwnerBusy ? "A migration of slots is unfinished, so the resize command is not called." : null),
         new("primaries-up", NoResize, "every Valkey or Redis primary responds", (f, _) =>
             f.DownPrimary is { } name ? $"{name} is down, so no slots can move." : null),
         new("first-report", NoResize, "every primary has reported once since the control plane started", (f, _) =>
@@ -54,18 +59,18 @@ internal static class ResizeChecks
         new("retry", NoScaleOut, "1, 3, 9 or 27 minutes have passed since the first, second, third or fourth failure in a row, "
             + "or 30 since a person stopped its moves", (f, _) => f.Failures is { } failed && RetryAt(failed) is var at && at > f.Now
                 ? $"Resize {failed.Plan[..4]} failed, so the next scale-out waits until {Words.Time(at, f.Now)}." : null),
-        new("fill", NoScaleOut, "the planner can give every new primary a segment", (f, _) => f.FillObstacle),
+        new("fill", NoScaleOut, "without a resize command, the planner can give every new primary a segment", (f, _) => f.FillObstacle),
         new("will-not-repeat", NeedsPerson, "since the last scale-out that succeeded, fewer than five have failed, and the latest "
-            + "neither refused a server nor left one running", (f, _) => f.Failures is { } failed && WillRepeat(failed)
-                ? $"Resize {failed.Plan[..4]} failed, and another attempt would probably fail too. Fix the cause, then approve the next "
-                    + "scale-out yourself: no policy will." : null),
+            + "left neither a server nor an unfinished change behind, and refused no server", (f, _) =>
+                f.Failures is { } failed && WillRepeat(failed) ? WouldRepeat(failed, "scale-out") : null),
         new("maximum", SmallerScaleOut, "the need is within `maxPrimaries`", (f, c) =>
             c.Schedule.Needs.Max(need => need.Primaries) is var most && most > Math.Max(f.Settings.MaxPrimaries, f.Size.Present)
                 ? $"The load needs {most} primaries, but the maximum is {f.Settings.MaxPrimaries}. Raise the setting maxPrimaries." : null),
 
         new("enabled", NoScaleIn, "`scaleIn` is on", (f, _) =>
             f.Settings.ScaleIn ? null : "Scale-in is off. Turn on the setting scaleIn to allow it."),
-        new("removable", NoScaleIn, "a whole shard consists of servers that ShardConsole added or was handed", (f, _) =>
+        new("removable", NoScaleIn, "a whole shard consists of servers that ShardConsole added or was handed, or there is a resize "
+            + "command", (f, _) =>
             f.Removable > 0 ? null : "No primary can be removed: it and its replicas have to be servers that ShardConsole added or was "
                 + "handed, and in a StatefulSet they have to be the last pods."),
         new("servers-up", NoScaleIn, "every server is up, and none is being drained", (f, _) =>
@@ -93,7 +98,9 @@ internal static class ResizeChecks
                 ? $"The cluster was just resized, so a scale-in waits until {Words.Time(until, f.Now)}." : null),
         new("lasting", NoScaleInByLoad, "that room has been there for ten minutes", (_, c) => c is { SafeScaleIn: { } safe, ScaleIn: null }
             ? $"A scale-in waits until the load has fitted {safe.To} primaries for ten minutes." : null),
-        new("drain", NoScaleIn, "the planner can empty the primaries without overloading another", (f, _) => f.DrainObstacle),
+        new("drain", NoScaleIn, "the primaries can be emptied without overloading another", (f, _) => f.DrainObstacle),
+        new("scale-in-will-not-repeat", ScaleInNeedsPerson, "the same as `will-not-repeat`, for scale-ins", (f, _) =>
+            f.ScaleInFailures is { } failed && WillRepeat(failed) ? WouldRepeat(failed, "scale-in") : null),
     ];
 
     /// <summary>The first check with one of some effects that fails; null if all pass.</summary>
@@ -102,9 +109,13 @@ internal static class ResizeChecks
         .Select(check => check.Objection(@case.Facts, @case) is { } reason ? new ResizeHold(check, reason) : null)
         .FirstOrDefault(hold => hold is not null);
 
-    private static bool WillRepeat(FailedScaleOuts failed) => failed.Kind == FailureKind.Permanent || failed.Count >= MaxFailures;
+    private static bool WillRepeat(FailedResizes failed) => failed.Kind == FailureKind.Permanent || failed.Count >= MaxFailures;
 
-    private static DateTimeOffset RetryAt(FailedScaleOuts failed) => failed.At
+    private static string WouldRepeat(FailedResizes failed, string next) =>
+        $"Resize {failed.Plan[..4]} failed, and another attempt would probably fail too. Fix the cause, then approve the next {next} "
+        + "yourself: no policy will.";
+
+    private static DateTimeOffset RetryAt(FailedResizes failed) => failed.At
         + (failed.Kind == FailureKind.Stopped ? Pause : TimeSpan.FromMinutes(WillRepeat(failed) ? 0 : Math.Pow(3, failed.Count - 1)));
 
     private static string? RefusedScaleOut(ResizeFacts facts, ResizeCase @case) => @case.ScaleOut is { } wanted

@@ -23,7 +23,7 @@ internal sealed record ResizeDecision(SizeChange? Change, ResizeHold? Hold, IRea
     /// <summary>Set exactly for a scale-out.</summary>
     public GrowthCause? Cause { get; init; }
 
-    public bool NeedsPerson => Hold?.Check.Otherwise == ResizeEffect.NeedsPerson;
+    public bool NeedsPerson => Hold?.Check.Otherwise is ResizeEffect.NeedsPerson or ScaleInNeedsPerson;
 
     public static ResizeDecision Of(ResizeFacts facts)
     {
@@ -32,7 +32,7 @@ internal sealed record ResizeDecision(SizeChange? Change, ResizeHold? Hold, IRea
             : ResizeChecks.First(@case, @case.IsAboveMaximum ? [NoResize, NoScaleIn] : [NoResize, NoScaleIn, NoScaleInByLoad]);
         if (@case is { IsOversized: true, ScaleIn: { } scaleIn } && noScaleIn is null)
         {
-            return new(scaleIn, null, @case.Fits);
+            return new(scaleIn, ResizeChecks.First(@case, ScaleInNeedsPerson), @case.Fits);
         }
 
         var limit = ResizeChecks.First(@case, SmallerScaleOut) ?? noScaleIn;

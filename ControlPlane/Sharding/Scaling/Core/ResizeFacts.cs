@@ -22,6 +22,9 @@ internal sealed record ResizeFacts(
 
     public string? ProvisionerFault { get; init; }
 
+    /// <summary>The owner that would be called is still moving slots, or has left a slot open.</summary>
+    public bool IsOwnerBusy { get; init; }
+
     /// <summary>A Valkey or Redis primary that is down.</summary>
     public string? DownPrimary { get; init; }
 
@@ -40,7 +43,9 @@ internal sealed record ResizeFacts(
     /// <summary>Newest first.</summary>
     public IReadOnlyList<EndedResize> Ended { get; init; } = [];
 
-    public FailedScaleOuts? Failures { get; init; }
+    public FailedResizes? Failures { get; init; }
+
+    public FailedResizes? ScaleInFailures { get; init; }
 
     /// <summary><see cref="ResizeDecision.Fits"/> of the previous decision.</summary>
     public IReadOnlyList<SizeFit> Fits { get; init; } = [];

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 
@@ -15,6 +16,12 @@ internal enum ResizeStep
     Draining,
     Removing,
     Stopping,
+
+    /// <summary>The owner has not been called yet.</summary>
+    Calling,
+
+    /// <summary>The owner may have been called.</summary>
+    Watching,
 }
 
 /// <summary>What a failure says about the next attempt, in ascending severity. Persisted by number, append-only.</summary>
@@ -83,9 +90,9 @@ internal sealed record ShardCopies(ShardId Shard, int Servers);
 /// <param name="TotalBytes">The data that all of them received; 0 in older records.</param>
 internal sealed record ResizeTiming(double StartSeconds, double FillSeconds, double Bytes, double TotalBytes = 0);
 
-/// <summary>The scale-outs that have failed since the last one that succeeded.</summary>
+/// <summary>The resizes in one direction that have failed since the last one that succeeded.</summary>
 /// <param name="Plan">With <paramref name="Kind"/> and <paramref name="At"/> in model time, the latest of them.</param>
-internal sealed record FailedScaleOuts(int Count, string Plan, FailureKind Kind, DateTimeOffset At);
+internal sealed record FailedResizes(int Count, string Plan, FailureKind Kind, DateTimeOffset At);
 
 /// <summary>The latest resize, if it failed.</summary>
 /// <param name="At">Model time.</param>
@@ -108,10 +115,16 @@ internal sealed record ScalingRecord
 
     public ResizeFailure? Failure { get; init; }
 
-    public FailedScaleOuts? FailedScaleOuts { get; init; }
+    public FailedResizes? FailedScaleOuts { get; init; }
+
+    public FailedResizes? FailedScaleIns { get; init; }
 
     /// <summary>The handed-over servers that a scale-in has removed.</summary>
     public IReadOnlyList<string> Released { get; init; } = [];
+
+    /// <summary>Changes the failures in the direction of a resize.</summary>
+    public ScalingRecord WithFailures(PlanResize resize, Func<FailedResizes?, FailedResizes?> change) => resize.Change > 0
+        ? this with { FailedScaleOuts = change(FailedScaleOuts) } : this with { FailedScaleIns = change(FailedScaleIns) };
 
     public ScalingRecord With(ResizeTiming timing) => this with { Timings = [.. Timings.TakeLast(KeptTimings - 1), timing] };
 

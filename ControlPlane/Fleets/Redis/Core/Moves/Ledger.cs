@@ -36,5 +36,8 @@ internal sealed record MovePolicy(bool AllowMoves, bool AllowIoThreads, string U
     /// <summary>The share of its maxmemory that one plan may make a cache evict.</summary>
     public double EvictionShare { get; init; }
 
+    /// <summary>ShardConsole asks the cluster's owner for resizes, so the owner's moves are expected.</summary>
+    public bool HasOwner { get; init; }
+
     public long DeadlineMs => (long)Deadline.TotalMilliseconds;
 }

@@ -98,6 +98,11 @@ internal static class MoveChecks
     /// <summary>Why ShardConsole does not move slots in this cluster; null if it does.</summary>
     public static string? AdviceOnly(ClusterView view, MovePolicy policy)
     {
+        if (policy.HasOwner)
+        {
+            return "The cluster's owner places the slots. ShardConsole only asks it for resizes.";
+        }
+
         var primaries = view.Shards.Select(s => s.Primary).Where(p => p.Latest is not null).ToList();
         if (primaries.Find(p => p.Latest!.Setup.Dialect == MigrationDialect.None) is { } old)
         {

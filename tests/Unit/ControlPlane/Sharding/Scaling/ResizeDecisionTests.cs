@@ -18,6 +18,7 @@ public sealed class ResizeDecisionTests
     {
         ["moves"] = f => f with { AdviceOnly = "It only watches." },
         ["provisioner"] = f => f with { ProvisionerFault = "Forbidden." },
+        ["owner-idle"] = f => f with { IsOwnerBusy = true },
         ["primaries-up"] = f => f with { DownPrimary = "a" },
         ["first-report"] = f => f with { Evidence = f.Evidence with { Unreported = "a" } },
         ["not-refused"] = f => f with { Ended = [Ended(7, PlanState.Rejected)] },
@@ -37,6 +38,7 @@ public sealed class ResizeDecisionTests
         ["rest"] = f => f with { Ended = [Ended(5, PlanState.Done)] },
         ["lasting"] = f => f with { Fits = [new(Now.AddMinutes(-11), 3), new(Now.AddMinutes(-9), 5), new(Now.AddMinutes(-1), 3)] },
         ["drain"] = f => f with { DrainObstacle = "b would be overloaded." },
+        ["scale-in-will-not-repeat"] = f => f with { ScaleInFailures = new(5, "abcd", FailureKind.Transient, Now.AddDays(-3)) },
     };
 
     public static TheoryData<string> Checks => [.. ResizeChecks.All.Select(check => check.Id)];
@@ -52,7 +54,7 @@ public sealed class ResizeDecisionTests
         {
             ResizeEffect.NoResize => [null, null, null],
             ResizeEffect.NoScaleOut => [null, 3, 4],
-            ResizeEffect.NeedsPerson => [7, 3, 4],
+            ResizeEffect.NeedsPerson or ResizeEffect.ScaleInNeedsPerson => [7, 3, 4],
             ResizeEffect.SmallerScaleOut => [6, 3, 3],
             ResizeEffect.NoScaleIn => [7, null, null],
             _ => [7, null, 4],

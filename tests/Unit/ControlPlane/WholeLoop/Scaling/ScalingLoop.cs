@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Scaling;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
@@ -65,6 +66,9 @@ internal sealed class ScalingLoop : IAsyncDisposable
 
     /// <summary>Restarts the control plane whenever a resize has made progress.</summary>
     public bool RestartsAfterEachStep { get; set; }
+
+    /// <summary>The load reports of these nodes get lost.</summary>
+    public Func<NodeId, bool> IsSilent { get; set; } = _ => false;
 
     public DateTimeOffset Now => time.GetUtcNow();
 
@@ -143,7 +147,7 @@ internal sealed class ScalingLoop : IAsyncDisposable
         var state = Fleet.State;
         foreach (var report in new SimulatedLoad(Fleet.Options, (_, _) => rates, Fleet.Members, Fleet.SegmentBytes).Reports(
             state.ClusterId, state.Map, state.Migrations, state.Halted, start, start.ToUnixTimeMilliseconds(), 1000 * ReportSeconds,
-            boot: 1, ++sequence))
+            boot: 1, ++sequence).Where(report => !IsSilent(report.Node)))
         {
             if (await Plane.Get<LoadIntake>().AcceptAsync(report, default) is { Verdict: not IntakeVerdict.Taken } refusal)
             {

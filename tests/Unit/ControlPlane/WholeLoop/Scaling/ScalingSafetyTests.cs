@@ -20,7 +20,7 @@ public sealed class ScalingSafetyTests
 
         await loop.RunAsync(TimeSpan.FromHours(2));
 
-        Assert.DoesNotContain(await ResizesAsync(loop), plan => plan.Resize!.To < plan.Resize.From);
+        Assert.Empty((await ResizesAsync(loop)).Select(plan => $"{plan.MadeAt:HH:mm} {plan.State} {plan.Reason}"));
         Assert.Equal("Load is far below its history", Assert.Single(loop.Plane.Get<IScalingStatus>().Alerts).Title);
         var report = await ReportAsync(loop);
         Assert.Contains("may be an outage", report.NoResize, StringComparison.Ordinal);
@@ -79,6 +79,28 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    public async Task A_drain_stops_before_it_overloads_a_target_although_the_total_still_fits()
+    {
+        var hot = new HashSet<int>();
+        await using var loop = await ScalingLoop.StartAsync(
+            new(Start, 2, 4, at => [.. Spread(at, 1400).Select((load, s) => at >= Start && hot.Contains(s) ? 1.9 * load : load)])
+            {
+                Gigabytes = 24,
+            });
+        await loop.ChangeAsync(values => values with { Policies = [values.Policies[0] with { Kinds = ["resize"] }] });
+        await loop.Fleet.SetLimitsAsync(loop.Fleet.State.Limits with { MaxConcurrentMoves = 1 }, default);
+        await loop.RunAsync(TimeSpan.FromMinutes(30), () => loop.Active?.Moves is not null);
+        var map = loop.Fleet.State.Map;
+        hot.UnionWith(Enumerable.Range(0, map.SegmentCount).Where(segment => map.Owners[segment] == map.Shards[2].Id));
+
+        await loop.RunAsync(TimeSpan.FromMinutes(30), () => loop.Active is null);
+
+        var drain = (await loop.PlansAsync()).Last(plan => plan.PartOf is not null);
+        Assert.InRange(drain.MovesDone, 1, drain.Moves - 1);
+        Assert.InRange(loop.Minutes.Max(minute => minute.Busiest), 0.7, 0.77);
+    }
+
+    [Fact]
     public async Task A_rejected_scale_in_does_not_delay_a_scale_out()
     {
         var surgeAt = DateTimeOffset.MaxValue;
@@ -108,6 +130,7 @@ public sealed class ScalingSafetyTests
         var plans = await ResizesAsync(loop);
         Assert.Equal([PlanState.Proposed, .. Enumerable.Repeat(PlanState.Failed, 5)], plans.Select(plan => plan.State));
         Assert.Contains("approve the next scale-out yourself", plans[0].Reason, StringComparison.Ordinal);
+        Assert.Equal("an earlier resize failed, so a person must approve", plans[0].PolicyVerdict);
 
         loop.Servers.Fault = null;
         Assert.True((await loop.Plane.Get<IPlanDesk>().ApproveAsync(plans[0].Id, null, null, "ann", "", default)).Done);

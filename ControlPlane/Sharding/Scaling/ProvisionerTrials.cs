@@ -6,17 +6,37 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
-/// <summary>A resize that the planner has tried.</summary>
-internal sealed record ResizeTrial(PlanResize Resize, ResizeMoves Moves);
-
-/// <summary>Tries the fill or drain of a resize. A result is cached, since a resize can wait all day. One caller at a time.</summary>
-internal sealed class ResizeTrials(IFleet fleet, ResizePlanner planner)
+/// <summary>Tries the fill or drain of a resize. A result is cached, since a resize can wait all day.</summary>
+internal sealed class ProvisionerTrials(
+    IFleet fleet, ResizePlanner planner, OwnServers own, IProvisioner provisioner, IMembership membership, ScalingJournal journal)
+    : IResizeTrials
 {
     private static readonly TimeSpan DueLifetime = TimeSpan.FromMinutes(5), EarlyLifetime = TimeSpan.FromMinutes(30);
 
     private (object Key, DateTimeOffset Until, (ResizeTrial?, string?) Result)? cached;
 
-    /// <summary>Returns either the trial, or why the resize cannot be carried out.</summary>
+    public string? Caveat => membership.InspectionCaveat;
+
+    public async Task<ResizeSituation> CompleteAsync(ResizeSituation situation, CancellationToken cancellation)
+    {
+        try
+        {
+            var servers = await own.ListAsync(situation.Basis.State, cancellation);
+            var removable = new ResizeRules(situation.Basis.State, fleet.Capabilities.HasPrimaries)
+                .Removable(servers, await provisioner.StopOrderAsync(cancellation));
+            return situation with
+            {
+                Facts = situation.Facts with { Removable = removable.LastOrDefault().Primaries },
+                Removable = removable,
+                UnknownServer = own.HandedOver.Except(servers.Select(s => s.Name)).Except(journal.Record.Released).FirstOrDefault(),
+            };
+        }
+        catch (ProvisionException e)
+        {
+            return situation with { Facts = situation.Facts with { ProvisionerFault = e.Message } };
+        }
+    }
+
     public async Task<(ResizeTrial? Trial, string? Obstacle)> RunAsync(
         ResizeSituation situation, SizeChange change, CancellationToken cancellation)
     {
@@ -65,5 +85,5 @@ internal sealed class ResizeTrials(IFleet fleet, ResizePlanner planner)
     }
 
     private static ResizeTrial TrialOf(PlanResize resize, ResizeMoves moves, DateTimeOffset until) =>
-        new(resize with { Moves = moves.Plan.Moves.Length }, moves with { Findings = moves.Findings with { PlannedUntil = until } });
+        new(resize with { Moves = moves.Plan.Moves.Length }, moves.Findings with { PlannedUntil = until });
 }
