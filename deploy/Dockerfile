@@ -7,6 +7,9 @@ RUN dotnet publish ControlPlane -c Release -o /opt/shardconsole
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 COPY --from=build /opt/shardconsole /opt/shardconsole
+# The resize commands for Kubernetes operators, which call the API server with curl.
+COPY deploy/scaling /opt/shardconsole/scaling
+RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 RUN install -d -o 1654 -g 1654 /data
 ENV PATH=/opt/shardconsole:$PATH
 # The base image sets port 8080, which both programs would warn about.

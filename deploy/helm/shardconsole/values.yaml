@@ -26,12 +26,16 @@ valkey:
 # Lets approved plans move slots. Some operators undo such moves: read docs/operations/redis-and-valkey.md first.
 allowMoves: false
 
-# Lets approved plans resize the servers' StatefulSet, and creates the RBAC for that. It includes allowMoves.
+# Lets approved plans resize the cluster, and creates the RBAC for that. With a StatefulSet it includes allowMoves.
 scaling:
   enabled: false
+  # "valkey-operator" or "ot-operator" resizes that operator's resource instead of a StatefulSet. The operator then moves the slots.
+  operator: ""
+  # The name of its ValkeyCluster or RedisCluster.
+  resource: valkey
   # Not used with nodes.enabled, where the chart's own nodes are scaled.
   statefulSet: valkey
-  # The StatefulSet's namespace. Empty: the release's.
+  # The namespace of the StatefulSet or the resource. Empty: the release's.
   namespace: ""
   minPrimaries: 3
   maxPrimaries: 32
@@ -99,6 +103,7 @@ resources:
 # Runs ShardConsole's own nodes instead of watching a Valkey or Redis Cluster.
 nodes:
   enabled: false
+  # With scaling.enabled, a new cluster starts with scaling.minPrimaries instead.
   replicas: 3
   # Key "cluster.key". Empty: RELEASE-cluster-key.
   clusterKeySecret: ""

@@ -2,11 +2,15 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using k8s;
 using k8s.Models;
+using Microsoft.Extensions.Logging.Abstractions;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Fleets.Provisioning;
+using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.EndToEnd.Engines;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.EndToEnd.Scaling;
 using ShardConsole.EndToEnd.Standby;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.Support;
 
 namespace ShardConsole.EndToEnd.Install;
@@ -44,6 +48,7 @@ public sealed class HelmTests : IDisposable
 
     [Theory]
     [InlineData("allowMove=true", "allowMove")]
+    [InlineData("scaling.enabled=true,scaling.operator=ot-operator,allowMoves=true", "Turn off allowMoves")]
     [InlineData("valkey.address=", "valkey.address is empty")]
     [InlineData("ingress.enabled=true,ingress.host=a.test", "ingress.trustedProxies")]
     public async Task A_wrong_value_is_named(string values, string message)
@@ -72,17 +77,24 @@ public sealed class HelmTests : IDisposable
 
         await RunEverythingAsync(rig, cluster);
 
-        // DeployTests runs the command lines of our own nodes. An upgrade must keep the size that a resize has set.
-        const string Nodes = "nodes: {enabled: true}\nscaling: {enabled: true}\nmonitoring: {enabled: true}";
-        await InstallAsync(rig, "own", Nodes);
-        await PodsAsync(rig, "own", 4);
-        await rig.Admin.AppsV1.PatchNamespacedStatefulSetScaleAsync(
-            new V1Patch(new { spec = new { replicas = 5 } }, V1Patch.PatchType.MergePatch), "own-node", Space);
-        await InstallAsync(rig, "own", Nodes + "\nname: renamed");
-        Assert.Equal(5, (await rig.Admin.AppsV1.ReadNamespacedStatefulSetAsync("own-node", Space)).Spec.Replicas);
-        using var provisioner = new StatefulSetProvisioner(new() { StatefulSet = $"{Space}/own-node", Kubeconfig = rig.AdminKubeconfig });
-        Assert.Equal("5", await provisioner.PrepareAsync(TestContext.Current.CancellationToken));
+        await DriveOperatorAsync(rig, "valkey-operator", "valkey.io", "v1alpha1", "ValkeyCluster", "shards");
+        await DriveOperatorAsync(rig, "ot-operator", "redis.redis.opstreelabs.in", "v1beta2", "RedisCluster", "clusterSize");
+        await KeepSizeAsync(rig);
     }
+
+    private static async Task DefineAsync(KubernetesRig rig, string group, string version, string kind) =>
+        await rig.Admin.ApiextensionsV1.CreateCustomResourceDefinitionAsync(KubernetesYaml.Deserialize<V1CustomResourceDefinition>($$"""
+            metadata: {name: {{kind.ToLowerInvariant()}}s.{{group}} }
+            spec:
+              group: {{group}}
+              scope: Namespaced
+              names: {kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s}
+              versions:
+                - name: {{version}}
+                  served: true
+                  storage: true
+                  schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true} }
+            """));
 
     private static async Task PrepareAsync(KubernetesRig rig)
     {
@@ -99,21 +111,8 @@ public sealed class HelmTests : IDisposable
             ["HOOK"] = $"http://127.0.0.1:{FreePorts.Take(1)[0]}/hook",
         };
         await rig.Admin.CoreV1.CreateNamespacedSecretAsync(new() { Metadata = new() { Name = "secrets" }, StringData = secrets }, Space);
-        foreach (var kind in (string[])["ServiceMonitor", "PrometheusRule"])
-        {
-            await rig.Admin.ApiextensionsV1.CreateCustomResourceDefinitionAsync(KubernetesYaml.Deserialize<V1CustomResourceDefinition>($$"""
-                metadata: {name: {{kind.ToLowerInvariant()}}s.monitoring.coreos.com}
-                spec:
-                  group: monitoring.coreos.com
-                  scope: Namespaced
-                  names: {kind: {{kind}}, plural: {{kind.ToLowerInvariant()}}s}
-                  versions:
-                    - name: v1
-                      served: true
-                      storage: true
-                      schema: {openAPIV3Schema: {type: object, x-kubernetes-preserve-unknown-fields: true} }
-                """));
-        }
+        await DefineAsync(rig, "monitoring.coreos.com", "v1", "ServiceMonitor");
+        await DefineAsync(rig, "monitoring.coreos.com", "v1", "PrometheusRule");
     }
 
     private static async Task<IList<V1Pod>> PodsAsync(KubernetesRig rig, string release, int count) => await Eventually.ValueAsync(
@@ -163,14 +162,78 @@ public sealed class HelmTests : IDisposable
         await UntilAsync(standby, "settings", json => json.GetProperty("values").GetProperty("comfortZone").GetDouble() == 0.5);
     }
 
+    // The resource is a stand-in with the operator's group, kind and size field. No operator runs.
+    private async Task DriveOperatorAsync(KubernetesRig rig, string name, string group, string version, string kind, string field)
+    {
+        var plural = $"{kind.ToLowerInvariant()}s";
+        await DefineAsync(rig, group, version, kind);
+        foreach (var resource in new[] { "valkey", "other" })
+        {
+            var body = new { apiVersion = $"{group}/{version}", kind, metadata = new { name = resource }, spec = new { replicas = 1 } };
+            await Eventually.TrueAsync($"a {kind} exists", async () => await Record.ExceptionAsync(
+                () => rig.Admin.CustomObjects.CreateNamespacedCustomObjectAsync(body, group, version, Space, plural)) is null);
+        }
+
+        await InstallAsync(rig, name, $"scaling: {{enabled: true, operator: {name}}}");
+        var pod = (await PodsAsync(rig, name, 1))[0].Spec;
+        var command = pod.Containers[0].Args.Single(flag => flag.StartsWith("--resize-command=", StringComparison.Ordinal))
+            .Replace("--resize-command=/opt/shardconsole", $"{Checkout.Root}/deploy");
+        var variables = await rig.PodVariablesAsync(pod.ServiceAccountName, Space);
+        variables["RESIZE_RESOURCE"] =
+            pod.Containers[0].Env.Single(variable => variable.Name == "RESIZE_RESOURCE").Value.Replace("$(POD_NAMESPACE)", Space);
+
+        using var allowed = new RunningProgram(Checkout.Root, [command, "resize", "5"], variables);
+        Assert.True(await allowed.WaitForExitAsync() == 0, allowed.Output);
+        var spec = ((JsonElement)await rig.Admin.CustomObjects.GetNamespacedCustomObjectAsync(group, version, Space, plural, "valkey"))
+            .GetProperty("spec");
+        Assert.Equal((5, 1), (spec.GetProperty(field).GetInt32(), spec.GetProperty("replicas").GetInt32()));
+
+        variables["RESIZE_RESOURCE"] = $"{Space}/other";
+        using var denied = new RunningProgram(Checkout.Root, [command, "resize", "5"], variables);
+        Assert.Equal(1, await denied.WaitForExitAsync());
+        Assert.Contains("cannot patch resource", denied.Lines.Last());
+    }
+
+    // DeployTests runs the command lines of our own nodes.
+    private async Task KeepSizeAsync(KubernetesRig rig)
+    {
+        const string Nodes = "nodes: {enabled: true}\nscaling: {enabled: true}\nmonitoring: {enabled: true}";
+        async Task<int?> SizeAsync(string release) => (await rig.Admin.AppsV1.ReadNamespacedStatefulSetAsync($"{release}-node", Space))
+            .Spec.Replicas;
+        ScalingOptions options = new() { StatefulSet = $"{Space}/own-node", Kubeconfig = rig.AdminKubeconfig };
+        await InstallAsync(rig, "own", Nodes);
+        var unformed = new SimulatedFleet(new(), MigrationLimits.Default, TimeProvider.System);
+        using var starter = new NodeSetStarter(unformed, options, TimeProvider.System, NullLogger<NodeSetStarter>.Instance);
+        await starter.StartAsync(default);
+        await PodsAsync(rig, "own", 4);
+
+        using var provisioner = new StatefulSetProvisioner(options);
+        await Eventually.TrueAsync("the set has grown", async () =>
+            await Record.ExceptionAsync(() => provisioner.StartAsync(new("", 2, [], Ticket: "3"), default)) is null);
+        await InstallAsync(rig, "own", Nodes + "\nname: renamed");
+        await HelmAsync(rig, "rollback", "own");
+        Assert.Equal(5, await SizeAsync("own"));
+
+        // A set that was installed with a count keeps it.
+        await InstallAsync(rig, "older", "nodes: {enabled: true, replicas: 4}");
+        await InstallAsync(rig, "older", Nodes);
+        await InstallAsync(rig, "older", Nodes + "\nname: renamed");
+        Assert.Equal(4, await SizeAsync("older"));
+    }
+
     private async Task InstallAsync(KubernetesRig rig, string release, string values)
     {
         var file = Path.Combine(folder.FullName, "values.yaml");
         await File.WriteAllTextAsync(file, values);
-        await RunningProgram.RunAsync(
-            Checkout.Root, "env", $"HELM_CACHE_HOME={folder.FullName}", $"KUBECACHEDIR={folder.FullName}", $"{Programs}/helm",
-            "upgrade", "--install", release, Chart, "-n", Space, "-f", file, "--kubeconfig", rig.AdminKubeconfig);
+        await HelmAsync(rig, "upgrade", "--install", release, Chart, "-f", file);
     }
+
+    private Task<string> HelmAsync(KubernetesRig rig, params string[] arguments) => RunningProgram.RunAsync(
+        Checkout.Root,
+        [
+            "env", $"HELM_CACHE_HOME={folder.FullName}", $"KUBECACHEDIR={folder.FullName}", $"{Programs}/helm", .. arguments, "-n", Space,
+            "--kubeconfig", rig.AdminKubeconfig,
+        ]);
 
     private async Task<JsonElement> UntilAsync(LocalPod pod, string path, Func<JsonElement, bool> condition)
     {

@@ -71,6 +71,20 @@ internal sealed class KubernetesRig : IAsyncDisposable
         return Kubeconfig;
     }
 
+    /// <summary>The variables with which the example resize commands reach the API server under a service account.</summary>
+    public async Task<Dictionary<string, string>> PodVariablesAsync(string account, string space)
+    {
+        var issued = await Admin.CoreV1.CreateNamespacedServiceAccountTokenAsync(new() { Spec = new() { Audiences = [] } }, account, space);
+        await File.WriteAllTextAsync(In("token"), issued.Status.Token);
+        File.Copy(In("certs/apiserver.crt"), In("ca.crt"), overwrite: true);
+        return new()
+        {
+            ["RESIZE_ACCOUNT"] = folder.FullName,
+            ["KUBERNETES_SERVICE_HOST"] = "127.0.0.1",
+            ["KUBERNETES_SERVICE_PORT"] = $"{ports[2]}",
+        };
+    }
+
     public async ValueTask DisposeAsync()
     {
         Admin?.Dispose();

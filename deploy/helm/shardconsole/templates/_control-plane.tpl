@@ -30,7 +30,13 @@ redis-key: /etc/valkey-certificate/tls.key
 {{- end }}
 {{- if $v.scaling.enabled }}
 allow-scaling: true
+{{- if not $v.scaling.operator }}
 provision-statefulset: {{ $v.scaling.namespace | default "$(POD_NAMESPACE)" }}/{{ include "scaledSet" . }}
+{{- else if or $v.nodes.enabled $v.allowMoves }}
+{{- fail "scaling.operator leaves the slots to that operator. Turn off allowMoves and nodes.enabled." }}
+{{- else }}
+resize-command: /opt/shardconsole/scaling/{{ $v.scaling.operator }}
+{{- end }}
 min-primaries: {{ $v.scaling.minPrimaries | quote }}
 max-primaries: {{ $v.scaling.maxPrimaries | quote }}
 scale-in: {{ $v.scaling.scaleIn }}

@@ -58,6 +58,10 @@ spec:
             {{- include "fieldVariable" (list "POD_IP" "status.podIP") | nindent 12 }}
             {{- include "secretVariable" (list "SHARDCONSOLE_Database__Url" . "url") | nindent 12 }}
             {{- end }}
+            {{- if and $v.scaling.enabled $v.scaling.operator }}
+            - name: RESIZE_RESOURCE
+              value: {{ $v.scaling.namespace | default "$(POD_NAMESPACE)" }}/{{ $v.scaling.resource }}
+            {{- end }}
             {{- if $v.ingress.enabled }}
             - name: SHARDCONSOLE_Webhooks__PublicUrl
               value: http{{ if $v.ingress.tlsSecret }}s{{ end }}://{{ $v.ingress.host }}

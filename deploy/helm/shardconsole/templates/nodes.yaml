@@ -3,6 +3,8 @@
 {{- $self := list . "node" }}
 {{- $name := print .Release.Name "-node" }}
 {{- $running := and .Values.scaling.enabled (lookup "apps/v1" "StatefulSet" .Release.Namespace $name) }}
+{{- /* Leaving "replicas" out of a set that was installed with it would reset it to one pod. */}}
+{{- $keepsCount := and $running (not (dig "metadata" "annotations" "shardconsole/replicas" "" $running)) }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,13 +31,20 @@ metadata:
   name: {{ $name }}
   {{- if .Values.scaling.enabled }}
   annotations:
-    # "helm upgrade" keeps the running count. Tools that only render the chart cannot, so ShardConsole does not resize under them.
+    # "helm upgrade" keeps the running count.
     shardconsole/ignore-managers: helm
+    {{- if not $keepsCount }}
+    shardconsole/replicas: set by the control plane
+    {{- end }}
   {{- end }}
 spec:
   serviceName: {{ $name }}
-  {{- /* An upgrade must not undo a resize: that would stop nodes that hold data. */}}
-  replicas: {{ if $running }}{{ $running.spec.replicas }}{{ else }}{{ $v.replicas }}{{ end }}
+  {{- /* An upgrade, a rollback or a sync must not undo a resize: that would stop nodes that hold data. */}}
+  {{- if $keepsCount }}
+  replicas: {{ $running.spec.replicas }}
+  {{- else if not .Values.scaling.enabled }}
+  replicas: {{ $v.replicas }}
+  {{- end }}
   # The first node does not become ready before the other two run.
   podManagementPolicy: Parallel
   # Time for a restarted node to catch up before a rolling update stops the next one.
@@ -61,6 +70,9 @@ spec:
             - --bind=0.0.0.0
             - --announce=$(POD_NAME).{{ include "nodeDomain" . }}
             - --found=3
+            {{- if .Values.scaling.enabled }}
+            - --if-removed=rejoin
+            {{- end }}
             {{- range until 3 }}
             - --seed={{ $name }}-{{ . }}.{{ include "nodeDomain" $ }}:7201
             {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.scaling.enabled }}
 {{- $namespace := .Values.scaling.namespace }}
-# The rights that --provision-statefulset needs. The control plane runs under this service account.
+# The rights that {{ if .Values.scaling.operator }}the resize command{{ else }}--provision-statefulset{{ end }} needs. The control plane runs under this service account.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -14,6 +14,13 @@ metadata:
   namespace: {{ . }}
   {{- end }}
 rules:
+  {{- if .Values.scaling.operator }}
+  {{- $isValkey := eq .Values.scaling.operator "valkey-operator" }}
+  - apiGroups: [{{ ternary "valkey.io" "redis.redis.opstreelabs.in" $isValkey }}]
+    resources: [{{ ternary "valkeyclusters" "redisclusters" $isValkey }}]
+    resourceNames: [{{ .Values.scaling.resource | quote }}]
+    verbs: [patch]
+  {{- else }}
   - apiGroups: [apps]
     resources: [statefulsets]
     resourceNames: [{{ include "scaledSet" . }}]
@@ -26,6 +33,7 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
