@@ -38,6 +38,7 @@ internal static partial class SoakBench
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
             new("loop", loops, "Unit", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
+            new("loop", loops / 5, "Unit", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),

@@ -26,22 +26,23 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
     /// <summary>Starts the three primaries of the peak benchmark and waits until they serve.</summary>
     /// <param name="watched">Whether a control plane will attach; our nodes push their reports to it.</param>
     public static PeakCluster Start(PeakSettings settings, bool watched, Cleanup cleanup) => settings.Engine == "valkey"
-        ? StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup)
+        ? StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, settings.Watched)
         : StartAgents(settings.QuotaMillicores, watched, cleanup);
 
     /// <summary>Starts a Valkey cluster with even slot counts and waits until it serves.</summary>
-    public static PeakCluster StartValkey(int primaries, int millicores, Cleanup cleanup)
+    public static PeakCluster StartValkey(int primaries, int millicores, Cleanup cleanup, Engine? other = null)
     {
         var (ports, busPorts) = (Peer.FreePorts(primaries), Peer.FreePorts(primaries));
         string[] Arguments(int port, int busPort) =>
         [
             "--bind", "127.0.0.1", "--port", $"{port}", "--cluster-port", $"{busPort}", "--dir", NewFolder(port), "--save", "",
-            "--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes",
+            "--cluster-enabled", "yes", .. other is null ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
         ];
         var servers = ports.Zip(busPorts, Arguments)
-            .Select(arguments => cleanup.Add(Peer.Start("valkey-server", arguments, PeakSettings.ServerCore))).ToList();
+            .Select(arguments => cleanup.Add(Peer.Start(other?.Program ?? "valkey-server", arguments, PeakSettings.ServerCore)))
+            .ToList();
         WaitFor(ports, "PING", "PONG");
-        Peer.Run("valkey-cli", ["--cluster", "create", .. ports.Select(Address), "--cluster-yes"]);
+        Peer.Run(other?.Cli ?? "valkey-cli", ["--cluster", "create", .. ports.Select(Address), "--cluster-yes"]);
         WaitFor(ports, "CLUSTER INFO", "cluster_state:ok");
         return new PeakCluster(
             servers, ports, ["--port", "0", "--fleet", "redis", "--redis", Address(ports[0]), "--node-cpu", $"{millicores}"]);

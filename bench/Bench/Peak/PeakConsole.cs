@@ -123,7 +123,8 @@ internal sealed class PeakConsole(ConsoleClient client)
     public async Task<(int Needed, string? NoResize)> CapacityAsync()
     {
         var report = await client.GetAsync("/api/v1/capacity");
-        return (report.GetProperty("needed")[0].GetProperty("primaries").GetInt32(), report.GetProperty("noResize").GetString());
+        var field = report.GetProperty("splitByCount").GetBoolean() ? "primariesEvenSplit" : "primaries";
+        return (report.GetProperty("needed")[0].GetProperty(field).GetInt32(), report.GetProperty("noResize").GetString());
     }
 
     /// <summary>The number of shards whose load the control plane knows.</summary>
@@ -158,7 +159,7 @@ internal sealed class PeakConsole(ConsoleClient client)
 
     private static string FolderOf(PeakCluster cluster) => Path.Combine(Peer.Folder, $"console-{cluster.Ports[0]}");
 
-    private static string[] AllowMoves(PeakSettings settings) => settings.Engine == "valkey" ? ["--allow-moves"] : [];
+    private static string[] AllowMoves(PeakSettings settings) => settings is { Engine: "valkey", Watched: null } ? ["--allow-moves"] : [];
 
     // A plan for an unforeseen overload has the predictive kind too, so its findings take precedence.
     private static string BasisOf(JsonElement plan)

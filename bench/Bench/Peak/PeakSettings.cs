@@ -44,6 +44,9 @@ internal sealed record PeakSettings
     /// <summary>"valkey" or "agents".</summary>
     public string Engine { get; init; } = "valkey";
 
+    /// <summary>Runs in Valkey's place, and is only watched; null for Valkey.</summary>
+    public Engine? Watched { get; init; }
+
     /// <summary>The folder of series.</summary>
     public string Data { get; init; } = "";
 

@@ -4,8 +4,11 @@ using StackExchange.Redis;
 namespace ShardConsole.Bench;
 
 /// <summary>Open-loop load through a regular cluster client, which has to find new servers and give up old ones by itself.</summary>
-internal sealed class ClientLoad(IDatabase database, Tenants tenants)
+/// <param name="shares">Each tenant's share of the requests.</param>
+internal sealed class ClientLoad(IDatabase database, Tenants tenants, IReadOnlyList<double> shares)
 {
+    private readonly double[] owed = new double[Tenants.Count];
+
     /// <summary>Acknowledged increments per tenant and counter.</summary>
     public long[,] Acknowledged { get; } = new long[Tenants.Count, Tenants.Counters];
 
@@ -21,13 +24,21 @@ internal sealed class ClientLoad(IDatabase database, Tenants tenants)
         {
             for (; due < timeline.Now; due += 1 / rateAt(due), sent++)
             {
-                pending.Add(RequestAsync(sent % Tenants.Count, sent / Tenants.Count % Tenants.Counters));
+                pending.Add(RequestAsync(NextTenant(), sent / Tenants.Count % Tenants.Counters));
             }
 
             pending.RemoveAll(request => request.IsCompletedSuccessfully);
         }
 
         await Task.WhenAll(pending);
+    }
+
+    // Weighted round robin, so that the load has no noise of its own.
+    private int NextTenant()
+    {
+        var next = Enumerable.Range(0, owed.Length).MaxBy(tenant => owed[tenant] += shares[tenant]);
+        owed[next]--;
+        return next;
     }
 
     private async Task RequestAsync(int tenant, int counter)

@@ -9,8 +9,10 @@ internal static class ScaleBench
 {
     public static Command Create()
     {
-        var engine = Given.Text("--engine", "simulated", "simulated: real series beside other policies; valkey: a day on real servers")
-            .AcceptOnlyFromAmong("simulated", "valkey");
+        var engine = Given.Text(
+                "--engine", "simulated",
+                "simulated: real series beside other policies; valkey: a day on real servers; owner: the same on Redis 7, by redis-cli")
+            .AcceptOnlyFromAmong("simulated", "valkey", "owner");
         var data = Given.Text("--data", Path.Combine("..", "shared", "data"), "The folder of series, with manifest.csv");
         var days = Given.Whole("--days", 0, "Days that are replayed; 0: four simulated days, or one on real servers", least: 0);
         var series = Given.Text("--series", "", "Only the series whose ids contain this");
@@ -21,7 +23,8 @@ internal static class ScaleBench
             engine, data, days, series, noise, only,
         };
         command.SetAction((given, _) => given.GetValue(only) is not null ? TimeAnswerAsync()
-            : given.GetValue(engine) == "valkey" ? new ScaleDay(Math.Max(1, given.GetValue(days)), given.GetValue(noise)).RunAsync()
+            : given.GetValue(engine) is not "simulated" and var real
+                ? new ScaleDay(Math.Max(1, given.GetValue(days)), given.GetValue(noise), byOwner: real == "owner").RunAsync()
             : ReplayAsync(given.GetValue(data)!, given.GetValue(days) is > 0 and var count ? count : 4, given.GetValue(series)!));
         return command;
     }
