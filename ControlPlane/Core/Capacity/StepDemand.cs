@@ -21,7 +21,7 @@ internal sealed record StepDemand(DateTimeOffset Start, TimeSpan Span, IReadOnly
     /// <summary>The same where slots are placed by load.</summary>
     public StepDemand Placed() => this with { Resources = [.. Resources.Select(demand => demand with { Split = null })] };
 
-    public StepDemand WithoutMargin() => this with { Resources = [Cpu with { OwnMargin = 0, SharedMargin = 0 }, .. Resources.Skip(1)] };
+    public StepDemand WithCpu(Demand cpu) => this with { Resources = [cpu, .. Resources.Skip(1)] };
 
     public Need Need(int minimum)
     {

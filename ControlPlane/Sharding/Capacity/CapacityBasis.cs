@@ -45,7 +45,11 @@ internal sealed record CapacityBasis(
         }
 
         // An outage makes the forecast's errors large, but all of them are too high. A margin for them would buy servers for no load.
-        even = evidence.IsFarBelowHistory ? [.. even.Select(step => step.WithoutMargin())] : even;
+        even = !evidence.IsFarBelowHistory ? even
+            : [.. even.Select(step => step.WithCpu(step.Cpu with { OwnMargin = 0, SharedMargin = 0 }))];
+
+        // Without slot statistics a segment's own error is that of the estimate, which changes with every resize.
+        even = state.LoadEstimated is null ? even : [.. even.Select(step => step.WithCpu(step.Cpu with { OwnMargin = 0 }))];
         var steps = state.AdviceOnly is not null ? even : [.. even.Select(step => step.Placed())];
 
         // The lead time is that of the largest scale-out in sight: from this size, or else from the lowest that a scale-in could reach.

@@ -9,8 +9,8 @@ namespace ShardConsole.Bench;
 /// <param name="byOwner">The cluster is Redis 7 with skewed tenants, and the redis-cli example resizes it.</param>
 internal sealed class ScaleDay(int days, bool isNoise, bool byOwner)
 {
-    /// <summary>redis-cli moves one slot at a time, which takes a minute or more, so its day runs slower.</summary>
-    private const int ValkeyClock = 180, OwnerClock = 90;
+    /// <summary>redis-cli moves one slot at a time, which takes minutes under the quota, so its day runs slower.</summary>
+    private const int ValkeyClock = 180, OwnerClock = 45;
 
     private const int HistoryDays = 8;
     private const int StepsPerDay = 288;
@@ -120,6 +120,8 @@ internal sealed class ScaleDay(int days, bool isNoise, bool byOwner)
             return ["--provision-command", Script, "--max-primaries", "8"];
         }
 
+        // An operator states how long the owner takes, until a resize has been measured.
+        Environment.SetEnvironmentVariable("SHARDCONSOLE_Scaling__StartMinutes", $"{3 * OwnerClock}");
         Environment.SetEnvironmentVariable("SERVERS_PROGRAM", redis.Program);
         Environment.SetEnvironmentVariable("RESIZE_CLI", redis.Cli);
         Environment.SetEnvironmentVariable("RESIZE_SEED", $"127.0.0.1:{cluster.Ports[0]}");

@@ -35,7 +35,9 @@ internal static class LoadReports
         var isMeasured = after.Setup.Stats == SlotStats.Enabled;
         var unattributed = isMeasured ? Math.Min(total.CpuMicros, ScriptTime.Unattributed(before.Info, after.Info, deltas)) : 0;
         var uses = isMeasured ? SlotShares.Measured(deltas, total.CpuMicros - unattributed)
-            : SlotShares.Estimated(counters, c => isSampled ? hints.SampledRequests.GetValueOrDefault(c.Slot) : c.Keys, total, commands);
+            : SlotShares.Estimated(
+                counters, c => isSampled ? hints.SampledRequests.GetValueOrDefault(c.Slot) : c.Keys, total, commands,
+                after.Info.CommandMicros(IsTraffic) - before.Info.CommandMicros(IsTraffic));
 
         // A segment counts only if this server had all of its slots for the whole interval.
         var steady = old.Select(c => c.Slot).Intersect(counters.Select(c => c.Slot)).ToHashSet();
@@ -68,6 +70,8 @@ internal static class LoadReports
 
     public static ReplicaStatus RoleOf(Server server, RedisShard shard) =>
         new(shard.Id, shard.Primary.Id == server.Id ? ReplicaRole.Leader : ReplicaRole.Follower, 0, shard.Primary.NodeId, 0, 0, 0, 0);
+
+    private static bool IsTraffic(string command) => !ScriptTime.IsPoll(command) && command is not ("migrate" or "restore-asking");
 
     // Counters return to 0 on a restart, a change of role and CONFIG RESETSTAT.
     private static bool IsContinuous(NodeSnapshot before, NodeSnapshot after)

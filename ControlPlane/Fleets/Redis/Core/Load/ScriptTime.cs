@@ -39,7 +39,7 @@ internal static class ScriptTime
             + "does not say which slots they use. Heatmaps, forecasts and plans leave that load out. Begin each script with #!lua, "
             + "or use functions.");
 
-    private static bool IsScript(string command) => command is "eval" or "evalsha" or "eval_ro" or "evalsha_ro" or "fcall" or "fcall_ro";
+    public static bool IsPoll(string command) => command == "info" || command.Contains('|', StringComparison.Ordinal);
 
-    private static bool IsPoll(string command) => command == "info" || command.Contains('|', StringComparison.Ordinal);
+    private static bool IsScript(string command) => command is "eval" or "evalsha" or "eval_ro" or "evalsha_ro" or "fcall" or "fcall_ro";
 }

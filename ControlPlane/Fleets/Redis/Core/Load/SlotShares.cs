@@ -32,9 +32,11 @@ internal static class SlotShares
 
     /// <summary>Without slot statistics, the server's totals are divided in proportion to a weight.</summary>
     /// <param name="total">The server's CPU and bytes; the slot is ignored.</param>
-    public static SlotUse[] Estimated(IReadOnlyList<SlotCounters> slots, Func<SlotCounters, double> weightOf, SlotUse total, long commands)
+    /// <param name="insideMicros">The time inside the clients' commands.</param>
+    public static SlotUse[] Estimated(
+        IReadOnlyList<SlotCounters> slots, Func<SlotCounters, double> weightOf, SlotUse total, long commands, double insideMicros)
     {
-        var (weight, micros) = (slots.Sum(weightOf), Math.Min(total.CpuMicros, commands * MostOverheadMicros));
+        var (weight, micros) = (slots.Sum(weightOf), Math.Min(total.CpuMicros, insideMicros + (commands * MostOverheadMicros)));
         return
         [
             .. slots.Select(s => (s.Slot, Share: weight > 0 ? weightOf(s) / weight : 0))

@@ -32,5 +32,11 @@ public sealed class SlotSharesTests
     [Fact]
     public void Without_statistics_the_totals_follow_the_weights() => Assert.Equal(
         [new SlotUse(1, 750, 75, 15), new SlotUse(2, 250, 25, 5)],
-        SlotShares.Estimated([new(1, 3, 0, 0, 0), new(2, 1, 0, 0, 0)], slot => slot.Keys, new SlotUse(0, 1000, 100, 20), commands: 100));
+        SlotShares.Estimated([new(1, 3, 0, 0, 0), new(2, 1, 0, 0, 0)], slot => slot.Keys, new SlotUse(0, 1000, 100, 20), 100, 0));
+
+    [Theory]
+    [InlineData(0, 20_000)]
+    [InlineData(130_000, 140_000)]
+    public void Without_statistics_slow_commands_are_still_the_slots_load(double inside, double charged) => Assert.Equal(
+        charged, SlotShares.Estimated([new(1, 3, 0, 0, 0)], slot => slot.Keys, new SlotUse(0, 140_000, 0, 0), 100, inside)[0].CpuMicros);
 }

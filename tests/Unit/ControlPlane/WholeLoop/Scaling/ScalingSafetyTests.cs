@@ -79,6 +79,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_drain_stops_before_it_overloads_a_target_although_the_total_still_fits()
     {
         var hot = new HashSet<int>();
@@ -98,6 +99,22 @@ public sealed class ScalingSafetyTests
         var drain = (await loop.PlansAsync()).Last(plan => plan.PartOf is not null);
         Assert.InRange(drain.MovesDone, 1, drain.Moves - 1);
         Assert.InRange(loop.Minutes.Max(minute => minute.Busiest), 0.7, 0.77);
+    }
+
+    [Fact]
+    public async Task The_report_has_the_size_for_an_even_split_and_names_a_tenant_that_fits_no_primary()
+    {
+        await using var loop = await ScalingLoop.StartAsync(
+            new(Start, 0, 6, _ => [.. Enumerable.Range(1, 64).Select(rank => 500.0 / rank)]) { Gigabytes = 1 });
+        await loop.ChangeAsync(values => values with { Policies = [] });
+        await loop.RunAsync(TimeSpan.FromMinutes(2));
+
+        var report = await ReportAsync(loop);
+        var doubled = (await loop.Plane.Get<ICapacityQueries>().ReportAsync(new CapacityWhatIf(2, null), default))!;
+
+        Assert.Equal((4, false, null), (report.Needed[0].Primaries, report.SplitByCount, report.HotTenant));
+        Assert.InRange(report.Needed[0].PrimariesEvenSplit, 6, 12);
+        Assert.EndsWith("do not relieve it. The cause is segment 0.", doubled.Summary, StringComparison.Ordinal);
     }
 
     [Fact]

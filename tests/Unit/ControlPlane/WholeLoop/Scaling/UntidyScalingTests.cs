@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts;
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
 
 /// <summary>Scaling neither flaps, nor overloads the cluster by shrinking, nor piles up servers, whatever goes wrong around it.</summary>
+[Trait("Tier", "Slow")]
 public sealed class UntidyScalingTests(ITestOutputHelper output)
 {
     /// <summary>The time in which an operator approves what no policy does.</summary>
