@@ -5,6 +5,9 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>Sums the <see cref="Outlook"/> into the load scores of segments, shards and nodes.</summary>
 internal static class Scorer
 {
+    /// <summary>The share of a node's capacity by which its latest load has to exceed its moving mean to be a jump.</summary>
+    private const double Jump = 0.1;
+
     /// <summary>The mean absolute error of a normal variable, in standard deviations.</summary>
     private const double MeanAbsoluteError = 0.8;
 
@@ -50,6 +53,12 @@ internal static class Scorer
     {
         var owned = OwnedSegments.Of(input.Map);
         var hosted = Placement.Hosted(input.Map, Placement.Alive(input.Members));
+        var overloads = MeasuredOverload.Of(input, options, outlook, owned, hosted);
+        bool IsRising(Member node) => node.Capacity.CpuMillicores > 0 && overloads.All(overload => overload.Subject != node.Name)
+            && hosted[node.Id].Where(held => held.Role == LoadRole.Lead)
+                .Sum(held => input.Measured.Latest(held.Segment) - input.Measured.Of(LoadRole.Lead, held.Segment) ?? 0)
+            > Jump * node.Capacity.CpuMillicores;
+
         return new ScoreBoard(
             input.Now,
             input.Map,
@@ -63,7 +72,8 @@ internal static class Scorer
         {
             ForecastAt = outlook.Gap is null ? input.Cpu!.Frame.MadeAt : null,
             Quantile = options.Quantile,
-            MeasuredOverloads = MeasuredOverload.Of(input, options, outlook, owned, hosted),
+            MeasuredOverloads = overloads,
+            Rising = [.. input.Members.Select(member => member.Member).Where(IsRising).Select(node => node.Id)],
         };
     }
 

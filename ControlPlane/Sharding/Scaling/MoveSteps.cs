@@ -46,6 +46,8 @@ internal sealed class MoveSteps(
         var result = isDone || plan.State.IsEnded() ? await EndAsync(resize, rules, cancellation)
             : moves?.State is PlanState.Halted or PlanState.Rejected
                 ? await EndAsync(resize.Fail(why, FailureKind.Stopped), rules, cancellation)
+            : resize is { Attempts: >= MaxPlans, Step: ResizeStep.Draining } && moves?.State == PlanState.Done
+                ? await CancelAsync(resize, plan, why, cancellation)
             : resize.Attempts >= MaxPlans ? await EndAsync(resize.Fail(why), rules, cancellation)
             : await PlanAsync(resize, plan, state, rules, cancellation);
         var hasFillEnded = resize.Step == ResizeStep.Filling && (result.IsLast || result.Resize.Step != resize.Step);
@@ -83,7 +85,7 @@ internal sealed class MoveSteps(
 
         if (drains && found?.Overload is { } overload)
         {
-            return await EndAsync(resize.Fail($"The drain was cancelled: {overload}"), rules, cancellation);
+            return await CancelAsync(resize, plan, overload, cancellation);
         }
 
         if (found is not { Plan.Moves.IsEmpty: false } || (drains && found.Obstacle is not null))
@@ -100,6 +102,13 @@ internal sealed class MoveSteps(
             found.Plan, found.Findings with { PartOf = plan.Id, MadeFrom = plan.Id, SuggestedStart = plan.StartAt }, ResizeDriver.By,
             cancellation);
         return new(next, $"Plan {found.Plan.Hash[..4]} is moving the segments.");
+    }
+
+    // Load that has outgrown a scale-in is no failure. The next turn finds the plan ended.
+    private async Task<StepResult> CancelAsync(Resize resize, StoredPlan plan, string why, CancellationToken cancellation)
+    {
+        await plans.ChangeAsync(plan, PlanState.Halted, clock.GetUtcNow(), ResizeDriver.By, $"cancelled: {why}", null, cancellation);
+        return new(resize, why);
     }
 
     // Whichever way the moves ended, servers that own segments stay, and the others go.

@@ -52,7 +52,8 @@ internal static class PlanDecider
             || (sinceLastRun is not null && !ReferenceEquals(now.Settings, before?.Settings));
         var isCorrected = scores.Outlook.Lowered.Except(before?.Scores.Outlook.Lowered ?? []).Any()
             || scores.MeasuredOverloads.Except(before?.Scores.MeasuredOverloads ?? []).Any(over => over.IsUnforeseen || over.IsSaturated);
-        var isReleased = before?.Restraints.Except(now.Restraints).Any() == true;
+        var isReleased = before?.Restraints.Except(now.Restraints).Any() == true
+            || before?.Scores.Rising.Except(scores.Rising).Any() == true;
 
         // People could not follow a plan a minute, so only a policy gets one for an overload that lasts.
         var lasts = scores.IsOverNow && values.AutoApply && values.Policies.Any(policy => policy.Enabled)
@@ -91,6 +92,12 @@ internal static class PlanDecider
     private static PlanDecision WithPlan(PlanFacts facts, PlanningResult result, Plan plan)
     {
         var (input, options) = (facts.Input, facts.Settings.Planning);
+
+        // A plan for the first part of a jump is too small. Its job would then hide the saturation and delay the right plan.
+        if (facts.Occasion == PlanOccasion.Due && !input.Scores.IsOverNow && input.Scores.Rising.Any(node => Offloads(plan, node, input)))
+        {
+            return new PlanDecision.Wait(result);
+        }
 
         // One that is running already gives way in the rollout, which lets its migrations in flight finish.
         PlanDecision.Propose proposal = new(result)

@@ -36,6 +36,17 @@ public sealed class PlanDeciderTests
         Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
 
     [Fact]
+    public void A_plan_for_a_node_whose_load_is_jumping_waits_until_the_height_is_known()
+    {
+        var jumping = Input.Scores with { MeasuredOverloads = [], Rising = [ClusterCase.Node(1)] };
+        var level = jumping with { Rising = [] };
+
+        Assert.IsType<PlanDecision.Wait>(PlanDecider.Decide(new(PlanOccasion.Due, Input with { Scores = jumping }, Policy, [], [])));
+        Assert.True(PlanDecider.IsDue(Signals with { Scores = jumping }, Signals with { Scores = level }, TimeSpan.FromSeconds(5)));
+        Assert.IsType<PlanDecision.Propose>(PlanDecider.Decide(new(PlanOccasion.Due, Input with { Scores = level }, Policy, [], [])));
+    }
+
+    [Fact]
     public void A_request_does_not_wait() =>
         Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Requested, On(1, false), On(2, false))).Approval);
 
