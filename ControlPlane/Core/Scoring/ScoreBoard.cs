@@ -30,7 +30,7 @@ internal sealed record ScoreBoard(
     /// <summary>The shards and nodes that exceed their CPU limit now, by what is measured.</summary>
     public IReadOnlyList<MeasuredOverload> MeasuredOverloads { get; init; } = [];
 
-    /// <summary>Nodes whose load has just jumped, and is not yet measured over a limit. Its height is still unknown.</summary>
+    /// <summary>Nodes whose load has just jumped, or is predicted to in these seconds. They are not yet measured over a limit.</summary>
     public IReadOnlyList<NodeId> Rising { get; init; } = [];
 
     public bool IsOverNow => MeasuredOverloads.Count > 0;

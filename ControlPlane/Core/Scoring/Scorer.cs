@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -10,6 +11,9 @@ internal static class Scorer
 
     /// <summary>The mean absolute error of a normal variable, in standard deviations.</summary>
     private const double MeanAbsoluteError = 0.8;
+
+    /// <summary>A peak that is predicted for a bucket's start shows in the reports within this time.</summary>
+    private static readonly TimeSpan Onset = TimeSpan.FromSeconds(15);
 
     public static ScoreBoard Run(ScoreInput input, ScoringOptions options)
     {
@@ -54,10 +58,11 @@ internal static class Scorer
         var owned = OwnedSegments.Of(input.Map);
         var hosted = Placement.Hosted(input.Map, Placement.Alive(input.Members));
         var overloads = MeasuredOverload.Of(input, options, outlook, owned, hosted);
+        var isOnset = input.Now - ForecastInput.Floor(input.Now) < Onset;
+        bool Exceeds(Member node, Func<int, double> load) => hosted[node.Id].Where(held => held.Role == LoadRole.Lead)
+            .Sum(held => load(held.Segment) - input.Measured.Of(LoadRole.Lead, held.Segment) ?? 0) > Jump * node.Capacity.CpuMillicores;
         bool IsRising(Member node) => node.Capacity.CpuMillicores > 0 && overloads.All(overload => overload.Subject != node.Name)
-            && hosted[node.Id].Where(held => held.Role == LoadRole.Lead)
-                .Sum(held => input.Measured.Latest(held.Segment) - input.Measured.Of(LoadRole.Lead, held.Segment) ?? 0)
-            > Jump * node.Capacity.CpuMillicores;
+            && (Exceeds(node, input.Measured.Latest) || (isOnset && Exceeds(node, s => outlook.Field.Means(LoadRole.Lead, s)[0])));
 
         return new ScoreBoard(
             input.Now,
