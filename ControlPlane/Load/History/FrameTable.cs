@@ -84,16 +84,7 @@ internal sealed class FrameTable(IDbContextFactory<ControlPlaneDb> databases)
     public async Task<long?> OldestAsync(CancellationToken cancellation)
     {
         await using var db = await databases.CreateDbContextAsync(cancellation);
-        var starts = await db.Frames.GroupBy(f => f.Tier).Select(tier => new { tier.Key, Start = tier.Min(f => f.Start) }).ToListAsync(cancellation);
-
-        // An hourly frame starts up to an hour before its first value. A finer frame within it gives the closer time.
-        (long? Start, long End) oldest = (null, long.MaxValue);
-        foreach (var tier in starts.OrderByDescending(tier => tier.Key))
-        {
-            oldest = tier.Start < oldest.End ? (tier.Start, tier.Start + ((HistoryTier)tier.Key).Seconds()) : oldest;
-        }
-
-        return oldest.Start;
+        return await db.Frames.MinAsync(f => (long?)f.Start, cancellation);
     }
 
     /// <summary>Writes frames over those of the same key, and the state of the intake with them: both or neither.</summary>

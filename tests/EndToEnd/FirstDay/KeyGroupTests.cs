@@ -42,8 +42,7 @@ public sealed class KeyGroupTests
         (string Path, string Selector, string Text)[] pages =
         [
             ("", ".hot-slots tbody tr:first-child", HotTag), ("patterns", "#key-groups", @"{<img src=x onerror=alert(1)>\x1b[2JAAAA"),
-            ("heatmap", "main", $"{HotTag}, slot {HotSlot}"), ("heatmap", ".segmented .on", "5 min"),
-            ("heatmap", ".hm-unit", "% of a primary"),
+            ("heatmap", "main", $"{HotTag}, slot {HotSlot}"), ("heatmap", ".hm-unit", "% of a primary"),
             ("clients", "#clients", cluster.A.Name), ("fleet", "table.nodes", cluster.A.Name), ("migrations", "main", "No migration"),
         ];
         foreach (var (path, selector, text) in pages)

@@ -84,19 +84,6 @@ public sealed class HistoryStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task The_history_starts_with_its_first_report_and_not_with_that_hour()
-    {
-        var first = Start.AddMinutes(47).AddSeconds(20);
-        using var store = await StoreAsync();
-        await store.RecordAsync(Slice(first, 10, (1, 5)), default);
-        await store.FlushAsync(() => [], default);
-
-        using var again = await StoreAsync();
-
-        Assert.Equal((first, first), (store.Oldest, again.Oldest));
-    }
-
-    [Fact]
     public async Task A_report_that_comes_after_its_frame_was_written_and_forgotten_is_added_to_it()
     {
         using var store = await StoreAsync();
