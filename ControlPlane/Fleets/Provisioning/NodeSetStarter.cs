@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Fleets.Provisioning;
 
@@ -12,7 +13,9 @@ internal sealed partial class NodeSetStarter(IFleet fleet, ScalingOptions option
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
 
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
+
+    private async Task WorkAsync(CancellationToken stoppingToken)
     {
         using var set = new StatefulSetProvisioner(options);
         using var timer = new PeriodicTimer(Period, time);

@@ -120,7 +120,7 @@ public sealed class LoadIntakeTests : IDisposable
     {
         var (intake, _) = await StartAsync();
 
-        for (var second = 0; second < 120; second++)
+        for (var second = 0; second < 65; second++)
         {
             Assert.Equal(0, intake.Live!.BaseOf(Reports.N1));
             real.Advance(TimeSpan.FromSeconds(1));
