@@ -21,8 +21,8 @@ internal sealed record UntidyDay(
         get
         {
             var weights = new Random(Seed).GetItems([0.3, 0.6, 1, 1.4, 2.5], Segments);
-            return new(Start, 8, (int)Math.Ceiling(Trough / 600) + (Seed % 3), at =>
-                Total(at) is var total ? Array.ConvertAll(weights, weight => total * weight / weights.Sum()) : []) { Gigabytes = 3 };
+            double[] Spread(double total) => Array.ConvertAll(weights, weight => total * weight / weights.Sum());
+            return new(Start, 8, (int)Math.Ceiling(Trough / 600) + (Seed % 3), at => Spread(Total(at))) { Gigabytes = 3 };
         }
     }
 
