@@ -34,9 +34,12 @@ internal sealed record OwnerProgress(PlanResize Wanted, IReadOnlyList<int> SlotC
     public OwnerVerdict Judge(TimeSpan deadline)
     {
         var (size, isEven) = (SlotCounts.Count, SlotCounts.Min() >= 0.8 * SlotCounts.Average());
-        var status = $"The cluster has {CapacityText.Primaries(size)}{(IsResharding ? ", and a migration is unfinished" : "")}.";
+
+        // An owner that stopped after a few slots has added no capacity.
+        var isUnfinished = IsResharding || (size == Wanted.To && SlotCounts.Min() < SlotCounts.Average() / 4);
+        var status = $"The cluster has {CapacityText.Primaries(size)}{(isUnfinished ? ", and a migration is unfinished" : "")}.";
         var isQuiet = !IsCommandRunning && Quiet >= EvenSettles;
-        var isSettled = isQuiet && !IsResharding && (isEven || Quiet >= UnevenSettles || Stalled >= deadline);
+        var isSettled = isQuiet && !isUnfinished && (isEven || Quiet >= UnevenSettles || Stalled >= deadline);
         if (CommandFailure is not null && isQuiet)
         {
             return new($"{CommandFailure} {status}", HasChanged || IsResharding ? FailureKind.Permanent : FailureKind.Transient);

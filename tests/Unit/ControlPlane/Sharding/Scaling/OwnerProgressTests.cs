@@ -13,6 +13,8 @@ public sealed class OwnerProgressTests
     [InlineData(5, 4, "resharding", "waits")]
     [InlineData(5, 30, "uneven", "waits")]
     [InlineData(5, 61, "uneven", "done")]
+    [InlineData(5, 61, "one slot", "waits")]
+    [InlineData(5, 900, "one slot", "Permanent: The cluster has not changed for 900 s")]
     [InlineData(4, 899, "", "waits")]
     [InlineData(4, 900, "", "Permanent: The cluster has not changed for 900 s (Scaling:DeadlineSeconds). The cluster has 4 primaries.")]
     [InlineData(3, 900, "unchanged", "Permanent: The cluster has not changed for 900 s (Scaling:DeadlineSeconds) since the resize")]
@@ -27,9 +29,9 @@ public sealed class OwnerProgressTests
     public void The_verdict_follows_the_cluster_and_not_the_command(int primaries, int quietSeconds, string facts, string expected)
     {
         bool Is(string fact) => facts.Contains(fact, StringComparison.Ordinal);
-        var quiet = TimeSpan.FromSeconds(quietSeconds);
+        var (quiet, first) = (TimeSpan.FromSeconds(quietSeconds), Is("one slot") ? 1 : Is("uneven") ? 1500 : 3000);
         var progress = new OwnerProgress(
-            new PlanResize(3, 5, 0, []), [Is("uneven") ? 100 : 3000, .. Enumerable.Repeat(3300, primaries - 1)],
+            new PlanResize(3, 5, 0, []), [first, .. Enumerable.Repeat(3300, primaries - 1)],
             Is("all day") ? TimeSpan.FromDays(1) : quiet, quiet, quiet)
         {
             IsCommandRunning = Is("running"),
