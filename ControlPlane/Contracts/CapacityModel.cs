@@ -72,6 +72,12 @@ internal sealed record CapacityReport(
 
     public PrimaryLoss? PrimaryLoss { get; init; }
 
+    /// <summary>The worst loss of all servers on one host.</summary>
+    public DomainLoss? HostLoss { get; init; }
+
+    /// <summary>The same for a zone; null in a cluster without zones.</summary>
+    public DomainLoss? ZoneLoss { get; init; }
+
     public CapacityWhatIf? WhatIf { get; init; }
 
     /// <summary>ShardConsole does not place this cluster's slots, so the summary and the advice follow primariesEvenSplit.</summary>

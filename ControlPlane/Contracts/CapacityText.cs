@@ -12,6 +12,7 @@ internal static class CapacityText
     public static string Of(CapacityLimit limit) => limit switch
     {
         CapacityLimit.Cpu => "CPU",
+        CapacityLimit.ReplicaCpu => "the replicas' CPU",
         CapacityLimit.Disk => "disk I/O",
         CapacityLimit.HotSlot => "one hot slot",
         CapacityLimit.MissingEvidence => "missing evidence",
@@ -39,6 +40,13 @@ internal static class CapacityText
         ? $"No. If {loss.Primary} fails, its keys are unavailable, because no replica can take over."
         : !double.IsFinite(loss.Utilisation) ? "Yes. Every primary has a replica that can take over."
         : $"{(loss.Outcome == LossOutcome.Survives ? "Yes" : "No")}. If {loss.Primary} fails, its successor reaches "
+            + $"{Words.Percent(loss.Utilisation)} of its CPU at {Words.Time(loss.At, now)}.";
+
+    /// <param name="kind">"host" or "zone".</param>
+    public static string Of(DomainLoss loss, string kind, DateTimeOffset now) => loss.Outcome == LossOutcome.Unavailable
+        ? $"No. If {kind} {loss.Name} fails, keys are unavailable: it holds all copies of a shard, or too many to elect successors."
+        : !double.IsFinite(loss.Utilisation) ? $"Yes. Every shard has a copy on another {kind}."
+        : $"{(loss.Outcome == LossOutcome.Survives ? "Yes" : "No")}. If {kind} {loss.Name} fails, the busiest successor reaches "
             + $"{Words.Percent(loss.Utilisation)} of its CPU at {Words.Time(loss.At, now)}.";
 
     public static string Of(CapacitySavings savings) =>

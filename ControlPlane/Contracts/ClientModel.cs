@@ -1,7 +1,7 @@
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>What one server's clients did and saw. A figure that the server does not report is null.</summary>
-/// <remarks>Persisted as JSON, append-only fields. Latency is the time inside the server, without the network and queueing.</remarks>
+/// <remarks>Persisted as JSON, append-only fields. All latencies but the round trips are time inside the server.</remarks>
 /// <param name="CommandsPerSecond">Without those of monitoring and replication.</param>
 /// <param name="MeanMs">The mean latency of those commands.</param>
 /// <param name="P50Ms">On Valkey and Redis, each command's percentiles since the server's start, weighted by its current rate.</param>
@@ -12,6 +12,12 @@ internal sealed record ClientFigures(
     double CommandsPerSecond, double? MeanMs, double? P50Ms, double? P99Ms, double? ErrorsPerSecond = null,
     double? EvictionsPerSecond = null, double? RejectedPerSecond = null, long? ReplicationLagBytes = null)
 {
+    /// <summary>The mean round trip of ShardConsole's own PING. It includes the time in which a request waits for the server.</summary>
+    public double? RoundTripMs { get; init; }
+
+    /// <summary>The longest one.</summary>
+    public double? MaxRoundTripMs { get; init; }
+
     /// <summary>The mean rates and latencies of some samples, and their highest lag; null without a sample.</summary>
     public static ClientFigures? Of(IReadOnlyCollection<ClientSample> samples)
     {
@@ -23,7 +29,11 @@ internal sealed record ClientFigures(
 
         return Rate(f => f.CommandsPerSecond) is not { } commands ? null : new(
             commands, Latency(f => f.MeanMs), Latency(f => f.P50Ms), Latency(f => f.P99Ms), Rate(f => f.ErrorsPerSecond),
-            Rate(f => f.EvictionsPerSecond), Rate(f => f.RejectedPerSecond), samples.Max(s => s.Figures.ReplicationLagBytes));
+            Rate(f => f.EvictionsPerSecond), Rate(f => f.RejectedPerSecond), samples.Max(s => s.Figures.ReplicationLagBytes))
+        {
+            RoundTripMs = Rate(f => f.RoundTripMs),
+            MaxRoundTripMs = samples.Max(s => s.Figures.MaxRoundTripMs),
+        };
     }
 }
 

@@ -16,7 +16,8 @@ internal static class ClientText
         new("Commands/s", "ops", f => f.CommandsPerSecond), new("Mean latency", "ms", f => f.MeanMs), new("p50", "ms", f => f.P50Ms),
         new("p99", "ms", f => f.P99Ms), new("Errors/s", "rate", f => f.ErrorsPerSecond),
         new("Evictions/s", "rate", f => f.EvictionsPerSecond), new("Rejected connections/s", "rate", f => f.RejectedPerSecond),
-        new("Replication lag", "size", f => f.ReplicationLagBytes),
+        new("Replication lag", "size", f => f.ReplicationLagBytes), new("Round trip", "ms", f => f.RoundTripMs),
+        new("Longest round trip", "ms", f => f.MaxRoundTripMs),
     ];
 
     /// <summary>The figures that at least one of the servers reports.</summary>

@@ -33,6 +33,9 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     /// <summary>Looked up only on demand, since it is costly.</summary>
     public Func<KeyGroupReport> KeyGroups { get; init; } = static () => KeyGroupReport.Empty;
 
+    /// <summary>Why a node is busy, by its name or address; null if there is no such node.</summary>
+    public Func<string, ServerExplanation?> Explain { get; init; } = static _ => null;
+
     public bool HasPrimaries => Primaries is not null;
 
     public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";

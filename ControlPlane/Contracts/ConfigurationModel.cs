@@ -16,7 +16,7 @@ internal enum ConfigurationAction
 }
 
 /// <summary>One difference between a configuration file and the stored state.</summary>
-/// <param name="Section">"settings", "policies", "windows", "constraints", "events" or "webhooks".</param>
+/// <param name="Section">"settings", "policies", "windows", "constraints", "servers", "events" or "webhooks".</param>
 /// <param name="Name">The name of the setting or the item.</param>
 /// <param name="Detail">The old and new values, without secrets.</param>
 internal sealed record ConfigurationChange(ConfigurationAction Action, string Section, string Name, string Detail);

@@ -11,6 +11,10 @@ internal enum FindingLevel
     [JsonStringEnumMemberName("note")]
     Note,
 
+    /// <summary>Slots can move, but a limit is unknown, so a move could harm the server.</summary>
+    [JsonStringEnumMemberName("risk")]
+    Risk,
+
     /// <summary>Slots cannot be moved safely.</summary>
     [JsonStringEnumMemberName("moves")]
     Moves,

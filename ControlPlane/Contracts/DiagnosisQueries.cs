@@ -9,7 +9,7 @@ internal sealed record DoctorReport(DateTimeOffset CheckedAt, IReadOnlyList<Node
     public bool CanWatch => Nodes.Count > 0 && Nodes.All(n => n.Findings.All(f => f.Level != FindingLevel.Watching));
 
     /// <summary>No finding prevents measuring load or moving slots.</summary>
-    public bool CanMove => Nodes.Count > 0 && Nodes.All(n => n.Findings.All(f => f.Level == FindingLevel.Note));
+    public bool CanMove => Nodes.Count > 0 && Nodes.All(n => n.Findings.All(f => f.Level <= FindingLevel.Risk));
 }
 
 /// <summary>Checks the nodes' setup for the console and REST.</summary>

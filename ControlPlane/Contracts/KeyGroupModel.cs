@@ -34,13 +34,19 @@ internal sealed record KeyGroup(string Kind, string Name, double Millicores, dou
 /// <param name="Node">The primary or leader that serves it.</param>
 /// <param name="Utilisation">Its load as a ratio of that node's CPU capacity.</param>
 /// <param name="ShareOfNode">Its share of the load of all that node's slots, 0..1.</param>
-/// <param name="LoadMeasured">The server measures the load of each slot. Otherwise it is estimated.</param>
+/// <param name="LoadMeasured">The server has measured most of its load. Otherwise it is estimated.</param>
 internal sealed record HotSlot(
     int? Slot, int Segment, string? Name, string Node, double Millicores, double Utilisation, double ShareOfNode, long Keys, long Bytes,
     bool LoadMeasured)
 {
     /// <summary>The server measures the memory of each slot. Otherwise it is estimated from a sample of its keys.</summary>
     public bool MemoryMeasured { get; init; }
+
+    /// <summary>The key that causes most of its load; null if none does, or if that is unknown.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>It is far hotter than slots of keys without a tag get, so it probably has one hot key. A MONITOR window names it.</summary>
+    public bool HidesHotKey { get; init; }
 
     /// <summary>"{tenant-3}, slot 4128".</summary>
     internal string Label => (Name is null ? "" : $"{Name}, ") + (Slot is null ? $"segment {Segment}" : $"slot {Slot}");

@@ -49,6 +49,9 @@ internal sealed record PlanSummary(
     /// <summary>What the planner found, the main one first, one for each cause. The reason is written from them.</summary>
     public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
 
+    /// <summary>What was unknown about its servers when it was made.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+
     /// <summary>The first sentence of the reason, or all of it.</summary>
     public string Headline { get => field ?? Reason; init; }
 

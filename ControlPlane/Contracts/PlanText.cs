@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Contracts;
@@ -42,7 +43,8 @@ internal static class PlanText
         var isProblem = headline is null && main is not null;
         headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now, terms);
         var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}"
-            + (result.Sizing is { } size && size.Needed > size.Up && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "");
+            + (result.Sizing is { } size && size.Needed > size.Up && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "")
+            + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "");
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
             [.. plan.Moves.Select(m => m with { Reason = KeysOf(m, terms) + Cause(result.Causes[m.Number - 1], terms) })],
@@ -106,17 +108,32 @@ internal static class PlanText
             return ("An overload is too unlikely to justify a migration.", problem);
         }
 
+        problem += MainCause(main, now, terms, withRemedy: true);
+        if (main.Resource != FindingResource.Memory && ServerOf(main, terms) is { Split: LoadSplit.Guess } server)
+        {
+            return ($"The load of the slots of {server.Node} is unknown: open a MONITOR window first.", problem);
+        }
+
         if (result.Findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)
         {
             var name = Show.Sentence(FindingText.Subject(hot, terms));
             return ($"{name} is too hot, and no move can split it: spread its keys or cache them.", problem);
         }
 
-        var remedy = result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
+        var remedy = ServerOf(main, terms)?.IsMostlyKeyless == true ? ""
+            : result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
             : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
         return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {FindingText.Subject(main, terms)}{remedy}."
             : $"No plan lowers the peak of {FindingText.Subject(main, terms)} enough to be worth it{remedy}.", problem);
     }
+
+    private static ServerExplanation? ServerOf(PlanFinding finding, ClusterTerms terms) =>
+        terms.HasPrimaries ? terms.Explain(FindingText.Subject(finding, terms)) : null;
+
+    // What a server does now says nothing about an overload that is hours away.
+    private static string MainCause(PlanFinding finding, DateTimeOffset now, ClusterTerms terms, bool withRemedy) =>
+        finding is { Resource: FindingResource.Cpu, Kind: FindingKind.Overload or FindingKind.Saturation } && finding.At <= now
+            ? HeatText.MainCause(ServerOf(finding, terms), withRemedy) : "";
 
     // " of {tenant-3}, {tenant-7} and other keys", the hottest first.
     private static string NamesOf(Plan plan, ClusterTerms terms)

@@ -129,6 +129,10 @@ internal sealed record SettingsValues
 
     public double ServerHourPrice { get; init; }
 
+    public int MonitorEveryMinutes { get; init; }
+
+    public IReadOnlyList<ServerRule> Servers { get; init; } = [];
+
     public IReadOnlyList<WindowRule> Windows { get; init; } = [];
 
     public IReadOnlyList<AutoApplyPolicy> Policies { get; init; } = [];
@@ -138,7 +142,7 @@ internal sealed record SettingsValues
 
 /// <summary>The description of a setting. Windows, policies and constraints have none.</summary>
 /// <param name="Name">The setting's field name, in camelCase.</param>
-/// <param name="Group">"Forecast", "Planning", "Approval", "Rollout", "Scaling".</param>
+/// <param name="Group">"Forecast", "Planning", "Approval", "Rollout", "Scaling", "Servers".</param>
 /// <param name="Kind">"number", "whole", "bytes", "ratio", "switch" or "word".</param>
 /// <param name="Words">The allowed values of a "word".</param>
 /// <param name="Default">The value from appsettings, environment and flags, as text.</param>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Api.Configuration;
 using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -21,12 +22,17 @@ internal static class DoctorCommand
             "doctor", "Checks a Valkey or Redis Cluster for watching and for moves. Exit code 0: ready; 1: something is missing.");
         var options = RunOptions.ForRedis(command);
         var database = new DatabaseFlags(command, "Also check this PostgreSQL database: connection, rights and schema");
-        command.SetAction((parsed, cancellation) => RunAsync(options.Given(parsed), database.Find(parsed), Console.Out, cancellation));
+        var config = new Option<string?>("--config") { Description = "A file as for \"apply\", whose section \"servers\" states limits" };
+        command.Options.Add(config);
+        command.SetAction((parsed, cancellation) => RunAsync(
+            options.Given(parsed), database.Find(parsed), parsed.GetValue(config) is { } file ? ConfigurationWatcher.ServersOf(file) : [],
+            Console.Out, cancellation));
         return command;
     }
 
     private static async Task<int> RunAsync(
-        IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, TextWriter output, CancellationToken cancellation)
+        IReadOnlyDictionary<string, string?> flags, PostgresDatabase? database, IReadOnlyList<ServerRule> stated, TextWriter output,
+        CancellationToken cancellation)
     {
         var hasPooler = false;
         if (database is not null)
@@ -51,7 +57,7 @@ internal static class DoctorCommand
         await client.CheckSeedsAsync([], "", cancellation);
         var topology = await client.SurveyAsync([], PollDepth.Jobs | PollDepth.Rights, cancellation)
             ?? throw new StartupException(client.Problem);
-        var nodes = ClusterDoctor.Diagnose(topology, options.PolicyFor(access.User), new HashSet<SlotSet>());
+        var nodes = ClusterDoctor.Diagnose(topology.With(stated, []), options.PolicyFor(access.User), new HashSet<SlotSet>());
         var shared = SharedFinding.Of(nodes);
         var repeated = shared.SelectMany(s => Lines(s.Finding).Prepend($"On {s.Nodes.Count} nodes ({string.Join(", ", s.Nodes)})"));
         foreach (var line in nodes.SelectMany(node => Lines(node, shared)).Concat(repeated))
@@ -78,6 +84,7 @@ internal static class DoctorCommand
         FindingLevel.Clients => "clients",
         FindingLevel.Watching => "watching",
         FindingLevel.Moves => "moves",
+        FindingLevel.Risk => "risk",
         _ => "note",
     };
 }

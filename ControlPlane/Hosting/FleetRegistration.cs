@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents;
@@ -39,7 +40,8 @@ internal static class FleetRegistration
         }
         else if (options.IsRedis)
         {
-            services.AddRedisFleet(redis, options);
+            services.AddSingleton<Func<SettingsValues>>(provider => () => provider.GetRequiredService<SettingsStore>().Now.Values)
+                .AddRedisFleet(redis, options);
         }
         else
         {

@@ -35,6 +35,11 @@ internal static class ScalingRegistration
             services.AddHostedService<NodeSetStarter>();
         }
 
+        if (!hasOwnNodes && options.StatefulSet.Length > 0)
+        {
+            services.AddHostedService<PodLimitsReader>();
+        }
+
         services.TryAddSingleton<IMembership, NodeMembership>();
         services.TryAddSingleton<IProvisioner>(provider => options.Command.Length > 0
             ? new CommandProvisioner(options, provider.GetRequiredService<TimeProvider>()) : new StatefulSetProvisioner(options));

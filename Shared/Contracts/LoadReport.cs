@@ -28,12 +28,12 @@ public sealed record SegmentLoad(
 public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double DiskBytesPerSecond, double NetworkBytesPerSecond);
 
 /// <summary>What sets a polled report apart: a server counts commands per node only, so the segments' reads and writes are unknown.</summary>
-/// <param name="Commands">Commands that the node processed in the bucket.</param>
+/// <param name="Commands">Commands with keys that the node processed in the bucket.</param>
 /// <param name="Gaps">Segments of the node without a valid measurement in the bucket.</param>
 public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
 {
-    /// <summary>CPU time in scripts that the server charged to no slot.</summary>
-    public double UnattributedMicros { get; init; }
+    /// <summary>A new sample of requests divides the load, so the earlier division is obsolete.</summary>
+    public bool IsResplit { get; init; }
 
     /// <summary>The slots of a primary, outside the gaps; empty for a replica.</summary>
     public ImmutableArray<SlotLoad> Slots { get; init; } = [];

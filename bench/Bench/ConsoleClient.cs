@@ -76,9 +76,11 @@ internal sealed partial class ConsoleClient : IDisposable
     }
 
     /// <summary>POST of JSON.</summary>
-    public async Task<JsonElement> PostAsync(string path, object body)
+    public async Task<JsonElement> PostAsync(string path, object body, string? ifMatch = null)
     {
-        using var answer = await http.PostAsJsonAsync(path, body);
+        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = JsonContent.Create(body) };
+        _ = ifMatch is not null && request.Headers.TryAddWithoutValidation("If-Match", ifMatch);
+        using var answer = await http.SendAsync(request);
         return await ReadAsync(answer, path);
     }
 

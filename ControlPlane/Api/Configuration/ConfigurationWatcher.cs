@@ -19,12 +19,18 @@ internal sealed partial class ConfigurationWatcher(
 
     /// <summary>Checks what does not depend on the stored state. A conflict with that state must not keep a control plane down.</summary>
     /// <exception cref="StartupException">The file is unreadable or malformed.</exception>
-    public static void Check(string path)
+    public static void Check(string path) => _ = ServersOf(path);
+
+    /// <summary>What a file states about servers.</summary>
+    /// <exception cref="StartupException">The file is unreadable or malformed.</exception>
+    public static IReadOnlyList<ServerRule> ServersOf(string path)
     {
         try
         {
             var text = YamlReader.TextOf(path);
-            ConfigurationText.Read(text, ConfigurationText.Variables(text, Environment.GetEnvironmentVariable));
+            var file = ConfigurationText.Read(text, ConfigurationText.Variables(text, Environment.GetEnvironmentVariable));
+            var section = ConfigurationPlan.Servers([]);
+            return section.After(section.Edits(file, prune: false));
         }
         catch (InputException e)
         {

@@ -26,6 +26,10 @@ internal static class ClusterEndpoints
         api.MapGet("/nodes", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("nodes", queries.Nodes(), _ => 0, n => n.Name, limit, cursor, http))
             .WithTags("cluster").WithName("ListNodes").WithSummary("List nodes with their state, utilisation, comfort zone and predicted peak").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<NodeRow>>().ProducesValidationProblem();
+        api.MapGet("/nodes/{name}/causes", (string name, IClusterQueries queries) => queries.Summary().Terms.Explain(name) is { } found
+                ? Results.Ok(found) : Refusals.Of(new Outcome("not-found", $"There is no node {name}. GET /api/v1/nodes lists their names.")))
+            .WithTags("cluster").WithName("ExplainNode").WithSummary("Rank what a node's CPU is spent on, each cause with its share and its remedy")
+            .WithDescription("name: as in GET /nodes, such as 10.0.0.1:6379. It sends nothing to the cluster.").Produces<ServerExplanation>().ProducesProblem(404);
         api.MapGet("/shards", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("shards", queries.Shards(), s => -s.Id.Value, _ => "", limit, cursor, http))
             .WithTags("cluster").WithName("ListShards").WithSummary("List shards with their replicas, load scores and predicted time of overload").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<ShardRow>>().ProducesValidationProblem();

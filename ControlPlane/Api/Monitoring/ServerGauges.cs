@@ -30,6 +30,7 @@ internal static class ServerGauges
             node => Use(node, "memory")?.FullAt - cluster.Now is { } left ? Math.Max(0, left.TotalSeconds / cluster.ClockFactor) : null);
         OfClients("shardconsole_server_commands_per_second", "Commands of clients.", f => f.CommandsPerSecond);
         OfClients("shardconsole_server_latency_p99_seconds", "The 99th percentile of the time inside the server.", f => f.P99Ms / 1000);
+        OfClients("shardconsole_server_round_trip_seconds", "The mean round trip of the control plane's PING.", f => f.RoundTripMs / 1000);
         OfClients("shardconsole_server_errors_per_second", "Error replies, without MOVED and ASK.", f => f.ErrorsPerSecond);
         OfClients("shardconsole_server_evictions_per_second", "Evicted keys.", f => f.EvictionsPerSecond);
         OfClients("shardconsole_server_rejected_connections_per_second", "Rejected connections.", f => f.RejectedPerSecond);

@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
 
-/// <summary>Settings to change. Omitted fields are unchanged. Windows, policies and constraints are replaced as whole lists. A window's time zone defaults to UTC.</summary>
+/// <summary>Settings to change. Omitted fields are unchanged. Windows, policies, constraints and servers are replaced as whole lists. A window's time zone defaults to UTC.</summary>
 /// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>
 /// <param name="LoosenedFourEyes">The previous two-person approval rule, if it still applies to someone. Send it back unchanged to keep it; send fourEyes without it to confirm the new rule.</param>
 internal sealed record SettingsBody(
@@ -10,7 +10,8 @@ internal sealed record SettingsBody(
     double? ReturnCoolDownMinutes, double? ForecastTolerance, bool? PlanAfterForecast, bool? AutoApply, FourEyes? FourEyes, int? FourEyesAboveMoves,
     long? FourEyesAboveBytes, int? MovesPerNode, double? BackOffP99Ms, double? ExpireMinutes, IReadOnlyList<WindowRule>? Windows,
     IReadOnlyList<AutoApplyPolicy>? Policies, string? Reason, IReadOnlyList<ConstraintRule>? Constraints = null, string? ForecastModel = null,
-    LoosenedFourEyes? LoosenedFourEyes = null, bool? Steering = null, int? MinPrimaries = null, int? MaxPrimaries = null, bool? ScaleIn = null, double? ServerHourPrice = null) : IBody
+    LoosenedFourEyes? LoosenedFourEyes = null, bool? Steering = null, int? MinPrimaries = null, int? MaxPrimaries = null, bool? ScaleIn = null, double? ServerHourPrice = null,
+    IReadOnlyList<ServerRule>? Servers = null, int? MonitorEveryMinutes = null) : IBody
 {
     /// <summary>The settings <paramref name="now"/> with what this body says.</summary>
     public SettingsValues Over(SettingsValues now) => now with
@@ -41,6 +42,8 @@ internal sealed record SettingsBody(
         MaxPrimaries = MaxPrimaries ?? now.MaxPrimaries,
         ScaleIn = ScaleIn ?? now.ScaleIn,
         ServerHourPrice = ServerHourPrice ?? now.ServerHourPrice,
+        MonitorEveryMinutes = MonitorEveryMinutes ?? now.MonitorEveryMinutes,
+        Servers = Servers ?? now.Servers,
         Windows = Windows?.Select(w => w with { Days = w.Days ?? [], TimeZone = w.TimeZone ?? "UTC" }).ToList() ?? now.Windows,
         Policies = Policies?.Select(p => p with { Window = p.Window ?? "" }).ToList() ?? now.Policies,
         Constraints = Constraints?.Select(c => c with { Segments = c.Segments ?? [], Nodes = c.Nodes ?? [], Why = c.Why ?? "" }).ToList() ?? now.Constraints,

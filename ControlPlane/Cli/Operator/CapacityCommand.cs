@@ -36,6 +36,8 @@ internal static class CapacityCommand
             ("Summary", report.Summary),
             .. report.RunsOut.Select(end => ($"{Show.Sentence(CapacityText.Of(end.Resource))} runs out", (Cell)end.At)),
             ("Survives a loss", report.PrimaryLoss is { } loss ? CapacityText.Of(loss, report.At) : null),
+            ("Survives a host's loss", report.HostLoss is { } host ? CapacityText.Of(host, "host", report.At) : null),
+            ("Survives a zone's loss", report.ZoneLoss is { } zone ? CapacityText.Of(zone, "zone", report.At) : null),
             ("Advice would have saved", report.Savings is { } savings ? CapacityText.Of(savings) : null),
             ("No resize", report.NoResize),
         ]);

@@ -13,6 +13,7 @@ internal static class OperatorCommands
         TopologyCommands.Nodes(host),
         TopologyCommands.Shards(host),
         TopCommand.Create(host),
+        ExplainCommand.Create(host),
         CapacityCommand.Create(host),
         PlanCommands.Create(host),
         MigrationCommands.Create(host),

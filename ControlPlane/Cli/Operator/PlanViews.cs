@@ -33,6 +33,7 @@ internal static class PlanViews
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
             ("Fewer copies", detail.FewerCopies is { } loss ? $"{loss.Reason} {(loss.Accepted ? "Accepted." : "Not accepted.")}" : null),
+            ("Warning", string.Join(' ', plan.Warnings ?? [])),
             ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
             ("Promise", plan.Promise is null ? null : PromiseText.Of(plan.Promise)),
         ]);

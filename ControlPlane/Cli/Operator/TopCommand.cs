@@ -62,6 +62,15 @@ internal static class TopCommand
             {
                 PrintSlots();
             }
+
+            if (cluster.LoadEstimated is not null)
+            {
+                run.Print.Note($"Without a recent sample of requests, slots rank by key count. Open {HeatText.MonitorWindow}.");
+            }
+            else if (slots.Select(slot => slot.Read<HotSlot>()).FirstOrDefault(slot => slot.HidesHotKey) is { } hot)
+            {
+                run.Print.Note($"Slot {hot.Slot} probably has one hot key. Open {HeatText.MonitorWindow} to name it.");
+            }
         });
         return ExitCodes.Ok;
     }

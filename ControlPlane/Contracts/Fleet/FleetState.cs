@@ -125,7 +125,13 @@ internal sealed record FleetNode(
     /// <summary>Every "host:port" under which a Valkey or Redis server is announced or reached.</summary>
     public IReadOnlyList<string> Aliases { get; init; } = [];
 
-    /// <summary>A server without maxmemory. Its capacity is then the machine's memory, of which a container may get only a part.</summary>
+    /// <summary>Null for our nodes.</summary>
+    public ServerAccount? Account { get; init; }
+
+    /// <summary>The machine on which it runs, as far as that is known.</summary>
+    public string Host => Account?.Host ?? Member.Addresses.Host;
+
+    /// <summary>A server without maxmemory or a stated limit. Its capacity is then only an upper bound.</summary>
     public bool LacksMemoryLimit { get; init; }
 
     /// <summary>A Valkey or Redis server that is configured with I/O threads.</summary>

@@ -25,6 +25,9 @@ internal interface IProvisioner
     /// <summary>All servers in the only order in which they can be stopped; null if any order will do.</summary>
     Task<IReadOnlyList<string>?> StopOrderAsync(CancellationToken cancellation) => Task.FromResult<IReadOnlyList<string>?>(null);
 
+    /// <summary>The limits and the host of each server, as far as the provisioner knows them. Safe for concurrent use.</summary>
+    Task<IReadOnlyList<ServerRule>> LimitsAsync(CancellationToken cancellation) => Task.FromResult<IReadOnlyList<ServerRule>>([]);
+
     Task StopAsync(IReadOnlyList<string> names, CancellationToken cancellation);
 }
 

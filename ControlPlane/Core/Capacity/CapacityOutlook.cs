@@ -43,6 +43,7 @@ internal static class CapacityOutlook
             Demand?[] all =
             [
                 load.Over(CpuOf(board, primaries, followers, step)),
+                ReplicasOf(board, step, isSplitByCount),
                 Other(NodeResource.Memory, CapacityLimit.Memory, step, data) ?? CacheOf(primaries),
                 Other(NodeResource.Network, CapacityLimit.Network, step, load),
                 Other(NodeResource.Disk, CapacityLimit.Disk, step, null),
@@ -73,7 +74,7 @@ internal static class CapacityOutlook
 
         var shardsPerPrimary = Math.Max(1, Math.Round((double)board.Map.Shards.Length / primaries.Count));
         var byThreshold = board.ThresholdMillicores * shardsPerPrimary * (1 + Ratio(following));
-        var comfort = board.ComfortZone * Median(primaries.Select(member => (double)member.Member.Capacity.CpuMillicores));
+        var comfort = board.ComfortZone * TypicalCpu(primaries);
 
         // A process whose overhead alone fills its comfort zone would ask for endless primaries.
         var byComfort = comfort > 0 ? Math.Max(comfort / 2, comfort - Median(primaries.Select(m => m.BaseMillicores))) : byThreshold;
@@ -84,6 +85,30 @@ internal static class CapacityOutlook
             SharedMargin = field.Deviations * Ratio(Math.Sqrt(shared.Sum(loading => loading * loading))),
         };
     }
+
+    // The replicas of a Valkey or Redis primary come and go with it, so their load needs primaries too.
+    private static Demand? ReplicasOf(ScoreBoard board, int step, bool isSplitByCount)
+    {
+        var replicas = board.Members.Where(member => member is { Alive: true, TakesLoad: false }).ToList();
+        var comfort = replicas.Count == 0 ? 0 : board.ComfortZone * TypicalCpu(replicas);
+        if (comfort <= 0)
+        {
+            return null;
+        }
+
+        int[] segments = [.. Enumerable.Range(0, board.Field.SegmentCount)];
+        var means = Array.ConvertAll(segments, segment => board.Field.Means(LoadRole.Follow, segment)[step]);
+        var room = Math.Max(comfort / 2, comfort - Median(replicas.Select(replica => replica.BaseMillicores)));
+        var variance = segments.Sum(segment => board.Field.OwnVariances(LoadRole.Follow, segment)[step]);
+        var shared = Enumerable.Range(step * board.Field.FactorCount, board.Field.FactorCount)
+            .Sum(at => Math.Pow(segments.Sum(segment => board.Field.Loadings(LoadRole.Follow, segment)[at]), 2));
+        return means.Sum() is not (> 0 and var total) ? null : new Spread(means, board, isSplitByCount).Over(
+            new Demand(CapacityLimit.ReplicaCpu, room, total) { SharedMargin = board.Field.Deviations * Math.Sqrt(variance + shared) / total });
+    }
+
+    // The median, unless smaller servers pull the mean below it.
+    private static double TypicalCpu(List<MemberLoad> nodes) => Math.Min(
+        Median(nodes.Select(node => (double)node.Member.Capacity.CpuMillicores)), nodes.Average(node => node.Member.Capacity.CpuMillicores));
 
     // A full cache is no overload and asks for no growth, but fewer primaries would evict what it holds.
     private static Demand? CacheOf(List<MemberLoad> primaries)

@@ -15,6 +15,9 @@ internal enum CapacityLimit
 
     /// <summary>Fewer primaries might do, but a primary is not measured, or the load is far below its history.</summary>
     MissingEvidence,
+
+    /// <summary>The CPU of a Valkey or Redis primary's replicas, which clients read from.</summary>
+    ReplicaCpu,
 }
 
 /// <summary>The cluster's demand for one resource in one step, to be packed onto equal primaries.</summary>

@@ -52,6 +52,12 @@ internal sealed record Outlook(
             ? ForecastField.Of(input, owned, options)
             : LoadField.Certain(
                 [input.Now], [lasts], input.Map.SegmentCount, (role, s, _) => input.Measured.Estimate(role, s).Within(lasts));
+        var sampled = input.Members.Where(member => member.Split == LoadSplit.Sample).Select(member => member.Member.Id).ToHashSet();
+        foreach (var shard in input.Map.Shards.Where(shard => sampled.Contains(Placement.LeaderOf(shard, alive))))
+        {
+            Resplit(field, owned.Of(shard.Id), input.Measured);
+        }
+
         float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(s => gap is null ? TrustOf(input, s) : TrustWithoutForecast)];
         var (raised, correction) = (new List<ShardId>(), new PeakCorrection([], input.Measured, new HashSet<int>()));
         if (gap is null)
@@ -95,6 +101,19 @@ internal sealed record Outlook(
         var coverage = input.Cpu!.Coverage[segment];
         var held = float.IsNaN(coverage) ? NominalCoverage : Math.Min(1, coverage / NominalCoverage);
         return (float)(held * Math.Min(1, 0.5 + (0.5 * input.Cpu.HistoryDays)));
+    }
+
+    // The history of a server without slot statistics may have been divided by key counts, so only its total is forecast.
+    private static void Resplit(LoadField field, int[] segments, MeasuredLoad measured)
+    {
+        var (forecast, now) = (LoadSum.Of(field, LoadRole.Lead, segments), segments.Sum(s => measured.Of(LoadRole.Lead, s) ?? 0));
+        for (var step = 0; step < field.StepCount && now > 0; step++)
+        {
+            foreach (var segment in segments)
+            {
+                field.SetMean(LoadRole.Lead, segment, step, forecast.Mean(step) * (measured.Of(LoadRole.Lead, segment) ?? 0) / now);
+            }
+        }
     }
 
     // The margin for bursty load would exceed any limit, and plans for it would copy data for nothing. The mean is left as it is.

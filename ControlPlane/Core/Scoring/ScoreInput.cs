@@ -27,6 +27,26 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
 
     /// <summary>The bytes that one plan may make it evict; 0 if the operator has not allowed that.</summary>
     public long MayEvictBytes { get; init; }
+
+    public LoadSplit Split { get; init; }
+
+    /// <summary>Most of its CPU belongs to no key.</summary>
+    public bool IsMostlyKeyless { get; init; }
+
+    /// <summary>No plan relieves its CPU or network, since moves would not help, or nobody knows which would.</summary>
+    public bool KeepsSlots => IsMostlyKeyless || Split == LoadSplit.Guess;
+
+    /// <summary>It was throttled below its stated capacity, so it is no target.</summary>
+    public bool IsThrottled { get; init; }
+
+    /// <summary>The share of a replica's load that is clients' reads. They remain when its primary fails.</summary>
+    public double ReadShare { get; init; }
+
+    /// <summary>The machine on which it runs; empty if unknown.</summary>
+    public string Host { get; init; } = "";
+
+    /// <summary>The resources that it shares with the other nodes on its host.</summary>
+    public IReadOnlyList<NodeResource> Shared { get; init; } = [];
 }
 
 /// <summary>Load of the last minutes per segment, mcore; NaN = not measured.</summary>

@@ -4,6 +4,7 @@ using k8s;
 using k8s.Autorest;
 using k8s.Models;
 using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Startup;
 
@@ -61,18 +62,18 @@ internal sealed class StatefulSetProvisioner : IProvisioner, IDisposable
             throw new ProvisionException($"Another tool scaled StatefulSet {space}/{this.name} below pod {name}. {ForeignChange}");
         }
 
-        // Readiness is not awaited, since some charts become ready only after they have joined.
-        var pod = await CallAsync(
-            "get pods", api => api.CoreV1.ReadNamespacedPodAsync(name, space, cancellationToken: cancellation), mayBeMissing: true);
-        if (pod is not { Metadata.DeletionTimestamp: null, Status.PodIP: { Length: > 0 } ip })
+        return (await ServerOfAsync(name, cancellation))?.Name;
+    }
+
+    public async Task<IReadOnlyList<ServerRule>> LimitsAsync(CancellationToken cancellation)
+    {
+        var servers = new List<ServerRule?>();
+        foreach (var pod in (await StopOrderAsync(cancellation))!)
         {
-            return null;
+            servers.Add(await ServerOfAsync(pod, cancellation));
         }
 
-        var ports = pod.Spec.Containers.SelectMany(container => container.Ports ?? []).ToList();
-        var port = (ports.Find(p => PortNames.Contains(p.Name)) ?? ports.Find(p => p.ContainerPort == DefaultPort)
-            ?? ports.FirstOrDefault())?.ContainerPort ?? DefaultPort;
-        return new IPEndPoint(IPAddress.Parse(ip), port).ToString();
+        return [.. servers.OfType<ServerRule>()];
     }
 
     public async Task<IReadOnlyList<string>?> StopOrderAsync(CancellationToken cancellation) =>
@@ -94,6 +95,31 @@ internal sealed class StatefulSetProvisioner : IProvisioner, IDisposable
     public void Dispose() => client?.Dispose();
 
     private string PodOf(int ordinal) => string.Create(CultureInfo.InvariantCulture, $"{name}-{ordinal}");
+
+    /// <summary>A pod's address with the limits of the container that listens there; null while it has no address.</summary>
+    private async Task<ServerRule?> ServerOfAsync(string podName, CancellationToken cancellation)
+    {
+        // Readiness is not awaited, since some charts become ready only after they have joined.
+        var pod = await CallAsync(
+            "get pods", api => api.CoreV1.ReadNamespacedPodAsync(podName, space, cancellationToken: cancellation), mayBeMissing: true);
+        if (pod is not { Metadata.DeletionTimestamp: null, Status.PodIP: { Length: > 0 } ip })
+        {
+            return null;
+        }
+
+        var (container, port) = pod.Spec.Containers.SelectMany(c => c.Ports ?? [], (c, p) => (Container: c, Port: (V1ContainerPort?)p))
+            .OrderByDescending(found => (PortNames.Contains(found.Port!.Name), found.Port.ContainerPort == DefaultPort))
+            .FirstOrDefault((pod.Spec.Containers[0], null));
+        decimal? Limit(string resource) =>
+            container.Resources?.Limits?.TryGetValue(resource, out var limit) == true && limit!.ToDecimal() is > 0 and var value ? value : null;
+
+        return new ServerRule(new IPEndPoint(IPAddress.Parse(ip), port?.ContainerPort ?? DefaultPort).ToString())
+        {
+            CpuMillicores = Limit("cpu") is { } cores ? (int)Math.Clamp(1000 * cores, 1, ServerRule.MaxMillicores) : null,
+            MemoryBytes = (long?)Limit("memory"),
+            Host = pod.Spec.NodeName is { Length: > 0 } node ? node : null,
+        };
+    }
 
     private async Task<SetSize> ReadAsync(CancellationToken cancellation)
     {

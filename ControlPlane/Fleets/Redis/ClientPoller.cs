@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Load.Clients;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Records each server's client figures. Unlike the load, they have no gap during a move. One caller at a time.</summary>
-internal sealed class ClientPoller(ClientHistory history)
+internal sealed class ClientPoller(ClientHistory history, Prober prober)
 {
     /// <summary>Polls are much more frequent during moves, and a shorter interval would be mostly noise.</summary>
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(0.9);
@@ -21,7 +21,9 @@ internal sealed class ClientPoller(ClientHistory history)
             next[server.Id] = now.At - before?.At < Shortest ? before! : now;
             if (now.At - before?.At >= Shortest && ClientCounters.Between(before!, now) is { } sample)
             {
-                history.Add(server.NodeId, sample);
+                var trip = prober.Since(server.Id, sample.From);
+                var figures = sample.Figures with { RoundTripMs = trip?.MeanMs, MaxRoundTripMs = trip?.MaxMs };
+                history.Add(server.NodeId, sample with { Figures = figures });
             }
         }
 

@@ -142,7 +142,7 @@ internal sealed class DemoCluster(string dataFolder, int basePort) : IProvisione
         [
             "--bind", "127.0.0.1", "--port", Text(port), "--cluster-port", Text(busPort), "--dir", folder, "--pidfile", pidFile,
             "--logfile", "log", "--save", "", "--set-proc-title", "no", "--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes",
-            "--cluster-allow-replica-migration", "no",
+            "--cluster-allow-replica-migration", "no", "--maxmemory", "1gb",
         ];
         try
         {

@@ -7,7 +7,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Reads a few key names of the slots that the key groups ask for. One caller at a time.</summary>
-internal sealed class KeyNameSampler(ClusterClient client, KeyGroupCache groups)
+internal sealed class KeyNameSampler(ClusterClient client, KeyGroupCache groups, SlowLogReader slowLogs)
 {
     private const int SlotsPerPoll = 64;
     private const int KeysPerSlot = 8;
@@ -33,7 +33,9 @@ internal sealed class KeyNameSampler(ClusterClient client, KeyGroupCache groups)
         async Task SampleAsync(int slot)
         {
             var keys = await SlotKeys.SampleAsync(client.To(primary), slot, KeysPerSlot, ElementsPerKey);
-            groups.Record(slot, keys.ConvertAll(key => new SampledKey(KeyName.Of(key.Name), key.Bytes)));
+            var sample = keys.ConvertAll(key => new SampledKey(KeyName.Of(key.Name), key.Bytes));
+            groups.Record(slot, sample);
+            sample.ForEach(key => slowLogs.Weigh(primary, key.Name, key.Bytes, now));
         }
 
         try

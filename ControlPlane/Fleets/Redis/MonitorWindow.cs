@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -22,24 +23,27 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
     /// <summary>What MONITOR adds to a request's own bytes: time, client and quotes.</summary>
     private const int LineOverheadBytes = 45;
 
+    /// <summary>What a request costs outside its command.</summary>
+    private const double RequestMicros = 15;
+
     private const int MostSamplesPerNode = 100_000;
 
     private readonly ConcurrentDictionary<string, ImmutableArray<QuerySample>> pending = new();
-    private volatile Dictionary<int, int> requests = [];
+    private volatile RequestSample? sample;
     private int isRunning;
 
-    /// <summary>Requests per slot in the last window.</summary>
-    public IReadOnlyDictionary<int, int> Requests => requests;
+    /// <summary>The last window that captured requests; null before the first.</summary>
+    public RequestSample? Sample => sample;
 
     /// <summary>
     /// MONITOR multiplies a server's CPU per command: by 1.3 for a GET, by 7 for pipelined small writes, by 40 for 10 KB ones.
     /// </summary>
     public static IReadOnlyList<MonitorCost> Estimate(
-        ClusterView view, LoadReadings readings, NodeCapacity capacity, MonitorLimits limits) =>
+        ClusterView view, LoadReadings readings, FleetState state, MonitorLimits limits) =>
     [
-        .. view.Shards.Select(s => (s.Primary.Name, Report: readings.Reports.GetValueOrDefault(s.Primary.Id))).Select(node =>
+        .. view.Shards.Select(s => s.Primary).Select(node =>
         {
-            if (node.Report is not { } report)
+            if (!readings.Reports.TryGetValue(node.Id, out var report) || state.Find(node.NodeId)?.Member.Capacity is not { } capacity)
             {
                 return new MonitorCost(node.Name, double.NaN, double.NaN, double.NaN, double.NaN, limits.Seconds);
             }
@@ -65,8 +69,9 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
         {
             pending.Clear();
             var captured = await Task.WhenAll(view.Shards.Select(shard => CaptureAsync(view, shard, limits, cancellation)));
-            requests = captured.SelectMany(c => c.Slots).CountBy(slot => slot).ToDictionary();
-            return [.. captured.Select(c => c.Result)];
+            var (weights, results) = (captured.SelectMany(c => c.Slots).ToDictionary(), Array.ConvertAll(captured, c => c.Result));
+            sample = weights.Count > 0 ? new RequestSample(time.GetUtcNow(), weights, results) : sample;
+            return results;
         }
         finally
         {
@@ -77,10 +82,13 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
     /// <summary>A node's samples, once.</summary>
     public ImmutableArray<QuerySample> TakeSamples(string nodeId) => pending.TryRemove(nodeId, out var samples) ? samples : [];
 
-    private async Task<(MonitorResult Result, List<int> Slots)> CaptureAsync(
+    private async Task<(MonitorResult Result, Dictionary<int, double> Slots)> CaptureAsync(
         ClusterView view, RedisShard shard, MonitorLimits limits, CancellationToken cancellation)
     {
-        var (samples, slots, bytes, error) = (new List<QuerySample>(), new List<int>(), 0L, (string?)null);
+        var (samples, slots, bytes, error) = (new List<QuerySample>(), new Dictionary<int, double>(), 0L, (string?)null);
+        var micros = (shard.Primary is { Now: { } now, Earlier: { } earlier } ? now.Info.CallsSince(earlier.Info) : [])
+            .DistinctBy(command => command.Name.ToUpperInvariant())
+            .ToDictionary(command => command.Name.ToUpperInvariant(), command => (double)command.Micros / command.Calls);
         try
         {
             var address = access.NoKeyNames ? throw new ServerException(ServerFault.Refused, IntakeOptions.KeyNamesOff)
@@ -91,7 +99,8 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
             if (await connection.AskAsync(["MONITOR"], window.Token) is not "+OK" and var refusal)
             {
                 throw refusal.StartsWith("-NOPERM", StringComparison.Ordinal)
-                    ? ServerConnection.Denied(access.User, "monitor") : new ServerException(ServerFault.Refused, refusal.TrimStart('-'));
+                    ? ServerConnection.Denied(access.User, "monitor", shard.Primary.IsManaged)
+                    : new ServerException(ServerFault.Refused, refusal.TrimStart('-'));
             }
 
             while (samples.Count < MostSamplesPerNode && await connection.ReadLineAsync(limits.MaxBytes, window.Token) is { } line)
@@ -100,7 +109,7 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
                 if (MonitorLine.Parse(line.TrimStart('+')) is { } request && Slot.Of(request.Key) is var slot
                     && view.SlotShards[slot] == shard.Id)
                 {
-                    slots.Add(slot);
+                    slots[slot] = slots.GetValueOrDefault(slot) + RequestMicros + micros.GetValueOrDefault(request.Command);
                     samples.Add(new QuerySample(
                         request.UnixMs, request.Command, view.Layout.SegmentOf(slot), XxHash64.HashToUInt64(request.Key),
                         (long)XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(shard.Primary.Id + request.Client)),

@@ -15,7 +15,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// A Valkey or Redis Cluster behind the port. Requests only change the ledger; <see cref="RedisFleetDriver"/> polls the servers and
 /// acts on it. Safe for concurrent use.
 /// </summary>
-internal sealed class RedisFleet(RedisOptions options, RedisAccess access, RedisJournal journal, MonitorWindow monitor, TimeProvider time)
+internal sealed class RedisFleet(
+    RedisOptions options, RedisAccess access, RedisJournal journal, MonitorWindow monitor, Func<SettingsValues> settings, PodLimits pods,
+    TimeProvider time)
     : IFleet, IMemberControl, IDiagnosis, IMoveSafety, IRequestMonitor, IDisposable
 {
     private const int MostOverrides = 32;
@@ -57,7 +59,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
     {
         var ledger = Ledger ?? adopt();
         var (view, record) = ClusterView.Of(
-            topology.Without([.. ledger.Record.InTransit, .. ledger.Record.Removed]), ledger.Record, ledger.Layout, at);
+            Stated(topology).Without([.. ledger.Record.InTransit, .. ledger.Record.Removed]), ledger.Record, ledger.Layout, at);
         var next = ledger with { Record = record, Layout = view.Layout };
         next = record.Epoch != ledger.Record.Epoch && options.AllowMoves ? UndoneMoves.Check(next, view) : next;
         await CommitAsync(new Known(view, next, known?.Readings ?? LoadReadings.None));
@@ -81,7 +83,9 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
 
     public Task ShowAsync(LoadReadings readings) => LockedAsync(async () =>
     {
-        await CommitAsync(known! with { Readings = readings });
+        var (ledger, ceilings) = (known!.Ledger, FleetStates.Ceilings(known.View, known.Ledger.Record, readings, capacity.CpuMillicores));
+        ledger = ceilings == ledger.Record.Ceilings ? ledger : ledger with { Record = ledger.Record with { Ceilings = ceilings } };
+        await CommitAsync(new Known(known.View, ledger, readings));
         return true;
     });
 
@@ -129,7 +133,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
         // New connections, because open ones survive a changed password or certificate.
         using var client = new ClusterClient(access, time);
         return await client.SurveyAsync(Ledger?.Record.Nodes ?? [], PollDepth.Jobs | PollDepth.Rights, cancellation) is { } topology
-            ? ClusterDoctor.Diagnose(topology, Policy, OurJobs)
+            ? ClusterDoctor.Diagnose(Stated(topology), Policy, OurJobs)
             : [new NodeDiagnosis(access.Seeds[0].ToString(), "unknown", "", [new Finding(FindingLevel.Watching, client.Problem)])];
     }
 
@@ -149,7 +153,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
 
     /// <inheritdoc/>
     public IReadOnlyList<MonitorCost> Estimate(MonitorLimits limits) =>
-        known is { } now ? MonitorWindow.Estimate(now.View, now.Readings, capacity, limits) : [];
+        known is { } now ? MonitorWindow.Estimate(now.View, now.Readings, state, limits) : [];
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<MonitorResult>?> CaptureAsync(MonitorLimits limits, CancellationToken cancellation) =>
@@ -160,6 +164,8 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
     private HashSet<SlotSet> OurJobs => [.. Ledger?.Jobs.Select(job => job[0].Job!.Slots) ?? []];
 
     private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private Topology Stated(Topology topology) => topology.With(settings().Servers, pods.Rules);
 
     private Task<FleetAnswer> SetAsync(Func<ClusterRecord, ClusterRecord> change) =>
         RequestAsync(r => r, (ledger, _) => (ledger with { Record = change(ledger.Record) }, FleetAnswer.Accept()));
@@ -200,7 +206,7 @@ internal sealed class RedisFleet(RedisOptions options, RedisAccess access, Redis
     {
         await journal.SaveAsync(Ledger, next.Ledger);
         known = next;
-        state = FleetStates.Of(next.View, next.Ledger, next.Readings, capacity, Policy);
+        state = FleetStates.Of(next.View, next.Ledger, next.Readings, capacity, settings().ComfortZone, Policy);
         Changed?.Invoke();
     }
 

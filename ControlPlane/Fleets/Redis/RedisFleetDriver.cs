@@ -17,8 +17,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>The one loop that talks to the cluster: it polls, reports the load and runs the moves.</summary>
 internal sealed partial class RedisFleetDriver(
-    RedisFleet fleet, ClusterClient client, LoadPoller load, ClientPoller clients, MoveDriver moves, RedisOptions options,
-    DataFolder folder, TimeProvider time, ILogger<RedisFleetDriver> log) : BackgroundService
+    RedisFleet fleet, ClusterClient client, LoadPoller load, ClientPoller clients, MoveDriver moves, Prober prober,
+    Punctuality punctuality, RedisOptions options, DataFolder folder, TimeProvider time, ILogger<RedisFleetDriver> log)
+    : BackgroundService
 {
     private const int Segments = 1024;
 
@@ -79,6 +80,12 @@ internal sealed partial class RedisFleetDriver(
             return false;
         }
 
+        // The servers may have answered while this process was not running.
+        if (client.MetSilence && punctuality.Excuses())
+        {
+            return false;
+        }
+
         var isFirst = fleet.State.ClusterId.Length == 0;
         var view = await fleet.ObserveAsync(topology, time.GetUtcNow(), Adopt);
         if (isFirst)
@@ -92,6 +99,7 @@ internal sealed partial class RedisFleetDriver(
         }
 
         await ForgetAsync(topology);
+        prober.Follow(view, client);
         clients.Record(view);
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
         if (withLoad)

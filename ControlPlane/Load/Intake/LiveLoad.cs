@@ -154,7 +154,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            var weight = 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
+            var weight = report.Polled?.IsResplit == true ? 1 : 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
             var cpuWeight = CollectionsMarshal.GetValueRefOrAddDefault(nodeMarks, report.Node, out _).Update(isSaturated, report.BucketMs, weight);
             MarkSegments(slice, isSaturated, report.BucketMs, weight);
             foreach (var (metric, values) in slice.Metrics.Where(m => m.Key != UnservedCpu.Metric))

@@ -88,7 +88,7 @@ internal sealed class KeyGroupCache
             {
                 var isNew = !cells.ContainsKey(slot.Slot);
                 var cell = At(slot.Slot);
-                cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, isNew ? 1 : weight) };
+                cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, isNew || taken.Polled!.IsResplit ? 1 : weight) };
                 cell.Stored = slot.Keys > 0 ? cell.Stored : [];
             }
 
@@ -125,6 +125,8 @@ internal sealed class KeyGroupCache
             };
         }
 
+        var costly = state.Nodes.SelectMany(node => node.Account?.CostlyKeys ?? [], (node, key) => (node.Member.Name, Key: key))
+            .ToLookup(found => (found.Name, (int?)found.Key.Name.Slot), found => found.Key);
         var cpu = live.Now(LoadMetric.Cpu);
         KeyCell OfSegment(int segment)
         {
@@ -136,7 +138,11 @@ internal sealed class KeyGroupCache
         {
             var all = !HasSlots ? Enumerable.Range(0, live.Segments).Select(OfSegment) : cells.Select(c =>
                 Of(c.Key, state.Layout.SegmentOf(c.Key).Value, c.Value.Load.Millicores, c.Value.Load.Keys, c.Value.Load.Bytes, c.Value));
-            return [.. all.Where(cell => cell.Keys > 0 || cell.Millicores > 1e-3)];
+            return
+            [
+                .. all.Where(cell => cell.Keys > 0 || cell.Millicores > 1e-3)
+                    .Select(cell => costly[(cell.Node, cell.Slot)].FirstOrDefault() is { } key ? cell.With(key) : cell),
+            ];
         }
     }
 

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Load.KeyGroups;
@@ -17,10 +18,15 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
         ? state.Map.Shards.ToDictionary(s => s.Id.ToString(), s => state.Find(s.PreferredLeader)?.Member.Name ?? s.Id.ToString()) : null;
 
     private ClusterTerms Of(FleetState state) => !fleet.Capabilities.HasPrimaries
-        ? ClusterTerms.OwnNodes with { KeyGroups = groups.Report }
+        ? ClusterTerms.OwnNodes with { KeyGroups = groups.Report, Explain = Explain }
         : new ClusterTerms(PrimariesOf(fleet), state.Nodes.Max(node => (double?)node.Member.Capacity.CpuMillicores) ?? double.NaN)
         {
             Layout = state.OwnLayout,
             KeyGroups = groups.Report,
+            Explain = Explain,
         };
+
+    private ServerExplanation? Explain(string name) => fleet.State is var state
+        && (state.Nodes.FirstOrDefault(n => n.Member.Name == name) ?? state.Nodes.FirstOrDefault(n => n.Aliases.Contains(name))) is { } node
+            ? HeatCauses.Of(node, groups.Report(), state.HotKeys ?? []) : null;
 }

@@ -190,11 +190,17 @@ internal sealed class ScoreKeeper(
 
         var members = (nodes ?? fleet.State.Nodes).Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
-            BaseMillicores = live.BaseOf(n.Id),
+            BaseMillicores = Math.Max(live.BaseOf(n.Id), n.Account?.LastingKeyless ?? 0),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
             MayEvictBytes = n.MayEvictBytes,
+            Split = n.Account?.Split ?? LoadSplit.Counters,
+            IsMostlyKeyless = n.Account?.IsMostlyKeyless(n.Member.Capacity) == true,
+            IsThrottled = n.Account?.Limits.Cpu == LimitSource.Measured,
+            ReadShare = n.Account?.Cpu is { Slots: > 0 } cpu ? cpu.Slots / (cpu.Slots + cpu.Replication) : 0,
+            Host = n.Host,
+            Shared = n.Account?.Limits.Shared ?? [],
         }).ToList();
         var measured = recent with
         {

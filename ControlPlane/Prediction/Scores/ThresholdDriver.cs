@@ -18,6 +18,9 @@ internal sealed partial class ThresholdDriver(IFleet fleet, SettingsStore settin
         // Measured capacity varies with the load. Valkey and Redis have at least as many servers as shards, which gives one shard each.
         var state = fleet.State;
         var sizes = state.Nodes.Select(node => (node.ConfiguredCapacity ?? node.Member.Capacity).CpuMillicores);
+
+        // A smaller server is held to its own comfort zone. A larger one must not be held to the others' size.
+        sizes = fleet.Capabilities.HasPrimaries ? Enumerable.Repeat(sizes.DefaultIfEmpty().Max(), state.Nodes.Count) : sizes;
         if (settler.Next(DerivedThreshold.Of(sizes, state.Map.Shards.Length), realTime.GetUtcNow()) is { } threshold)
         {
             await settings.DeriveThresholdAsync(threshold, cancellation);

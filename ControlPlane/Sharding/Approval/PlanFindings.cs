@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Replacement;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -84,8 +85,16 @@ internal sealed record PlanFindings(
     /// <inheritdoc cref="PolicyFacts.FollowsFailure"/>
     public bool FollowsFailure { get; init; }
 
+    /// <summary>Null if nothing was in doubt when it was made.</summary>
+    public PlanDoubts? Doubts { get; init; }
+
     /// <summary>Null until the plan starts, and if it promises no CPU load.</summary>
     public PromiseState? Promise { get; init; }
+
+    /// <summary>The same with what the cluster says about a plan's slots and servers. CPU figures from key counts are left out.</summary>
+    public PlanFindings In(FleetState state, Plan plan) => PlanDoubts.Of(plan, state) is var doubts && doubts?.IsLoadGuessed != true
+        ? this with { Slots = PlanSlots.Of(plan, state), Doubts = doubts }
+        : this with { Slots = PlanSlots.Of(plan, state), Doubts = doubts, BalanceAfter = null, Nodes = [.. Nodes.Select(n => n with { After = null })] };
 
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)

@@ -107,7 +107,10 @@ internal sealed class PlanMaker(
 
                 var open = await plans.InAsync(PlanStates.Open, cancellation);
                 var facts = new PlanFacts(
-                    occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, estimates?.IsGuessed == true);
+                    occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, estimates?.IsGuessed == true)
+                {
+                    Cluster = fleet.State,
+                };
                 var decision = await ComputeThreads.RunAsync(() => Worded(PlanDecider.Decide(facts), facts), cancellation);
                 foreach (var (id, why) in decision.Withdrawn)
                 {

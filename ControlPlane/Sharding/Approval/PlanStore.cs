@@ -59,7 +59,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
-            var row = NewRow(plan.Hash, PlanState.Proposed, plan, findings with { Slots = fleet is null ? null : PlanSlots.Of(plan, fleet.State) }, by.Name, plan.Reason);
+            var row = NewRow(plan.Hash, PlanState.Proposed, plan, fleet is null ? findings : findings.In(fleet.State, plan), by.Name, plan.Reason);
             row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
             db.Plans.Add(row);
             entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, findings.ForecastAt is { } made ? $"{plan.Reason} (forecast of {made:u})" : plan.Reason, plan.Hash));
@@ -84,7 +84,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
     public async Task AddApprovedAsync(Plan plan, PlanFindings findings, string by, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, findings with { Slots = fleet is null ? null : PlanSlots.Of(plan, fleet.State) }, by, plan.Reason));
+        db.Plans.Add(NewRow(plan.Hash, PlanState.Approved, plan, fleet is null ? findings : findings.In(fleet.State, plan), by, plan.Reason));
         await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", plan.Hash, plan.Reason, plan.Hash)], cancellation);
         Tell();
     }

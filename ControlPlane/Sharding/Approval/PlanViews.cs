@@ -38,6 +38,7 @@ internal static class PlanViews
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
             Sizing = f.Sizing,
+            Warnings = [.. f.Doubts?.Warnings() ?? []],
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
             FourEyes = plan.State == PlanState.Proposed ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,

@@ -29,6 +29,7 @@ internal sealed record StoredPlan(
             CutFrom = Findings.CutFrom,
             IsEstimated = Findings.IsEstimated,
             HeldBy = Findings.HeldBy,
+            MayOverfill = Findings.Doubts?.Exceeds,
             FollowsFailure = Findings.FollowsFailure,
         };
 

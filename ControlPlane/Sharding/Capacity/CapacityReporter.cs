@@ -39,6 +39,8 @@ internal sealed class CapacityReporter(
                 : keysOf(Enumerable.Range(0, field.SegmentCount).MaxBy(segment => field.Means(LoadRole.Lead, segment)[hot.Index])),
             Savings = Savings(price),
             PrimaryLoss = PrimaryLoss.Worst(basis.Board, Traffic),
+            HostLoss = DomainLoss.Worst(basis.Board, Traffic, member => member.Host),
+            ZoneLoss = DomainLoss.Worst(basis.Board, Traffic, member => member.Member.Zone),
         };
         return report with { Summary = CapacityText.Summary(report) };
     }
@@ -136,7 +138,8 @@ internal sealed class CapacityReporter(
     }
 
     private DateTimeOffset? FirstShort(CapacityLimit resource, IEnumerable<StepDemand> steps) => steps
-        .Where(step => step.Resources.Any(demand => demand.Resource == resource && demand.Primaries() > rules.Present))
+        .Where(step => step.Resources.Any(demand =>
+            (demand.Resource == CapacityLimit.ReplicaCpu ? CapacityLimit.Cpu : demand.Resource) == resource && demand.Primaries() > rules.Present))
         .Select(step => (DateTimeOffset?)(step.Start > now ? step.Start : now)).FirstOrDefault();
 
     private CapacitySavings? Savings(double price)

@@ -6,8 +6,8 @@ using ShardConsole.ControlPlane.Sharding.Health.Core;
 namespace ShardConsole.ControlPlane.Sharding.Health;
 
 /// <summary>Publishes the cluster's health and logs each change. It needs no database, so it works while the disk is full.</summary>
-internal sealed partial class HealthMonitor(IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log)
-    : BackgroundService
+internal sealed partial class HealthMonitor(
+    IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log, Punctuality? punctuality = null) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
@@ -21,6 +21,13 @@ internal sealed partial class HealthMonitor(IFleet fleet, FleetOptions options, 
 
     public ClusterHealth Current => current;
 
+    /// <summary>Says when the control plane itself is the cause of a silence.</summary>
+    public IReadOnlyList<FleetAlert> Alerts => punctuality?.HasExcused != true ? [] :
+    [
+        new("The control plane is running late", "It was short of CPU or paused, so it missed the servers' replies, and its figures may be "
+            + "old. That says nothing about the servers. Give it more CPU."),
+    ];
+
     /// <summary>The health to notify others of; null while the cluster may still be starting.</summary>
     public ClusterHealth? Settled => isSettled ? current : null;
 
@@ -28,7 +35,8 @@ internal sealed partial class HealthMonitor(IFleet fleet, FleetOptions options, 
     public void Check()
     {
         var (state, before) = (fleet.State, current);
-        var isResponding = time.GetUtcNow() - state.AnsweredAt <= TimeSpan.FromSeconds(options.AliveSeconds);
+        var isResponding = time.GetUtcNow() - state.AnsweredAt <= TimeSpan.FromSeconds(options.AliveSeconds)
+            || (!before.IsTotalOutage && before != ClusterHealth.Unknown && punctuality?.Excuses() == true);
         var seen = HealthCheck.Of(state, fleet.Capabilities, isResponding);
         var notifies = history.Observe(seen, time.GetElapsedTime(started ??= time.GetTimestamp()));
         current = history.Current;

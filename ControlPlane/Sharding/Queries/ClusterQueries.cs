@@ -78,7 +78,7 @@ internal sealed class ClusterQueries(
             AdviceOnly = state.AdviceOnly,
             LoadEstimated = state.LoadEstimated,
             HotKeysUnknown = state.HotKeys is null && fleet.Capabilities is { ServesClients: true, SamplesRequests: false } ? Unsupported.HotKeys : null,
-            Alerts = [.. state.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
+            Alerts = [.. state.Alerts, .. monitor.Alerts, .. scaling.Alerts, .. configuration?.Alerts ?? []],
             HasPeers = options.Peers.Length > 0,
             ClientP99Ms = health.IsTotalOutage ? double.NaN : intake.Live?.ClientP99Ms ?? double.NaN,
         };
@@ -250,6 +250,7 @@ internal sealed class ClusterQueries(
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
         found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));
+        found.AddRange(monitor.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Fleet, "View nodes", null)));
         found.InsertRange(0, Needs.OfPromises(promises));
         var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
         if (failed is { State: "failed" })

@@ -126,8 +126,8 @@ internal static class Needs
         }
     }
 
-    private static string Hottest(ClusterTerms terms, string? node) =>
-        terms.KeyGroups().HotSlots.FirstOrDefault(slot => slot.Node == node) is { Slot: not null } hot ? $" Hottest: {hot.Description}." : "";
+    private static string Hottest(ClusterTerms terms, string? node) => terms.HasPrimaries ? HeatText.MainCause(terms.Explain(node ?? ""), withRemedy: true)
+        : terms.KeyGroups().HotSlots.FirstOrDefault(slot => slot.Node == node) is { Slot: not null } hot ? $" Hottest: {hot.Description}." : "";
 
     private static string Largest(ClusterTerms terms, string node) =>
         terms.KeyGroups().Largest.FirstOrDefault(slot => slot.Node == node) is { Slot: not null } large ? $" Largest: {large.Label}, {Show.Bytes(large.Bytes)}." : "";

@@ -50,6 +50,7 @@ internal sealed partial class ResizeDriver(
 
         var result = WhyUnfit(plan.Plan.Resize!) is { } unfit
             ? new(resize.Fail($"{unfit} Check for servers that it left behind.", FailureKind.Permanent)) { IsLast = true }
+            : resize.Step == ResizeStep.Calling && WhyStale(plan) is { } stale ? new(resize.Fail(Show.Sentence(stale))) { IsLast = true }
             : await steps.TurnAsync(resize, plan, cancellation);
         await SaveAsync(resize, result, plan, cancellation);
         if (result.WaitsFor is not null && result.WaitsFor != waitsFor)
@@ -74,11 +75,13 @@ internal sealed partial class ResizeDriver(
     private string? WhyUnfit(PlanResize wanted) => wanted.ByOwner == options.HasOwner ? null
         : $"The plan was made for {(wanted.ByOwner ? "--resize-command" : "a provisioner")}, which is no longer configured.";
 
+    private string? WhyStale(StoredPlan plan) =>
+        ResizeBounds.WhyStale(plan.Plan.Resize!, CapacityBasis.SizeOf(fleet.State, fleet.Capabilities), settings.Now.Values);
+
     private async Task<bool> BeginAsync(StoredPlan plan, CancellationToken cancellation)
     {
         var (idle, wanted) = (new Resize(plan.Id, ResizeStep.Stopping, realTime.GetUtcNow(), []), plan.Plan.Resize!);
-        var why = WhyUnfit(wanted)
-            ?? ResizeBounds.WhyStale(wanted, CapacityBasis.SizeOf(fleet.State, fleet.Capabilities), settings.Now.Values);
+        var why = WhyUnfit(wanted) ?? WhyStale(plan);
         var first = why is null ? await steps.BeginAsync(idle, plan, cancellation) : idle.Fail(Show.Sentence(why));
         await SaveAsync(null, new StepResult(first), plan, cancellation);
         return true;

@@ -47,7 +47,7 @@ internal sealed class ResizeFactsReader(
             AdviceOnly = state.AdviceOnly,
             DownPrimary = fleet.Capabilities.HasPrimaries ? primaries.Find(node => !node.IsServing)?.Member.Name : null,
             DownServer = state.Nodes.FirstOrDefault(node => !node.IsServing)?.Member.Name,
-            UnlimitedPrimary = primaries.Find(node => node.LacksMemoryLimit || node.Member.Capacity.MemoryBytes <= 0)?.Member.Name,
+            UnlimitedServer = state.Nodes.FirstOrDefault(n => n.LacksMemoryLimit || n.Member.Capacity.MemoryBytes <= 0)?.Member.Name,
             DataBytes = basis.SegmentBytes.Sum(),
             IsDraining = state.Draining.Count > 0,
             Ended = [.. resizes.Where(plan => plan.State.IsEnded()).Select(EndOf)],

@@ -65,7 +65,7 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningIn
             Causes = [],
             Basis = new PlanBasis(board.Field.Starts[^1] - input.Now + board.Field.Spans[^1], IsMeasured: false) { IsDrain = drains },
         };
-        var shown = findings.Nodes.Zip(board.Members).Where(node => node.Second.TakesLoad)
+        var shown = findings.Nodes.Zip(board.Members).Where(node => node.Second.TakesLoad || node.Second.ReadShare > 0.5)
             .Select(node =>
                 cluster.Nodes.Contains(node.Second.Member.Id) ? node.First with { Node = node.Second.Member.Name } : node.First);
 

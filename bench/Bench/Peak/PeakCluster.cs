@@ -36,7 +36,8 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
         string[] Arguments(int port, int busPort) =>
         [
             "--bind", "127.0.0.1", "--port", $"{port}", "--cluster-port", $"{busPort}", "--dir", NewFolder(port), "--save", "",
-            "--cluster-enabled", "yes", .. other is null ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
+            "--maxmemory", "4gb", "--cluster-enabled", "yes",
+            .. other is null ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
         ];
         var servers = ports.Zip(busPorts, Arguments)
             .Select(arguments => cleanup.Add(Peer.Start(other?.Program ?? "valkey-server", arguments, PeakSettings.ServerCore)))

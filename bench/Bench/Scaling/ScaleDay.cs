@@ -65,6 +65,9 @@ internal sealed class ScaleDay(int days, bool isNoise, bool byOwner)
         var ports = string.Join(' ', Peer.FreePorts(20).Chunk(2).Select(pair => $"{pair[0]}@{pair[1]}"));
         Environment.SetEnvironmentVariable("SERVERS_DIR", folder);
         Environment.SetEnvironmentVariable("SERVERS_PORTS", ports);
+        var configuration = Path.Combine(Peer.Folder, "added.conf");
+        await File.WriteAllTextAsync(configuration, "maxmemory 4gb\n");
+        Environment.SetEnvironmentVariable("SERVERS_CONF", configuration);
         var console = await PeakConsole.BalanceAsync(cluster, settings, cleanup, ["--allow-scaling", "--scale-in", .. Configure(cluster)]);
 
         var timeline = new Timeline(console.NextBucket(LeadInSeconds));

@@ -15,7 +15,7 @@ public sealed class AccessTests
 
     /// <summary>As docs/operations/redis-and-valkey.md lists them.</summary>
     private const string WatchRights = "+ping +info +cluster|info +cluster|nodes +cluster|slot-stats +cluster|countkeysinslot "
-        + "+cluster|getkeysinslot +memory|usage %R~* +config|get";
+        + "+cluster|getkeysinslot +memory|usage %R~* +config|get +slowlog|get";
 
     private static readonly string[] Secured =
         ["user default off", $"masteruser {EngineServer.Admin}", $"masterauth {EngineServer.AdminPassword}"];
@@ -26,7 +26,8 @@ public sealed class AccessTests
     public async Task Least_rights_suffice_and_each_missing_one_is_named(Engine engine)
     {
         string[] moveRights = engine == Engine.Valkey
-            ? ["+cluster|getslotmigrations", "+cluster|migrateslots", "+cluster|cancelslotmigrations"] : ["+cluster|migration", "+hotkeys"];
+            ? ["+cluster|getslotmigrations", "+cluster|migrateslots", "+cluster|cancelslotmigrations", "+commandlog|get"]
+            : ["+cluster|migration", "+hotkeys"];
         var rights = WatchRights.Split(' ').Concat(moveRights).ToList();
         Task GrantAsync(EngineServer server, string without) =>
             server.TryAsync(["ACL", "SETUSER", "console", "on", $">{Password}", "-@all", "resetkeys", .. rights.Where(r => r != without)]);

@@ -77,12 +77,16 @@ public sealed class ClusterPlanTests
 
     [Fact]
     [Trait("Tier", "Slow")]
-    public async Task A_plan_for_Redis_7_is_advice_and_is_done_when_another_tool_has_moved_its_slots_key_by_key()
+    public async Task A_plan_for_Redis_7_waits_for_a_sample_is_advice_and_is_done_when_another_tool_has_moved_its_slots()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, Secured);
         await using var console = await StartAsync(cluster, "--allow-moves");
         using var rest = await RestClient.SignInAsync(console);
         await using var traffic = new SlotTraffic(cluster, Skewed);
+        Assert.Contains("open a MONITOR window first", await EverySecondAsync("the load is measured", console, async () =>
+            (await MakePlanAsync(rest, thresholdRatio: 0.4))?.GetProperty("summary").Text("reason")), StringComparison.Ordinal);
+
+        await rest.PutAsync("/api/v1/settings", new { monitorEveryMinutes = 10, reason = "test" });
         var plan = await EverySecondAsync("a plan is approved", console, () => TryApproveAsync(rest));
         await Eventually.TrueAsync("the plan is held", async () =>
             $"{await SummaryAsync(rest, plan, "held")}".Contains("advice", StringComparison.Ordinal));

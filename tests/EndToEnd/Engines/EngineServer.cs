@@ -43,6 +43,9 @@ internal sealed class EngineServer : IAsyncDisposable
     /// <summary>False while it is killed or stalled.</summary>
     public bool IsUp { get; private set; }
 
+    /// <summary>The CPU time of its main thread.</summary>
+    public double CpuMs => long.Parse(File.ReadAllText($"/proc/{process!.Id}/schedstat").Split(' ')[0], null) / 1e6;
+
     public string Log => File.ReadAllText(Path.Combine(folder.FullName, "log"));
 
     /// <summary>Sets the cluster state that the server starts with.</summary>
@@ -54,7 +57,7 @@ internal sealed class EngineServer : IAsyncDisposable
         string[] lines =
         [
             "bind 127.0.0.1", $"port {Port}", $"cluster-port {BusPort}", $"dir {folder.FullName}", "logfile log", "save \"\"",
-            "cluster-enabled yes", "repl-diskless-sync-delay 0", "enable-debug-command yes",
+            "cluster-enabled yes", "repl-diskless-sync-delay 0", "enable-debug-command yes", "maxmemory 1gb",
 
             // Long enough that a busy machine causes no failover. Tests that need one ask for it.
             "cluster-node-timeout 60000", "cluster-ping-interval 200", $"user {Admin} on >{AdminPassword} ~* &* +@all",

@@ -42,6 +42,8 @@ internal sealed class Steering : IAsyncDisposable
 
     public ControlPlane.Platform.Election.LeaseTerm? Term { get; init; }
 
+    public SettingsValues Settings { get; set; } = new() { ComfortZone = 0.7 };
+
     public ConcurrentQueue<LoadReport> Reports { get; } = new();
 
     public RedisFleet Fleet => Get<RedisFleet>();
@@ -69,7 +71,8 @@ internal sealed class Steering : IAsyncDisposable
             new ModelClock(TimeProvider.System, ModelClockAnchor.LoadOrCreate(folder.Documents, TimeProvider.System.GetUtcNow(), 1)))
             .AddData(folder).AddHistory(new HistoryOptions()).AddSingleton(new IntakeOptions { LiveSeconds = 2 }).AddSingleton<LoadIntake>()
             .AddSingleton<ILoadSink>(provider => provider.GetRequiredService<LoadIntake>())
-            .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddRedisFleet(Options, new FleetOptions());
+            .AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>().AddSingleton<TermsSource>()
+            .AddSingleton<Func<SettingsValues>>(() => Settings).AddRedisFleet(Options, new FleetOptions());
         _ = Term is null ? null : builder.Services.AddSingleton(Term);
         host = builder.Build();
         Get<ILoadSink>().Taken += Reports.Enqueue;
@@ -84,6 +87,8 @@ internal sealed class Steering : IAsyncDisposable
     }
 
     public FleetNode Node(EngineServer server) => State.Nodes.Single(n => n.ServerId == server.Id);
+
+    public ServerExplanation Explain(EngineServer server) => Get<TermsSource>().Current.Explain(server.Name)!;
 
     public ShardId ShardOf(EngineServer server) => Node(server).Replicas.Single().Shard;
 
@@ -132,7 +137,7 @@ internal sealed class Steering : IAsyncDisposable
         return [.. Fresh()];
     }
 
-    public async Task<FleetState> UntilAsync(string what, Func<FleetState, bool> condition)
+    public async Task<FleetState> UntilAsync(string what, Func<FleetState, bool> condition, Func<string>? evidence = null)
     {
         var found = new TaskCompletionSource<FleetState>(TaskCreationOptions.RunContinuationsAsynchronously);
         void Check() => _ = State is var state && condition(state) && found.TrySetResult(state);
@@ -144,7 +149,7 @@ internal sealed class Steering : IAsyncDisposable
         }
         catch (TimeoutException)
         {
-            throw new TimeoutException($"Waited {Guard.TotalSeconds:0} s until {what}.\n{Describe(State)}");
+            throw new TimeoutException($"Waited {Guard.TotalSeconds:0} s until {what}.\n{evidence?.Invoke()}\n{Describe(State)}");
         }
         finally
         {

@@ -72,6 +72,13 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         await Eventually.TrueAsync("it listens again", () => Task.FromResult(Lines().Any(l => l.StartsWith("Console at", StringComparison.Ordinal))), () => Output);
     }
 
+    /// <summary>Keeps it from running for a time, as a machine without spare CPU would.</summary>
+    public async Task PauseAsync(int seconds)
+    {
+        using var pause = System.Diagnostics.Process.Start("sh", ["-c", $"kill -STOP {process.Id}; sleep {seconds}; kill -CONT {process.Id}"]);
+        await pause.WaitForExitAsync();
+    }
+
     /// <summary>Asks it to stop, which stops its nodes, and removes the folder.</summary>
     public ValueTask DisposeAsync()
     {

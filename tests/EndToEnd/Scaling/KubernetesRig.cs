@@ -157,6 +157,7 @@ internal sealed class KubernetesRig : IAsyncDisposable
                       containers:
                         - name: valkey
                           image: valkey
+                          resources: {limits: {cpu: 900m, memory: 192Mi}}
                           ports: [{name: bus, containerPort: 1}, {name: valkey, containerPort: {{{port}}} }]
                 """),
             Space);

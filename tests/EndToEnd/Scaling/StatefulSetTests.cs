@@ -35,6 +35,7 @@ public sealed class StatefulSetTests
         await rig.SetAddressAsync("valkey-3", "127.0.0.1");
         await scene.Console.DoneAsync();
         await scene.ListsAsync(4, 4);
+        await scene.Console.ShowsAsync($"/api/v1/nodes/{server.Name}/causes", $"\"cpuMillicores\":900,\"memoryBytes\":{192 << 20}");
 
         await rig.PatchSetAsync(new { spec = new { replicas = 3 } });
         await scene.Console.AlertAsync("another tool has scaled it away");

@@ -58,6 +58,8 @@ internal static class SettingsCatalog
         Number("maxPrimaries", "Scaling", "Maximum size", "primaries", "whole", 3, ScalingOptions.MostPrimaries, "No scale-out goes above it. The advice does."),
         Switch("scaleIn", "Scaling", "Scale-in", "With --allow-scaling, proposes plans that remove servers which ShardConsole added or was handed."),
         Number("serverHourPrice", "Scaling", "Price of a server", "per hour", "number", 0, 1e6, "In any currency. It turns saved server-hours into money; 0 shows none."),
+        Number("monitorEveryMinutes", "Servers", "MONITOR schedule", "min", "whole", 0, 30,
+            "Samples every primary's requests for up to two seconds this often, which slows it meanwhile. That names hot keys, and lets plans work without slot statistics. 0 turns it off."),
     ];
 
     /// <summary>All fields with the values of <paramref name="start"/> as defaults.</summary>
@@ -116,6 +118,14 @@ internal static class SettingsCatalog
             problems["constraints"] = [constraintProblem];
         }
 
+        var serverProblem = values.Servers.Count > ServerRule.MaxRules ? $"There are {values.Servers.Count} servers; the limit is {ServerRule.MaxRules}."
+            : values.Servers.Select(rule => rule is null ? "An entry is null." : rule.Problem()).FirstOrDefault(p => p is not null)
+            ?? (Repeated(values.Servers.Select(rule => rule.Name)) is { } again ? $"The name \"{again}\" is used twice." : null);
+        if (serverProblem is not null)
+        {
+            problems["servers"] = [serverProblem];
+        }
+
         return problems;
     }
 
@@ -130,6 +140,7 @@ internal static class SettingsCatalog
                 : after.LoosenedFourEyes is null && before.LoosenedFourEyes is { } freed ? [$"fourEyes: the previous rule no longer applies to {freed.By} or to policies"] : Array.Empty<string>(),
             .. Changed("window", before.Windows.ToDictionary(w => w.Name, Text), after.Windows.ToDictionary(w => w.Name, Text)),
             .. Changed("constraint", before.Constraints.ToDictionary(c => c.Name, Text), after.Constraints.ToDictionary(c => c.Name, Text)),
+            .. Changed("server", before.Servers.ToDictionary(s => s.Name, Text), after.Servers.ToDictionary(s => s.Name, Text)),
             .. Changed("policy", before.Policies.ToDictionary(p => p.Name, Text), after.Policies.ToDictionary(p => p.Name, Text)),
         ];
     }

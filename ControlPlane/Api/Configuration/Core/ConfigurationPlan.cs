@@ -32,6 +32,7 @@ internal sealed record ConfigurationPlan(
                 "policies", next.Policies, p => p.Name, (policy, _) => KeyProblem.Of(SettingsCatalog.PolicyProblem(policy, next.Windows)))),
             Constraints = After(new SectionPlan<ConstraintRule>(
                 "constraints", next.Constraints, c => c.Name, (rule, _) => KeyProblem.Of(ConstraintRules.Problem(rule)))),
+            Servers = After(Servers(next.Servers)),
         };
         if (SettingsCatalog.Problems(next, stored.Settings).FirstOrDefault() is { Value: [var problem, ..], Key: var key })
         {
@@ -63,6 +64,9 @@ internal sealed record ConfigurationPlan(
                 ? throw file.Error(section.Section, $"there would be {count}, and the limit is {limit}; remove some, or prune") : edits;
         }
     }
+
+    public static SectionPlan<ServerRule> Servers(IReadOnlyList<ServerRule> stored) =>
+        new("servers", stored, rule => rule.Name, (rule, _) => KeyProblem.Of(rule.Problem()));
 
     private static (SettingsValues Values, List<ConfigurationChange> Changes, bool StoresThreshold) PlanSettings(
         YamlContent file, ConfigurationState stored, SettingsValues defaults, bool prune)

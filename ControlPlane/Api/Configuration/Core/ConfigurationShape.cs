@@ -22,6 +22,7 @@ internal static class ConfigurationShape
         ["policies"] = new YamlList(Policy(), SettingsCatalog.MaxPolicies) { Description = "Rules that approve plans automatically." },
         ["windows"] = new YamlList(Window(), SettingsCatalog.MaxWindows) { Description = "Weekly maintenance and freeze windows." },
         ["constraints"] = new YamlList(Constraint(), SettingsCatalog.MaxConstraints) { Description = "Placement rules for every plan." },
+        ["servers"] = new YamlList(Server(), ServerRule.MaxRules) { Description = "Limits, hosts and zones of Valkey or Redis servers." },
         ["events"] = new YamlList(Event(), EventDesk.MaxEvents) { Description = "Announced changes of the load." },
         ["webhooks"] = new YamlList(Webhook(), 100) { Description = "Receivers of notifications." },
     });
@@ -94,6 +95,16 @@ internal static class ConfigurationShape
         ["segments"] = ListOf(new YamlNumber(0, Slot.Count - 1, IsWhole: true), "Segment numbers."),
         ["nodes"] = ListOf(new YamlText(1, 1000), "The nodes of an exclude constraint."),
         ["why"] = new YamlText(0, 500) { Default = "" },
+    });
+
+    private static YamlMap Server() => new(new Keys
+    {
+        ["name"] = Name with { MaxLength = ServerRule.MaxText, Description = "An address, or a pattern in quotes, such as \"10.0.1.*\"." },
+        ["cpuMillicores"] = new YamlNumber(1, ServerRule.MaxMillicores, IsWhole: true),
+        ["memoryBytes"] = new YamlNumber(ServerRule.MinBytes, ServerRule.MaxBytes, IsWhole: true),
+        ["networkBytesPerSecond"] = new YamlNumber(ServerRule.MinBytes, ServerRule.MaxBytes, IsWhole: true),
+        ["host"] = new YamlText(1, ServerRule.MaxText) { Description = "The machine on which they run, where the address does not tell it." },
+        ["zone"] = new YamlText(1, ServerRule.MaxText),
     });
 
     private static YamlMap Event() => new(new Keys

@@ -48,6 +48,7 @@ internal sealed record ConfigurationState(
             Section("policies", Settings.Policies),
             Section("windows", Settings.Windows),
             Section("constraints", Settings.Constraints),
+            Section("servers", Settings.Servers),
             Section("events", Events),
             Section("webhooks", Webhooks),
         ]));

@@ -50,7 +50,8 @@ internal static class BalanceGoal
     {
         var (peak, mean) = Benefit.Utilisation(search.Current, search.Model.Field.StepCount);
         var objective = ObjectiveOf(search.Model, Aim * mean, (peak + mean) / 2);
-        Subject[] nodes = [.. search.Model.Resources.Select(resources => resources[0]).Where(cpu => cpu.IsLimited)];
+        Subject[] nodes =
+            [.. search.Model.Resources.Select(resources => resources[0]).Where(cpu => cpu.IsLimited && search.Model.MayOffload(cpu))];
         var offloading = new Offloading(search, objective);
         offloading.Transfer(nodes, objective.Aim);
         offloading.Move(nodes, objective.Aim);

@@ -10,7 +10,8 @@ internal static class OverloadGoal
     /// <param name="steps">The steps that are planned for.</param>
     public static void Pursue(LocalSearch search, int steps)
     {
-        var hot = search.Model.Input.IsUrgent ? search.Current.FullNodes() : search.Current.HotSpots(steps);
+        var over = search.Model.Input.IsUrgent ? search.Current.FullNodes() : search.Current.HotSpots(steps);
+        Subject[] hot = [.. over.Where(search.Model.MayOffload)];
         var objective = Objective.ForOverload(steps, search.Options);
         var offloading = new Offloading(search, objective);
 

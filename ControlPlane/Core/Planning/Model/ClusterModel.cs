@@ -94,6 +94,14 @@ internal sealed class ClusterModel
     /// <summary>The subjects for which a shard's load counts: the shard, then its nodes' resources.</summary>
     public IEnumerable<Subject> SubjectsOf(int shard) => Holders[shard].SelectMany(node => Resources[node]).Prepend(Subjects[shard]);
 
+    /// <summary>Whether a plan for load may take segments off a subject. Sizes are known even where the load is not.</summary>
+    public bool MayOffload(Subject subject) => subject.Resource == NodeResource.Memory
+        || (subject.IsNode ? subject.Owner : Leaders[subject.Owner]) is var node && (node < 0 || !Members[node].KeepsSlots);
+
+    /// <summary>Whether a shard takes from the same host as a subject does, so that a move to it would be no relief.</summary>
+    public bool Shares(Subject subject, int shard) => subject.Resource is { } resource && Members[subject.Owner].Shared.Contains(resource)
+        && Holders[shard].Any(node => Members[node].Host == Members[subject.Owner].Host);
+
     /// <summary>The subjects that a change can offload.</summary>
     public IEnumerable<Subject> SourcesOf(Change change) => change.IsTransfer ? Resources[change.From] : SubjectsOf(change.From);
 }

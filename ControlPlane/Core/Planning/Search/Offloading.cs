@@ -54,6 +54,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         best = default;
         var units = Units(source);
         var targets = units.Count == 0 ? [] : search.Targets(source, IsAbove(source, 1) ? FarTargets : NearTargets, objective.Steps);
+        targets = Array.FindAll(targets, target => !search.Model.Shares(source, target));
         ConsiderMoves(units, [.. targets.Take(NearTargets)]);
         if (best.Changes is null)
         {

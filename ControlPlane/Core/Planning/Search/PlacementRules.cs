@@ -137,6 +137,11 @@ internal sealed class PlacementRules
             }
         }
 
+        if (model.Holders[index].Select(node => model.Members[node]).FirstOrDefault(member => member.IsThrottled) is { } throttled)
+        {
+            return $"{throttled.Member.Name} is throttled at about {throttled.Member.Capacity.CpuMillicores} millicores";
+        }
+
         return model.Leaders[index] is not (>= 0 and var leader) ? $"the leader of {shard.Id} is not a cluster member"
             : input.Scores.Nodes[leader] is var score && (score.DiskHeadroom < 0 || score.NetworkHeadroom < 0)
             ? $"{model.Members[leader].Member.Name}, which leads {shard.Id}, exceeds its comfort zone for "

@@ -23,6 +23,8 @@ public sealed partial class DoctorPage
             $"Clients get errors, or are at risk: {Affected(FindingLevel.Clients)}.",
         { CanWatch: false } => $"Load cannot be fully measured: {Affected(FindingLevel.Watching)}.",
         { CanMove: false } => $"Load can be measured, but slots cannot be moved: {Affected(FindingLevel.Moves)}.",
+        _ when report.Nodes.Any(n => n.Findings.Any(f => f.Level == FindingLevel.Risk)) =>
+            $"Slots can be moved, but a limit is unknown: {Affected(FindingLevel.Risk)}.",
         _ => $"{Show.Of(report.Nodes.Count, "node")} checked: all are ready for monitoring and migrations.",
     };
 

@@ -25,6 +25,7 @@ internal sealed class SettingsForm
         Windows = view.Values.Windows;
         Policies = view.Values.Policies;
         Constraints = view.Values.Constraints;
+        Servers = view.Values.Servers;
     }
 
     /// <summary>What is edited; its ETag is quoted when it is saved.</summary>
@@ -39,8 +40,11 @@ internal sealed class SettingsForm
     /// <summary>Constraints as they would be saved.</summary>
     public IReadOnlyList<ConstraintRule> Constraints { get; set; }
 
+    /// <summary>What would be stated about servers.</summary>
+    public IReadOnlyList<ServerRule> Servers { get; set; }
+
     /// <summary>The values that would be saved. Fields that cannot be read keep their old values.</summary>
-    public SettingsValues Values => values.Deserialize<SettingsValues>(SettingsJson.Options)! with { Windows = Windows, Policies = Policies, Constraints = Constraints };
+    public SettingsValues Values => values.Deserialize<SettingsValues>(SettingsJson.Options)! with { Windows = Windows, Policies = Policies, Constraints = Constraints, Servers = Servers };
 
     /// <summary>What cannot be read or is out of range, by field.</summary>
     public IReadOnlyDictionary<string, string> Wrong => wrong;
@@ -115,11 +119,12 @@ internal sealed class SettingsForm
         form.Windows = NamedRules.Merge(View.Values.Windows, Windows, newer.Values.Windows, w => w.Name, form.savedByBoth);
         form.Policies = NamedRules.Merge(View.Values.Policies, Policies, newer.Values.Policies, p => p.Name, form.savedByBoth);
         form.Constraints = NamedRules.Merge(View.Values.Constraints, Constraints, newer.Values.Constraints, c => c.Name, form.savedByBoth);
+        form.Servers = NamedRules.Merge(View.Values.Servers, Servers, newer.Values.Servers, s => s.Name, form.savedByBoth);
         return form;
     }
 
     /// <summary>All that differs from what is in force, for <see cref="TakeBack"/>.</summary>
-    public string Draft() => JsonSerializer.Serialize(new Kept(View.Etag, typed, Windows, Policies, Constraints), SettingsJson.Options);
+    public string Draft() => JsonSerializer.Serialize(new Kept(View.Etag, typed, Windows, Policies, Constraints, Servers), SettingsJson.Options);
 
     /// <summary>Takes a <see cref="Draft"/> up again. False: somebody saved since, so that its windows, policies and constraints stay out; they would take that person's away.</summary>
     public bool TakeBack(string draft)
@@ -135,14 +140,14 @@ internal sealed class SettingsForm
             return false;
         }
 
-        (Windows, Policies, Constraints) = (kept.Windows, kept.Policies, kept.Constraints);
+        (Windows, Policies, Constraints, Servers) = (kept.Windows, kept.Policies, kept.Constraints, kept.Servers ?? Servers);
         return true;
     }
 
     private IReadOnlyList<string> ChangedRules =>
     [
         .. NamedRules.Changed(View.Values.Windows, Windows, w => w.Name), .. NamedRules.Changed(View.Values.Policies, Policies, p => p.Name),
-        .. NamedRules.Changed(View.Values.Constraints, Constraints, c => c.Name),
+        .. NamedRules.Changed(View.Values.Constraints, Constraints, c => c.Name), .. NamedRules.Changed(View.Values.Servers, Servers, s => s.Name),
     ];
 
     private void SetNumber(SettingField field, string text)
@@ -183,5 +188,6 @@ internal sealed class SettingsForm
     private static double Factor(SettingField field) => field.Kind switch { "bytes" => Giga, "ratio" => 0.01, _ => 1 };
 
     private sealed record Kept(
-        string Etag, Dictionary<string, string> Typed, IReadOnlyList<WindowRule> Windows, IReadOnlyList<AutoApplyPolicy> Policies, IReadOnlyList<ConstraintRule> Constraints);
+        string Etag, Dictionary<string, string> Typed, IReadOnlyList<WindowRule> Windows, IReadOnlyList<AutoApplyPolicy> Policies, IReadOnlyList<ConstraintRule> Constraints,
+        IReadOnlyList<ServerRule>? Servers);
 }

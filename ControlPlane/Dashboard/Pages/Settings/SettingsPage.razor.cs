@@ -19,7 +19,8 @@ public sealed partial class SettingsPage
     private const string DraftName = "settings";
     private const string StillLooking = "The effect on plans is still being calculated.";
     private const string NotificationsTab = "notifications";
-    private static readonly string[] Tabs = ["planning", "approval", "rollout", "scaling", "policies", "windows", "constraints", NotificationsTab];
+    private const string ServersTab = "servers";
+    private static readonly string[] AllTabs = ["planning", "approval", "rollout", "scaling", ServersTab, "policies", "windows", "constraints", NotificationsTab];
 
     private readonly Dictionary<AutoApplyPolicy, PolicyDryRun> runs = [];
     private SettingsForm? form;
@@ -46,6 +47,8 @@ public sealed partial class SettingsPage
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
+
+    private string[] Tabs => Can.HasPrimaries ? AllTabs : [.. AllTabs.Except([ServersTab])];
 
     private string TabWord => Tabs.Contains(Tab) ? Tab! : Tabs[0];
 
@@ -118,6 +121,12 @@ public sealed partial class SettingsPage
             form!.Windows = window is null ? [.. form.Windows, edited] : [.. form.Windows.Select(w => w == window ? edited : w)];
             await PreviewAsync();
         }
+    }
+
+    private Task PutServers(object rules)
+    {
+        form!.Servers = (IReadOnlyList<ServerRule>)rules;
+        return PreviewAsync();
     }
 
     private Task PutConstraint(ConstraintRule old, ConstraintRule? rule)

@@ -12,6 +12,10 @@ internal sealed class ClusterClient(RedisAccess access, TimeProvider time) : IDi
     /// <summary>Why the last poll found no cluster: one line with the first address and the remedy.</summary>
     public string Problem { get; private set; } = "";
 
+    /// <summary>In the last poll, a server that the cluster does not list as failed gave no reply in time.</summary>
+    public bool MetSilence => topology?.Servers.Any(s => s is { Now: null, HasFailed: false, Latest.Address: var address }
+        && readers.GetValueOrDefault(address)?.Error?.IsSilence == true) == true;
+
     /// <summary>Asks the seeds alone whether they are the expected cluster.</summary>
     /// <param name="known">The members so far; empty for a new cluster, which has to answer.</param>
     /// <param name="folder">The data folder, for the message.</param>

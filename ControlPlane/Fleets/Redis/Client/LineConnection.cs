@@ -107,9 +107,15 @@ internal sealed class LineConnection : IDisposable
         return (e, isConnected, access.UsesTls) switch
         {
             (_, false, _) => new(ServerFault.Unreachable, $"Cannot connect ({(e is SocketException ? cause : "timed out")}). "
-                + "Check that the server runs and is reachable; behind NAT, name its address with --redis-map."),
+                + "Check that the server runs and is reachable; behind NAT, name its address with --redis-map.")
+            {
+                IsSilence = e is not SocketException,
+            },
             (OperationCanceledException, _, var tls) => new(ServerFault.Unreachable, "The server accepts connections but does not reply. "
-                + $"Check that it is not stalled{(tls ? ", and that this is its TLS port" : "")}."),
+                + $"Check that it is not stalled{(tls ? ", and that this is its TLS port" : "")}.")
+            {
+                IsSilence = true,
+            },
             (AuthenticationException, _, _) when e.InnerException is null => new(ServerFault.Misconfigured,
                 $"The server's certificate is not trusted ({cause}). Name the CA that signed it with --redis-ca."),
             (_, _, true) =>

@@ -30,6 +30,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private NodeSnapshot? last;
     private DateTimeOffset setupAt;
     private DateTimeOffset usersAt;
+    private DateTimeOffset uncountedAt;
     private bool isCancelRightDue;
 
     /// <summary>Why the last poll failed; null if it did not.</summary>
@@ -128,17 +129,20 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         }
 
         var owned = view.FirstOrDefault(line => line.Id == (self.PrimaryId ?? self.Id))?.Slots ?? SlotSet.Empty;
+        var countsKeys = time.GetUtcNow() - uncountedAt > RefusalKept;
 
         // INFO comes last, so that a reset of the counters while they are read shows in it.
-        var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned) : null;
+        var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned, countsKeys) : null;
         var at = time.GetUtcNow();
+        uncountedAt = countsKeys && counted is { Slots: null } ? at : uncountedAt;
         var info = new ServerInfo((await server.AskAsync("INFO", "all")).ToString());
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
+        setup = setup with { IsManaged = server.IsManaged = ManagedService.Runs(setup, info, self, access.User, users is not null) };
         var snapshot = new NodeSnapshot(address, at, info, clusterInfo["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
             Users = users,
-            Counters = counted?.Slots,
+            Counters = counted?.OrEven(owned, info.Keys),
             PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,
             Errors = last?.Errors.Next(last.Info, info, at) ?? RecentErrors.None,
         };

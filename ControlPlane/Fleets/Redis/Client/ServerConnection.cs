@@ -11,8 +11,8 @@ internal sealed class ServerConnection : IDisposable
     /// The library would use these three to discover the cluster, and connect to every announced address, which fails behind NAT and
     /// grows with the square of the nodes. So they are disabled under their own names and sent under the names of unused commands.
     /// </summary>
-    private static readonly Dictionary<string,
-        string> Aliases = new() { ["CLUSTER"] = "SLOWLOG", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE" };
+    private static readonly Dictionary<string, string> Aliases =
+        new() { ["CLUSTER"] = "DBSIZE", ["INFO"] = "LATENCY", ["CONFIG"] = "LASTSAVE" };
 
     /// <summary>The handshake would need rights for these, and SET would write a key.</summary>
     private static readonly string[] Disabled =
@@ -38,6 +38,9 @@ internal sealed class ServerConnection : IDisposable
 
     /// <summary>The connection failed or timed out, and has to be replaced.</summary>
     public bool IsBroken => isBroken;
+
+    /// <inheritdoc cref="NodeSetup.IsManaged"/>
+    public bool IsManaged { get; set; }
 
     private bool NoKeyNames { get; init; }
 
@@ -77,8 +80,9 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
-    public static ServerException Denied(string user, string right) => new(
-        ServerFault.Denied, $"User {user} lacks the permission {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
+    public static ServerException Denied(string user, string right, bool isManaged = false) => new(
+        ServerFault.Denied, isManaged ? Diagnosis.NotOffered(right)
+            : $"User {user} lacks the permission {Diagnosis.Rule(right)}. Fix: ACL SETUSER {user} '{Diagnosis.Rule(right)}'")
     {
         Right = right,
         PollError = PollError.SignIn,
@@ -87,7 +91,7 @@ internal sealed class ServerConnection : IDisposable
     /// <exception cref="ServerException">An error reply, or none.</exception>
     public async Task<RedisResult> AskAsync(string command, params object[] arguments)
     {
-        if (NoKeyNames && (command == "HOTKEYS" || arguments is ["GETKEYSINSLOT", ..]))
+        if (NoKeyNames && (command is "HOTKEYS" or "SLOWLOG" or "COMMANDLOG" || arguments is ["GETKEYSINSLOT", ..]))
         {
             throw new ServerException(ServerFault.UnknownCommand, IntakeOptions.KeyNamesOff);
         }
@@ -98,7 +102,7 @@ internal sealed class ServerConnection : IDisposable
         }
         catch (RedisServerException e) when (e.Message.StartsWith("NOPERM", StringComparison.Ordinal))
         {
-            throw Denied(user, RightOf(command, arguments, e.Message));
+            throw Denied(user, RightOf(command, arguments, e.Message), IsManaged);
         }
         catch (RedisServerException e)
         {
@@ -114,6 +118,21 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
+    /// <summary>The round trip; null after an error. A timeout counts with its length, and leaves the connection to the polls.</summary>
+    public async Task<TimeSpan?> PingAsync(TimeProvider time)
+    {
+        var sent = time.GetTimestamp();
+        try
+        {
+            await server.ExecuteAsync("PING", [], CommandFlags.NoRedirect);
+            return time.GetElapsedTime(sent);
+        }
+        catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
+        {
+            return e is TimeoutException ? time.GetElapsedTime(sent) : null;
+        }
+    }
+
     public void Dispose()
     {
         multiplexer.Close(allowCommandsToComplete: false);
@@ -121,13 +140,14 @@ internal sealed class ServerConnection : IDisposable
     }
 
     private static ServerException Silent() =>
-        new(ServerFault.Unreachable, "The server stopped replying. Check that it runs and is not stalled.");
+        new(ServerFault.Unreachable, "The server stopped replying. Check that it runs and is not stalled.") { IsSilence = true };
 
 #pragma warning disable CA1308 // ACL rules are spelled in lower case.
     private static string RightOf(string command, object[] arguments, string error) =>
         error.Contains("to access", StringComparison.Ordinal)
             ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
-        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "FUNCTION" ? $"{command}|{arguments[0]}".ToLowerInvariant()
+        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG"
+            ? $"{command}|{arguments[0]}".ToLowerInvariant()
         : command.ToLowerInvariant();
 #pragma warning restore CA1308
 }

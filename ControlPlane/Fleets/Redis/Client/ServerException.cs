@@ -10,6 +10,12 @@ internal sealed class ServerException(ServerFault fault, string message) : Excep
     /// <summary>The missing right, for <see cref="ServerFault.Denied"/>.</summary>
     public string Right { get; init; } = "";
 
+    /// <summary>No reply came in time, which a control plane that is short of CPU sees too.</summary>
+    public bool IsSilence { get; init; }
+
+    /// <summary>The server has refused this command, and not because of its state.</summary>
+    public bool IsRefusal => Fault == ServerFault.Denied || (Fault != ServerFault.Unreachable && PollError == PollError.None);
+
     /// <summary>Set if the server is running, and its state or ShardConsole's credentials caused the error.</summary>
     public PollError PollError { get; init; }
 

@@ -13,8 +13,9 @@ internal static class SetupProbe
         {
             null => SlotStats.Enabled,
             ServerFault.Denied => SlotStats.Denied,
-            ServerFault.UnknownCommand => SlotStats.Unsupported,
-            _ => SlotStats.Disabled,
+            ServerFault.Refused when await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", 0, 0).OrErrorAsync() is (_, null) =>
+                SlotStats.Disabled,
+            _ => SlotStats.Unsupported,
         };
 
     /// <summary>The server's migrations, and a setup with their dialect.</summary>
@@ -43,6 +44,7 @@ internal static class SetupProbe
         return setup with
         {
             Denied = error?.Right is { Length: > 0 } right ? [.. setup.Denied.Union([right])] : setup.Denied,
+            LacksConfig = error is { IsRefusal: true, Fault: not ServerFault.Denied },
             HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
             LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
@@ -80,6 +82,8 @@ internal static class SetupProbe
             (await server.AskAsync("CLUSTER", "GETKEYSINSLOT", 0, 0).OrErrorAsync()).Error,
             (await server.AskAsync("MEMORY", "USAGE", "shardconsole-probe").OrErrorAsync()).Error,
             (await server.AskAsync("HOTKEYS", "GET").OrErrorAsync()).Error,
+            (await server.AskAsync("SLOWLOG", "GET", 0).OrErrorAsync()).Error,
+            (await server.AskAsync("COMMANDLOG", "GET", 0, "large-reply").OrErrorAsync()).Error,
         };
         if (setup.Dialect == MigrationDialect.Export)
         {
@@ -127,7 +131,8 @@ internal static class SetupProbe
                     return (dialect, [.. reply.Items().Select(job => EngineJob.Parse(dialect, job.Texts()))], null);
                 case (_, { Fault: ServerFault.Denied } denied):
                     return (dialect, [], denied.Right);
-                case (_, { Fault: ServerFault.Refused } refused):
+                // A proxy refuses what it does not offer in words of its own.
+                case (_, { Fault: ServerFault.Refused } refused) when known is not null || !refused.IsRefusal:
                     throw refused;
             }
         }

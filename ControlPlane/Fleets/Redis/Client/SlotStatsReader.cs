@@ -6,7 +6,13 @@ using RedisResult = StackExchange.Redis.RedisResult;
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
 /// <summary>The counters of a server's slots, and whether they include load.</summary>
-internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters> Slots);
+/// <param name="Slots">Null if the server does not even count their keys.</param>
+internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters>? Slots)
+{
+    /// <summary>The same, with a server's keys spread evenly where they are not counted.</summary>
+    public ImmutableArray<SlotCounters> OrEven(SlotSet owned, long keys) =>
+        Slots ?? [.. owned.Slots.Select((slot, i) => new SlotCounters(slot, ((i + 1) * keys / owned.Count) - (i * keys / owned.Count), 0, 0, 0))];
+}
 
 /// <summary>Reads the counters of a server's slots in pieces. One reply for 5,000 slots would stall its clients for 4 ms.</summary>
 internal static class SlotStatsReader
@@ -15,11 +21,12 @@ internal static class SlotStatsReader
 
     /// <param name="stats">What the last probe found. The setting and the right can have changed since.</param>
     /// <param name="owned">The slots of the server's shard.</param>
-    public static async Task<SlotReading> ReadAsync(ServerConnection server, SlotStats stats, SlotSet owned)
+    /// <param name="countsKeys">Without statistics, the keys of each slot are to be counted.</param>
+    public static async Task<SlotReading> ReadAsync(ServerConnection server, SlotStats stats, SlotSet owned, bool countsKeys)
     {
         if (stats is SlotStats.Denied or SlotStats.Unsupported)
         {
-            return new SlotReading(stats, await CountKeysAsync(server, owned));
+            return new SlotReading(stats, countsKeys ? await CountKeysAsync(server, owned) : null);
         }
 
         var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
@@ -28,7 +35,8 @@ internal static class SlotStatsReader
             var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
             if (reply is null)
             {
-                return error!.Fault == ServerFault.Denied ? await ReadAsync(server, SlotStats.Denied, owned) : throw error;
+                return !error!.IsRefusal ? throw error
+                    : await ReadAsync(server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys);
             }
 
             if (reply.Items() is [var first, ..] entries)
@@ -52,8 +60,14 @@ internal static class SlotStatsReader
         return starts.Zip(starts.Skip(1).Append(Slot.Count), (first, next) => new SlotRange(first, next - 1));
     }
 
-    private static async Task<ImmutableArray<SlotCounters>> CountKeysAsync(ServerConnection server, SlotSet owned)
+    private static async Task<ImmutableArray<SlotCounters>?> CountKeysAsync(ServerConnection server, SlotSet owned)
     {
+        // One slot first, so that a missing right costs one refusal.
+        if ((await server.AskAsync("CLUSTER", "COUNTKEYSINSLOT", 0).OrErrorAsync()).Error is { IsRefusal: true })
+        {
+            return null;
+        }
+
         var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
         foreach (var piece in owned.Slots.Chunk(SlotsPerPiece))
         {

@@ -36,7 +36,7 @@ internal static class ClusterDoctor
         [
             .. topology.Servers.Select(s => new NodeDiagnosis(
                 s.Name, s.Line.IsPrimary ? "primary" : s.Line.PrimaryId is null ? "unknown" : "replica", s.Now?.Info.Version ?? "",
-                [.. Findings(s).Distinct().OrderByDescending(f => f.Level)])),
+                [.. Findings(s).Select(finding => Diagnosis.Allowed(s, finding)).Distinct().OrderByDescending(f => f.Level)])),
         ];
     }
 

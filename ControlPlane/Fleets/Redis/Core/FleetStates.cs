@@ -1,5 +1,7 @@
+using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -16,27 +18,45 @@ internal sealed record LoadReadings(IReadOnlyDictionary<string, LoadReport> Repo
 {
     public static readonly LoadReadings None = new(new Dictionary<string, LoadReport>(), null);
 
+    /// <summary>Of the servers that answered, by id.</summary>
+    public IReadOnlyDictionary<string, ServerReading> Servers { get; init; } = new Dictionary<string, ServerReading>();
+
     /// <summary>Where the measured load is incomplete.</summary>
     public IReadOnlyList<FleetAlert> Alerts { get; init; } = [];
 }
 
+/// <summary>What the polls and probes have found out about one server.</summary>
+/// <param name="Plateau">The millicores at which it is throttled now; null if it is not.</param>
+internal sealed record ServerReading(
+    CpuAccount? Cpu, LoadSplit? Split, int? Plateau, RoundTrip? RoundTrip, IReadOnlyList<CostlyKey> Keys, string? NoSlowLog);
+
 /// <summary>Translates a view and a ledger into the state behind the port.</summary>
 internal static class FleetStates
 {
-    /// <param name="capacity">Of every server; its memory is replaced by the server's own limit.</param>
-    public static FleetState Of(ClusterView view, Ledger ledger, LoadReadings readings, NodeCapacity capacity, MovePolicy policy)
+    /// <param name="assumed">The capacity of a server about which nothing is stated.</param>
+    public static FleetState Of(
+        ClusterView view, Ledger ledger, LoadReadings readings, NodeCapacity assumed, double comfortZone, MovePolicy policy)
     {
-        var record = ledger.Record;
+        NodeUse? UseOf(Server server) => readings.Reports.GetValueOrDefault(server.Id)?.Status.Use;
+
+        var (record, limits) = (ledger.Record, new ServerLimits(view.Topology, assumed, comfortZone, s => UseOf(s)?.NetworkBytesPerSecond ?? 0));
         var shardOf = view.Shards.SelectMany(s => s.Servers.Select(server => (server.Id, Shard: s))).ToDictionary(p => p.Id, p => p.Shard);
         var reverts = ledger.Moves.Values.Where(m => m.Base != 0).GroupBy(m => m.Base).ToDictionary(g => g.Key, g => g.Last().Id);
         List<FleetNode> nodes =
         [
-            .. view.Servers.Select(s =>
-                NodeOf(s, shardOf.GetValueOrDefault(s.Id), readings.Reports.GetValueOrDefault(s.Id)?.Status.Use, capacity, view.At) with
-                {
-                    Problems = [.. ServerConditions.ProblemsOf(s, view.Topology)],
-                    MayEvictBytes = MemoryRoom.AllowanceOf(s.Latest?.Info, policy),
-                }),
+            .. from s in view.Servers
+               let reading = readings.Servers.GetValueOrDefault(s.Id)
+               let ceiling = record.Ceilings.GetValueOrDefault(s.Id)
+               let own = limits.Of(s, ceiling)
+               let account = AccountOf(s, own.Sources, reading)
+               select NodeOf(s, shardOf.GetValueOrDefault(s.Id), UseOf(s), own.Capacity, view.At) with
+               {
+                   Account = account,
+                   ConfiguredCapacity = ceiling is null ? null : own.Capacity with { CpuMillicores = ceiling.Stated },
+                   Problems =
+                       [.. ServerConditions.ProblemsOf(s, view.Topology), .. AccountAlerts.Of(account, own.Capacity, reading?.Plateau > 0)],
+                   MayEvictBytes = s.IsCapped ? 0 : MemoryRoom.AllowanceOf(s.Latest?.Info, policy),
+               },
         ];
         return new FleetState(
             record.ClusterId, view.Map, nodes,
@@ -52,30 +72,62 @@ internal static class FleetStates
             AdviceOnly = MoveChecks.AdviceOnly(view, policy),
             IsResharding = view.Topology.Unclaimed > 0 || view.Servers.Any(s => s.LiveJobs.Any() || s.Now?.Self.OpenSlots.IsEmpty == false),
             LoadEstimated = view.Shards.Select(s => s.Primary).Select(p => Diagnosis.Stats(p, policy.User) is { } why
-                ? $"The load of slots is estimated from their key counts, or from a MONITOR window. {Diagnosis.Describe(p, why)}" : null)
+                ? "The load of slots is estimated from their key counts, or from a MONITOR window. Plans for load wait for such a window. "
+                    + Diagnosis.Describe(p, why) : null)
                 .FirstOrDefault(reason => reason is not null),
             Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy), .. readings.Alerts],
             HotKeys = readings.HotKeys,
         };
     }
 
+    /// <summary>The ceilings after a reading. It is the same instance if none has changed.</summary>
+    public static ImmutableDictionary<string, CpuCeiling> Ceilings(ClusterView view, ClusterRecord record, LoadReadings readings, int assumed)
+    {
+        var next = record.Ceilings.RemoveRange(record.Ceilings.Keys.Except(view.Servers.Select(server => server.Id)));
+        foreach (var server in view.Servers.Where(server => readings.Servers.ContainsKey(server.Id) && server.Now is not null))
+        {
+            var reading = readings.Servers[server.Id];
+            var ceiling = CpuCeiling.Next(
+                next.GetValueOrDefault(server.Id), reading.Plateau, reading.Cpu?.Parts.Total ?? 0, server.Stated.CpuMillicores ?? assumed,
+                server.Now!.Info["run_id"], view.At);
+            next = ceiling is null ? next.Remove(server.Id) : next.SetItem(server.Id, ceiling);
+        }
+
+        return next;
+    }
+
+    private static ServerAccount AccountOf(Server server, LimitSources limits, ServerReading? reading) => new(server.Host, limits)
+    {
+        Cpu = reading?.Cpu?.Parts,
+        LastingKeyless = reading?.Cpu?.LastingKeyless ?? 0,
+        Split = reading?.Split ?? (server.Latest?.Setup.Stats == SlotStats.Enabled ? LoadSplit.Counters : LoadSplit.Guess),
+        KeylessCommands = CpuAccount.Ranked(reading?.Cpu?.Keyless),
+        SlowCommands = CpuAccount.Ranked(reading?.Cpu?.Slow),
+        CostlyKeys = reading?.Keys ?? [],
+        ReadSlots = reading?.Cpu?.ReadSlots ?? ImmutableDictionary<int, double>.Empty,
+        NoSlowLog = reading?.NoSlowLog,
+        Spins = server.Latest?.Info.Spins == true,
+        RoundTrip = reading?.RoundTrip,
+        PeakBytes = Math.Max(server.Latest?.Info.Number("used_memory_peak") ?? 0, server.Latest?.Info.UsedMemory ?? 0),
+    };
+
     private static FleetNode NodeOf(Server server, RedisShard? shard, NodeUse? use, NodeCapacity capacity, DateTimeOffset now)
     {
         var (info, address) = (server.Latest?.Info, ServerAddress.Parse(server.Name.Split('~')[0]) ?? new ServerAddress("", 0));
         var member = new Member(
-            server.NodeId, server.Name, info?["availability_zone"] ?? "", capacity with { MemoryBytes = info?.MemoryLimit ?? 0 },
-            new NodeAddresses(address.Host, address.Port, 0, 0, 0));
+            server.NodeId, server.Name, server.Zone, capacity, new NodeAddresses(address.Host, address.Port, 0, 0, 0));
+        use ??= new NodeUse(info is { CpuSeconds: null } ? double.NaN : 0, 0, 0, 0);
         return new FleetNode(
-            member, server.HealthAt(now), (use ?? new NodeUse(0, 0, 0, 0)) with { MemoryBytes = info?.UsedMemory ?? 0 },
+            member, server.HealthAt(now), use with { MemoryBytes = info?.UsedMemory ?? 0 },
             info?.Number("connected_clients") ?? 0, info?.Version ?? "", shard is null ? [] : [LoadReports.RoleOf(server, shard)],
             new Dictionary<NodeId, int>(), server.Latest?.At)
         {
             ServerId = server.Id,
             RunId = info?["run_id"] ?? "",
             HasIoThreads = server.Latest?.Setup.IoThreads > 1 || info?.HasIoThreads == true,
-            Aliases = [.. server.Line.Addresses.Append(server.Latest?.Address ?? address).Select(known => known.ToString())],
-            LacksMemoryLimit = !(info?.Number("maxmemory") > 0),
-            Evicts = info?.Evicts ?? false,
+            Aliases = server.Aliases,
+            LacksMemoryLimit = !server.HasMemoryLimit,
+            Evicts = info?.Evicts == true && !server.IsCapped,
             RefusesPolls = server.PollError != PollError.None,
         };
     }

@@ -11,11 +11,22 @@ internal static class KeyGroupTable
 
     private const double Majority = 0.5;
 
+    /// <summary>Keys without a tag spread evenly. A slot of them with this share of its node's load has one that is hot.</summary>
+    private const double HotKeyShare = 0.1;
+
+    /// <summary>A node has to have this many slots with keys for that to stand out.</summary>
+    private const int LeastSlots = 50;
+
     public static KeyGroupReport Of(IReadOnlyList<KeyCell> cells)
     {
-        var parts = cells.SelectMany(PartsOf).ToList();
-        var (load, bytes) = (Math.Max(1e-9, cells.Sum(cell => cell.Millicores)), Math.Max(1.0, cells.Sum(cell => cell.Bytes)));
         var nodeLoads = cells.GroupBy(cell => cell.Node).ToDictionary(node => node.Key, node => node.Sum(cell => cell.Millicores));
+        var counts = cells.CountBy(cell => cell.Node).ToDictionary();
+        bool HidesHotKey(KeyCell cell) => cell is { Slot: not null, Keys: > 1, Requested: [], Stored: [_, ..] }
+            && cell.Stored.All(mix => mix.Name.Tag is null) && counts[cell.Node] >= LeastSlots
+            && cell.Millicores > HotKeyShare * nodeLoads[cell.Node];
+
+        var parts = cells.SelectMany(cell => PartsOf(cell, HidesHotKey(cell))).ToList();
+        var (load, bytes) = (Math.Max(1e-9, cells.Sum(cell => cell.Millicores)), Math.Max(1.0, cells.Sum(cell => cell.Bytes)));
         double Weight(double millicores, double size) => (millicores / load) + (size / bytes);
 
         var slots = parts.GroupBy(part => (part.Cell.Segment, part.Slot))
@@ -31,12 +42,12 @@ internal static class KeyGroupTable
     }
 
     // Requests tell whose the load is. Without a sample of them, every key counts as equally busy.
-    private static IEnumerable<Part> PartsOf(KeyCell cell)
+    private static IEnumerable<Part> PartsOf(KeyCell cell, bool hidesHotKey)
     {
-        var busy = cell.Requested.Count > 0 ? cell.Requested : cell.Stored;
+        var busy = cell.Requested.Count > 0 || hidesHotKey ? cell.Requested : cell.Stored;
         return
         [
-            .. busy.Count == 0 ? [new Part(cell, null, cell.Millicores, 0, 0)]
+            .. busy.Count == 0 ? [new Part(cell, null, cell.Millicores, 0, 0) { IsHotKey = hidesHotKey }]
                 : busy.Select(mix => new Part(cell, mix.Name, cell.Millicores * mix.OfKeys, 0, 0)),
             .. cell.Stored.Count == 0 ? [new Part(cell, null, 0, cell.Keys, cell.Bytes)]
                 : cell.Stored.Select(mix => new Part(cell, mix.Name, 0, cell.Keys * mix.OfKeys, cell.Bytes * mix.OfBytes)),
@@ -49,12 +60,17 @@ internal static class KeyGroupTable
             .GroupBy(part => name(part.Name!.Value)).FirstOrDefault(same => same.Sum(weight) > Majority * parts.Sum(weight))?.Key;
 
         var (cell, millicores) = (parts[0].Cell, parts.Sum(part => part.Millicores));
+        var hidesHotKey = parts.Exists(part => part.IsHotKey);
         return new HotSlot(
-            parts[0].Slot, cell.Segment, Most(n => n.Tag) ?? Most(n => n.Key) ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*"),
+            parts[0].Slot, cell.Segment,
+            hidesHotKey ? null : Most(n => n.Tag) ?? Most(n => n.Key) ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*"),
             cell.Node, millicores, Utilisation(millicores, cell), millicores / Math.Max(1e-9, nodeLoads[cell.Node]),
             Whole(parts.Sum(part => part.Keys)), Whole(parts.Sum(part => part.Bytes)), cell.LoadMeasured)
         {
             MemoryMeasured = cell is { Slot: not null, MemoryMeasured: true },
+            HidesHotKey = hidesHotKey,
+            Key = cell.Requested.Count == 0 && cell.Keys > 1 ? null : parts.Where(part => part.Name?.Key is not null)
+                .GroupBy(part => part.Name!.Value.Key).FirstOrDefault(same => same.Sum(p => p.Millicores) > Majority * millicores)?.Key,
         };
     }
 
@@ -78,7 +94,7 @@ internal static class KeyGroupTable
     // Keys without a tag spread evenly over the slots, so the cells that await their sample have the mix of those that had one.
     private static IEnumerable<KeyGroup> Prefixes(List<Part> parts, double load)
     {
-        var (untagged, unknown) = (parts.FindAll(part => part.Name is { Tag: null }), parts.FindAll(part => part.Name is null));
+        var (untagged, unknown) = (parts.FindAll(part => part.Name is { Tag: null }), parts.FindAll(p => p.Name is null && !p.IsHotKey));
         var (keys, bytes) = (untagged.Sum(part => part.Keys), untagged.Sum(part => part.Bytes));
         var rest = keys <= 0 || bytes <= 0 || keys < Majority * parts.Where(part => part.Name is not null).Sum(part => part.Keys)
             ? default : (Load: unknown.Sum(p => p.Millicores) / keys, Keys: unknown.Sum(p => p.Keys) / keys,
@@ -113,6 +129,9 @@ internal static class KeyGroupTable
     /// <param name="Name">Null for the part of a cell that has no sample.</param>
     private readonly record struct Part(KeyCell Cell, KeyName? Name, double Millicores, double Keys, double Bytes)
     {
+        /// <summary>It is the load of a key whose name is unknown, and belongs to none of the sampled ones.</summary>
+        public bool IsHotKey { get; init; }
+
         public int? Slot => Cell.Slot ?? Name?.Slot;
     }
 }

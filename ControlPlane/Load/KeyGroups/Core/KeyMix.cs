@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -33,4 +34,21 @@ internal sealed record KeyCell(int? Slot, int Segment, string Node, double Capac
 
     /// <summary>From a sample of recent requests; empty without one.</summary>
     public IReadOnlyList<KeyMix> Requested { get; init; } = [];
+
+    /// <summary>The same with a key that the server's logs have named. A sample of a few keys is likely to miss it.</summary>
+    public KeyCell With(CostlyKey key)
+    {
+        var (ofBytes, ofKeys) = (Math.Min(1, (key.Bytes ?? 0) / Math.Max(1.0, Bytes)), 1 / Math.Max(1.0, Keys));
+        var others = Stored.Where(mix => mix.Name != key.Name).ToList();
+        return this with
+        {
+            Requested = 2 * key.Millicores >= Millicores ? [new KeyMix(key.Name, 1, 1)] : Requested,
+            Stored = others.Count == 0 ? [new KeyMix(key.Name, 1, 1)] :
+            [
+                new KeyMix(key.Name, ofKeys, ofBytes),
+                .. others.Select(mix => new KeyMix(
+                    mix.Name, (1 - ofKeys) * mix.OfKeys / others.Sum(m => m.OfKeys), (1 - ofBytes) * mix.OfBytes / others.Sum(m => m.OfBytes))),
+            ],
+        };
+    }
 }

@@ -40,6 +40,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>The earlier plan that missed its promise on a node which this one offloads; otherwise null.</summary>
     public Restraint? HeldBy { get; init; }
 
+    /// <summary>A server without a known memory limit that the plan takes above the most that any has held; otherwise null.</summary>
+    public string? MayOverfill { get; init; }
+
     /// <summary>An earlier resize has failed in a way that would probably repeat.</summary>
     public bool FollowsFailure { get; init; }
 
@@ -118,6 +121,11 @@ internal static class AutoApply
         if (facts.HeldBy is { } miss)
         {
             return $"plan {miss.Plan[..4]} missed its promise on {miss.Name}, so a person must approve";
+        }
+
+        if (facts.MayOverfill is { } server)
+        {
+            return $"{server} has no known memory limit and would hold more than any server has held, so a person must approve";
         }
 
         if (facts.FollowsFailure)

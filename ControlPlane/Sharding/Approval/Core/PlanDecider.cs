@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -35,7 +36,10 @@ internal enum PlanOccasion
 /// <param name="IsEstimated">The history's split among the slots is estimated.</param>
 internal sealed record PlanFacts(
     PlanOccasion Occasion, PlanningInput Input, SettingsSnapshot Settings, IReadOnlyList<OpenPlan> Open,
-    IReadOnlyList<Restraint> Restraints, bool IsEstimated = false);
+    IReadOnlyList<Restraint> Restraints, bool IsEstimated = false)
+{
+    public FleetState Cluster { get; init; } = FleetState.Unknown;
+}
 
 /// <summary>What can make the planner due. The forecast and the settings are compared by identity.</summary>
 internal sealed record PlanSignals(object? Forecast, SettingsSnapshot Settings, ScoreBoard Scores, IReadOnlyList<Restraint> Restraints);
@@ -86,6 +90,7 @@ internal static class PlanDecider
         : PolicyFacts.Of(plan, result.Figures.Bytes, result.Figures.Confidence, result.Figures.GainMinutes) with
         {
             IsEstimated = facts.IsEstimated && !result.Basis.IsMeasured && plan.Kind != RebalancePlanner.Kind,
+            MayOverfill = PlanDoubts.Of(plan, facts.Cluster)?.Exceeds,
             HeldBy = facts.Restraints.FirstOrDefault(restraint => restraint.IsMiss && Offloads(plan, restraint.Node, facts.Input)),
         };
 

@@ -37,9 +37,6 @@ internal static class ResizeChecks
 {
     private const int MaxFailures = 5;
 
-    /// <summary>So little data fits any server, whatever its limit is.</summary>
-    private const long SmallDataBytes = 256 << 20;
-
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(45), Pause = TimeSpan.FromMinutes(30);
 
     /// <summary>In the order in which they are made.</summary>
@@ -78,6 +75,8 @@ internal static class ResizeChecks
             : f.IsDraining ? "A node is being drained, so no other is removed." : null),
         new("measured", NoScaleIn, "the load and the data of every primary are measured", (f, _) =>
             f.Evidence.Unmeasured is null ? null : $"{f.Evidence.Doubt}, so no server is removed."),
+        new("limits", NoScaleIn, "every server's memory limit is known", (f, _) => f.UnlimitedServer is { } name
+            ? $"{name} has no known memory limit, so the data may not fit fewer primaries. Set its maxmemory, or state its limit." : null),
         new("not-failed", NoScaleIn, "no scale-in has failed, or been rejected or stopped by a person, in the last 30 minutes", (f, _) =>
             f.Ended.FirstOrDefault(e => e.Size.Change < 0 && (e.IsRefused || e.State == PlanState.Failed)) is { } last
                 ? Paused(last, f.Now) : null),
@@ -86,9 +85,6 @@ internal static class ResizeChecks
         new("usual-load", NoScaleInByLoad, "the load is at least half of the usual for this time", (f, _) =>
             f.Evidence.IsFarBelowHistory ? $"{f.Evidence.Doubt}, which may be an outage, so no server is removed."
             : double.IsNaN(f.Evidence.UsualMillicores) ? "A scale-in needs history of this time of day to compare the load with." : null),
-        new("limits", NoScaleInByLoad, "every primary has a memory limit, unless the cluster holds less than 256 MiB", (f, _) =>
-            f is { UnlimitedPrimary: { } name, DataBytes: >= SmallDataBytes }
-                ? $"{name} has no known memory limit, so the data may not fit fewer primaries. Set its maxmemory." : null),
         new("margin", NoScaleInByLoad, "the smaller cluster has room for 10 % more load and data, or for up to twice the load after "
             + "unreliable forecasts", (_, c) => c is not { IsScaleInAdvised: true, SafeScaleIn: null } ? null
                 : $"{(c.Margin > ResizeCase.MinMargin ? "The forecast has been unreliable, so a" : "A")} scale-in has to leave room for "

@@ -30,8 +30,8 @@ internal sealed record ResizeFacts(
 
     public string? DownServer { get; init; }
 
-    /// <summary>A primary whose memory limit is not known.</summary>
-    public string? UnlimitedPrimary { get; init; }
+    /// <summary>A server whose memory limit is not known.</summary>
+    public string? UnlimitedServer { get; init; }
 
     public long DataBytes { get; init; }
 

@@ -24,8 +24,9 @@ internal sealed record ResizedCluster(FleetState State, IReadOnlyList<NodeId> No
             ShardId[] led = [.. Enumerable.Range(0, shardsEach).Select(_ => free.Dequeue())];
             nodes.Add(model with
             {
-                Member = model.Member with { Id = id, Name = $"new {i}" },
+                Member = model.Member with { Id = id, Name = $"new {i}", Capacity = model.ConfiguredCapacity ?? model.Member.Capacity },
                 Health = Contracts.NodeHealth.Alive,
+                Account = null,
                 Replicas = [.. led.Select(shard => new ReplicaStatus(shard, ReplicaRole.Leader, 1, id, 0, 0, 0, 0))],
             });
             shards.AddRange(led.Select(shard => new ShardInfo(

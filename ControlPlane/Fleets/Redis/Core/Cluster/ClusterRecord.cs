@@ -37,6 +37,9 @@ internal sealed record ClusterRecord(string ClusterId)
     /// <summary>The hashes of the latest plans whose moves may lower redundancy.</summary>
     public ImmutableArray<string> FewerCopiesAccepted { get; init; } = [];
 
+    /// <summary>By server id.</summary>
+    public ImmutableDictionary<string, CpuCeiling> Ceilings { get; init; } = ImmutableDictionary<string, CpuCeiling>.Empty;
+
     /// <summary>There is no retained copy, so nothing is retained.</summary>
     public MigrationLimits Limits { get; init; } = MigrationLimits.Default with { RetainSeconds = 0 };
 

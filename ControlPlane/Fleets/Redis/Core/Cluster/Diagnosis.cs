@@ -16,14 +16,25 @@ internal static class Diagnosis
 
     /// <summary>One line: the node, its problem and the remedy.</summary>
     public static string Describe(Server server, Finding finding) =>
-        $"{server.Name}: {finding.Problem}{(finding.Fix is { } fix ? $" Fix: {fix}" : "")}";
+        $"{server.Name}: {finding.Problem}{(Allowed(server, finding).Fix is { } fix ? $" Fix: {fix}" : "")}";
+
+    /// <summary>The finding without a fix that the server's provider forbids.</summary>
+    public static Finding Allowed(Server server, Finding finding) =>
+        server.IsManaged && finding.Fix?.StartsWith("--", StringComparison.Ordinal) == false ? finding with { Fix = null } : finding;
 
     /// <summary>The ACL rule that grants a command or key access.</summary>
     public static string Rule(string right) => right is KeyAccess or AllDatabases ? right : $"+{right}";
 
+    public static string NotOffered(string right) =>
+        $"The service does not offer {(right is KeyAccess or AllDatabases ? "access to all keys" : right.Replace('|', ' ').ToUpperInvariant())}.";
+
     /// <summary>Why a server's load per slot is not measured; null if it is.</summary>
     public static Finding? Stats(Server server, string user) => server.Latest?.Setup.Stats switch
     {
+        SlotStats.Disabled when server.IsManaged =>
+            new(FindingLevel.Watching, "Slot statistics are off. Turn cluster-slot-stats-enabled on, if the service has that parameter."),
+        SlotStats.Denied or SlotStats.Unsupported when server.IsManaged =>
+            new(FindingLevel.Note, $"{NotOffered("cluster|slot-stats")} Only each server's total load is measured."),
         SlotStats.Disabled => new(FindingLevel.Watching, "Slot statistics are off. Enable them in the configuration file too.",
             server.Run($"CONFIG SET cluster-slot-stats-enabled {(NamesStatistics(server.Latest.Info) ? "\"cpu net\"" : "yes")}")),
         SlotStats.Denied => Right(server, user, "cluster|slot-stats", FindingLevel.Watching),
@@ -69,7 +80,8 @@ internal static class Diagnosis
         : null;
 
     public static Finding Right(Server server, string user, string right, FindingLevel level) =>
-        new(level, $"User {user} lacks the permission {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
+        server.IsManaged ? new(FindingLevel.Note, NotOffered(right))
+        : new(level, $"User {user} lacks the permission {Rule(right)}.", server.Run($"ACL SETUSER {user} '{Rule(right)}'"));
 
     /// <param name="user">The ACL user that ShardConsole signs in as.</param>
     public static IEnumerable<Finding> Of(Server server, Topology topology, string user)
@@ -100,6 +112,12 @@ internal static class Diagnosis
             now.Users is not null || now.Setup.Dialect == MigrationDialect.None ? null : new(
                 FindingLevel.Note, "Without ACL LIST, a move is not checked for users that its target lacks.",
                 server.Run($"ACL SETUSER {user} '+acl|list'")),
+            server.HasMemoryLimit ? null : new(
+                FindingLevel.Risk, "Its memory limit is unknown, and a container may have far less than its machine. Without one there is no "
+                + "scale-in, and policies approve fewer moves. State it under Settings, Servers, or set maxmemory.",
+                server.Run("CONFIG SET maxmemory BYTES")),
+            !server.IsManaged || server.Stated.NetworkBytesPerSecond is not null ? null : new(
+                FindingLevel.Note, "A small instance may sustain less than 1 Gbit/s. State its network under Settings, Servers."),
             .. now.Setup.Denied.Select(right => Right(server, user, right, LevelOf(right, now.Setup))),
             now.Setup is not { Dialect: MigrationDialect.Export, DeniedJobList: null } ? null : now.Setup.MayCancel switch
             {
@@ -118,7 +136,7 @@ internal static class Diagnosis
     private static FindingLevel LevelOf(string right, NodeSetup setup) => right switch
     {
         "cluster|countkeysinslot" when setup.Stats is SlotStats.Denied or SlotStats.Unsupported => FindingLevel.Watching,
-        "hotkeys" or "config|get" => FindingLevel.Note,
+        "hotkeys" or "config|get" or "slowlog|get" or "commandlog|get" => FindingLevel.Note,
         _ => FindingLevel.Moves,
     };
 }

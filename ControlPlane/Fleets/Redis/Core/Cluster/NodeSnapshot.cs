@@ -40,6 +40,12 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     /// <summary>Commands that the server refused with NOPERM, spelled as in an ACL rule: "cluster|slot-stats".</summary>
     public ImmutableArray<string> Denied { get; init; } = [];
 
+    /// <summary>The server has no CONFIG for any user.</summary>
+    public bool LacksConfig { get; init; }
+
+    /// <summary>A provider runs it, and forbids CONFIG SET and ACL SETUSER.</summary>
+    public bool IsManaged { get; init; }
+
     /// <summary>The right to list migrations, if the server refused that.</summary>
     public string? DeniedJobList => Denied.FirstOrDefault(right => right is "cluster|getslotmigrations" or "cluster|migration");
 

@@ -1,6 +1,6 @@
 using System.Globalization;
-using ShardConsole.Shared.Cluster;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
@@ -24,7 +24,31 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
     /// <summary>Another member lists it as failed, and it does not answer.</summary>
     public bool HasFailed { get; init; }
 
+    /// <summary>What the settings, or its pod, state about it.</summary>
+    public ServerRule Stated { get; init; } = ServerRule.None;
+
     public string Id => Line.Id;
+
+    /// <summary>Every "host:port" under which it is announced or reached.</summary>
+    public IReadOnlyList<string> Aliases =>
+        [.. Line.Addresses.Concat(Latest is { } known ? [known.Address] : []).Select(address => address.ToString()).Append(Name).Distinct()];
+
+    /// <summary>Its machine: as stated, or else its address. Empty if it has none.</summary>
+    public string Host => Stated.Host ?? new[] { Line.Ip, Line.Hostname, Latest?.Address.Host }.FirstOrDefault(h => h?.Length > 0) ?? "";
+
+    /// <summary>Empty if unknown.</summary>
+    public string Zone => Stated.Zone ?? Latest?.Info["availability_zone"] ?? "";
+
+    /// <inheritdoc cref="NodeSetup.IsManaged"/>
+    public bool IsManaged => Latest?.Setup.IsManaged == true;
+
+    public bool HasMemoryLimit => Stated.MemoryBytes is not null || Latest?.Info.Number("maxmemory") > 0;
+
+    /// <summary>The lower of maxmemory and what is stated. Without both it is the machine's memory, which is only an upper bound.</summary>
+    public long MemoryLimit => IsCapped ? Stated.MemoryBytes!.Value : Latest?.Info.MemoryLimit ?? 0;
+
+    /// <summary>It would reach its stated limit before its maxmemory, so it would be killed and not evict.</summary>
+    public bool IsCapped => Stated.MemoryBytes is { } stated && !(Latest?.Info.Number("maxmemory") is > 0 and var own && own <= stated);
 
     /// <summary>The first 63 bits of its id.</summary>
     public NodeId NodeId => new(Math.Max(1, ulong.Parse(Id.AsSpan(0, 16), NumberStyles.HexNumber, CultureInfo.InvariantCulture) << 1 >> 1));

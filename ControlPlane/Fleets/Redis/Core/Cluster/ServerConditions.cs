@@ -74,17 +74,33 @@ internal static class ServerConditions
         new("Cluster bus unreachable", Harm.Risk, "it responds, but another server suspects it in two polls", Suspected),
         new("No failover", Harm.Risk, "a primary has no replica that may take over, although most primaries have one; "
             + "or all have one, but there are fewer than three primaries to elect it", NoFailover),
+        .. new[] { FailureDomains.Hosts, FailureDomains.Zones }.SelectMany(domains => new ServerCondition[]
+        {
+            new($"Most primaries share a {domains.Kind}", Harm.Risk,
+                $"its {domains.Kind} holds a majority of the primaries, and the cluster spans three or more", domains.Majority),
+            new($"All copies share a {domains.Kind}", Harm.Risk,
+                $"a primary's {domains.Kind} holds all of its replicas, and the cluster spans two or more", domains.AllCopies),
+        }),
         new("Sign-in refused", Harm.Risk, "it refuses ShardConsole's password or rights", (s, _) => Refuses(s, PollError.SignIn)),
         PartialInfo,
+        new("CPU unknown", Harm.None, "its `INFO` has no CPU time", (s, _) => s.Now is { Info.CpuSeconds: null }
+            ? "The server does not report its CPU time, so it has no load, forecast or plan. Its memory and clients are still watched."
+            : null),
+        new("CPU overstated", Harm.None, "Valkey before 9.1 has I/O threads", (s, _) =>
+            s.Now is { Info: { IsValkey: true, CountsActiveTime: false } info } now && (info.Spins || now.Setup.IoThreads > 1)
+            && !info.Has("used_active_time_main_thread")
+                ? "While I/O threads work, the main thread spins, and that counts as load. Its CPU, plans and sizes can be far too high. "
+                    + "Valkey 9.1 reports the active time." : null),
         new("Save failed", Harm.None, "the last save or AOF rewrite failed, but writes go on", (s, _) =>
             s.Now is { PollError: PollError.None, Info: var info }
             && (info["rdb_last_bgsave_status"] == "err" || info["aof_last_bgrewrite_status"] == "err")
                 ? "The last save or AOF rewrite failed. Check the server's log and its disk, then repeat it." : null),
     ];
 
-    /// <summary>The conditions that a server is in, each with its cause and remedy.</summary>
+    /// <summary>The conditions that a server is in, each with its cause and remedy. A service's short INFO is none.</summary>
     public static IEnumerable<(ServerCondition Condition, string Detail)> Of(Server server, Topology topology) =>
-        All.Select(condition => (condition, condition.Find(server, topology)!)).Where(found => found.Item2 is not null);
+        All.Where(condition => condition != PartialInfo || !server.IsManaged)
+            .Select(condition => (condition, condition.Find(server, topology)!)).Where(found => found.Item2 is not null);
 
     public static IEnumerable<NodeProblem> ProblemsOf(Server server, Topology topology) => Of(server, topology).Select(found =>
         new NodeProblem(found.Condition.Title, found.Detail, found.Condition.Harm == Harm.Fault)

@@ -3,6 +3,9 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
+/// <summary>A line of INFO commandstats, or its growth. The commands that a script calls count beside it.</summary>
+internal readonly record struct CommandCalls(string Name, long Calls, long Micros);
+
 /// <summary>The reply to INFO or CLUSTER INFO. A missing field is empty or 0.</summary>
 internal sealed class ServerInfo
 {
@@ -13,6 +16,7 @@ internal sealed class ServerInfo
         ["used_memory", "maxmemory", "evicted_keys", "rdb_bgsave_in_progress", "master_repl_offset"];
 
     private readonly Dictionary<string, string> fields = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, CommandCalls> calls = new(StringComparer.Ordinal);
     private readonly List<string> modules = [];
 
     public ServerInfo(string reply)
@@ -24,6 +28,12 @@ internal sealed class ServerInfo
                 fields[line[..colon]] = line[(colon + 1)..];
                 modules.AddRange(line[..colon] == "module" ? [Pairs(this["module"]).GetValueOrDefault("name", "")] : []);
             }
+        }
+
+        foreach (var (field, value) in fields.Where(field => field.Key.StartsWith("cmdstat_", StringComparison.Ordinal)))
+        {
+            var (name, pairs) = (field["cmdstat_".Length..], Pairs(value));
+            calls[name] = new CommandCalls(name, Whole(pairs.GetValueOrDefault("calls")), Whole(pairs.GetValueOrDefault("usec")));
         }
     }
 
@@ -48,11 +58,18 @@ internal sealed class ServerInfo
     /// <summary>Known for Valkey only.</summary>
     public bool HasIoThreads => fields.ContainsKey("used_active_time_io_thread_1") || Number("io_threads_active") > 0;
 
-    /// <summary>CPU time of the thread that runs commands. With I/O threads it busy-polls, so its active time counts instead.</summary>
-    public double CpuSeconds =>
-        HasIoThreads && fields.ContainsKey("used_active_time_main_thread") ? Real("used_active_time_main_thread")
-        : fields.ContainsKey("used_cpu_user_main_thread") ? Real("used_cpu_user_main_thread") + Real("used_cpu_sys_main_thread")
-        : Real("used_cpu_user") + Real("used_cpu_sys");
+    /// <summary>With I/O threads, Valkey's main thread busy-polls. Since 9.1 it reports its active time too.</summary>
+    public bool CountsActiveTime => Has("used_active_time_io_thread_1") && Has("used_active_time_main_thread");
+
+    /// <summary>Its CPU time includes that busy-polling.</summary>
+    public bool Spins => IsValkey && HasIoThreads && !CountsActiveTime;
+
+    /// <summary>CPU time of the thread that runs commands; null if the server does not report it.</summary>
+    public double? CpuSeconds => CountsActiveTime ? Real("used_active_time_main_thread")
+        : Real("used_cpu_user_main_thread") + Real("used_cpu_sys_main_thread") ?? Real("used_cpu_user") + Real("used_cpu_sys");
+
+    /// <summary>The elapsed time in which that thread had work. Before Redis 7.2, only that in commands is known.</summary>
+    public double BusySeconds => (Real("eventloop_duration_sum") ?? calls.Values.Sum(command => command.Micros)) / 1e6;
 
     /// <summary>The memory that the server compares with maxmemory.</summary>
     public long UsedMemory => Number("used_memory") - Number("mem_not_counted_for_evict");
@@ -105,10 +122,11 @@ internal sealed class ServerInfo
         .Max(pairs => (long?)Math.Max(0, Number("master_repl_offset") - Whole(pairs.GetValueOrDefault("offset"))));
 
     /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>
-    public IEnumerable<string> Commands =>
-        fields.Keys.Where(name => name.StartsWith("cmdstat_", StringComparison.Ordinal)).Select(name => name["cmdstat_".Length..]);
+    public IEnumerable<string> Commands => calls.Keys;
 
     public string this[string name] => fields.GetValueOrDefault(name, "");
+
+    public bool Has(string name) => fields.ContainsKey(name);
 
     public long Number(string name) => Whole(this[name]);
 
@@ -119,10 +137,11 @@ internal sealed class ServerInfo
     public double? Part(string name, string part) =>
         double.TryParse(Pairs(this[name]).GetValueOrDefault(part), CultureInfo.InvariantCulture, out var value) ? value : null;
 
-    /// <summary>The time in the commands that match, by INFO commandstats. A script's calls count twice.</summary>
-    public long CommandMicros(Func<string, bool> matches) => fields
-        .Where(field => field.Key.StartsWith("cmdstat_", StringComparison.Ordinal) && matches(field.Key["cmdstat_".Length..]))
-        .Sum(field => Whole(Pairs(field.Value).GetValueOrDefault("usec")));
+    /// <summary>The commands that were called since an earlier reply.</summary>
+    public IEnumerable<CommandCalls> CallsSince(ServerInfo before) => calls.Values
+        .Select(now => before.calls.GetValueOrDefault(now.Name) is var old
+            ? now with { Calls = now.Calls - old.Calls, Micros = Math.Max(0, now.Micros - old.Micros) } : now)
+        .Where(growth => growth.Calls > 0);
 
     private static long Whole(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
 
@@ -131,7 +150,8 @@ internal sealed class ServerInfo
     private static Dictionary<string, string> Pairs(string value) =>
         value.Split(',').Select(pair => pair.Split('=', 2)).DistinctBy(pair => pair[0]).ToDictionary(pair => pair[0], pair => pair[^1]);
 
-    private double Real(string name) => double.TryParse(this[name], CultureInfo.InvariantCulture, out var value) ? value : 0;
+    private double? Real(string name) =>
+        double.TryParse(this[name], CultureInfo.InvariantCulture, out var value) && double.IsFinite(value) ? value : null;
 
     private IEnumerable<KeyValuePair<string, string>> Numbered(string prefix) => fields.Where(f =>
         f.Key.Length > prefix.Length && f.Key.StartsWith(prefix, StringComparison.Ordinal)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -52,6 +53,10 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
     /// <summary>The cluster without some servers, unless they own slots.</summary>
     public Topology Without(IReadOnlyCollection<string> ids) =>
         new(Servers.RemoveAll(server => ids.Contains(server.Id) && !Owners.Contains(server.Id)), SlotOwners);
+
+    /// <summary>The same with what is stated about each server. The settings take precedence over a pod's limits.</summary>
+    public Topology With(IReadOnlyList<ServerRule> settings, IReadOnlyList<ServerRule> pods) => settings.Count + pods.Count == 0 ? this
+        : this with { Servers = [.. Servers.Select(s => s with { Stated = ServerRule.For(settings, s.Aliases).Or(ServerRule.For(pods, s.Aliases)) })] };
 
     /// <summary>The same cluster after a poll in which no server answered.</summary>
     public Topology Silent() => this with { Servers = [.. Servers.Select(s => s with { Now = null, Earlier = s.Latest })] };

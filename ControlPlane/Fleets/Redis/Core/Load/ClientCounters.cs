@@ -9,8 +9,8 @@ internal static class ClientCounters
 {
     /// <summary>Monitoring, replication and migration send these. ShardConsole's own probes among them fail on purpose.</summary>
     private static readonly FrozenSet<string> Administrative = FrozenSet.Create(
-        "acl", "auth", "client", "cluster", "command", "config", "function", "hello", "hotkeys", "info", "latency", "memory", "ping",
-        "psync", "quit", "replconf", "select", "slowlog");
+        "acl", "auth", "client", "cluster", "command", "commandlog", "config", "function", "hello", "hotkeys", "info", "latency", "memory",
+        "ping", "psync", "quit", "replconf", "select", "slowlog");
 
     /// <summary>The share of a command's calls for which each of the server's percentiles stands.</summary>
     private static readonly (string Name, double Share)[] Percentiles = [("p50", 0.5), ("p99", 0.49), ("p99.9", 0.01)];

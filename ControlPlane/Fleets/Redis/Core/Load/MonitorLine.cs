@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Globalization;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -6,13 +5,6 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <summary>A request as MONITOR prints it: <c>1700000000.123456 [0 127.0.0.1:5000] "GET" "key"</c>.</summary>
 internal sealed record MonitorLine(long UnixMs, string Client, string Command, byte[] Key)
 {
-    /// <summary>Commands whose first argument is no key. It may be a password, and must not become a sample.</summary>
-    private static readonly FrozenSet<string> Keyless = FrozenSet.Create(
-        StringComparer.Ordinal,
-        "ACL", "AUTH", "CLIENT", "CLUSTER", "COMMAND", "CONFIG", "DEBUG", "ECHO", "FLUSHALL", "FLUSHDB", "FUNCTION", "HELLO", "HOTKEYS",
-        "INFO", "KEYS", "LATENCY", "MEMORY", "MIGRATE", "MODULE", "OBJECT", "PING", "PSUBSCRIBE", "PUBLISH", "PUBSUB", "PUNSUBSCRIBE",
-        "REPLCONF", "SCAN", "SCRIPT", "SELECT", "SLOWLOG", "SUBSCRIBE", "UNSUBSCRIBE", "WAIT", "WAITAOF", "XGROUP", "XINFO");
-
     /// <summary>Null for a line without a key.</summary>
     /// <param name="line">Without the leading '+'. It may be cut off after the key.</param>
     public static MonitorLine? Parse(string line)
@@ -25,16 +17,7 @@ internal sealed record MonitorLine(long UnixMs, string Client, string Command, b
 
         var words = Words(line, close + 2).Take(16).ToList();
         var names = words.ConvertAll(word => System.Text.Encoding.ASCII.GetString(word).ToUpperInvariant());
-        var position = names switch
-        {
-            ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO", _, var keys, ..] => keys == "0" ? -1 : 3,
-            ["XREAD" or "XREADGROUP", ..] => names.IndexOf("STREAMS") is > 0 and var streams ? streams + 1 : -1,
-            ["BLMPOP" or "BZMPOP", ..] => 3,
-            ["BITOP" or "LMPOP" or "ZMPOP" or "SINTERCARD" or "ZDIFF" or "ZINTER" or "ZINTERCARD" or "ZUNION", ..] => 2,
-            [var command, ..] when !Keyless.Contains(command) => 1,
-            _ => -1,
-        };
-        return position > 0 && position < words.Count
+        return CommandKinds.KeyPosition(names) is > 0 and var position
             ? new MonitorLine((long)(1000 * seconds), line[(open + 1)..close], names[0], words[position]) : null;
     }
 

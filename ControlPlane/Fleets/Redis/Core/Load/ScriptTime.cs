@@ -20,14 +20,15 @@ internal static class ScriptTime
     private const double AlertShare = 0.2;
     private const double AlertMillicores = 10;
 
-    /// <param name="slots">The growth of each slot's counters between the two polls.</param>
-    public static double Unattributed(ServerInfo before, ServerInfo after, IReadOnlyList<SlotCounters> slots)
+    /// <param name="keyed">The commands with keys between two polls.</param>
+    /// <param name="slots">The growth of each slot's counters between them.</param>
+    public static double Unattributed(IReadOnlyList<CommandCalls> keyed, IReadOnlyList<SlotCounters> slots)
     {
-        double Growth(Func<string, bool> matches) => after.CommandMicros(matches) - before.CommandMicros(matches);
+        double Growth(Func<string, bool> matches) => keyed.Where(command => matches(command.Name)).Sum(command => command.Micros);
         var scripts = Growth(IsScript);
 
         // Such a script leaves only reply bytes in its slot. Without that sign, all of the slots' time may be the scripts'.
-        var others = slots.Any(slot => slot is { BytesIn: 0, BytesOut: > 0 }) ? Growth(name => !IsScript(name) && !IsPoll(name)) : 0;
+        var others = slots.Any(slot => slot is { BytesIn: 0, BytesOut: > 0 }) ? Growth(name => !IsScript(name)) : 0;
         return Math.Max(0, Math.Min(scripts, scripts + others - slots.Sum(slot => (double)slot.CpuMicros)));
     }
 
@@ -38,8 +39,6 @@ internal static class ScriptTime
             $"{100 * share.Unattributed / share.Server:0} % of the CPU of {server} is in scripts without a shebang, and the server "
             + "does not say which slots they use. Heatmaps, forecasts and plans leave that load out. Begin each script with #!lua, "
             + "or use functions.");
-
-    public static bool IsPoll(string command) => command == "info" || command.Contains('|', StringComparison.Ordinal);
 
     private static bool IsScript(string command) => command is "eval" or "evalsha" or "eval_ro" or "evalsha_ro" or "fcall" or "fcall_ro";
 }

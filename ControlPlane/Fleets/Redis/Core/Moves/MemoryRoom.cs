@@ -40,28 +40,30 @@ internal static class MemoryRoom
     public static IEnumerable<Objection?> Fits(SlotsCase slots) => slots.Target.Servers.Select(server =>
     {
         var info = server.Now!.Info;
-        var (needed, free) = (Needed(info, slots.Bytes), Math.Max(0, (long)(MostFull * info.MemoryLimit) - info.UsedMemory));
-        if (slots.MayEvict > 0 && info.IsCache)
+        var (needed, free) = (Needed(info, slots.Bytes), Math.Max(0, (long)(MostFull * server.MemoryLimit) - info.UsedMemory));
+        if (slots.MayEvict > 0 && info.IsCache && !server.IsCapped)
         {
             return Objection.If(Eviction(info, slots.Bytes) > slots.MayEvict, server, () =>
                 $"{server.Name} would evict up to {Words.Bytes(Eviction(info, slots.Bytes))} for the slots, and --allow-eviction leaves "
                 + $"this plan {Words.Bytes(slots.MayEvict)}. Raise that share, or let a later plan move them.");
         }
 
-        var isTooFull = info.MemoryLimit > 0 && (needed > free || info.UsedMemory > MostFull * info.MemoryLimit);
+        var isTooFull = server.MemoryLimit > 0 && (needed > free || info.UsedMemory > MostFull * server.MemoryLimit);
         return Objection.If(isTooFull, server, () =>
-            $"{server.Name} has {Words.Bytes(free)} free below {Words.Percent(MostFull)} of its maxmemory, and the slots need "
-            + $"{Words.Bytes(needed)}. Raise its maxmemory, {(info.IsCache ? "accept evictions with --allow-eviction, " : "")}"
+            $"{server.Name} has {Words.Bytes(free)} free below {Words.Percent(MostFull)} of its {LimitOf(server)}, and the slots need "
+            + $"{Words.Bytes(needed)}. Raise its {LimitOf(server)}, {(info.IsCache ? "accept evictions with --allow-eviction, " : "")}"
             + "or move the slots to another primary.");
     });
 
     // A cache is full by design, and its clients' writes evict too, so only the weighing before the job bounds what it evicts.
     public static IEnumerable<Objection?> Stays(CopyCase copy) => copy.Job.MayEvict > 0 ? [] : copy.Target.Servers
         .Select(server => Objection.If(
-            server.Now?.Info is { MemoryLimit: > 0 } info && info.UsedMemory > CancelAt * info.MemoryLimit, server,
-            () => $"{server.Name} reached {Words.Percent(CancelAt)} of its maxmemory during the copy."))
+            server.MemoryLimit > 0 && server.Now?.Info.UsedMemory > CancelAt * server.MemoryLimit, server,
+            () => $"{server.Name} reached {Words.Percent(CancelAt)} of its {LimitOf(server)} during the copy."))
         .Append(Objection.If(
             copy.Job.Evicted > 0, copy.Target.Primary, () => $"{copy.Target.Primary.Name} evicted keys during the copy."));
+
+    private static string LimitOf(Server server) => server.IsCapped ? "memory limit" : "maxmemory";
 
     // Imported keys also pass through the replication backlog, which counts towards maxmemory.
     private static long Needed(ServerInfo info, long bytes) => (long)(Overhead * bytes) + Math.Clamp(

@@ -33,7 +33,7 @@ public sealed class ResizeDecisionTests
         ["not-failed"] = f => f with { Ended = [Ended(4, PlanState.Failed)] },
         ["forecast"] = f => f with { HasForecast = false },
         ["usual-load"] = f => f with { Evidence = f.Evidence with { UsualMillicores = 2.1 * f.Evidence.Millicores } },
-        ["limits"] = f => f with { UnlimitedPrimary = "a" },
+        ["limits"] = f => f with { UnlimitedServer = "a" },
         ["margin"] = f => f with { ForecastDoubt = 1, Steps = [.. f.Steps.Select(step => step.Times(1.02))] },
         ["rest"] = f => f with { Ended = [Ended(5, PlanState.Done)] },
         ["lasting"] = f => f with { Fits = [new(Now.AddMinutes(-11), 3), new(Now.AddMinutes(-9), 5), new(Now.AddMinutes(-1), 3)] },

@@ -1,0 +1,36 @@
+using System.CommandLine;
+using ShardConsole.ControlPlane.Cli.Remote;
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>"explain": why a server is hot.</summary>
+internal static class ExplainCommand
+{
+    public static Command Create(Func<CommandHost> host)
+    {
+        var verb = new Verb("explain", "Ranks what a server's CPU is spent on, each cause with its share and its remedy.", host);
+        var server = new Argument<string>("server") { Description = "HOST:PORT, or a name from \"nodes\"" };
+        verb.Command.Arguments.Add(server);
+        return verb.Runs(async run =>
+        {
+            var json = await run.GetAsync($"nodes/{Uri.EscapeDataString(run.Parsed.GetRequiredValue(server))}/causes");
+            run.Print.Result(json, () => Print(run.Print, json.Read<ServerExplanation>()));
+            return ExitCodes.Ok;
+        });
+    }
+
+    private static void Print(Printer print, ServerExplanation server)
+    {
+        var parts = HeatText.Parts(server) is { } text ? $": {text}" : "";
+        print.Fields(
+        [
+            ("Server", server.Node), ("CPU", server.Utilisation is { } ratio ? Show.Percent(ratio) + parts : "unknown"),
+            ("Limits", HeatText.Limits(server)), ("Round trip", HeatText.Of(server.RoundTrip)),
+        ]);
+        print.Table(
+            ["SHARE", "REASON"],
+            server.Causes.Select(cause => new Cell[] { HeatText.Share(cause), $"{cause.Summary}. {cause.Remedy}" }));
+        server.Unknown.ToList().ForEach(print.Note);
+    }
+}

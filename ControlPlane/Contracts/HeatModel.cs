@@ -1,0 +1,95 @@
+using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+[JsonConverter(typeof(JsonStringEnumConverter<CauseKind>))]
+internal enum CauseKind
+{
+    /// <summary>The keys of one slot.</summary>
+    [JsonStringEnumMemberName("tenant")]
+    Tenant,
+
+    [JsonStringEnumMemberName("hot-key")]
+    HotKey,
+
+    [JsonStringEnumMemberName("big-key")]
+    BigKey,
+
+    [JsonStringEnumMemberName("slow-command")]
+    SlowCommand,
+
+    /// <summary>Load that belongs to no key.</summary>
+    [JsonStringEnumMemberName("keyless")]
+    Keyless,
+
+    [JsonStringEnumMemberName("cpu-limit")]
+    CpuLimit,
+
+    [JsonStringEnumMemberName("replication")]
+    Replication,
+
+    /// <summary>Many slots, of which none stands out.</summary>
+    [JsonStringEnumMemberName("spread")]
+    Spread,
+
+    /// <summary>Slots whose load is not known one by one.</summary>
+    [JsonStringEnumMemberName("unknown")]
+    Unknown,
+}
+
+/// <summary>One reason why a server is busy.</summary>
+/// <param name="Share">Of the server's present CPU, 0..1; null for a CPU limit. A slow command's share overlaps its tenants'.</param>
+internal sealed record HeatCause(CauseKind Kind, double? Share)
+{
+    /// <summary>The server has measured this share. Otherwise it is an estimate.</summary>
+    public bool Measured { get; init; }
+
+    /// <summary>The hash tag, prefix or key; null if it is unknown.</summary>
+    public string? Name { get; init; }
+
+    public int? Slot { get; init; }
+
+    /// <summary>As in INFO commandstats, such as "cluster|nodes".</summary>
+    public string? Command { get; init; }
+
+    /// <summary>The memory of a big key.</summary>
+    public long? Bytes { get; init; }
+
+    /// <summary>The longest logged call.</summary>
+    public double? LongestMs { get; init; }
+
+    /// <summary>The CPU at which the server is limited.</summary>
+    public int? Millicores { get; init; }
+
+    /// <summary>Moving slots would relieve the server without overloading another.</summary>
+    public bool MoveHelps { get; init; }
+
+    /// <summary>The cause in words.</summary>
+    public string Summary => HeatText.Subject(this);
+
+    public string Remedy => HeatText.Remedy(this);
+}
+
+/// <summary>Why a server is as busy as it is.</summary>
+/// <param name="Utilisation">Its CPU as a ratio of its capacity; null if it is unknown.</param>
+/// <param name="Causes">A CPU limit first, then the largest share.</param>
+/// <param name="Unknown">What could not be found out, and how to change that.</param>
+internal sealed record ServerExplanation(
+    string Node, double? Utilisation, NodeCapacity Capacity, IReadOnlyList<HeatCause> Causes, IReadOnlyList<string> Unknown)
+{
+    /// <summary>Null on ShardConsole's own nodes, as are the next three.</summary>
+    public CpuParts? Cpu { get; init; }
+
+    public LimitSources? Limits { get; init; }
+
+    public string? Host { get; init; }
+
+    public RoundTrip? RoundTrip { get; init; }
+
+    public LoadSplit Split { get; init; }
+
+    /// <inheritdoc cref="ServerAccount.IsMostlyKeyless"/>
+    internal bool IsMostlyKeyless { get; init; }
+}

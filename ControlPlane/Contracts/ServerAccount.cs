@@ -1,0 +1,114 @@
+using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Contracts;
+
+/// <summary>Where a limit of a server comes from.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<LimitSource>))]
+internal enum LimitSource
+{
+    /// <summary>Nobody has stated it. For memory, the machine's is only an upper bound.</summary>
+    [JsonStringEnumMemberName("assumed")]
+    Assumed,
+
+    /// <summary>The settings, or the server's pod.</summary>
+    [JsonStringEnumMemberName("stated")]
+    Stated,
+
+    [JsonStringEnumMemberName("maxmemory")]
+    Maxmemory,
+
+    /// <summary>Its part of what the servers on its host share.</summary>
+    [JsonStringEnumMemberName("host")]
+    Host,
+
+    /// <summary>The server answers slowly at this CPU use, which is below what was stated or assumed.</summary>
+    [JsonStringEnumMemberName("measured")]
+    Measured,
+}
+
+/// <summary>The source of each part of a server's capacity.</summary>
+internal sealed record LimitSources(LimitSource Cpu, LimitSource Memory, LimitSource Network)
+{
+    internal IReadOnlyList<NodeResource> Shared =>
+        [.. new[] { NodeResource.Memory, NodeResource.Network }.Where(r => (r == NodeResource.Memory ? Memory : Network) == LimitSource.Host)];
+}
+
+/// <summary>A server's CPU in millicores. The sum is measured, and its division is estimated.</summary>
+/// <param name="Slots">Commands with keys, their round trips and their bytes. It moves with the slots.</param>
+/// <param name="Keyless">What belongs to no key, and stays.</param>
+/// <param name="Replication">Feeding replicas, or applying the primary's writes. It follows the slots that are written.</param>
+internal sealed record CpuParts(double Slots, double Keyless, double Replication)
+{
+    public double Total => Slots + Keyless + Replication;
+}
+
+/// <summary>The CPU that one command takes.</summary>
+/// <param name="Name">As in INFO commandstats, such as "cluster|nodes".</param>
+internal sealed record CommandLoad(string Name, double Millicores)
+{
+    /// <summary>Stands for opening and closing connections.</summary>
+    public const string Connections = "(connections)";
+
+    /// <summary>Stands for scripts that the server charges to no slot.</summary>
+    public const string Scripts = "(scripts)";
+}
+
+/// <summary>A key that is large, or whose commands are slow. No value is ever kept.</summary>
+/// <param name="Command">Null if it was only found in a sample of the stored keys.</param>
+/// <param name="Bytes">Its memory; null if unknown.</param>
+/// <param name="Millicores">What its logged commands take; an estimate.</param>
+/// <param name="LongestMs">The longest of them; null if only their size was logged.</param>
+internal sealed record CostlyKey(KeyName Name, string? Command, long? Bytes, double Millicores, double? LongestMs)
+{
+    /// <summary>A key of this size holds a server for about a millisecond when it is read whole.</summary>
+    public const long BigBytes = 1 << 20;
+
+    public bool IsBig => Bytes >= BigBytes;
+}
+
+/// <summary>The round trip of ShardConsole's own PING, which waits wherever a client's request would.</summary>
+internal sealed record RoundTrip(double MeanMs, double MaxMs);
+
+/// <summary>What a Valkey or Redis server's CPU is spent on, and what limits it. Plans, capacity and pages all read this.</summary>
+/// <param name="Host">The machine on which it runs, as far as that is known.</param>
+internal sealed record ServerAccount(string Host, LimitSources Limits)
+{
+    /// <summary>A moving mean; null until it was measured, and if the server does not report its CPU.</summary>
+    public CpuParts? Cpu { get; init; }
+
+    /// <summary>The part of the keyless CPU that is expected to last. Another tool's migration is not.</summary>
+    public double LastingKeyless { get; init; }
+
+    public LoadSplit Split { get; init; }
+
+    /// <summary>The costliest first.</summary>
+    public IReadOnlyList<CommandLoad> KeylessCommands { get; init; } = [];
+
+    /// <summary>Commands with keys that take a millisecond or more on average, the costliest first.</summary>
+    public IReadOnlyList<CommandLoad> SlowCommands { get; init; } = [];
+
+    public IReadOnlyList<CostlyKey> CostlyKeys { get; init; } = [];
+
+    /// <summary>The millicores of a replica's busiest slots.</summary>
+    public IReadOnlyDictionary<int, double> ReadSlots { get; init; } = new Dictionary<int, double>();
+
+    /// <summary>Why the slow log is not read; null if it is.</summary>
+    public string? NoSlowLog { get; init; }
+
+    /// <summary>Its main thread spins while it waits for I/O threads, and it does not say for how long.</summary>
+    public bool Spins { get; init; }
+
+    /// <summary>Of the last minute; null if unknown.</summary>
+    public RoundTrip? RoundTrip { get; init; }
+
+    /// <summary>The most memory that it has held since its start.</summary>
+    public long PeakBytes { get; init; }
+
+    /// <summary>Commands without a key take much of its capacity. On an idle server they are all there is, and do not matter.</summary>
+    public bool HasKeylessLoad(NodeCapacity capacity) => LastingKeyless >= 0.3 * capacity.CpuMillicores;
+
+    /// <summary>They take more than its slots do, so moving slots is no remedy.</summary>
+    public bool IsMostlyKeyless(NodeCapacity capacity) => HasKeylessLoad(capacity) && LastingKeyless > Cpu?.Total / 2;
+}

@@ -1,0 +1,39 @@
+using System.Collections.Frozen;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>What a command's name says about its keys. Names are those of INFO commandstats, such as "cluster|nodes".</summary>
+internal static class CommandKinds
+{
+    private static readonly FrozenSet<string> Keyless = FrozenSet.Create(
+        StringComparer.OrdinalIgnoreCase,
+        "acl", "asking", "auth", "bgrewriteaof", "bgsave", "client", "cluster", "command", "commandlog", "config", "dbsize", "debug", "echo",
+        "flushall", "flushdb", "function", "hello", "hotkeys", "info", "keys", "lastsave", "latency", "lolwut", "memory", "migrate",
+        "module", "monitor", "ping", "psubscribe", "psync", "publish", "pubsub", "punsubscribe", "quit", "randomkey", "readonly",
+        "readwrite", "replconf", "reset", "restore-asking", "role", "save", "scan", "script", "select", "slowlog", "subscribe", "sync",
+        "time", "unsubscribe", "wait", "waitaof");
+
+    /// <summary>Its cost stays on the server when slots leave. A search index spans all of them.</summary>
+    public static bool IsKeyless(string command) =>
+        Keyless.Contains(command.Split('|')[0]) || command.StartsWith("ft.", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>ShardConsole's own polls send it in large batches.</summary>
+    public static bool IsBatched(string command) => command is "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage";
+
+    /// <summary>It moves slots key by key.</summary>
+    public static bool IsMigration(string command) => command is "migrate" or "restore-asking" or "cluster|setslot";
+
+    /// <summary>The index of a request's first key; -1 without one. Other arguments may be passwords, and must never be kept.</summary>
+    /// <param name="words">The request's first words, in upper case.</param>
+    public static int KeyPosition(List<string> words) => (words switch
+    {
+        ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO", _, var keys, ..] => keys == "0" ? -1 : 3,
+        ["XREAD" or "XREADGROUP", ..] => words.IndexOf("STREAMS") is > 0 and var streams ? streams + 1 : -1,
+        ["BLMPOP" or "BZMPOP", ..] => 3,
+        ["BITOP" or "LMPOP" or "ZMPOP" or "SINTERCARD" or "ZDIFF" or "ZINTER" or "ZINTERCARD" or "ZUNION", ..] => 2,
+        ["OBJECT" or "XGROUP" or "XINFO", ..] => 2,
+        ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO", ..] => -1,
+        [var command, ..] when !IsKeyless(command) => 1,
+        _ => -1,
+    }) is var position && position < words.Count ? position : -1;
+}

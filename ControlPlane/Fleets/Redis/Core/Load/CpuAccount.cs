@@ -1,0 +1,42 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>Moving means of what a server's CPU is spent on, in millicores. Immutable.</summary>
+internal sealed record CpuAccount(
+    CpuParts Parts, IReadOnlyDictionary<string, double> Keyless, IReadOnlyDictionary<string, double> Slow,
+    IReadOnlyDictionary<int, double> ReadSlots)
+{
+    private const int MostEntries = 16;
+
+    /// <summary>An entry below this share of the server's CPU is dropped.</summary>
+    private const double LeastShare = 0.01;
+
+    /// <summary>The keyless commands that will go on. While slots move key by key, all of them may be that tool's.</summary>
+    public double LastingKeyless => Keyless.Keys.Any(CommandKinds.IsMigration) ? 0 : Keyless.Values.Sum();
+
+    /// <param name="before">Null at the first interval.</param>
+    /// <param name="readSlots">The microseconds of a replica's slots.</param>
+    /// <param name="weight">Of this interval, 0..1.</param>
+    public static CpuAccount After(CpuAccount? before, CpuSplit split, IEnumerable<(int, double)> readSlots, int intervalMs, double weight)
+    {
+        weight = before is null ? 1 : weight;
+        double Mean(double? old, double micros) => double.Lerp(old ?? 0, micros / intervalMs, weight);
+
+        var (slots, parts) = (split.Slots.Sum(), before?.Parts);
+        parts = new CpuParts(
+            Mean(parts?.Slots, slots - split.Replication), Mean(parts?.Keyless, Math.Max(0, split.Total - slots)),
+            Mean(parts?.Replication, split.Replication));
+        Dictionary<T, double> Means<T>(IReadOnlyDictionary<T, double>? old, IReadOnlyDictionary<T, double> micros)
+            where T : notnull => micros.Keys.Union(old?.Keys ?? [])
+            .Select(key => (key, Millicores: Mean(old?.GetValueOrDefault(key), micros.GetValueOrDefault(key))))
+            .Where(entry => entry.Millicores > LeastShare * weight * parts.Total).OrderByDescending(entry => entry.Millicores)
+            .Take(MostEntries).ToDictionary();
+
+        return new CpuAccount(
+            parts, Means(before?.Keyless, split.Keyless), Means(before?.Slow, split.Slow), Means(before?.ReadSlots, readSlots.ToDictionary()));
+    }
+
+    public static IReadOnlyList<CommandLoad> Ranked(IReadOnlyDictionary<string, double>? commands) =>
+        [.. commands?.OrderByDescending(command => command.Value).Select(command => new CommandLoad(command.Key, command.Value)) ?? []];
+}

@@ -1,0 +1,88 @@
+using MathNet.Numerics.LinearAlgebra;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>
+/// Finds out whose requests are pipelined. A server pays per read from a socket, and counts those reads only in total. Each slot's rate
+/// varies by chance, so a regression of that total on the slots' traffic over successive polls gives each one's reads. It starts from
+/// the server's mean, and leaves it only as far as the polls show a difference. Not safe for concurrent use.
+/// </summary>
+internal sealed class RoundTripFit
+{
+    private const int Polls = 60;
+
+    /// <summary>This many of the busiest slots get a coefficient of their own. The others share one.</summary>
+    private const int Fitted = 24;
+
+    /// <summary>A slot with less of a poll's requests is not remembered by itself.</summary>
+    private const double LeastShare = 0.003;
+
+    /// <summary>The prior's standard deviation, in reads per request.</summary>
+    private const double PriorSpread = 0.5;
+
+    /// <summary>The counters are not read at one instant, so this share of a poll's reads is noise at least.</summary>
+    private const double LeastNoise = 0.001;
+
+    private readonly Queue<Poll> polls = [];
+
+    /// <summary>Takes a poll, and divides its reads.</summary>
+    public double[] Divide(double reads, IReadOnlyList<Work> work)
+    {
+        var requests = work.Sum(w => w.Signal > 0 ? w.Requests : 0);
+        if (requests <= 0 || reads <= 0)
+        {
+            return new double[work.Count];
+        }
+
+        _ = polls.Count == Polls && polls.TryDequeue(out _);
+        polls.Enqueue(new Poll(reads, requests, [.. work.Where(w => w.Signal > 0 && w.Requests >= LeastShare * requests)]));
+
+        // The estimate of a slot's requests is noisy, so the regression uses its exact bytes at the window's mean size of a request.
+        var busiest = polls.SelectMany(poll => poll.Busy).GroupBy(w => w.Id)
+            .Select(same => (Id: same.Key, Requests: same.Sum(w => w.Requests), Signal: same.Sum(w => w.Signal)))
+            .OrderByDescending(slot => slot.Requests).Take(Fitted).Index()
+            .ToDictionary(slot => slot.Item.Id, slot => (Column: slot.Index, PerSignal: slot.Item.Requests / slot.Item.Signal));
+        var (rows, totals) = (Matrix<double>.Build.Dense(polls.Count, busiest.Count + 1), Vector<double>.Build.Dense(polls.Count));
+        foreach (var (row, poll) in polls.Index())
+        {
+            (totals[row], rows[row, busiest.Count]) = (poll.Reads, poll.Requests);
+            foreach (var slot in poll.Busy)
+            {
+                if (busiest.TryGetValue(slot.Id, out var own))
+                {
+                    rows[row, own.Column] = own.PerSignal * slot.Signal;
+                    rows[row, busiest.Count] -= slot.Requests;
+                }
+            }
+        }
+
+        var perRequest = Solve(rows, totals);
+        double[] weights =
+        [
+            .. work.Select(w => w.Signal <= 0 ? 0
+                : busiest.TryGetValue(w.Id, out var own) ? perRequest[own.Column] * own.PerSignal * w.Signal : perRequest[^1] * w.Requests),
+        ];
+        var sum = weights.Sum();
+        return Array.ConvertAll(weights, weight => reads * weight / sum);
+    }
+
+    // Ridge regression towards the mean. The noise is estimated from the residuals, so a poor fit stays near the mean.
+    private static double[] Solve(Matrix<double> rows, Vector<double> totals)
+    {
+        var mean = totals.Sum() / rows.RowSums().Sum();
+        var (gram, excess) = (rows.TransposeThisAndMultiply(rows), totals - (mean * rows.RowSums()));
+        var least = 25 + Math.Pow(LeastNoise * totals.Average(), 2);
+        var (noise, change) = (least + (excess.DotProduct(excess) / excess.Count), Vector<double>.Build.Dense(rows.ColumnCount));
+        for (var round = 0; round < 4; round++)
+        {
+            var factor = (gram + Matrix<double>.Build.DenseDiagonal(rows.ColumnCount, noise / (PriorSpread * PriorSpread))).Cholesky();
+            change = factor.Solve(rows.TransposeThisAndMultiply(excess));
+            var (residuals, free) = (excess - (rows * change), rows.RowCount - factor.Solve(gram).Trace());
+            noise = free < 1 ? noise : least + (residuals.DotProduct(residuals) / free);
+        }
+
+        return [.. change.Select(difference => Math.Max(0.01 * mean, mean + difference))];
+    }
+
+    private sealed record Poll(double Reads, double Requests, Work[] Busy);
+}

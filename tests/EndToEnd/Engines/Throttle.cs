@@ -1,0 +1,36 @@
+using System.Diagnostics;
+
+namespace ShardConsole.EndToEnd.Engines;
+
+/// <summary>Stops a server whenever it has used up its share of each 100 ms, as a cgroup's quota would. That needs no privilege.</summary>
+internal sealed class Throttle : IDisposable
+{
+    private const int PeriodMs = 100;
+
+    private readonly ManualResetEventSlim ending = new();
+    private readonly Thread thread;
+
+    public Throttle(EngineServer server, int millicores) => (thread = new Thread(() => Run(server, millicores))).Start();
+
+    public void Dispose()
+    {
+        ending.Set();
+        thread.Join();
+        ending.Dispose();
+    }
+
+    private void Run(EngineServer server, int millicores)
+    {
+        var (clock, start) = (Stopwatch.StartNew(), server.CpuMs);
+        while (!ending.Wait(1))
+        {
+            var periods = 1 + (clock.ElapsedMilliseconds / PeriodMs);
+            if (server.CpuMs - start > periods * PeriodMs * millicores / 1000.0)
+            {
+                server.Stall();
+                ending.Wait((int)(PeriodMs - (clock.ElapsedMilliseconds % PeriodMs)));
+                server.Resume();
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
+
+/// <summary>Three primaries and their replicas, in that order, on the hosts 10.0.0.N that a string of digits names.</summary>
+public sealed class PlacementTests
+{
+    private const long Giga = 1_000_000_000;
+
+    [Theory]
+    [InlineData("123231", null)]
+    [InlineData("111111", null)]
+    [InlineData("112221", null)]
+    [InlineData("113321", "Most primaries share a host: valkey-cli -h 10.0.0.2 -p 7004 CLUSTER FAILOVER")]
+    [InlineData("123132", "All copies share a host: valkey-cli -h 10.0.0.2 -p 7005 CLUSTER REPLICATE aaaaaaaa")]
+    public void An_avoidable_single_point_of_failure_is_a_problem_with_its_repair(string hosts, string? expected)
+    {
+        var topology = Cluster(hosts);
+
+        var problem = topology.Servers.SelectMany(server => ServerConditions.ProblemsOf(server, topology)).FirstOrDefault();
+
+        Assert.Equal(expected?.Split(": ")[0], problem?.Title);
+        Assert.Contains(expected?.Split(": ")[1] ?? "", problem?.Detail ?? "", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Stated_zones_count_and_the_longest_pattern_wins()
+    {
+        var topology = Cluster("123456").With(
+            [new("*") { Zone = "a", CpuMillicores = 200 }, new("10.0.0.4") { Zone = "b" }, new("*:7004") { Zone = "c" }],
+            [new("10.0.0.1:7000") { CpuMillicores = 500, MemoryBytes = Giga }]);
+
+        Assert.Equal("aaabca", string.Concat(topology.Servers.Select(server => server.Zone)));
+        Assert.Equal((200, Giga), (topology.Servers[0].Stated.CpuMillicores, topology.Servers[0].MemoryLimit));
+        Assert.Equal("Most primaries share a zone", ServerConditions.ProblemsOf(topology.Servers[0], topology).Single().Title);
+    }
+
+    [Theory]
+    [InlineData("123456", "", 16, LimitSource.Assumed)]
+    [InlineData("112233", "", 8, LimitSource.Host)]
+    [InlineData("111122", "maxmemory:12000000000", 4, LimitSource.Host)]
+    [InlineData("111122", "maxmemory:3000000000", 3, LimitSource.Maxmemory)]
+    [InlineData("111111", "used_memory:9000000000", 16, LimitSource.Assumed)]
+    internal void Servers_on_one_host_share_its_memory(string hosts, string info, double gigabytes, LimitSource source)
+    {
+        var topology = Cluster(hosts, info);
+
+        var (capacity, sources) = new ServerLimits(topology, new NodeCapacity(1000, 0, 0, Giga), 0.7, _ => 0).Of(topology.Servers[0], null);
+
+        Assert.Equal((gigabytes, source), (Math.Round((double)capacity.MemoryBytes / Giga, 3), sources.Memory));
+    }
+
+    [Fact]
+    public void Io_threads_of_an_older_Valkey_and_a_missing_CPU_time_are_named()
+    {
+        string TitleOf(string info) => Cluster("123456", info) is var topology
+            ? ServerConditions.ProblemsOf(topology.Servers[0], topology).Single().Title : "";
+
+        Assert.Equal(("CPU overstated", "CPU unknown"), (TitleOf("io_threads_active:1"), TitleOf("used_cpu_user:")));
+    }
+
+    [Theory]
+    [InlineData("", 100, null, "name")]
+    [InlineData("10.0.0.1; rm", 100, null, "name")]
+    [InlineData("*", 2000, null, "cpuMillicores: 2000")]
+    [InlineData("*", null, 512L, "memoryBytes: 512")]
+    [InlineData("*", null, null, "name: * states nothing")]
+    public void A_bad_rule_names_its_field(string name, int? cpu, long? memory, string expected) =>
+        Assert.StartsWith(expected, new ServerRule(name) { CpuMillicores = cpu, MemoryBytes = memory }.Problem(), StringComparison.Ordinal);
+
+    private static Topology Cluster(string hosts, string info = "")
+    {
+        static string Id(int node) => new((char)('a' + node), 40);
+        string Line(int node, int self) => $"{Id(node)} 10.0.0.{hosts[node]}:{7000 + node}@0 {(node == self ? "myself," : "")}" + (node < 3
+            ? $"master - 0 0 {node} connected {5461 * node}-{(node == 2 ? 16383 : (5461 * node) + 5460)}" : $"slave {Id(node - 3)} 0 0 0 connected");
+
+        var fields = "valkey_version:9.0.3 used_memory:1000000000 maxmemory:0 evicted_keys:0 rdb_bgsave_in_progress:0 master_repl_offset:0 "
+            + $"used_cpu_user:1 used_cpu_sys:1 total_system_memory:{16 * Giga} {info}";
+        NodeSnapshot[] snapshots =
+        [
+            .. hosts.Select((host, self) => new NodeSnapshot(
+                new ServerAddress($"10.0.0.{host}", 7000 + self), default, new ServerInfo(fields.Replace(' ', '\n')), true,
+                NodeEntry.ParseAll(string.Join('\n', hosts.Select((_, node) => Line(node, self)))),
+                new NodeSetup(MigrationDialect.Export, SlotStats.Enabled))),
+        ];
+        return Topology.Merge(snapshots, new HashSet<string>(), null)!;
+    }
+}
