@@ -109,9 +109,10 @@ internal static class PlanText
         }
 
         problem += MainCause(main, now, terms, withRemedy: true);
-        if (main.Resource != FindingResource.Memory && ServerOf(main, terms) is { Split: LoadSplit.Guess } server)
+        if (main.Resource != FindingResource.Memory && ServerOf(main, terms) is { Split: LoadSplit.Guess or LoadSplit.Learning } server)
         {
-            return ($"The load of the slots of {server.Node} is unknown: open a MONITOR window first.", problem);
+            var next = server.Split == LoadSplit.Guess ? "open a MONITOR window first" : "a few more polls have to show who pipelines";
+            return ($"The load of the slots of {server.Node} is unknown: {next}.", problem);
         }
 
         if (result.Findings.FirstOrDefault(f => f.Kind == FindingKind.HotSegment) is { } hot)

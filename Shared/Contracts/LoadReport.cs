@@ -32,7 +32,7 @@ public sealed record NodeUse(double CpuMillicores, long MemoryBytes, double Disk
 /// <param name="Gaps">Segments of the node without a valid measurement in the bucket.</param>
 public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
 {
-    /// <summary>A new sample of requests divides the load, so the earlier division is obsolete.</summary>
+    /// <summary>More is known about how the load divides among the slots, so the earlier division is obsolete.</summary>
     public bool IsResplit { get; init; }
 
     /// <summary>The slots of a primary, outside the gaps; empty for a replica.</summary>

@@ -10,6 +10,10 @@ internal enum LoadSplit
     [JsonStringEnumMemberName("counters")]
     Counters,
 
+    /// <summary>The same, but some clients pipeline, and a few more polls have to show which. No plan for load rests on it yet.</summary>
+    [JsonStringEnumMemberName("learning")]
+    Learning,
+
     /// <summary>By the requests of a recent MONITOR window.</summary>
     [JsonStringEnumMemberName("sample")]
     Sample,

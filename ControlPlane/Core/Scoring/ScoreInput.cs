@@ -34,7 +34,7 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     public bool IsMostlyKeyless { get; init; }
 
     /// <summary>No plan relieves its CPU or network, since moves would not help, or nobody knows which would.</summary>
-    public bool KeepsSlots => IsMostlyKeyless || Split == LoadSplit.Guess;
+    public bool KeepsSlots => IsMostlyKeyless || Split is LoadSplit.Guess or LoadSplit.Learning;
 
     /// <summary>It was throttled below its stated capacity, so it is no target.</summary>
     public bool IsThrottled { get; init; }

@@ -6,7 +6,7 @@ namespace ShardConsole.Bench;
 /// <summary>Compares what the control plane says of a server's CPU, and promises of a plan, with the kernel's CPU time.</summary>
 internal static class TruthBench
 {
-    private const double AloneSeconds = 3, WatchSeconds = 45, MeasureSeconds = 12;
+    private const double AloneSeconds = 3, WatchSeconds = 50, MeasureSeconds = 12;
 
     /// <summary>The stated capacity puts the busiest server here: above the comfort zone, and below saturation.</summary>
     private const double Busiest = 0.85;
@@ -70,10 +70,11 @@ internal static class TruthBench
 
         loads.ForEach(load => load.IsOn = true);
         var free = await cluster.MeasureAsync(AloneSeconds);
-        var capacity = Math.Min(1000, (int)(free[hot] / Busiest));
         using var quota = mix.ThrottlesThird ? CpuQuota.Apply([cluster.Servers[2].Id], (int)(Quota * free[2]), null) : null;
-        var console = await cluster.WatchAsync(capacity);
-        await Task.Delay(TimeSpan.FromSeconds(WatchSeconds - MeasureSeconds));
+        var console = await cluster.WatchAsync();
+        await Task.Delay(TimeSpan.FromSeconds(WatchSeconds - (2 * MeasureSeconds)));
+        var capacity = Math.Min(1000, (int)((await cluster.MeasureAsync(MeasureSeconds))[hot] / Busiest));
+        await console.PutAsync("/api/v1/settings", new { servers = new[] { new { name = "*", cpuMillicores = capacity } }, reason = "benchmark" });
         var before = await cluster.MeasureAsync(MeasureSeconds);
 
         var causes = await CausesAsync(console, cluster.NameOf(hot));
@@ -140,7 +141,7 @@ internal static class TruthBench
         }
 
         var without = await cluster.MeasureAsync(MeasureSeconds);
-        await cluster.WatchAsync(1000);
+        await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(MeasureSeconds));
         var percent = (await cluster.MeasureAsync(2 * MeasureSeconds)).Zip(without, (with, idle) => (with - idle) / 10).Max();
         Console.WriteLine($"\n{engine.Name}: watching costs a server up to {percent:0.00} % of a core.");

@@ -49,11 +49,11 @@ internal sealed class TruthCluster
     }
 
     /// <summary>Starts a control plane with default settings that may move slots.</summary>
-    public async Task<ConsoleClient> WatchAsync(int millicores)
+    public async Task<ConsoleClient> WatchAsync()
     {
         var folder = Path.Combine(Peer.Folder, $"console-{Ports[0]}");
-        string[] flags = ["--data", folder, "--port", "0", "--fleet", "redis", "--redis", NameOf(0), "--node-cpu", $"{millicores}"];
+        string[] flags = ["--data", folder, "--port", "0", "--fleet", "redis", "--redis", NameOf(0), "--allow-moves"];
         return cleanup.Add(await ConsoleClient.StartAsync(
-            ["dotnet", .. Peer.Product("ControlPlane", [.. flags, "--allow-moves"])], folder, TimeProvider.System, p => cleanup.Add(p)));
+            ["dotnet", .. Peer.Product("ControlPlane", flags)], folder, TimeProvider.System, p => cleanup.Add(p)));
     }
 }

@@ -27,6 +27,7 @@ internal static class HeatCauses
         [
             total is not null ? null : node.Health == NodeHealth.Alive ? "Its CPU is not measured." : "It does not respond.",
             account?.Split == LoadSplit.Guess ? $"The load of its slots is unknown. Open {HeatText.MonitorWindow}." : null,
+            account?.Split == LoadSplit.Learning ? "Some clients pipeline. The shares are rough until a few more polls show which." : null,
             account?.Spins == true ? "Its main thread spins while it waits for I/O threads, so its CPU is overstated." : null,
             account?.NoSlowLog is { } why && why != keys.Unknown ? $"The keys of slow commands are unknown. {why}" : null,
             keys.Unknown,

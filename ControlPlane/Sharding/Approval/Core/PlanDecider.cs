@@ -57,7 +57,8 @@ internal static class PlanDecider
         var isCorrected = scores.Outlook.Lowered.Except(before?.Scores.Outlook.Lowered ?? []).Any()
             || scores.MeasuredOverloads.Except(before?.Scores.MeasuredOverloads ?? []).Any(over => over.IsUnforeseen || over.IsSaturated);
         var isReleased = before?.Restraints.Except(now.Restraints).Any() == true
-            || before?.Scores.Rising.Except(scores.Rising).Any() == true;
+            || before?.Scores.Rising.Except(scores.Rising).Any() == true
+            || (before is not null && Keeping(before.Scores).Except(Keeping(scores)).Any());
 
         // People could not follow a plan a minute, so only a policy gets one for an overload that lasts.
         var lasts = scores.IsOverNow && values.AutoApply && values.Policies.Any(policy => policy.Enabled)
@@ -188,6 +189,8 @@ internal static class PlanDecider
                 Basis = result.Basis,
             };
     }
+
+    private static IEnumerable<NodeId> Keeping(ScoreBoard scores) => scores.Members.Where(m => m.KeepsSlots).Select(m => m.Member.Id);
 
     private static bool Offloads(Plan plan, NodeId node, PlanningInput input) =>
         plan.Moves.Any(move => LeaderOf(move.From, input) == node) || plan.Transfers.Any(transfer => transfer.From == node);

@@ -23,7 +23,15 @@ internal sealed class RoundTripFit
     /// <summary>The counters are not read at one instant, so this share of a poll's reads is noise at least.</summary>
     private const double LeastNoise = 0.001;
 
+    private const int LeastPolls = 6;
+
+    /// <summary>With more reads per request than this, no client pipelines enough to matter.</summary>
+    private const double Unpipelined = 0.7;
+
     private readonly Queue<Poll> polls = [];
+
+    /// <summary>Some clients pipeline, and there were too few polls to tell which.</summary>
+    public bool IsLearning => polls.Count < LeastPolls && polls.Sum(poll => poll.Reads) < Unpipelined * polls.Sum(poll => poll.Requests);
 
     /// <summary>Takes a poll, and divides its reads.</summary>
     public double[] Divide(double reads, IReadOnlyList<Work> work)

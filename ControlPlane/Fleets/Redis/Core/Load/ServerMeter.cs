@@ -40,13 +40,15 @@ internal sealed class ServerMeter(double meanSeconds)
         var cpu = CpuSplit.Of(before!.Info, now.Info, hasCounters ? deltas : null, fit);
         var isSampled = !hasCounters && hints.Sample is { } window && deltas.Any(slot => window.Weights.ContainsKey(slot.Slot));
         var report = LoadReports.Of(before, server, shard, view, isSampled ? hints : hints with { Sample = null }, deltas, cpu);
-        report = report with { Polled = report.Polled! with { IsResplit = isSampled && !ReferenceEquals(hints.Sample, sample) } };
+        var isResplit = Split == LoadSplit.Learning || (isSampled && !ReferenceEquals(hints.Sample, sample));
+        report = report with { Polled = report.Polled! with { IsResplit = isResplit } };
 
         var read = cpu.Slots.Sum() is > 0 and var all ? 1 - (cpu.Replication / all) : 0;
         var readSlots = deltas.Zip(cpu.Slots, (slot, micros) => (slot.Slot, Micros: read * micros))
             .Where(slot => hasCounters && !server.Line.IsPrimary && slot.Micros > 0);
         Cpu = CpuAccount.After(Cpu, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-report.BucketMs / 1000.0 / meanSeconds));
-        Split = hasCounters ? LoadSplit.Counters : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;
+        Split = hasCounters ? fit.IsLearning ? LoadSplit.Learning : LoadSplit.Counters
+            : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;
         Scripts = Scripts.After(report.Status.Use.CpuMillicores, cpu.Keyless[CommandLoad.Scripts] / report.BucketMs);
         sample = hints.Sample;
         return Report = report;

@@ -13,6 +13,7 @@ public sealed class ServerTraitTests
     [Theory]
     [InlineData(LoadSplit.Counters, false, true)]
     [InlineData(LoadSplit.Sample, false, true)]
+    [InlineData(LoadSplit.Learning, false, false)]
     [InlineData(LoadSplit.Guess, false, false)]
     [InlineData(LoadSplit.Counters, true, false)]
     internal void No_plan_rests_on_key_counts_or_answers_load_without_a_key(LoadSplit split, bool isKeyless, bool plans) => Assert.Equal(

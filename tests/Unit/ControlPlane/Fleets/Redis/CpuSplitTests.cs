@@ -25,6 +25,7 @@ public sealed class CpuSplitTests
 
             var split = Split(truth.Sum(), trips.Sum() + random.Next(-10, 10), slots, $"get:calls={calls.Sum()},usec={calls.Sum() / 2}", fit);
 
+            Assert.Equal(poll < 5, fit.IsLearning);
             error = split.Slots.Select((micros, i) => Math.Abs(micros - truth[i]) / truth.Sum()).Max();
         }
 
