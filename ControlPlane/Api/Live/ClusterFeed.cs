@@ -111,7 +111,7 @@ internal sealed partial class ClusterFeed(
 
     // A record compares its lists by reference.
     private static bool IsSame(PlanSummary one, PlanSummary other) =>
-        one with { HotSpots = other.HotSpots } == other && one.HotSpots.SequenceEqual(other.HotSpots);
+        one with { HotSpots = other.HotSpots, Warnings = other.Warnings } == other && one.HotSpots.SequenceEqual(other.HotSpots);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Pushing an update to the hub failed; the next update will include it")]
     private static partial void Failed(ILogger logger, Exception exception);

@@ -74,6 +74,12 @@ internal sealed record Outlook(
             // A predicted peak that has not come must not hide a real one on the shard's other segments.
             raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => owned.Of(id).GroupBy(correction.Peaking.Contains)
                 .Count(part => MaybeRaise(field, [.. part], correction.Measured, input.Now + lasts, noise)) > 0));
+
+            // Clients' reads on a replica rise and fall without its primary's load.
+            var read = input.Members.Where(member => member is { IsPrimary: false, ReadShare: > 0 }).Select(m => m.Member.Id).ToHashSet();
+            raised.AddRange(input.Map.Shards.Where(shard => shard.Replicas.Any(read.Contains)).Select(shard => shard.Id)
+                .Where(id => MaybeRaise(field, owned.Of(id), correction.Measured, input.Now + lasts, noise, LoadRole.Follow))
+                .Except([.. raised]));
         }
 
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);
@@ -134,27 +140,31 @@ internal sealed record Outlook(
 
     // Holds a shard at its measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus may
     // be the predicted peak arriving early.
-    private static bool MaybeRaise(LoadField field, int[] segments, MeasuredLoad measured, DateTimeOffset until, double noise)
+    private static bool MaybeRaise(
+        LoadField field, int[] segments, MeasuredLoad measured, DateTimeOffset until, double noise, LoadRole of = LoadRole.Lead)
     {
         double Demand(LoadRole role, int segment, int step) => measured.Demand(role, segment) ?? field.Means(role, segment)[step];
 
-        var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
-        if (segments.Sum(segment => Demand(LoadRole.Lead, segment, 0)) <= forecast.Mean(0) + noise)
+        var forecast = LoadSum.Of(field, of, segments);
+        if (segments.Sum(segment => Demand(of, segment, 0)) <= forecast.Mean(0) + noise)
         {
             return false;
         }
 
         foreach (var step in Enumerable.Range(0, field.StepsBefore(until)))
         {
-            var (demand, mean, score) = (segments.Sum(s => Demand(LoadRole.Lead, s, step)), forecast.Mean(step), forecast.Score(step));
+            var (demand, mean, score) = (segments.Sum(s => Demand(of, s, step)), forecast.Mean(step), forecast.Score(step));
 
             // The margin shrinks as the mean rises, so that the score is the larger of the demand and the forecast's score.
             var margin = score > demand ? (float)((score - demand) / (score - mean)) : 0;
             foreach (var segment in demand > mean ? segments : [])
             {
-                field.SetMean(LoadRole.Lead, segment, step, Demand(LoadRole.Lead, segment, step));
                 field.SetMean(LoadRole.Follow, segment, step, Demand(LoadRole.Follow, segment, step));
-                field.ScaleSpread(segment, step, margin);
+                if (of == LoadRole.Lead)
+                {
+                    field.SetMean(LoadRole.Lead, segment, step, Demand(LoadRole.Lead, segment, step));
+                    field.ScaleSpread(segment, step, margin);
+                }
             }
         }
 

@@ -44,6 +44,27 @@ public sealed class ServerTraitTests
         Assert.Equal(new Need(5, CapacityLimit.ReplicaCpu), need);
     }
 
+    [Fact]
+    public void Reads_that_nobody_forecast_raise_a_replicas_outlook_at_once() =>
+        Assert.Equal(600, Replicated("1234567890", 1, isForecast: false).Nodes[5].PerStep[0], 3);
+
+    [Theory]
+    [InlineData("a", 3)]
+    [InlineData("b", 2)]
+    public void A_move_within_a_host_is_no_relief_for_its_memory(string secondHost, int target)
+    {
+        const float Mega = 1 << 20;
+        float[] none = new float[6], data = [300 * Mega, 300 * Mega, 200 * Mega, 100 * Mega, 0, 200 * Mega];
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3, Use = n => new(0, (n == 1 ? 900L : n == 2 ? 0 : 200) << 20, 0, 0) };
+        var input = cluster.With(1, 1, 1, 1, 1).With(2, 1).With(3, 1).Input();
+        MemberLoad Placed(MemberLoad member, int n) => member with { Host = n == 0 ? "a" : n == 1 ? secondHost : "c", Shared = [NodeResource.Memory] };
+        var board = Scorer.Run(input with { Members = [.. input.Members.Select(Placed)], Bytes = new(none, none, data, []) }, Scoring);
+
+        var plan = Planner.Run(new PlanningInput(ClusterCase.Now, board, [.. data.Select(size => (long)size)]), new PlanningOptions()).Plan;
+
+        Assert.Equal([ClusterCase.Shard(target)], plan!.Moves.Select(move => move.To).Distinct());
+    }
+
     [Theory]
     [InlineData(1, 0.7)]
     [InlineData(0, 0.1)]
@@ -65,7 +86,7 @@ public sealed class ServerTraitTests
     }
 
     // Five primaries at 10 %, and then their replicas at 60 %.
-    private static ScoreBoard Replicated(string hosts, double readShare)
+    private static ScoreBoard Replicated(string hosts, double readShare, bool isForecast = true)
     {
         var cluster = new ClusterCase { Nodes = 10, Shards = 5, FollowerRatio = 6 };
         var input = Enumerable.Range(0, 50).Aggregate(cluster, (all, segment) => all.With(1 + (segment / 10), 10)).Input();
@@ -73,6 +94,7 @@ public sealed class ServerTraitTests
         return Scorer.Run(
             input with
             {
+                FollowerCpu = isForecast ? input.FollowerCpu : null,
                 Map = input.Map with { Shards = [.. input.Map.Shards.Select(WithReplica)] },
                 Members = [.. input.Members.Select((m, n) => m with { IsPrimary = n < 5, ReadShare = readShare, Host = $"{hosts[n]}" })],
             },
