@@ -75,7 +75,8 @@ internal static class HeatText
     }
 
     /// <summary>"slots 31 %, without a key 64 %, replication 1 %" of its capacity.</summary>
-    public static string? Parts(ServerExplanation server) => (server.Cpu, (double)server.Capacity.CpuMillicores) is ({ } cpu, > 0 and var all)
+    public static string? Parts(ServerExplanation server) =>
+        (server.Cpu, (double)server.Capacity.CpuMillicores) is ({ } cpu, > 0 and var all)
         ? $"slots {Words.Percent(cpu.Slots / all)}, without a key {Words.Percent(cpu.Keyless / all)}, "
             + $"replication {Words.Percent(cpu.Replication / all)}" : null;
 

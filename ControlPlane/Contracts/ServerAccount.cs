@@ -32,7 +32,8 @@ internal enum LimitSource
 internal sealed record LimitSources(LimitSource Cpu, LimitSource Memory, LimitSource Network)
 {
     internal IReadOnlyList<NodeResource> Shared =>
-        [.. new[] { NodeResource.Memory, NodeResource.Network }.Where(r => (r == NodeResource.Memory ? Memory : Network) == LimitSource.Host)];
+        [.. new[] { NodeResource.Memory, NodeResource.Network }
+            .Where(r => (r == NodeResource.Memory ? Memory : Network) == LimitSource.Host)];
 }
 
 /// <summary>A server's CPU in millicores. The sum is measured, and its division is estimated.</summary>

@@ -37,7 +37,7 @@ internal sealed class ScalingOptions
     /// <summary>The price of one server for an hour, in any currency; 0 shows no money.</summary>
     public double ServerHourPrice { get; set; }
 
-    /// <summary>Model minutes to start and join a server, 0..1440. Measured times replace it after the first scale-out.</summary>
+    /// <summary>Model minutes to start and join a server, 0..1440. Measured times replace it; for an owner, only longer ones.</summary>
     public double StartMinutes { get; set; } = 10;
 
     /// <summary>

@@ -16,7 +16,8 @@ internal static class DiagnosisEndpoints
     {
         api.MapGet("/doctor", CheckAsync).WithTags("cluster").WithName("GetDoctor")
             .WithSummary("Check the setup of every Valkey or Redis server, and list problems with their fixes")
-            .WithDescription("Changes nothing. A finding's level is what it affects: clients, watching or moves. A risk is an unknown limit, "
+            .WithDescription(
+                "Changes nothing. A finding's level is what it affects: clients, watching or moves. A risk is an unknown limit, "
                 + "and a note affects nothing.")
             .Produces<DoctorReport>().ProducesProblem(409);
         api.MapGet("/migrations/checks", ListChecks).WithTags("migrations").WithName("ListMigrationChecks")

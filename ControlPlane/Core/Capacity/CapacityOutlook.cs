@@ -103,12 +103,16 @@ internal static class CapacityOutlook
         var shared = Enumerable.Range(step * board.Field.FactorCount, board.Field.FactorCount)
             .Sum(at => Math.Pow(segments.Sum(segment => board.Field.Loadings(LoadRole.Follow, segment)[at]), 2));
         return means.Sum() is not (> 0 and var total) ? null : new Spread(means, board, isSplitByCount).Over(
-            new Demand(CapacityLimit.ReplicaCpu, room, total) { SharedMargin = board.Field.Deviations * Math.Sqrt(variance + shared) / total });
+            new Demand(CapacityLimit.ReplicaCpu, room, total)
+            {
+                SharedMargin = board.Field.Deviations * Math.Sqrt(variance + shared) / total,
+            });
     }
 
     // The median, unless smaller servers pull the mean below it.
     private static double TypicalCpu(List<MemberLoad> nodes) => Math.Min(
-        Median(nodes.Select(node => (double)node.Member.Capacity.CpuMillicores)), nodes.Average(node => node.Member.Capacity.CpuMillicores));
+        Median(nodes.Select(node => (double)node.Member.Capacity.CpuMillicores)),
+        nodes.Average(node => node.Member.Capacity.CpuMillicores));
 
     // A full cache is no overload and asks for no growth, but fewer primaries would evict what it holds.
     private static Demand? CacheOf(List<MemberLoad> primaries)

@@ -29,7 +29,8 @@ internal sealed record DomainLoss(LossOutcome Outcome, string Name, double Utili
             if (hit.Exists(shard => shard.Replicas.Count(left.Contains) is var copies
                 && (isRaft ? 2 * copies <= shard.Replicas.Length : copies == 0 || 2 * electors <= shards.Count)))
             {
-                losses.Add(new DomainLoss(LossOutcome.Unavailable, domain.Key, double.NaN, members[domain.First().Member.Id].Second.PeakAt));
+                losses.Add(
+                    new DomainLoss(LossOutcome.Unavailable, domain.Key, double.NaN, members[domain.First().Member.Id].Second.PeakAt));
                 continue;
             }
 
@@ -42,9 +43,11 @@ internal sealed record DomainLoss(LossOutcome Outcome, string Name, double Utili
                 double LoadAt(int k) =>
                     score.PerStep[k] + sums.Sum(sum => (sum.change.Lead * sum.Lead.Score(k)) + (sum.change.Follow * sum.Follow.Score(k)));
 
-                var (step, load) = Enumerable.Range(0, board.Field.StepCount).Select(k => (k, Load: traffic(k) * LoadAt(k))).MaxBy(p => p.Load);
+                var (step, load) = Enumerable.Range(0, board.Field.StepCount).Select(k => (k, Load: traffic(k) * LoadAt(k)))
+                    .MaxBy(p => p.Load);
                 var ratio = node.Member.Capacity.CpuMillicores is > 0 and var capacity ? load / capacity : double.NaN;
-                losses.Add(new DomainLoss(ratio > 1 ? LossOutcome.Saturates : LossOutcome.Survives, domain.Key, ratio, board.Field.Starts[step]));
+                losses.Add(
+                    new DomainLoss(ratio > 1 ? LossOutcome.Saturates : LossOutcome.Survives, domain.Key, ratio, board.Field.Starts[step]));
             }
         }
 

@@ -111,7 +111,8 @@ internal sealed class StatefulSetProvisioner : IProvisioner, IDisposable
             .OrderByDescending(found => (PortNames.Contains(found.Port!.Name), found.Port.ContainerPort == DefaultPort))
             .FirstOrDefault((pod.Spec.Containers[0], null));
         decimal? Limit(string resource) =>
-            container.Resources?.Limits?.TryGetValue(resource, out var limit) == true && limit!.ToDecimal() is > 0 and var value ? value : null;
+            container.Resources?.Limits?.TryGetValue(resource, out var limit) == true && limit!.ToDecimal() is > 0 and var value
+                ? value : null;
 
         return new ServerRule(new IPEndPoint(IPAddress.Parse(ip), port?.ContainerPort ?? DefaultPort).ToString())
         {

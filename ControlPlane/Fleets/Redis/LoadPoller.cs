@@ -5,14 +5,13 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Load.Intake;
-using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Reports the difference between two polls of each server to the sink. One caller at a time.</summary>
 internal sealed partial class LoadPoller(
-    ILoadSink sink, KeySizes sizes, KeyNameSampler names, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs, Prober prober,
-    RedisOptions options, IntakeOptions intake, ILogger<LoadPoller> log)
+    ILoadSink sink, KeySizes sizes, KeyNameSampler names, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs,
+    Prober prober, RedisOptions options, IntakeOptions intake, ILogger<LoadPoller> log)
 {
     private const int MostAlerts = 3;
 
@@ -56,7 +55,8 @@ internal sealed partial class LoadPoller(
         return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports))
         {
             Servers = polled.ToDictionary(p => p.Server.Id, p => ReadingOf(p.Server, view.At)),
-            Alerts = [.. polled.Select(p => ScriptTime.Alert(p.Server.Name, meters[p.Server.Id].Scripts)).OfType<FleetAlert>().Take(MostAlerts)],
+            Alerts =
+                [.. polled.Select(p => ScriptTime.Alert(p.Server.Name, meters[p.Server.Id].Scripts)).OfType<FleetAlert>().Take(MostAlerts)],
         };
     }
 

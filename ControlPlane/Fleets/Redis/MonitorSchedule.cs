@@ -4,7 +4,8 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Runs short MONITOR windows, if the setting monitorEveryMinutes allows them.</summary>
-internal sealed partial class MonitorSchedule(RedisFleet fleet, Func<SettingsValues> settings, TimeProvider time, ILogger<MonitorSchedule> log)
+internal sealed partial class MonitorSchedule(
+    RedisFleet fleet, Func<SettingsValues> settings, TimeProvider time, ILogger<MonitorSchedule> log)
     : BackgroundService
 {
     /// <summary>About 10,000 small requests per primary.</summary>
@@ -19,7 +20,8 @@ internal sealed partial class MonitorSchedule(RedisFleet fleet, Func<SettingsVal
         using var timer = new PeriodicTimer(Tick, time);
         for (long? last = null; await timer.WaitForNextTickAsync(stopping);)
         {
-            if (settings().MonitorEveryMinutes is > 0 and var minutes && (last is not { } at || time.GetElapsedTime(at).TotalMinutes >= minutes)
+            if (settings().MonitorEveryMinutes is > 0 and var minutes
+                && (last is not { } at || time.GetElapsedTime(at).TotalMinutes >= minutes)
                 && await fleet.CaptureAsync(Short, stopping) is [_, ..] results)
             {
                 last = time.GetTimestamp();

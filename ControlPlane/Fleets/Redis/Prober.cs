@@ -53,7 +53,8 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
             {
                 lock (gate)
                 {
-                    trips.Add(time.GetUtcNow(), round.Where(p => p.Took is not null).ToDictionary(p => p.Id, p => p.Took!.Value.TotalMilliseconds));
+                    trips.Add(time.GetUtcNow(),
+                        round.Where(p => p.Took is not null).ToDictionary(p => p.Id, p => p.Took!.Value.TotalMilliseconds));
                 }
             }
         }

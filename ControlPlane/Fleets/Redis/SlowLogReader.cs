@@ -29,7 +29,8 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
     public IReadOnlyList<CostlyKey> KeysOf(Server server) => servers.GetValueOrDefault(server.Id)?.Found.Keys ?? [];
 
     /// <summary>Why a server's slow log is not read; null if it is.</summary>
-    public string? WhyUnread(Server server) => options.NoKeyNames ? IntakeOptions.KeyNamesOff : servers.GetValueOrDefault(server.Id)?.Slow.Refusal;
+    public string? WhyUnread(Server server) =>
+        options.NoKeyNames ? IntakeOptions.KeyNamesOff : servers.GetValueOrDefault(server.Id)?.Slow.Refusal;
 
     /// <summary>Takes the size of a key from a sample of the stored ones. Safe for concurrent use.</summary>
     public void Weigh(Server server, KeyName name, long bytes, DateTimeOffset now)
@@ -53,7 +54,8 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
             var large = !info.IsValkey || info.Release < new Version(8, 1) ? []
                 : await logs.Large.ReadAsync(count => connection.AskAsync("COMMANDLOG", "GET", count, "large-reply"), info, now);
             var elapsed = now - logs.At;
-            logs.Found.Add(slow, large, Math.Max(1, elapsed.TotalMilliseconds), 1 - Math.Exp(-elapsed.TotalSeconds / options.LiveSeconds), now);
+            logs.Found.Add(
+                slow, large, Math.Max(1, elapsed.TotalMilliseconds), 1 - Math.Exp(-elapsed.TotalSeconds / options.LiveSeconds), now);
             logs.At = now;
 
             // A replica would redirect the question.

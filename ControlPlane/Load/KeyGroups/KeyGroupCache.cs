@@ -88,7 +88,8 @@ internal sealed class KeyGroupCache
             {
                 var isNew = !cells.ContainsKey(slot.Slot);
                 var cell = At(slot.Slot);
-                cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, isNew || taken.Polled!.IsResplit ? 1 : weight) };
+                var ofNew = isNew || taken.Polled!.IsResplit ? 1 : weight;
+                cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, ofNew) };
                 cell.Stored = slot.Keys > 0 ? cell.Stored : [];
             }
 

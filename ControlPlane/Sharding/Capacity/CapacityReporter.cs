@@ -139,7 +139,8 @@ internal sealed class CapacityReporter(
 
     private DateTimeOffset? FirstShort(CapacityLimit resource, IEnumerable<StepDemand> steps) => steps
         .Where(step => step.Resources.Any(demand =>
-            (demand.Resource == CapacityLimit.ReplicaCpu ? CapacityLimit.Cpu : demand.Resource) == resource && demand.Primaries() > rules.Present))
+            (demand.Resource == CapacityLimit.ReplicaCpu ? CapacityLimit.Cpu : demand.Resource) == resource
+                && demand.Primaries() > rules.Present))
         .Select(step => (DateTimeOffset?)(step.Start > now ? step.Start : now)).FirstOrDefault();
 
     private CapacitySavings? Savings(double price)

@@ -79,7 +79,7 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningIn
             .Select(rule => $"The drain fails a safety check: {rule}.").FirstOrDefault();
         var overload = after.HotSpots(steps).FirstOrDefault(spot => after.Peak(spot, steps) > after.Baseline.Peak(spot, steps) + 1e-6);
         return new ResizeMoves(
-            plan, findings with { Nodes = [.. shown] },
+            plan, (findings with { Nodes = [.. shown] }).In(state, plan),
             obstacle ?? (drains ? MoveGuard.FewerCopiesOf(fleet, plan.Hash, plan)?.Reason : null),
             overload is null ? null : $"{overload.Name} would reach {Words.Figure(overload, after.Peak(overload, steps))}.");
     }

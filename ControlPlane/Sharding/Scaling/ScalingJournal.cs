@@ -55,9 +55,10 @@ internal sealed class ScalingJournal(
     {
         var limits = fleet.State.Limits;
         var nodeRate = Math.Clamp(limits.NodeBytesPerSecond, 1, settings.Now.Planning.CopyBytesPerSecond);
-        return clock.ToModel(TimeSpan.FromSeconds(record.LeadSeconds(
-            volume, Math.Max(MinStartSeconds, clock.ToReal(TimeSpan.FromMinutes(options.StartMinutes)).TotalSeconds), nodeRate,
-            Math.Clamp(limits.ClusterBytesPerSecond, 1, Math.Max(1, limits.MaxConcurrentMoves) * nodeRate))));
+        var stated = Math.Max(MinStartSeconds, clock.ToReal(TimeSpan.FromMinutes(options.StartMinutes)).TotalSeconds);
+        var lead = record.LeadSeconds(
+            volume, stated, nodeRate, Math.Clamp(limits.ClusterBytesPerSecond, 1, Math.Max(1, limits.MaxConcurrentMoves) * nodeRate));
+        return clock.ToModel(TimeSpan.FromSeconds(options.HasOwner ? Math.Max(lead, record.OwnerLeadSeconds(volume, stated)) : lead));
     }
 
     /// <summary>Reads the record again if a save failed, since the database may have committed it all the same.</summary>

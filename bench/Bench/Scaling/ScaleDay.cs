@@ -123,7 +123,7 @@ internal sealed class ScaleDay(int days, bool isNoise, bool byOwner)
             return ["--provision-command", Script, "--max-primaries", "8"];
         }
 
-        // An operator states how long the owner takes, until a resize has been measured.
+        // An operator states how long the owner takes.
         Environment.SetEnvironmentVariable("SHARDCONSOLE_Scaling__StartMinutes", $"{3 * OwnerClock}");
         Environment.SetEnvironmentVariable("SERVERS_PROGRAM", redis.Program);
         Environment.SetEnvironmentVariable("RESIZE_CLI", redis.Cli);

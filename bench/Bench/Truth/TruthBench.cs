@@ -20,7 +20,8 @@ internal static class TruthBench
     {
         var only = Given.Only("One mix, or idle: the cost of watching", [.. Mix.All.Select(mix => mix.Name), "idle"]);
         var engine = Given.Text("--engine", "", "Only Valkey or only Redis").AcceptOnlyFromAmong("valkey", "redis");
-        var command = new Command("truth", "The model of a server, and the promises of plans, against the kernel's CPU time.") { only, engine };
+        var command =
+            new Command("truth", "The model of a server, and the promises of plans, against the kernel's CPU time.") { only, engine };
         command.SetAction((given, _) => RunAsync(given.GetValue(only), given.GetValue(engine)!));
         return command;
     }
@@ -49,8 +50,10 @@ internal static class TruthBench
 
         var harmful = results.Count(result => result.IsHarmful);
         Console.WriteLine(
-            $"RESULT truth attribution_error={results.Max(r => (double?)r.AttributionError):0} promise_error={results.Max(r => r.PromiseError):0} "
-            + $"harmful_plans={harmful} plans={results.Count(r => r.PromiseError is not null)} watch_percent={watching.Max(w => (double?)w):0.00}");
+            $"RESULT truth attribution_error={results.Max(r => (double?)r.AttributionError):0} "
+            + $"promise_error={results.Max(r => r.PromiseError):0} "
+            + $"harmful_plans={harmful} plans={results.Count(r => r.PromiseError is not null)} "
+            + $"watch_percent={watching.Max(w => (double?)w):0.00}");
         return harmful == 0 && watching.TrueForAll(percent => percent < 1) ? 0 : 1;
     }
 
@@ -74,7 +77,8 @@ internal static class TruthBench
         var console = await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(WatchSeconds - (2 * MeasureSeconds)));
         var capacity = Math.Min(1000, (int)((await cluster.MeasureAsync(MeasureSeconds))[hot] / Busiest));
-        await console.PutAsync("/api/v1/settings", new { servers = new[] { new { name = "*", cpuMillicores = capacity } }, reason = "benchmark" });
+        await console.PutAsync(
+            "/api/v1/settings", new { servers = new[] { new { name = "*", cpuMillicores = capacity } }, reason = "benchmark" });
         var before = await cluster.MeasureAsync(MeasureSeconds);
 
         var causes = await CausesAsync(console, cluster.NameOf(hot));
@@ -95,17 +99,21 @@ internal static class TruthBench
 
         var after = await cluster.MeasureAsync(MeasureSeconds);
         var limits = (await console.GetAsync("/api/v1/nodes")).EnumerateArray()
-            .ToDictionary(node => $"{node.GetProperty("name")}", node => node.GetProperty("capacity").GetProperty("cpuMillicores").GetInt32());
-        var promises = plan.GetProperty("nodes").EnumerateArray().ToDictionary(n => $"{n.GetProperty("name")}", n => n.GetProperty("after"));
+            .ToDictionary(
+                node => $"{node.GetProperty("name")}", node => node.GetProperty("capacity").GetProperty("cpuMillicores").GetInt32());
+        var promises = plan.GetProperty("nodes").EnumerateArray()
+            .ToDictionary(n => $"{n.GetProperty("name")}", n => n.GetProperty("after"));
         double[] promised = [.. after.Select((_, i) => promises[cluster.NameOf(i)].GetDouble() * limits[cluster.NameOf(i)])];
         Console.WriteLine(
             $"  before: {Percents(before, capacity)}; promised: {Percents(promised, capacity)}; after: {Percents(after, capacity)}");
 
         // A server at its quota cannot get busier, so what it was given counts.
         var isGiven = mix.ThrottlesThird && plan.GetProperty("moves").EnumerateArray()
-            .Any(move => $"{plan.GetProperty("primaries").GetProperty($"{move.GetProperty("move").GetProperty("to")}")}" == cluster.NameOf(2));
+            .Any(move =>
+                $"{plan.GetProperty("primaries").GetProperty($"{move.GetProperty("move").GetProperty("to")}")}" == cluster.NameOf(2));
         return new Result(
-            100 * errors.Max(), promised.Zip(after, (p, a) => 100 * Math.Abs(p - a) / capacity).Max(), after.Max() > before.Max() || isGiven);
+            100 * errors.Max(), promised.Zip(after, (p, a) => 100 * Math.Abs(p - a) / capacity).Max(),
+            after.Max() > before.Max() || isGiven);
     }
 
     /// <summary>Null if the planner has no plan.</summary>
@@ -121,7 +129,8 @@ internal static class TruthBench
         }
 
         await console.PostAsync($"{path}/approve", new { reason = "benchmark" }, $"{plan.GetProperty("etag")}");
-        for (var state = "Approved"; state != "Done"; state = $"{(await console.GetAsync(path)).GetProperty("summary").GetProperty("state")}")
+        for (var state = "Approved"; state != "Done";
+            state = $"{(await console.GetAsync(path)).GetProperty("summary").GetProperty("state")}")
         {
             await (state is "Approved" or "Running" && TimeProvider.System.GetElapsedTime(began) < PlanLimit ? Task.Delay(500)
                 : throw new InvalidOperationException($"The plan is {state}: {(await console.GetAsync(path)).GetProperty("log")}"));
@@ -154,7 +163,8 @@ internal static class TruthBench
     private static bool IsOf(JsonElement cause, TenantLoad load) => load.Slot is { } slot ? $"{cause.GetProperty("slot")}" == $"{slot}"
         : string.Equals($"{cause.GetProperty("command")}", string.Join('|', load.Tenant.Command), StringComparison.OrdinalIgnoreCase);
 
-    private static string Percents(IEnumerable<double> values, double whole) => $"{string.Join('/', values.Select(v => $"{100 * v / whole:0}"))} %";
+    private static string Percents(IEnumerable<double> values, double whole) =>
+        $"{string.Join('/', values.Select(v => $"{100 * v / whole:0}"))} %";
 
     /// <param name="PromiseError">Null without a plan.</param>
     private sealed record Result(double AttributionError, double? PromiseError, bool IsHarmful);

@@ -17,14 +17,16 @@ internal sealed class TruthCluster
             ["--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes", "--maxmemory", "1gb", "--repl-diskless-sync-delay", "0"];
         Servers = [.. Ports.Select((port, i) => cleanup.Add(engine.Start(port, [.. options, "--cluster-port", $"{busPorts[i]}"], null)))];
         string Run(int server, params string[] command) => Peer.Run(engine.Cli, ["-p", $"{Ports[server]}", .. command]).Trim();
-        void Wait(int server, string command, string reply) => RedisClient.WaitFor(Ports[server], command, reply, TimeProvider.System, Limit);
+        void Wait(int server, string command, string reply) =>
+            RedisClient.WaitFor(Ports[server], command, reply, TimeProvider.System, Limit);
 
         var all = Enumerable.Range(0, Ports.Length).ToList();
         all.ForEach(server => Wait(server, "PING", "PONG"));
         Peer.Run(engine.Cli, ["--cluster", "create", .. all.Take(Primaries).Select(NameOf), "--cluster-yes"]);
         foreach (var (primary, replica) in all.Zip(all.Skip(Primaries)))
         {
-            all.Take(replica).ToList().ForEach(known => Run(replica, "CLUSTER", "MEET", "127.0.0.1", $"{Ports[known]}", $"{busPorts[known]}"));
+            all.Take(replica).ToList()
+                .ForEach(known => Run(replica, "CLUSTER", "MEET", "127.0.0.1", $"{Ports[known]}", $"{busPorts[known]}"));
             Wait(replica, "CLUSTER INFO", "cluster_state:ok");
             Run(replica, "CLUSTER", "REPLICATE", Run(primary, "CLUSTER", "MYID"));
             Wait(replica, "INFO replication", "master_link_status:up");

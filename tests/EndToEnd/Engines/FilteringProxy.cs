@@ -58,7 +58,8 @@ internal sealed partial class FilteringProxy : IDisposable
         }
     }
 
-    [GeneratedRegex("^(CONFIG|ACL|SLOT-STATS|COUNTKEYSINSLOT|GETKEYSINSLOT|GETSLOTMIGRATIONS|SLOWLOG|COMMANDLOG)(?=\r)", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        "^(CONFIG|ACL|SLOT-STATS|COUNTKEYSINSLOT|GETKEYSINSLOT|GETSLOTMIGRATIONS|SLOWLOG|COMMANDLOG)(?=\r)", RegexOptions.Multiline)]
     private static partial Regex Blocked();
 
     [GeneratedRegex("used_cpu|used_active_time|rdb_bgsave_in_progress|unknown (sub)?command")]

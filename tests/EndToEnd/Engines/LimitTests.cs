@@ -72,7 +72,8 @@ public sealed class LimitTests
         await cluster.FailOverAsync(cluster.Servers[3], cluster.B);
         await EngineCluster.FollowAsync(cluster.Servers[3], cluster.B);
         var repair = $"valkey-cli -h 127.0.0.1 -p {cluster.B.Port} CLUSTER FAILOVER";
-        var health = HealthOf(await steering.UntilAsync("the repair is printed", state => HealthOf(state).Remedy.EndsWith(repair, StringComparison.Ordinal)));
+        var health = HealthOf(
+            await steering.UntilAsync("the repair is printed", state => HealthOf(state).Remedy.EndsWith(repair, StringComparison.Ordinal)));
         Assert.Equal(ClusterStatus.Degraded, health.Status);
 
         await cluster.B.RunAsync("CLUSTER FAILOVER");

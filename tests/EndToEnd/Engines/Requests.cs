@@ -11,7 +11,8 @@ internal sealed class Requests : IAsyncDisposable
     /// <param name="trips">The mean number of round trips between two pauses of 20 ms.</param>
     /// <param name="depth">Requests per round trip.</param>
     public Requests(EngineServer server, double trips, string command, int depth = 1) =>
-        running = Task.Run(() => RunAsync(server, trips, string.Concat(Enumerable.Repeat(RespConnection.Encode(command.Split(' ')), depth)), depth));
+        running = Task.Run(
+            () => RunAsync(server, trips, string.Concat(Enumerable.Repeat(RespConnection.Encode(command.Split(' ')), depth)), depth));
 
     public async ValueTask DisposeAsync()
     {

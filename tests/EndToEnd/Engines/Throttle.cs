@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace ShardConsole.EndToEnd.Engines;
 
 /// <summary>Stops a server whenever it has used up its share of each 100 ms, as a cgroup's quota would. That needs no privilege.</summary>
@@ -21,14 +19,16 @@ internal sealed class Throttle : IDisposable
 
     private void Run(EngineServer server, int millicores)
     {
-        var (clock, start) = (Stopwatch.StartNew(), server.CpuMs);
+        var (began, start) = (TimeProvider.System.GetTimestamp(), server.CpuMs);
+        long Elapsed() => (long)TimeProvider.System.GetElapsedTime(began).TotalMilliseconds;
+
         while (!ending.Wait(1))
         {
-            var periods = 1 + (clock.ElapsedMilliseconds / PeriodMs);
+            var periods = 1 + (Elapsed() / PeriodMs);
             if (server.CpuMs - start > periods * PeriodMs * millicores / 1000.0)
             {
                 server.Stall();
-                ending.Wait((int)(PeriodMs - (clock.ElapsedMilliseconds % PeriodMs)));
+                ending.Wait((int)(PeriodMs - (Elapsed() % PeriodMs)));
                 server.Resume();
             }
         }

@@ -64,7 +64,8 @@ public sealed class ResizeTests
             ["SERVERS_PORTS"] = string.Join(' ', FreePorts.Take(6).Chunk(2).Select(pair => $"{pair[0]}@{pair[1]}")),
             ["SERVERS_PROGRAM"] = EnginePrograms.Require(Engine.Valkey),
         };
-        File.WriteAllText(environment["SERVERS_CONF"], $"user {EngineServer.Admin} on >{EngineServer.AdminPassword} ~* &* +@all\n");
+        File.WriteAllText(
+            environment["SERVERS_CONF"], $"user {EngineServer.Admin} on >{EngineServer.AdminPassword} ~* &* +@all\nmaxmemory 1gb\n");
         var command = Path.Combine(Checkout.Root, "deploy", "scaling", "local-servers");
         await using var scene = await ScalingScene.StartAsync(
             Engine.Valkey, environment: environment, flags: ["--provision-command", command]);

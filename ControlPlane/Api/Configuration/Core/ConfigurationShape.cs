@@ -103,7 +103,8 @@ internal static class ConfigurationShape
         ["cpuMillicores"] = new YamlNumber(1, ServerRule.MaxMillicores, IsWhole: true),
         ["memoryBytes"] = new YamlNumber(ServerRule.MinBytes, ServerRule.MaxBytes, IsWhole: true),
         ["networkBytesPerSecond"] = new YamlNumber(ServerRule.MinBytes, ServerRule.MaxBytes, IsWhole: true),
-        ["host"] = new YamlText(1, ServerRule.MaxText) { Description = "The machine on which they run, where the address does not tell it." },
+        ["host"] =
+            new YamlText(1, ServerRule.MaxText) { Description = "The machine on which they run, where the address does not tell it." },
         ["zone"] = new YamlText(1, ServerRule.MaxText),
     });
 

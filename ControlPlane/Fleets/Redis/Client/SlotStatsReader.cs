@@ -11,7 +11,8 @@ internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters>
 {
     /// <summary>The same, with a server's keys spread evenly where they are not counted.</summary>
     public ImmutableArray<SlotCounters> OrEven(SlotSet owned, long keys) =>
-        Slots ?? [.. owned.Slots.Select((slot, i) => new SlotCounters(slot, ((i + 1) * keys / owned.Count) - (i * keys / owned.Count), 0, 0, 0))];
+        Slots ?? [.. owned.Slots.Select(
+            (slot, i) => new SlotCounters(slot, ((i + 1) * keys / owned.Count) - (i * keys / owned.Count), 0, 0, 0))];
 }
 
 /// <summary>Reads the counters of a server's slots in pieces. One reply for 5,000 slots would stall its clients for 4 ms.</summary>
@@ -36,7 +37,8 @@ internal static class SlotStatsReader
             if (reply is null)
             {
                 return !error!.IsRefusal ? throw error
-                    : await ReadAsync(server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys);
+                    : await ReadAsync(
+                        server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys);
             }
 
             if (reply.Items() is [var first, ..] entries)

@@ -27,7 +27,8 @@ internal static class AccountAlerts
         {
             var cause = new HeatCause(CauseKind.Keyless, main.Millicores / cpu.Total) { Command = main.Name };
             yield return new NodeProblem(
-                "Load without a key", $"About {Words.Percent(cause.Share!.Value)} of the server's CPU goes to {cause.Summary}. {cause.Remedy}",
+                "Load without a key",
+                $"About {Words.Percent(cause.Share!.Value)} of the server's CPU goes to {cause.Summary}. {cause.Remedy}",
                 IsFault: false);
         }
     }

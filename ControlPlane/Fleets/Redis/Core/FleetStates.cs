@@ -39,7 +39,8 @@ internal static class FleetStates
     {
         NodeUse? UseOf(Server server) => readings.Reports.GetValueOrDefault(server.Id)?.Status.Use;
 
-        var (record, limits) = (ledger.Record, new ServerLimits(view.Topology, assumed, comfortZone, s => UseOf(s)?.NetworkBytesPerSecond ?? 0));
+        var record = ledger.Record;
+        var limits = new ServerLimits(view.Topology, assumed, comfortZone, s => UseOf(s)?.NetworkBytesPerSecond ?? 0);
         var shardOf = view.Shards.SelectMany(s => s.Servers.Select(server => (server.Id, Shard: s))).ToDictionary(p => p.Id, p => p.Shard);
         var reverts = ledger.Moves.Values.Where(m => m.Base != 0).GroupBy(m => m.Base).ToDictionary(g => g.Key, g => g.Last().Id);
         List<FleetNode> nodes =
@@ -81,7 +82,8 @@ internal static class FleetStates
     }
 
     /// <summary>The ceilings after a reading. It is the same instance if none has changed.</summary>
-    public static ImmutableDictionary<string, CpuCeiling> Ceilings(ClusterView view, ClusterRecord record, LoadReadings readings, int assumed)
+    public static ImmutableDictionary<string, CpuCeiling> Ceilings(
+        ClusterView view, ClusterRecord record, LoadReadings readings, int assumed)
     {
         var next = record.Ceilings.RemoveRange(record.Ceilings.Keys.Except(view.Servers.Select(server => server.Id)));
         foreach (var server in view.Servers.Where(server => readings.Servers.ContainsKey(server.Id) && server.Now is not null))

@@ -81,7 +81,8 @@ internal static class HeatCauses
     {
         var key = slot.Key ?? hotKeys.FirstOrDefault(hot => hot.Slot == slot.Slot && hot.ShareOfSegment > Majority)?.Key;
         var culprit = costly.FirstOrDefault(known => known.Name.Slot == slot.Slot
-            && (known.Millicores >= Majority * slot.Millicores || (known.IsBig && (key == known.Name.Key || (key is null && slot.HidesHotKey)))));
+            && (known.Millicores >= Majority * slot.Millicores
+                || (known.IsBig && (key == known.Name.Key || (key is null && slot.HidesHotKey)))));
         var cause = culprit is not null ? OfKey(culprit, share)
             : new HeatCause(key is not null || slot.HidesHotKey ? CauseKind.HotKey : CauseKind.Tenant, share)
             {

@@ -47,7 +47,8 @@ internal sealed record KeyCell(int? Slot, int Segment, string Node, double Capac
             [
                 new KeyMix(key.Name, ofKeys, ofBytes),
                 .. others.Select(mix => new KeyMix(
-                    mix.Name, (1 - ofKeys) * mix.OfKeys / others.Sum(m => m.OfKeys), (1 - ofBytes) * mix.OfBytes / others.Sum(m => m.OfBytes))),
+                    mix.Name, (1 - ofKeys) * mix.OfKeys / others.Sum(m => m.OfKeys),
+                    (1 - ofBytes) * mix.OfBytes / others.Sum(m => m.OfBytes))),
             ],
         };
     }

@@ -106,6 +106,9 @@ internal sealed record ScalingRecord
     /// <summary>The share of a measured lead time that is added to it.</summary>
     private const double Reserve = 0.25;
 
+    /// <summary>An owner's resize is expected to take at most this many times as long as a smaller one did.</summary>
+    private const double MostExtrapolation = 4;
+
     /// <summary>The servers that ShardConsole has added, oldest first.</summary>
     public IReadOnlyList<NamedServer> Added { get; init; } = [];
 
@@ -139,4 +142,12 @@ internal sealed record ScalingRecord
         return (1 + Reserve) * (Timings.Count == 0 ? startSeconds + copy
             : Timings.Max(t => t.StartSeconds) + Timings.Max(t => t.FillSeconds + Math.Max(0, copy - CopySeconds(t.Bytes, t.TotalBytes))));
     }
+
+    /// <summary>
+    /// The same for an owner, whose time grows with the slots that it moves. A small resize at night says little about a large one under
+    /// load, so it never falls below what the operator has stated.
+    /// </summary>
+    public double OwnerLeadSeconds(CopyVolume volume, double statedSeconds) => (1 + Reserve) * Timings
+        .Select(t => t.StartSeconds + (t.FillSeconds * Math.Clamp(volume.TotalBytes / Math.Max(1, t.TotalBytes), 1, MostExtrapolation)))
+        .Append(statedSeconds).Max();
 }

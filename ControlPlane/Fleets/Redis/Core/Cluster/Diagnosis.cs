@@ -26,7 +26,8 @@ internal static class Diagnosis
     public static string Rule(string right) => right is KeyAccess or AllDatabases ? right : $"+{right}";
 
     public static string NotOffered(string right) =>
-        $"The service does not offer {(right is KeyAccess or AllDatabases ? "access to all keys" : right.Replace('|', ' ').ToUpperInvariant())}.";
+        "The service does not offer "
+        + $"{(right is KeyAccess or AllDatabases ? "access to all keys" : right.Replace('|', ' ').ToUpperInvariant())}.";
 
     /// <summary>Why a server's load per slot is not measured; null if it is.</summary>
     public static Finding? Stats(Server server, string user) => server.Latest?.Setup.Stats switch
@@ -113,7 +114,8 @@ internal static class Diagnosis
                 FindingLevel.Note, "Without ACL LIST, a move is not checked for users that its target lacks.",
                 server.Run($"ACL SETUSER {user} '+acl|list'")),
             server.HasMemoryLimit ? null : new(
-                FindingLevel.Risk, "Its memory limit is unknown, and a container may have far less than its machine. Without one there is no "
+                FindingLevel.Risk,
+                "Its memory limit is unknown, and a container may have far less than its machine. Without one there is no "
                 + "scale-in, and policies approve fewer moves. State it under Settings, Servers, or set maxmemory.",
                 server.Run("CONFIG SET maxmemory BYTES")),
             !server.IsManaged || server.Stated.NetworkBytesPerSecond is not null ? null : new(

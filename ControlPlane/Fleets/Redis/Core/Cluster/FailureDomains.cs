@@ -7,7 +7,9 @@ internal sealed record FailureDomains(string Kind, Func<Server, string> Of)
 {
     public static readonly FailureDomains Hosts = new("host", server => server.Host), Zones = new("zone", server => server.Zone);
 
-    /// <summary>Null unless the server is one of a majority of the primaries that share a domain, in a cluster with three or more.</summary>
+    /// <summary>
+    /// Null unless the server is one of a majority of the primaries that share a domain, in a cluster with three or more.
+    /// </summary>
     public string? Majority(Server server, Topology topology)
     {
         var domain = Of(server);
@@ -19,7 +21,8 @@ internal sealed record FailureDomains(string Kind, Func<Server, string> Of)
 
         int Primaries(string other) => topology.Servers.Count(s => topology.Owners.Contains(s.Id) && Of(s) == other);
         var successor = topology.Servers
-            .Where(s => s is { Now: not null, Line.MayTakeOver: true } && topology.Servers.Any(p => p.Id == s.Line.PrimaryId && IsWithIt(p)))
+            .Where(s => s is { Now: not null, Line.MayTakeOver: true }
+                && topology.Servers.Any(p => p.Id == s.Line.PrimaryId && IsWithIt(p)))
             .Where(s => Of(s) != domain && 2 * (Primaries(Of(s)) + 1) <= topology.Owners.Count).MinBy(s => Primaries(Of(s)));
         return $"The {Kind} {domain} holds {held} of the {topology.Owners.Count} primaries. If it fails, too few remain to elect their "
             + "replicas, and the whole cluster stops. "

@@ -31,7 +31,8 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
 
     /// <summary>Every "host:port" under which it is announced or reached.</summary>
     public IReadOnlyList<string> Aliases =>
-        [.. Line.Addresses.Concat(Latest is { } known ? [known.Address] : []).Select(address => address.ToString()).Append(Name).Distinct()];
+        [.. Line.Addresses.Concat(Latest is { } known ? [known.Address] : []).Select(address => address.ToString()).Append(Name)
+            .Distinct()];
 
     /// <summary>Its machine: as stated, or else its address. Empty if it has none.</summary>
     public string Host => Stated.Host ?? new[] { Line.Ip, Line.Hostname, Latest?.Address.Host }.FirstOrDefault(h => h?.Length > 0) ?? "";

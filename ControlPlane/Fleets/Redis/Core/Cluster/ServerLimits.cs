@@ -28,7 +28,8 @@ internal sealed class ServerLimits(Topology topology, NodeCapacity assumed, doub
         var (network, networkSource) = stated.NetworkBytesPerSecond is { } own ? (own, LimitSource.Stated)
             : sharing.Count == 0 || assumed.NetworkBytesPerSecond == 0 ? (assumed.NetworkBytesPerSecond, LimitSource.Assumed)
             : (PartOf(assumed.NetworkBytesPerSecond, networkOf(server), sharing.Sum(networkOf), sharing.Count), LimitSource.Host);
-        var cpuSource = ceiling is not null ? LimitSource.Measured : stated.CpuMillicores is null ? LimitSource.Assumed : LimitSource.Stated;
+        var cpuSource = ceiling is not null ? LimitSource.Measured
+            : stated.CpuMillicores is null ? LimitSource.Assumed : LimitSource.Stated;
         return (
             new NodeCapacity(ceiling?.Millicores ?? stated.CpuMillicores ?? assumed.CpuMillicores, memory, 0, network),
             new LimitSources(cpuSource, memorySource, networkSource));
@@ -37,6 +38,7 @@ internal sealed class ServerLimits(Topology topology, NodeCapacity assumed, doub
     private static double UsedBy(Server server) => server.Now!.Info.UsedMemory;
 
     // Each gets what it uses and an equal part of the room, so that they leave their comfort zone when the host does.
-    private long PartOf(double whole, double used, double usedByAll, int servers) => (long)((comfortZone * whole) - usedByAll is > 0 and var room
+    private long PartOf(double whole, double used, double usedByAll, int servers) =>
+        (long)((comfortZone * whole) - usedByAll is > 0 and var room
         ? (used + (room / servers)) / comfortZone : Math.Max(1, whole * used / usedByAll));
 }

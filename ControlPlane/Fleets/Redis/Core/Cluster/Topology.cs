@@ -56,7 +56,10 @@ internal sealed record Topology(ImmutableArray<Server> Servers, ImmutableArray<s
 
     /// <summary>The same with what is stated about each server. The settings take precedence over a pod's limits.</summary>
     public Topology With(IReadOnlyList<ServerRule> settings, IReadOnlyList<ServerRule> pods) => settings.Count + pods.Count == 0 ? this
-        : this with { Servers = [.. Servers.Select(s => s with { Stated = ServerRule.For(settings, s.Aliases).Or(ServerRule.For(pods, s.Aliases)) })] };
+        : this with
+        {
+            Servers = [.. Servers.Select(s => s with { Stated = ServerRule.For(settings, s.Aliases).Or(ServerRule.For(pods, s.Aliases)) })],
+        };
 
     /// <summary>The same cluster after a poll in which no server answered.</summary>
     public Topology Silent() => this with { Servers = [.. Servers.Select(s => s with { Now = null, Earlier = s.Latest })] };

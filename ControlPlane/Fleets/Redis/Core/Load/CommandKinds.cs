@@ -7,8 +7,8 @@ internal static class CommandKinds
 {
     private static readonly FrozenSet<string> Keyless = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase,
-        "acl", "asking", "auth", "bgrewriteaof", "bgsave", "client", "cluster", "command", "commandlog", "config", "dbsize", "debug", "echo",
-        "flushall", "flushdb", "function", "hello", "hotkeys", "info", "keys", "lastsave", "latency", "lolwut", "memory", "migrate",
+        "acl", "asking", "auth", "bgrewriteaof", "bgsave", "client", "cluster", "command", "commandlog", "config", "dbsize", "debug",
+        "echo", "flushall", "flushdb", "function", "hello", "hotkeys", "info", "keys", "lastsave", "latency", "lolwut", "memory", "migrate",
         "module", "monitor", "ping", "psubscribe", "psync", "publish", "pubsub", "punsubscribe", "quit", "randomkey", "readonly",
         "readwrite", "replconf", "reset", "restore-asking", "role", "save", "scan", "script", "select", "slowlog", "subscribe", "sync",
         "time", "unsubscribe", "wait", "waitaof");

@@ -34,7 +34,8 @@ internal sealed record CpuAccount(
             .Take(MostEntries).ToDictionary();
 
         return new CpuAccount(
-            parts, Means(before?.Keyless, split.Keyless), Means(before?.Slow, split.Slow), Means(before?.ReadSlots, readSlots.ToDictionary()));
+            parts, Means(before?.Keyless, split.Keyless), Means(before?.Slow, split.Slow),
+            Means(before?.ReadSlots, readSlots.ToDictionary()));
     }
 
     public static IReadOnlyList<CommandLoad> Ranked(IReadOnlyDictionary<string, double>? commands) =>

@@ -69,7 +69,8 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
             Slow = keyed.Where(c => c.Micros >= SlowMicros * c.Calls).ToDictionary(c => c.Name, c => Math.Min(all, scale * c.Micros)),
             Replication = after["role"] == "slave"
                 ? Applying(overhead, all - overhead, calls, Growth("keyspace_hits") + Growth("keyspace_misses"))
-                : Feeding(overhead, Growth("total_reads_processed"), Growth("total_writes_processed"), Growth("total_net_repl_output_bytes")),
+                : Feeding(
+                    overhead, Growth("total_reads_processed"), Growth("total_writes_processed"), Growth("total_net_repl_output_bytes")),
         };
     }
 
@@ -95,7 +96,8 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
         return
         [
             .. slots.Select(d =>
-                new Work((d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut, d.BytesIn > 0 ? d.BytesIn : d.BytesOut)),
+                new Work(
+                    (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut, d.BytesIn > 0 ? d.BytesIn : d.BytesOut)),
         ];
     }
 }

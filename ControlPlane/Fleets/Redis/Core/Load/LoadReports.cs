@@ -56,7 +56,8 @@ internal static class LoadReports
         var (after, isPrimary) = (server.Now!, shard.Primary.Id == server.Id);
         long Growth(string counter) => after.Info.Number(counter) - before.Info.Number(counter);
 
-        var (milliseconds, bytesIn, bytesOut) = (Milliseconds(before, after), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
+        var (milliseconds, bytesIn, bytesOut) =
+            (Milliseconds(before, after), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
         var (all, costly) = (cpu.Slots.Sum(), hints.Keys.ToLookup(key => key.Name.Slot));
         var uses = after.Setup.Stats == SlotStats.Enabled
             ? deltas.Zip(cpu.Slots, (d, micros) => new SlotUse(d, micros, d.BytesIn, d.BytesOut)

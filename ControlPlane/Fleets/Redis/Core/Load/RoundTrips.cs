@@ -36,7 +36,9 @@ internal sealed class RoundTrips
     public RoundTrip? Since(string id, DateTimeOffset from) =>
         Of(id, from) is [_, ..] found ? new RoundTrip(found.Average(p => p.Ms), found.Max(p => p.Ms)) : null;
 
-    /// <summary>The share of a server's probes that had to wait; null if there are too few, or if no other server is much quicker.</summary>
+    /// <summary>
+    /// The share of a server's probes that had to wait; null if there are too few, or if no other server is much quicker.
+    /// </summary>
     public double? SlowShare(string id, DateTimeOffset from)
     {
         double? ShareOf(string server) =>

@@ -51,7 +51,8 @@ internal sealed class SlowLog
         IEnumerable<(LoggedCommand Entry, double Times)> slow, IEnumerable<(LoggedCommand Entry, double Times)> large, double intervalMs,
         double weight, DateTimeOffset now)
     {
-        var next = entries.ToDictionary(e => e.Key, e => e.Value with { Key = e.Value.Key with { Millicores = (1 - weight) * e.Value.Key.Millicores } });
+        var next = entries.ToDictionary(
+            e => e.Key, e => e.Value with { Key = e.Value.Key with { Millicores = (1 - weight) * e.Value.Key.Millicores } });
         var logged = slow.Select(s => (s.Entry, s.Times, IsSlow: true)).Concat(large.Select(l => (l.Entry, l.Times, IsSlow: false)));
         foreach (var same in logged.Where(found => found.Entry.Key is not null).GroupBy(found => KeyName.Of(found.Entry.Key)))
         {

@@ -11,9 +11,11 @@ internal static class HandoverRules
 
     // A source that gives up ends its pause, and acknowledges writes until it hears that the target has taken the slots after all.
     // After a failover during the copy, Redis repeats the job from the new primary, so the former one's failure says nothing.
+    // Nor does that of an earlier attempt, which is the source's newest if its list was read just before this one began.
     public static IEnumerable<Objection?> SourceSucceeded(HandoverCase handover) => handover.View.Servers
         .Where(server => server.Id == handover.Job.Source && (handover.Source is null || handover.Source.Primary.Id == server.Id))
         .Select(source => source.NewestJob(handover.Job.Slots) is { IsLive: false, HasSucceeded: false, IsImport: false } job
+            && (handover.Target.Primary.NewestJob(handover.Job.Slots)?.Id ?? job.Id) == job.Id
             ? new Objection(
                 source, $"The source may have acknowledged writes after the handover, and those are lost. {source.Name}: {job.Outcome}.")
             : null);

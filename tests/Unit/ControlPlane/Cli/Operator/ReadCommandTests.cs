@@ -33,6 +33,25 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     }
 
     [Fact]
+    public async Task Explain_prints_each_cause_with_its_remedy_and_names_an_unknown_server()
+    {
+        var handler = new CannedHandler(_ => """
+            {"node":"a:1","utilisation":0.9,"capacity":{"cpuMillicores":100},"unknown":["No slow log."],
+            "causes":[{"kind":"keyless","share":0.64,"command":"cluster|nodes"},{"kind":"hot-key","share":0.2,"name":"k\u001b[2J"}]}
+            """);
+
+        var known = await new CommandRun(server) { Handler = handler }.RunAsync("explain", "a:1");
+        var unknown = await Viewer.RunAsync("explain", "10.0.0.9:6379");
+
+        Assert.Contains(
+            "about 64 %\tCLUSTER NODES, which belongs to no key. No move changes that.", known.Output, StringComparison.Ordinal);
+        Assert.Contains(@"the hot key k\x1b[2J.", known.Output, StringComparison.Ordinal);
+        Assert.Contains("No slow log.", known.Error, StringComparison.Ordinal);
+        Assert.Contains("There is no node 10.0.0.9:6379", unknown.Error, StringComparison.Ordinal);
+        Assert.NotEqual(0, unknown.ExitCode);
+    }
+
+    [Fact]
     public async Task Top_reads_every_page_and_orders_by_load()
     {
         var handler = new CannedHandler(request => request.RequestUri!.PathAndQuery switch

@@ -31,7 +31,8 @@ public sealed class ServerTraitTests
     public void A_sample_of_requests_replaces_the_split_of_a_history_by_key_counts()
     {
         var input = new ClusterCase { Nodes = 1, Shards = 1 }.With(1, 200, 200, 200, 200).Input();
-        input = input with { Measured = new([700, 100, 0, 0], [0, 0, 0, 0]), Members = [input.Members[0] with { Split = LoadSplit.Sample }] };
+        input =
+            input with { Measured = new([700, 100, 0, 0], [0, 0, 0, 0]), Members = [input.Members[0] with { Split = LoadSplit.Sample }] };
 
         Assert.Equal([700, 100, 0, 0], Scorer.Run(input, Scoring).Segments.Select(segment => Math.Round(segment.Peak)));
     }
@@ -57,7 +58,8 @@ public sealed class ServerTraitTests
         float[] none = new float[6], data = [300 * Mega, 300 * Mega, 200 * Mega, 100 * Mega, 0, 200 * Mega];
         var cluster = new ClusterCase { Nodes = 3, Shards = 3, Use = n => new(0, (n == 1 ? 900L : n == 2 ? 0 : 200) << 20, 0, 0) };
         var input = cluster.With(1, 1, 1, 1, 1).With(2, 1).With(3, 1).Input();
-        MemberLoad Placed(MemberLoad member, int n) => member with { Host = n == 0 ? "a" : n == 1 ? secondHost : "c", Shared = [NodeResource.Memory] };
+        MemberLoad Placed(MemberLoad member, int n) =>
+            member with { Host = n == 0 ? "a" : n == 1 ? secondHost : "c", Shared = [NodeResource.Memory] };
         var board = Scorer.Run(input with { Members = [.. input.Members.Select(Placed)], Bytes = new(none, none, data, []) }, Scoring);
 
         var plan = Planner.Run(new PlanningInput(ClusterCase.Now, board, [.. data.Select(size => (long)size)]), new PlanningOptions()).Plan;

@@ -23,7 +23,8 @@ public sealed class CpuSplitTests
             var truth = calls.Select((count, i) => (28.0 * trips[i]) + (2.3 * count)).ToList();
             var slots = calls.Select((count, i) => new SlotCounters(i, 1, count / 2, count * tenants[i].Size, count * 108)).ToList();
 
-            var split = Split(truth.Sum(), trips.Sum() + random.Next(-10, 10), slots, $"get:calls={calls.Sum()},usec={calls.Sum() / 2}", fit);
+            var split =
+                Split(truth.Sum(), trips.Sum() + random.Next(-10, 10), slots, $"get:calls={calls.Sum()},usec={calls.Sum() / 2}", fit);
 
             Assert.Equal(poll < 5, fit.IsLearning);
             error = split.Slots.Select((micros, i) => Math.Abs(micros - truth[i]) / truth.Sum()).Max();
@@ -77,7 +78,8 @@ public sealed class CpuSplitTests
 
     [Fact]
     public void Swollen_command_time_is_scaled_down_to_the_servers_CPU() => Assert.Equal(
-        [75.0, 25.0], Split(100, 2, [new(1, 1, 3000, 35, 5), new(2, 1, 1000, 35, 5)], "get:calls=2,usec=4000").Slots.Select(m => Math.Round(m)));
+        [75.0, 25.0],
+        Split(100, 2, [new(1, 1, 3000, 35, 5), new(2, 1, 1000, 35, 5)], "get:calls=2,usec=4000").Slots.Select(m => Math.Round(m)));
 
     [Fact]
     public void A_script_that_counts_only_bytes_out_gets_its_CPU() =>
@@ -98,7 +100,8 @@ public sealed class CpuSplitTests
     [Fact]
     public void Another_tools_migration_is_no_lasting_load()
     {
-        var split = Split(500_000, 3000, null, "get:calls=1000,usec=1000 cluster|setslot:calls=900,usec=250000 cluster|nodes:calls=900,usec=99000");
+        var split =
+            Split(500_000, 3000, null, "get:calls=1000,usec=1000 cluster|setslot:calls=900,usec=250000 cluster|nodes:calls=900,usec=99000");
 
         Assert.Equal(0, CpuAccount.After(null, split, [], 1000, 1).LastingKeyless);
         Assert.InRange(split.Slots[0], 0, 70_000);

@@ -98,6 +98,23 @@ public sealed class MoveCheckTests
     public void A_node_without_an_address_counts_as_failed() =>
         Assert.True(Poll("", "", Usual, $"{new string('c', 40)} :0@0 master,noaddr - 0 0 0 disconnected").Servers[2].HasFailed);
 
+    [Theory]
+    [InlineData("first", true)]
+    [InlineData("second", false)]
+    public void A_sources_failure_counts_only_for_the_attempt_that_the_target_lists(string targetsJob, bool objects)
+    {
+        var (topology, slots) = (Poll("", "", Usual), SlotSet.Parse("0"));
+        Server Listing(int node, string id, string state) => topology.Servers[node] is var server
+            ? server with { Now = server.Now! with { Jobs = [new(id, slots, IsImport: node == 1, state, "", 0, 0)] } } : null!;
+        topology = topology with { Servers = [Listing(0, "first", "failed"), Listing(1, targetsJob, "completed")] };
+        var view = ClusterView.Of(topology, new ClusterRecord(""), SlotLayout.Even(64), default).View;
+        var job = new SlotJob(MigrationDialect.Import, slots, topology.Servers[0].Id, topology.Servers[1].Id, [], 0, 0, 0);
+
+        var objection = Assert.Single(HandoverRules.SourceSucceeded(new(view, job, view.Shards[0], view.Shards[1], default!, false)));
+
+        Assert.Equal(objects, objection is not null);
+    }
+
     private static Obstacle? Check(Topology topology) => MoveChecks.First(new PairCase(
         topology, new MovePolicy(true, false, "default", TimeSpan.FromMinutes(1)), new(new ShardId(1), topology.Servers[0], []),
         new(new ShardId(2), topology.Servers[1], [])));

@@ -74,7 +74,8 @@ public sealed class PlacementTests
     {
         static string Id(int node) => new((char)('a' + node), 40);
         string Line(int node, int self) => $"{Id(node)} 10.0.0.{hosts[node]}:{7000 + node}@0 {(node == self ? "myself," : "")}" + (node < 3
-            ? $"master - 0 0 {node} connected {5461 * node}-{(node == 2 ? 16383 : (5461 * node) + 5460)}" : $"slave {Id(node - 3)} 0 0 0 connected");
+            ? $"master - 0 0 {node} connected {5461 * node}-{(node == 2 ? 16383 : (5461 * node) + 5460)}"
+            : $"slave {Id(node - 3)} 0 0 0 connected");
 
         var fields = "valkey_version:9.0.3 used_memory:1000000000 maxmemory:0 evicted_keys:0 rdb_bgsave_in_progress:0 master_repl_offset:0 "
             + $"used_cpu_user:1 used_cpu_sys:1 total_system_memory:{16 * Giga} {info}";

@@ -20,7 +20,8 @@ public sealed class SlowLogTests
     [InlineData("", "", null)]
     public void An_entry_keeps_its_command_and_key_and_nothing_else(string request, string command, string? key)
     {
-        var entry = LoggedCommand.Of(1, 5, [.. request.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)], Known);
+        var entry =
+            LoggedCommand.Of(1, 5, [.. request.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.UTF8.GetBytes)], Known);
 
         Assert.Equal((command, key), (entry.Command, entry.Key is null ? null : Encoding.UTF8.GetString(entry.Key)));
     }

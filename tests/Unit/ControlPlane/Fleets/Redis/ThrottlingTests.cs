@@ -22,7 +22,9 @@ public sealed class ThrottlingTests
         double Ms(double share) => 30 + (random.NextDouble() < share ? 20 + (70 * random.NextDouble()) : random.NextDouble());
         for (var second = 0.0; second <= 40; second += 0.5)
         {
-            trips.Add(Start.AddSeconds(second), new Dictionary<string, double> { ["a"] = Ms(slow), ["b"] = Ms(othersSlow), ["c"] = Ms(othersSlow) });
+            trips.Add(
+                Start.AddSeconds(second),
+                new Dictionary<string, double> { ["a"] = Ms(slow), ["b"] = Ms(othersSlow), ["c"] = Ms(othersSlow) });
             if (second % 5 == 0)
             {
                 plateau.Add(Poll(second, cores * second * (1 + (growth * second)), busy * second), isContinuous: true);

@@ -1,0 +1,41 @@
+using Bunit;
+using Microsoft.AspNetCore.Components;
+using Microsoft.Extensions.DependencyInjection;
+using MudBlazor;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Pages.Nodes;
+using ShardConsole.ControlPlane.Dashboard.Pages.Settings;
+
+namespace ShardConsole.Components;
+
+public sealed class ServerTests : ConsoleContext
+{
+    [Fact]
+    public async Task Limits_are_stated_in_a_dialog_that_names_what_is_wrong()
+    {
+        Cluster.Shape = Servers.Shape;
+        Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=servers");
+        var (dialogs, page) = (Render<MudDialogProvider>(), RenderAs<SettingsPage>("administrator"));
+        var adding = page.Find("#servers .btn").ClickAsync(new());
+        dialogs.WaitForElement("input[placeholder='10.0.1.*']").Input("*");
+        dialogs.Find("input[inputmode=numeric]").Input("2000");
+        Assert.Contains("2000 is outside 1..1000", TextOf(dialogs), StringComparison.Ordinal);
+
+        dialogs.Find("input[inputmode=numeric]").Input("500");
+        await dialogs.Find(".btn.filled").ClickAsync(new());
+        await adding;
+
+        Assert.Contains("server \"*\": added", TextOf(page), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_hostile_key_name_stays_text()
+    {
+        HeatCause cause = new(CauseKind.BigKey, 0.7) { Name = "<img src=x>", Command = "hgetall", Bytes = 10_700_000 };
+
+        var list = Render<HeatCauseList>(p => p.Add(x => x.Of, new ServerExplanation("a:1", 0.9, new(100, 0, 0, 0), [cause], [])));
+
+        Assert.Contains("HGETALL of the big key <img src=x> (10.7 MB)", list.Find("tbody").TextContent, StringComparison.Ordinal);
+        Assert.Empty(list.FindAll("img"));
+    }
+}
