@@ -44,7 +44,10 @@ internal static class OverloadGoal
 
         search.Prune(objective);
 
-        bool IsPredictedSaturated(Subject cpu) => Enumerable.Range(1, steps - 1).Any(k => search.Current.Likely(cpu, k) > cpu.Capacity);
+        // Spreading for every burst that is only possible would double the copying on irregular load. An hourly step has
+        // the mean error of its hour, which makes a short burst look certain.
+        bool IsPredictedSaturated(Subject cpu) => Enumerable.Range(1, steps - 1).Any(k => search.Current.Likely(cpu, k) > cpu.Capacity
+            && cpu.Field.SpanMinutes[k] < 60 && search.Current.SumOf(cpu) is var load && load.Sd(k) <= PlanLimits.Far * load.Mean(k));
     }
 
     // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.
