@@ -114,7 +114,9 @@ internal sealed partial class IcsEvent
         {
             var zone = ZoneOf(start, pattern.Zone);
             var at = Instant(start, zone);
-            if (at >= to)
+
+            // Only a recurrence needs an end. A single event is kept however far ahead it is.
+            if (recurs && at >= to)
             {
                 yield break;
             }

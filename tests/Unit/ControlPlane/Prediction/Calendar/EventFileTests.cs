@@ -34,6 +34,7 @@ public sealed class EventFileTests
 
     [Theory]
     [InlineData(Start + "RRULE:FREQ=WEEKLY;BYDAY=MO", "weekly monday 14:00")]
+    [InlineData("DTSTART;TZID=Europe/Berlin:20261224T140000|DURATION:PT1H", "once 2026-12-24 14:00")]
     [InlineData(Start + "RRULE:FREQ=MONTHLY;BYMONTHDAY=-1", "monthly last 14:00")]
     [InlineData("DTSTART;TZID=W. Europe Standard Time:20200101T090000|DURATION:PT1H|RRULE:FREQ=DAILY", "daily 09:00")]
     [InlineData(Start + "RRULE:FREQ=WEEKLY;INTERVAL=4;COUNT=2", "once 2026-03-02 14:00, once 2026-03-30 14:00")]
