@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using static ShardConsole.ControlPlane.Sharding.Scaling.Core.ResizeEffect;
 
@@ -89,6 +90,10 @@ internal static class ResizeChecks
             + "unreliable forecasts", (_, c) => c is not { IsScaleInAdvised: true, SafeScaleIn: null } ? null
                 : $"{(c.Margin > ResizeCase.MinMargin ? "The forecast has been unreliable, so a" : "A")} scale-in has to leave room for "
                     + $"{Words.Percent(c.Margin)} of the load."),
+        new("not-rising", NoScaleInByLoad, "with a resize command, the load will not rise by 5 % within the lead time", (f, _) =>
+            f.Steps[0].Cpu is { Split: not null } now && f.Steps.Any(step =>
+                step.Start <= f.Now + f.Size.Lead && step.Cpu.Total > (1 + PlanLimits.Margin) * now.Total)
+                ? "The load is rising, and a new split of the slots could not be undone in time, so a scale-in waits." : null),
         new("rest", NoScaleInByLoad, "45 minutes have passed since the last resize", (f, _) =>
             f.Ended.Where(ended => ended.HasRun).Max(ended => (DateTimeOffset?)ended.At) + Rest is { } until && until > f.Now
                 ? $"The cluster was just resized, so a scale-in waits until {Words.Time(until, f.Now)}." : null),

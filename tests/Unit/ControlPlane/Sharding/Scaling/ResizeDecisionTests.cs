@@ -35,6 +35,8 @@ public sealed class ResizeDecisionTests
         ["usual-load"] = f => f with { Evidence = f.Evidence with { UsualMillicores = 2.1 * f.Evidence.Millicores } },
         ["limits"] = f => f with { UnlimitedServer = "a" },
         ["margin"] = f => f with { ForecastDoubt = 1, Steps = [.. f.Steps.Select(step => step.Times(1.02))] },
+        ["not-rising"] = f =>
+            f with { Steps = [f.Steps[0].WithCpu(f.Steps[0].Cpu.Times(0.8) with { Split = new(1, 0) }), .. f.Steps.Skip(1)] },
         ["rest"] = f => f with { Ended = [Ended(5, PlanState.Done)] },
         ["lasting"] = f => f with { Fits = [new(Now.AddMinutes(-11), 3), new(Now.AddMinutes(-9), 5), new(Now.AddMinutes(-1), 3)] },
         ["drain"] = f => f with { DrainObstacle = "b would be overloaded." },
