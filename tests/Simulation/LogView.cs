@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.RaftConsole;
 
 namespace ShardConsole.Simulation;
 

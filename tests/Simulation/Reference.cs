@@ -3,6 +3,7 @@ using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.RaftConsole;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Simulation.Redis;

@@ -1,6 +1,7 @@
 using ShardConsole.NodeAgent.Coordination.Clocks;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.RaftConsole;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Simulation;

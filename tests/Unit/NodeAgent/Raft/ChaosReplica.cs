@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.RaftConsole;
 using ShardConsole.Simulation;
 
 namespace ShardConsole.Unit.NodeAgent.Raft;

@@ -1,5 +1,6 @@
 using System.Text;
 using ShardConsole.NodeAgent.Raft;
+using ShardConsole.RaftConsole;
 
 namespace ShardConsole.Unit.NodeAgent.Raft;
 

@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json;
+using ShardConsole.NodeAgent.Raft;
 
-namespace ShardConsole.NodeAgent.Raft;
+namespace ShardConsole.RaftConsole;
 
 /// <summary>Writes events as newline-delimited JSON, so that a run can be held against a specification.</summary>
 internal static class RaftTraceLine

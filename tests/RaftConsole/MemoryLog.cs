@@ -1,4 +1,6 @@
-namespace ShardConsole.NodeAgent.Raft;
+using ShardConsole.NodeAgent.Raft;
+
+namespace ShardConsole.RaftConsole;
 
 /// <summary>
 /// A log in memory: the whole stable log of a test or simulation.
