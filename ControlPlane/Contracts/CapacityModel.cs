@@ -11,6 +11,9 @@ internal sealed record CapacityHour(DateTimeOffset At, int Primaries, int Presen
 {
     /// <summary>The fewest whose busiest is likely to fit, if each gets the same number of slots.</summary>
     public int PrimariesEvenSplit { get; init; } = Primaries;
+
+    /// <summary>The demand for the scarcest resource, in primaries that are filled to their limit. It is not rounded.</summary>
+    public double Demand { get; init; }
 }
 
 /// <summary>The primaries that a day's peak needs.</summary>
@@ -21,7 +24,14 @@ internal sealed record CapacityDay(DateOnly Day, int Primaries, int Low, int Hig
 {
     /// <inheritdoc cref="CapacityHour.PrimariesEvenSplit"/>
     public int PrimariesEvenSplit { get; init; } = Primaries;
+
+    /// <inheritdoc cref="CapacityHour.Demand"/>
+    public double Demand { get; init; }
 }
+
+/// <summary>The busiest primary as the slots are placed now. The overview shows the same figure.</summary>
+/// <param name="Utilisation">Its predicted CPU peak, as a ratio.</param>
+internal sealed record CapacityHotSpot(string Primary, double Utilisation, DateTimeOffset At);
 
 /// <summary>When today's primaries leave their comfort zone for a resource.</summary>
 /// <param name="At">Null if that is not expected as far as the report reaches.</param>
@@ -69,6 +79,9 @@ internal sealed record CapacityReport(
 
     /// <summary>Null with less than a day of history.</summary>
     public CapacitySavings? Savings { get; init; }
+
+    /// <summary>Set if the present size suffices, but only after slots have moved.</summary>
+    public CapacityHotSpot? UntilRebalanced { get; init; }
 
     public PrimaryLoss? PrimaryLoss { get; init; }
 

@@ -36,6 +36,10 @@ internal static class CapacityText
             + placed + trough + hot;
     }
 
+    public static string? UntilRebalanced(CapacityReport report) => report.UntilRebalanced is not { } spot ? null
+        : $"The present size suffices only after slots have moved. Without that, {spot.Primary} reaches "
+            + $"{Words.Percent(spot.Utilisation)} of its CPU {(spot.At > report.At ? $"at {Words.Time(spot.At, report.At)}" : "now")}.";
+
     public static string Of(PrimaryLoss loss, DateTimeOffset now) => loss.Outcome == LossOutcome.Unavailable
         ? $"No. If {loss.Primary} fails, its keys are unavailable, because no replica can take over."
         : !double.IsFinite(loss.Utilisation) ? "Yes. Every primary has a replica that can take over."

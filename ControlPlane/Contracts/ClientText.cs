@@ -5,6 +5,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 internal sealed record ClientFigure(string Name, string Unit, Func<ClientFigures, double?> Of)
 {
     public string Text(ClientFigures? figures) => (figures is null ? null : Of(figures)) is not { } value ? Show.Nothing
+        : Unit == "ms" && value is > 0 and < 0.0995 ? $"{Show.Number(1000 * value)}\u00A0µs"
         : Unit == "ms" ? Show.Duration(TimeSpan.FromMilliseconds(value)) : Unit == "size" ? Show.Bytes(value) : Show.Number(value);
 }
 

@@ -163,6 +163,9 @@ internal sealed record NeedsYou(string Kind, string Title, string Detail, string
     /// <summary>Id of the plan to approve; null for other kinds.</summary>
     public string? Plan { get; init; }
 
+    /// <summary>Approving that plan moves nothing.</summary>
+    public bool IsAdvice { get; init; }
+
     /// <summary>That plan's suggested start, in model time; null: immediately.</summary>
     public DateTimeOffset? StartAt { get; init; }
 
@@ -208,7 +211,11 @@ internal sealed record ShardStrips(IReadOnlyList<DateTimeOffset> Times, int Firs
 /// <param name="Skill">Forecast skill one hour ahead: 1 − error ÷ error of the previous-day baseline; NaN if unknown.</param>
 internal sealed record Overview(
     double Balance, double BalanceAfterPlan, string PeakNode, double PeakRatio, DateTimeOffset? PeakAt, double OpsPerSecond, double ReadRatio,
-    double BytesOutPerSecond, double ClientP99Ms, double Skill, LoadSeries Fleet, ShardStrips Strips, IReadOnlyList<NeedsYou> Needs);
+    double BytesOutPerSecond, double ClientP99Ms, double Skill, LoadSeries Fleet, ShardStrips Strips, IReadOnlyList<NeedsYou> Needs)
+{
+    /// <summary>What allowing more would have brought; null if ShardConsole moves the cluster's slots.</summary>
+    public SimulatedWeek? SimulatedWeek { get; init; }
+}
 
 /// <summary>A segment in detail.</summary>
 internal sealed record SegmentDetail(

@@ -30,7 +30,11 @@ internal enum FindingLevel
 
 /// <summary>A problem with a node's setup.</summary>
 /// <param name="Fix">A command or flag that fixes it; null if there is none.</param>
-internal sealed record Finding(FindingLevel Level, string Problem, string? Fix = null);
+internal sealed record Finding(FindingLevel Level, string Problem, string? Fix = null)
+{
+    /// <summary>No setting mends it, only a newer version.</summary>
+    public bool NeedsUpgrade { get; init; }
+}
 
 /// <summary>The result of checking one node. It is healthy if it has no findings.</summary>
 /// <param name="Role">"primary", "replica" or "unknown".</param>

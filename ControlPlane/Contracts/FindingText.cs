@@ -80,16 +80,9 @@ internal static class FindingText
         _ => "there is no forecast yet",
     };
 
-    public static string Of(SizingAdvice advice, DateTimeOffset now)
-    {
-        var (one, many) = advice.HasPrimaries ? ("primary", "primaries") : ("node", "nodes");
-        var size = $"the cluster needs {advice.Needed} {(advice.Needed == 1 ? one : many)} and has {advice.Up} up";
-        var resource = advice.Resource is null ? "" : $" of {Words.Of(advice.Resource)}";
-        var figures = $"Predicted demand is {Words.Amount(advice.Resource, advice.Demand)}{resource} at {Words.Time(advice.At, now)}, "
-            + $"and one {one} provides {Words.Amount(advice.Resource, advice.Each)} "
-            + $"within its comfort zone ({Words.Percent(advice.ComfortZone)}).";
-        return advice.Needed > advice.Up
-            ? $"Too small: {size}. Add {advice.Needed - advice.Up}; rebalancing cannot fix this. {figures}"
-            : $"Too large: {size}. {figures}";
-    }
+    public static string Of(Shortage size, DateTimeOffset now) =>
+        $"Too small: the cluster needs {size.Needed} {(size.HasPrimaries ? "primaries" : "nodes")} "
+        + $"{(size.At > now ? $"at {Words.Time(size.At, now)}" : "now")} and has {size.Up} up, "
+        + $"limited by {(size.Resource is null ? "CPU" : Words.Of(size.Resource))}. "
+        + $"Add {size.Needed - size.Up}; rebalancing cannot fix this.";
 }

@@ -91,7 +91,7 @@ internal sealed record PlanSummary(
     /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
-    /// <summary>Why the cluster was too small or too large for its forecast at planning time; otherwise null.</summary>
+    /// <summary>"Too small: …" if an overload remained at planning time because of the cluster's size; otherwise null.</summary>
     public string? Sizing { get; init; }
 
     /// <summary>Predicted CPU peak of the busiest node with the plan, ratio of its capacity; null where unknown.</summary>
@@ -109,7 +109,7 @@ internal sealed record PlanSummary(
     /// <summary>The overload that it was made for was due before the plan started, or is due and the plan has not started.</summary>
     public bool Overdue { get; init; }
 
-    /// <summary>When MinutesOverBefore and MinutesOverAfter of an overdue plan were last recomputed; null if they are the original ones.</summary>
+    /// <summary>When its peaks, imbalance and minutes over the limits were last recomputed; null if they are the original ones. Until a plan starts, they follow the forecast.</summary>
     public DateTimeOffset? ReassessedAt { get; init; }
 
     /// <summary>Hash of the plan that this one reverts; otherwise null.</summary>

@@ -43,7 +43,7 @@ internal static class PlanText
         var isProblem = headline is null && main is not null;
         headline ??= main is null ? "This plan relieves no overload." : FindingText.Problem(main, now, terms);
         var reason = $"{headline} {Effect(result, plan, main, isProblem || main is null ? "it" : FindingText.Subject(main, terms), terms)}"
-            + (result.Sizing is { } size && size.Needed > size.Up && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "")
+            + (result.Shortage is not null && result.Nodes.Any(node => node.After > 1) ? CannotCarry : "")
             + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "");
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
@@ -122,7 +122,7 @@ internal static class PlanText
         }
 
         var remedy = ServerOf(main, terms)?.IsMostlyKeyless == true ? ""
-            : result.Sizing is { } size && size.Needed > size.Up ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
+            : result.Shortage is { } size ? $": add a {(size.HasPrimaries ? "primary" : "node")}"
             : result.HasFullCaches ? ": full caches take slots only with --allow-eviction" : "";
         return (result.NoPlan == NoPlan.NoMoveHelps ? $"No move helps {FindingText.Subject(main, terms)}{remedy}."
             : $"No plan lowers the peak of {FindingText.Subject(main, terms)} enough to be worth it{remedy}.", problem);

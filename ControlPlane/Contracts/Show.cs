@@ -31,7 +31,7 @@ internal static class Show
         }
 
         var size = Math.Abs(value);
-        if (size is > 0 and < 0.005)
+        if (size > 0 && Math.Round(size, 2) == 0)
         {
             return "<" + Nbsp + "0.01";
         }

@@ -66,8 +66,10 @@ internal static class DoctorCommand
         }
 
         var faulty = nodes.Count(n => n.Findings.Any(f => f.Level != FindingLevel.Note));
-        await output.WriteLineAsync(faulty == 0
-            ? $"All {nodes.Count} nodes are ready." : $"{faulty} of {nodes.Count} nodes need attention.");
+        var mendable = nodes.Count(n => n.Findings.Any(f => f is { Level: not FindingLevel.Note, NeedsUpgrade: false }));
+        await output.WriteLineAsync(faulty == 0 ? $"All {nodes.Count} nodes are ready."
+            : mendable == 0 ? $"All {nodes.Count} nodes can be watched as they are. Only an upgrade brings their load per slot."
+            : $"{mendable} of {nodes.Count} nodes need attention.");
         return faulty == 0 && !hasPooler ? 0 : 1;
     }
 

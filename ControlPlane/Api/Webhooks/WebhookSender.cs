@@ -36,7 +36,7 @@ internal sealed class WebhookSender(
         }
 
         var site = options.PublicUrl.Length > 0 || webhook.Form == WebhookBody.JsonForm ? options.PublicUrl : listening?.Invoke() ?? "";
-        var body = WebhookBody.Of(webhook.Form, WebhookStore.EventOf(delivery), delivery.Id, cluster, site, WebhookForms.RoutingKey(url));
+        var body = WebhookBody.Of(webhook.Form, WebhookStore.EventOf(delivery), delivery.Id, cluster, site, WebhookForms.RoutingKey(url), time.GetUtcNow());
         using var request = new HttpRequestMessage(HttpMethod.Post, WebhookForms.Target(webhook.Form, url)) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
         request.Headers.TryAddWithoutValidation("User-Agent", "ShardConsole");
         request.Headers.TryAddWithoutValidation("X-ShardConsole-Event", delivery.Kind);

@@ -33,7 +33,7 @@ internal static class CapacityCommand
 
         print.Fields(
         [
-            ("Summary", report.Summary),
+            ("Summary", report.Summary), ("Rebalancing", CapacityText.UntilRebalanced(report)),
             .. report.RunsOut.Select(end => ($"{Show.Sentence(CapacityText.Of(end.Resource))} runs out", (Cell)end.At)),
             ("Survives a loss", report.PrimaryLoss is { } loss ? CapacityText.Of(loss, report.At) : null),
             ("Survives a host's loss", report.HostLoss is { } host ? CapacityText.Of(host, "host", report.At) : null),

@@ -29,6 +29,8 @@ internal static class PlanViews
         [
             ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Reason", plan.Reason), ("Kind", plan.Purpose),
             ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
+            ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
+                .Select(spot => $"{spot.Name} {PlanPhrases.Value(spot, spot.Before)} -> {PlanPhrases.Value(spot, spot.After)}"))),
             ("Overdue", plan.Overdue ? "yes: the overload was due before the plan started" : null),
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),

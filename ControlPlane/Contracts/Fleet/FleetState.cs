@@ -50,6 +50,9 @@ internal sealed record FleetState(
     /// <summary>Why plans are advice that an operator carries out with other tools; null if the fleet executes them.</summary>
     public string? AdviceOnly { get; init; }
 
+    /// <summary>Only the flag --allow-moves keeps plans from running.</summary>
+    public bool NeedsAllowMoves { get; init; }
+
     /// <summary>A Valkey or Redis Cluster shows a migration by any tool, or a slot without an owner.</summary>
     public bool IsResharding { get; init; }
 

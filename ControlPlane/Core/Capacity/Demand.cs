@@ -54,6 +54,9 @@ internal sealed record Demand(CapacityLimit Resource, double Room, double Total)
     public bool HasHiddenHotSpot => Split?.Present is { } present && Utilisation(present.Primaries) > 1
         && present.Primaries >= 2 * LikelyEnough(Split, Packed());
 
+    /// <summary>The demand with its safety margin, in primaries that are filled to their limit.</summary>
+    public double InPrimaries() => Bound(Packed()) * (1 + Followers) / Room;
+
     public Demand Times(double factor) => this with { Total = Total * factor };
 
     /// <summary>The smallest number of primaries that holds the demand.</summary>

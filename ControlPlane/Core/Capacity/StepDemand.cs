@@ -23,6 +23,9 @@ internal sealed record StepDemand(DateTimeOffset Start, TimeSpan Span, IReadOnly
 
     public StepDemand WithCpu(Demand cpu) => this with { Resources = [cpu, .. Resources.Skip(1)] };
 
+    /// <summary>The demand for the scarcest resource.</summary>
+    public double InPrimaries() => Resources.Max(demand => demand.InPrimaries());
+
     public Need Need(int minimum)
     {
         var (primaries, resource) = Resources.Select(demand => (Count: demand.Primaries(), demand.Resource)).MaxBy(need => need.Count);

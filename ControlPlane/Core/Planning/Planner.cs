@@ -41,9 +41,7 @@ internal static class Planner
         double Load(Evaluation after) => served.FullNodes().Sum(cpu => after.Peak(cpu, 1) / cpu.Capacity);
 
         var urgent = Search(served, options);
-        return result.Plan is null || Load(After(served, urgent)) < Load(After(served, result)) - PlanLimits.Margin
-            ? urgent
-            : result with { Sizing = urgent.Sizing };
+        return result.Plan is null || Load(After(served, urgent)) < Load(After(served, result)) - PlanLimits.Margin ? urgent : result;
     }
 
     /// <summary>The plan of exactly these actions, with what they would do under the newest outlook.</summary>
@@ -89,6 +87,5 @@ internal static class Planner
     private static string KindOf(PlanningInput input) => input.Scores.Reactive is null ? Predictive : Reactive;
 
     private static PlanningResult Explain(PlanningResult result, LocalSearch search, int steps) =>
-        Refusals.AddTo(
-            result with { Sizing = SizingAdvice.Of(search.Model.Input.Scores), Evaluations = search.Evaluations }, search, steps);
+        Refusals.AddTo(result with { Evaluations = search.Evaluations }, search, steps);
 }

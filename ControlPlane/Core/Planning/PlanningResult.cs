@@ -80,9 +80,14 @@ internal sealed record PlanningResult(
     /// <summary>The number of candidates that the search tried.</summary>
     public int Evaluations { get; init; }
 
-    /// <summary>Set if the cluster is too small or too large for its outlook.</summary>
-    public SizingAdvice? Sizing { get; init; }
+    /// <summary>Set if an overload remains because the cluster is too small. The planner itself leaves it null.</summary>
+    public Shortage? Shortage { get; init; }
 }
+
+/// <summary>A cluster has too few nodes for any placement.</summary>
+/// <param name="Needed">At the peak; primaries if <paramref name="HasPrimaries"/>.</param>
+/// <param name="Resource">What it is shortest of; null for CPU.</param>
+internal sealed record Shortage(int Needed, int Up, bool HasPrimaries, DateTimeOffset At, NodeResource? Resource);
 
 /// <summary>A plan in numbers, over the time that it is planned for.</summary>
 /// <param name="Moves">Leader transfers are not counted.</param>

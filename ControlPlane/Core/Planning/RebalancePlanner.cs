@@ -105,7 +105,6 @@ internal static class RebalancePlanner
         {
             Findings = [regroups ? Diagnosis.SplitGroups(after) : Diagnosis.Imbalance(after), .. result.Findings],
             Basis = new PlanBasis(TimeSpan.FromDays(1), IsMeasured: false),
-            Sizing = SizingAdvice.Of(after.Model.Input.Scores),
         };
     }
 }

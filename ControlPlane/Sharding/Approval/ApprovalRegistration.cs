@@ -15,5 +15,5 @@ internal static class ApprovalRegistration
         .AddSingleton<PlanningInputs>().AddSingleton<PromiseMonitor>().AddSingleton<IPromises>(p => p.GetRequiredService<PromiseMonitor>())
         .AddSingleton<PlanDesk>().AddSingleton<IPlanDesk>(p => p.GetRequiredService<PlanDesk>()).AddSingleton<IPlanBench>(p => p.GetRequiredService<PlanDesk>())
         .AddSingleton<ISettingsDesk, SettingsDesk>().AddSingleton<Func<PlanRow, Plan>>(row => PlanRecord.Contents(row).Plan)
-        .AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
+        .AddSingleton<CurrentFindings>().AddSingleton<IPlanTimelines, PlanTimelines>().AddSingleton<SteeringDesk>().AddHostedService<PlanJob>().AddHostedService<MembershipJob>();
 }

@@ -261,7 +261,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         var findings = scores.Score() is { } board && plan.Moves.Length + plan.Transfers.Length > 0
             ? PlanEffects.Of(plan, board, settings.Now.Planning, [.. ClusterMoves.UnderWay(fleet.State.Migrations, null)], null)
             : new PlanFindings(0, null, null, 0, 0, 1, null, null, [], [], "");
-        return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null, Sizing = null };
+        return findings with { Bytes = BytesOf(plan), Confidence = 1, CrossesAt = null, SuggestedStart = null };
     }
 
     private static long BytesOf(Plan plan) => plan.Moves.Sum(m => m.Bytes) + plan.Replacements.Sum(r => r.Bytes);

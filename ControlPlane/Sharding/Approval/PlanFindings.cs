@@ -13,7 +13,7 @@ internal sealed record PlanFindings(
     long Bytes, double? BalanceBefore, double? BalanceAfter, double MinutesOverBefore, double MinutesOverAfter, double Confidence,
     DateTimeOffset? CrossesAt, DateTimeOffset? SuggestedStart, IReadOnlyList<NodeFinding> Nodes, IReadOnlyList<Refusal> Refused, string PolicyVerdict)
 {
-    /// <summary>Whether the cluster is too small or too large for its forecast; null where its size fits.</summary>
+    /// <summary>Why the cluster is too small; null if it is not.</summary>
     public string? Sizing { get; init; }
 
     /// <summary>Until when it was planned, where no placement holds for the whole horizon: balance, minutes and nodes are of that time. Null: the whole horizon.</summary>
@@ -108,7 +108,7 @@ internal sealed record PlanFindings(
             Causes = result.Findings,
             Headline = result.Headline,
             GainMinutes = f.GainMinutes,
-            Sizing = result.Sizing is { } sizing ? FindingText.Of(sizing, now) : null,
+            Sizing = result.Shortage is { } shortage ? FindingText.Of(shortage, now) : null,
             PlannedUntil = result.PlannedUntil,
             Basis = result.Basis,
             RefusedTransfers = result.TransferRefusals,

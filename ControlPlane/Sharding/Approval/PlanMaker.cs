@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Load.KeyGroups;
@@ -127,7 +128,7 @@ internal sealed class PlanMaker(
     // The reasons are part of a plan's hash, so the independent check follows the wording.
     private PlanDecision Worded(PlanDecision decision, PlanFacts facts)
     {
-        var result = PlanText.Write(decision.Result, facts.Input.Now, terms: terms?.Current);
+        var result = PlanText.Write(Sizing.AddTo(decision.Result, decision.Planned ?? facts.Input), facts.Input.Now, terms: terms?.Current);
         result = decision is PlanDecision.Propose ? PlanVerifier.WithoutBrokenPlan(decision.Planned ?? facts.Input, result, facts.Settings.Planning) : result;
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }

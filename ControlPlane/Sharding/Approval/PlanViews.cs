@@ -38,7 +38,7 @@ internal static class PlanViews
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
             Sizing = f.Sizing,
-            Warnings = [.. f.Doubts?.Warnings() ?? []],
+            Warnings = [.. Doubts(plan, fleet)?.Warnings() ?? []],
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
             FourEyes = plan.State == PlanState.Proposed ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
@@ -76,6 +76,10 @@ internal static class PlanViews
             RefusedTransfers = [.. plan.Findings.RefusedTransfers.Select(r => new RefusedTransfer(r.Shard, NameOf(r.From), NameOf(r.To), r.Reason))],
         };
     }
+
+    // A warning ends once its remedy is applied. A guessed load stays one, since the plan was made on it.
+    private static PlanDoubts? Doubts(StoredPlan plan, FleetState fleet) =>
+        plan is { State: PlanState.Proposed, Findings.Doubts.IsLoadGuessed: false } ? PlanDoubts.Of(plan.Plan, fleet) : plan.Findings.Doubts;
 
     // Why the cluster starts none of the moves that it has queued for a running plan.
     private static string? WhyNoJob(StoredPlan plan, FleetState fleet) =>

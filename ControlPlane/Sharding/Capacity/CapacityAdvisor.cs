@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
@@ -46,7 +47,12 @@ internal sealed class CapacityAdvisor(
                 latest = whatIf is null ? report : latest;
             }
 
-            return cached is null ? null : cached.Report with { NoResize = scaling.NoResize, HistoryEstimated = estimates?.Notice };
+            return cached is null ? null : cached.Report with
+            {
+                NoResize = scaling.NoResize,
+                HistoryEstimated = estimates?.Notice,
+                UntilRebalanced = whatIf is null && cached.Report.Needed.All(hour => hour.Primaries <= hour.Present) ? HotSpot() : null,
+            };
         }
         finally
         {
@@ -76,6 +82,11 @@ internal sealed class CapacityAdvisor(
             }
         }
     }
+
+    private CapacityHotSpot? HotSpot() => scores.Newest is not { Reactive: null } board ? null
+        : board.Nodes.Zip(board.Members).Where(node => node.Second.TakesLoad && node.First.PeakRatio > PlanLimits.Hot * board.ComfortZone)
+            .Select(node => new CapacityHotSpot(node.Second.Member.Name, node.First.PeakRatio, node.First.PeakAt))
+            .MaxBy(spot => spot.Utilisation);
 
     private async Task<CapacityReport?> ComputeAsync(CapacityWhatIf? whatIf, LoadEvidence known, CancellationToken cancellation)
     {

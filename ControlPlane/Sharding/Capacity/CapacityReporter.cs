@@ -78,7 +78,10 @@ internal sealed class CapacityReporter(
             var steps = Enumerable.Range(0, schedule.Steps.Count)
                 .Where(k => schedule.Steps[k].Start < at + Hour && schedule.Steps[k].End > at).ToList();
             var need = steps.Select(k => schedule.Needs[k]).MaxBy(n => (n.Primaries, n.LimitedBy));
-            yield return new CapacityHour(at, need.Primaries, rules.Present, need.LimitedBy, steps.Max(k => schedule.Sizes[k]));
+            yield return new CapacityHour(at, need.Primaries, rules.Present, need.LimitedBy, steps.Max(k => schedule.Sizes[k]))
+            {
+                Demand = steps.Max(k => schedule.Steps[k].InPrimaries()),
+            };
         }
     }
 
@@ -108,7 +111,10 @@ internal sealed class CapacityReporter(
         return (
             new CapacityDay(
                 day, need.Primaries, Math.Min(low, need.Primaries), Math.Max(high, need.Primaries), need.LimitedBy,
-                [.. announced.Select(e => e.Name).Distinct()]),
+                [.. announced.Select(e => e.Name).Distinct()])
+            {
+                Demand = hours.Select(hour => hour.Demand).Append(At(rest.Expected).InPrimaries()).Max(),
+            },
             At(rest.Expected), At(cpu.High));
     }
 

@@ -15,6 +15,7 @@ using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
+using ShardConsole.ControlPlane.Sharding.WhatIf;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
@@ -24,7 +25,8 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
     ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null) : IClusterQueries
+    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null,
+    CurrentFindings? current = null, WeekSimulator? simulator = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);
@@ -147,7 +149,8 @@ internal sealed class ClusterQueries(
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         var built = OverviewBuilder.Build(
-            fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation));
+            fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation))
+            with { SimulatedWeek = simulator?.Read() };
 
         if (await YoungPastAsync(now, cancellation) is { } fine)
         {
@@ -246,7 +249,7 @@ internal sealed class ClusterQueries(
         await using var db = await databases.CreateDbContextAsync(cancellation);
         var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
         waiting.RemoveAll(p => PlanRecord.Contents(p).Plan.Kind == RebalancePlanner.Kind);
-        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow()));
+        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow(), current));
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
         found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));

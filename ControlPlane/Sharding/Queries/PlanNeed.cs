@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal static class PlanNeed
 {
     /// <summary>What is asked of a person.</summary>
-    public static NeedsYou Of(PlanRow row, FleetState state, PlanningOptions planning, DateTimeOffset now)
+    public static NeedsYou Of(PlanRow row, FleetState state, PlanningOptions planning, DateTimeOffset now, CurrentFindings? current)
     {
         var (plan, findings, damage) = PlanRecord.Contents(row);
         if (damage is not null)
@@ -21,9 +21,13 @@ internal static class PlanNeed
 
         var work = plan.Resize is { } resize ? CapacityText.Of(resize) : Actions(plan);
         var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
-        return new NeedsYou("plan", $"Approve plan {row.Hash[..4]}", $"{work}{size}.{(row.UsefulUntil <= now ? "" : Gain(findings))}", Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
+        findings = current?.Of(plan, findings) ?? findings;
+        var advice = plan.Resize is null ? state.AdviceOnly : null;
+        var title = advice is null ? "Approve plan" : state.NeedsAllowMoves ? "Allow moves to run plan" : "Review the advice of plan";
+        return new NeedsYou("plan", $"{title} {row.Hash[..4]}", $"{work}{size}.{(row.UsefulUntil <= now ? "" : Gain(findings))} {advice}".TrimEnd(), Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", row.UsefulUntil)
         {
             Plan = row.Hash,
+            IsAdvice = advice is not null,
             StartAt = row.StartAt,
             PlannedUntil = findings.PlannedUntil,
         };
@@ -40,7 +44,6 @@ internal static class PlanNeed
         return string.Join(", ", parts.Where(p => p.Length > 0));
     }
 
-    // No peak is quoted: the overview shows the current one, and the plan's is of an older forecast.
     private static string Gain(PlanFindings findings) =>
         findings.MinutesOverBefore > findings.MinutesOverAfter ? $" Time over limit: {Minutes(findings.MinutesOverBefore)}\u00A0→\u00A0{Minutes(findings.MinutesOverAfter)}." : "";
 

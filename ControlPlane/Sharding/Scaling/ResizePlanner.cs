@@ -59,7 +59,6 @@ internal sealed class ResizePlanner(IFleet fleet, ScoreKeeper scores, PlanningIn
         var drains = state.Draining.Contains(cluster.Nodes[0]);
         var findings = PlanFindings.Of(result, "", input.Now) with
         {
-            Sizing = null,
             SuggestedStart = null,
             CrossesAt = null,
             Causes = [],

@@ -9,5 +9,6 @@ internal static class WhatIfRegistration
     public static IServiceCollection AddWhatIf(this IServiceCollection services, WhatIfOptions options) => services
         .AddSingleton(options)
         .AddSingleton<WhatIfRunner>()
+        .AddSingleton<WeekSimulator>().AddHostedService(p => p.GetRequiredService<WeekSimulator>())
         .AddSingleton<WhatIfDesk>().AddSingleton<IWhatIfDesk>(p => p.GetRequiredService<WhatIfDesk>()).AddHostedService(p => p.GetRequiredService<WhatIfDesk>());
 }

@@ -23,7 +23,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
     /// <summary>Runs it.</summary>
     /// <param name="progress">Called with 0..1 from time to time.</param>
     /// <exception cref="WhatIfException">It cannot be made.</exception>
-    public async Task<(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<WhatIfColumn> Columns)> RunAsync(WhatIfChange change, Action<double> progress, CancellationToken cancellation)
+    public async Task<(DateTimeOffset From, DateTimeOffset To, IReadOnlyList<WhatIfColumn> Columns)> RunAsync(WhatIfChange change, Action<double> progress, CancellationToken cancellation, bool withReactive = true)
     {
         var state = fleet.State;
         if (state.Map.SegmentCount == 0 || history.Oldest is not { } oldest)
@@ -43,6 +43,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var lost = change.Without.Select(n => state.Nodes.First(m => m.Member.Name == n).Id).ToHashSet();
         var cluster = new PaperCluster(state.Map, [.. state.Nodes.Select(n => n.Member)], new HashSet<NodeId>(), bytes).With(lost, change.Added);
         var policies = await PoliciesAsync(change, loads, from, cancellation);
+        policies.RemoveAll(policy => !withReactive && policy.Name == "reactive");
         var paper = Limits(change, state, from, to);
         var ticks = Math.Max(5, (int)((to - from).TotalMinutes / Columns / 5) * 5);
         var replicas = state.Nodes.Where(n => fleet.Capabilities.HasPrimaries && !n.Replicas.Any(FleetNode.Leads)).Select(n => n.Id).ToHashSet();

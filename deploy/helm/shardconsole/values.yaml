@@ -16,8 +16,9 @@ valkey:
   address: valkey:6379
   # The ACL user. Empty: the default user.
   user: ""
-  # Key "password".
+  # The Secret with the password, and its key. Bitnami's charts use "valkey-password" or "redis-password".
   passwordSecret: ""
+  passwordKey: password
   # Key "ca.crt". Turns on TLS.
   caSecret: ""
   # Keys "tls.crt" and "tls.key" of a client certificate.

@@ -13,7 +13,8 @@ internal static class PagerBodies
     // An open incident survives five missed repetitions, such as those of a restart.
     private static readonly TimeSpan IncidentLasts = 6 * Incidents.RepeatEvery, NoticeLasts = TimeSpan.FromMinutes(15);
 
-    public static object Alertmanager(WebhookEvent e, string cluster, string link) => new[]
+    /// <param name="sentAt">An alert that has ended when it arrives notifies nobody, so its end counts from each attempt.</param>
+    public static object Alertmanager(WebhookEvent e, string cluster, string link, DateTimeOffset sentAt) => new[]
     {
         new
         {
@@ -28,7 +29,7 @@ internal static class PagerBodies
             }.Where(label => label.Value.Length > 0).ToDictionary(),
             annotations = new { summary = e.Title, description = e.Detail },
             startsAt = e.Since ?? e.At,
-            endsAt = IsOver(e) ? e.At : e.At + (e.Since is null ? NoticeLasts : IncidentLasts),
+            endsAt = IsOver(e) ? e.At : (sentAt > e.At ? sentAt : e.At) + (e.Since is null ? NoticeLasts : IncidentLasts),
             generatorURL = link,
         },
     };

@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
-/// <summary>The body of a delivery. It is the same for each attempt.</summary>
+/// <summary>The body of a delivery. It is the same for each attempt, except for the end of Alertmanager's alert.</summary>
 internal static class WebhookBody
 {
     /// <summary>All fields, for programs.</summary>
@@ -20,14 +20,14 @@ internal static class WebhookBody
     /// <param name="delivery">Number of the delivery: the same at each attempt, for receivers that must not act twice.</param>
     /// <param name="cluster">Name of the cluster, for people.</param>
     /// <param name="site">Address of the console; empty where it is not known, then pages are paths.</param>
-    public static string Of(string form, WebhookEvent e, long delivery, string cluster, string site, string routingKey = "")
+    public static string Of(string form, WebhookEvent e, long delivery, string cluster, string site, string routingKey = "", DateTimeOffset sentAt = default)
     {
         var (link, isResolved) = (site.TrimEnd('/') + Urls.Rooted(e.Page), e.Phase == EventPhase.Resolved);
         return JsonSerializer.Serialize(
             form switch
             {
                 SlackForm => new { text = Text(e, cluster, site.Length > 0 ? link : "") },
-                WebhookForms.Alertmanager => PagerBodies.Alertmanager(e, cluster, link),
+                WebhookForms.Alertmanager => PagerBodies.Alertmanager(e, cluster, link, sentAt),
                 WebhookForms.PagerDuty => PagerBodies.PagerDuty(e, cluster, link, routingKey),
                 _ => new
                 {

@@ -13,7 +13,8 @@ internal static class CapacityCharts
         {
             Series =
             [
-                new ChartSeries("needed", "forecast", "area", times, Twice(report.Needed.Select(hour => hour.Primaries)), 2),
+                new ChartSeries("demand", "forecast", "area", times, Twice(report.Needed.Select(hour => hour.Demand)), 2),
+                new ChartSeries("needed", "accent", "line", times, Twice(report.Needed.Select(hour => hour.Primaries)), 1),
                 .. EvenSplit(times, report.Needed.Select(hour => (hour.Primaries, hour.PrimariesEvenSplit))),
                 new ChartSeries("advised", "after", "line", times, Twice(report.Needed.Select(hour => hour.Advised)), 2, Dashed: true),
             ],
@@ -30,7 +31,8 @@ internal static class CapacityCharts
             Bands = [new ChartBand("80 % interval", "forecast", times, Twice(days.Select(d => d.Low)), Twice(days.Select(d => d.High)))],
             Series =
             [
-                new ChartSeries("needed", "forecast", "line", times, Twice(days.Select(day => day.Primaries)), 2),
+                new ChartSeries("demand", "forecast", "line", times, Twice(days.Select(day => day.Demand)), 2),
+                new ChartSeries("needed", "accent", "line", times, Twice(days.Select(day => day.Primaries)), 1),
                 .. EvenSplit(times, days.Select(day => (day.Primaries, day.PrimariesEvenSplit))),
             ],
         };
@@ -43,7 +45,7 @@ internal static class CapacityCharts
     private static ChartModel Chart(CapacityReport report, string name, string words, int highest) =>
         new($"{name} {report.At:O} {report.WhatIf}", words, "count")
         {
-            Limits = [new ChartLimit(report.Present, $"{report.Present} present", "text2")],
+            Limits = [new ChartLimit(report.Present, $"capacity: {CapacityText.Primaries(report.Present)}", "text2")],
             Max = Math.Max(highest, report.Present) + 1,
         };
 
@@ -51,5 +53,7 @@ internal static class CapacityCharts
     private static long[] Stairs(IEnumerable<DateTimeOffset> starts, TimeSpan span) =>
         [.. starts.SelectMany(start => new[] { start.ToUnixTimeMilliseconds(), (start + (0.99 * span)).ToUnixTimeMilliseconds() })];
 
-    private static double?[] Twice(IEnumerable<int> values) => [.. values.SelectMany(value => new double?[] { value, value })];
+    private static double?[] Twice(IEnumerable<int> values) => Twice(values.Select(value => (double)value));
+
+    private static double?[] Twice(IEnumerable<double> values) => [.. values.SelectMany(value => new double?[] { value, value })];
 }

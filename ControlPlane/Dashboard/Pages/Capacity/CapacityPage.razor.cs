@@ -72,8 +72,9 @@ public sealed partial class CapacityPage
         : time < report!.At.AddDays(1) ? Show.Sentence(Zone.Ahead(time, report.At))
         : DayText(DateOnly.FromDateTime(Zone.WallClock(time.AddHours(12))));
 
-    private string NoteOf(CapacityEnd end) => end.Earliest is not null && end.Earliest != end.At ? $"at the earliest {When(end.Earliest)}"
+    private string NoteOf(CapacityEnd end) => end.Earliest is not null && end.Earliest != end.At ? $"possible from {When(end.Earliest)}"
         : end.At is not null ? "leaves the comfort zone at today's size"
+        : end.Resource == Core.Capacity.CapacityLimit.Cpu && report!.UntilRebalanced is not null ? "once slots have moved"
         : $"within {(report!.Days.Count > 0 ? Show.Of(report.Days.Count, "day") : report.HasForecast ? "a day" : "an hour")}";
 
     private void PickFactor(string text) => Go(Array.Find(Factors, factor => FactorText(factor) == text), WhatIf?.Day);

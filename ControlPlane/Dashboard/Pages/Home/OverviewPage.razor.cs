@@ -144,7 +144,7 @@ public sealed partial class OverviewPage
         var planned = need.PlannedUntil is { } end ? $" The plan covers the time until {Zone.When(end, now)}." : "";
         return need.Until is not { } until ? planned
             : need.Kind != "plan" ? until > now ? $" Predicted for {Zone.When(until, now)}." : ""
-            : planned + (until > now ? $" Approve before {Zone.When(until, now)}." : $" Overdue: the overload was predicted for {Zone.When(until, now)}.");
+            : planned + (until > now ? $" {(need.IsAdvice ? "Needed" : "Approve")} before {Zone.When(until, now)}." : $" Overdue: the overload was predicted for {Zone.When(until, now)}.");
     }
 
     /// <summary>Opens the dialog that approves a plan: for the moment <paramref name="at"/>, or to begin at once.</summary>
@@ -180,8 +180,11 @@ public sealed partial class OverviewPage
         {
             // The same rule as for nodes: the highest load from now on is at least the current one.
             var (peak, at) = shard.Now > shard.Peak || double.IsNaN(shard.Peak) ? (shard.Now, now) : (shard.Peak, shard.PeakAt ?? now);
+
+            // A primary is its shard, so its row has the server's figure.
+            var primary = Nodes.FirstOrDefault(n => n.IsPrimary && n.Leads.Contains(shard.Id));
             rows.Add(new StripRow(
-                Terms.Shard(shard.Id), Terms.HasPrimaries ? "" : NameOf(shard.Leader), IndexOf(shard.Leader), Terms.HasPrimaries ? Terms.Load(peak) : Show.Percent(peak / shard.Threshold), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
+                Terms.Shard(shard.Id), primary is null ? NameOf(shard.Leader) : "", IndexOf(shard.Leader), Show.Percent(primary is null ? peak / shard.Threshold : Height(CpuOf(primary))), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
                 Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
 

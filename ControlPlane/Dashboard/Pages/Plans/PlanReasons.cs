@@ -37,12 +37,12 @@ internal static class PlanReasons
         };
     }
 
-    // The chart shows the latest forecast, which can differ from the one that the plan was made on.
+    // The chart shows the latest forecast. The figures of a plan that has started do not follow it.
     private static PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
     {
         var proposed = new PlanReasonRow("Predicted peak", PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
         var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
-        return planned.Count == 0 ? [proposed]
+        return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
             : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]
             : Peaks(proposed.Label, spot, planned) is var latest && latest == proposed ? [proposed]
             : [latest, proposed with { Label = "When proposed" }];

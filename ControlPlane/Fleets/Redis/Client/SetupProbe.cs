@@ -46,6 +46,7 @@ internal static class SetupProbe
             Denied = error?.Right is { Length: > 0 } right ? [.. setup.Denied.Union([right])] : setup.Denied,
             LacksConfig = error is { IsRefusal: true, Fault: not ServerFault.Denied },
             HasPrimaryAuth = config?.GetValueOrDefault("masterauth") is { } password ? password.Length > 0 : null,
+            UsesTls = access.UsesTls,
             LacksTlsReplication = access.UsesTls && config?.GetValueOrDefault("tls-replication") == "no"
                 && (config.GetValueOrDefault("port") == "0" || config.GetValueOrDefault("tls-cluster") == "yes"),
             AnnouncesClientAddress = config?.Any(setting =>

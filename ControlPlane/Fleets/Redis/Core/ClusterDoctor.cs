@@ -16,7 +16,9 @@ internal static class ClusterDoctor
     {
         var view = ClusterView.Of(topology, new ClusterRecord(""), SlotLayout.Even(64), default).View;
         var canMove = view.Shards.All(shard => shard.Primary.Now?.Setup.Dialect != MigrationDialect.None);
-        var objections = MoveChecks.All.Where(_ => canMove)
+
+        // One poll cannot tell a lag from a replica's usual distance. A broken link is a condition of its own.
+        var objections = MoveChecks.All.Where(check => canMove && check.Id != "replicas")
             .SelectMany(check => MoveChecks.Survey(check, new ClusterCase(view, ours), policy) ?? [], (check, found) => (
                 found.Server.Id,
                 Finding: found.Finding

@@ -71,6 +71,7 @@ internal static class FleetStates
             Draining = [.. view.Shards.Where(s => record.Draining.Contains(s.Id)).Select(s => s.Primary.NodeId).Order()],
             OwnLayout = view.Layout,
             AdviceOnly = MoveChecks.AdviceOnly(view, policy),
+            NeedsAllowMoves = !policy.AllowMoves && MoveChecks.AdviceOnly(view, policy with { AllowMoves = true }) is null,
             IsResharding = view.Topology.Unclaimed > 0 || view.Servers.Any(s => s.LiveJobs.Any() || s.Now?.Self.OpenSlots.IsEmpty == false),
             LoadEstimated = view.Shards.Select(s => s.Primary).Select(p => Diagnosis.Stats(p, policy.User) is { } why
                 ? "The load of slots is estimated from their key counts, or from a MONITOR window. Plans for load wait for such a window. "

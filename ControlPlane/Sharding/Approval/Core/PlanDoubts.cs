@@ -42,7 +42,7 @@ internal sealed record PlanDoubts(IReadOnlyList<string> Unlimited, string? Excee
         if (Unlimited.Count > 0)
         {
             var more = Unlimited.Count > MostNames ? $" and {Unlimited.Count - MostNames} more" : "";
-            yield return $"The memory limit of {string.Join(", ", Unlimited.Take(MostNames))}{more} is unknown. "
+            yield return $"The memory limit of {string.Join(", ", Unlimited.Order().Take(MostNames))}{more} is unknown. "
                 + (Exceeds is null
                     ? "" : $"{Exceeds} would hold more than any server has held ({Show.Bytes(MostHeldBytes)}), and may be killed. ")
                 + "Set maxmemory, or state the limit under Settings, Servers.";

@@ -18,7 +18,7 @@ redis: {{ required "valkey.address is empty. Set it to HOST:PORT of a server." $
 redis-user: {{ $v.valkey.user | quote }}
 allow-moves: {{ $v.allowMoves }}
 {{- if $v.valkey.passwordSecret }}
-redis-password-file: /etc/valkey-password/password
+redis-password-file: /etc/valkey-password/{{ $v.valkey.passwordKey | default "password" }}
 {{- end }}
 {{- if $v.valkey.caSecret }}
 redis-ca: /etc/valkey-ca/ca.crt

@@ -9,6 +9,7 @@ public sealed class ShowTests
     [InlineData(0, "0")]
     [InlineData(0.42, "0.42")]
     [InlineData(0.004, "<.0.01")]
+    [InlineData(0.005, "<.0.01")]
     [InlineData(1.75, "1.75")]
     [InlineData(1.50, "1.5")]
     [InlineData(11.64, "11.6")]

@@ -40,7 +40,10 @@ internal static class Diagnosis
             server.Run($"CONFIG SET cluster-slot-stats-enabled {(NamesStatistics(server.Latest.Info) ? "\"cpu net\"" : "yes")}")),
         SlotStats.Denied => Right(server, user, "cluster|slot-stats", FindingLevel.Watching),
         SlotStats.Unsupported => new(
-            FindingLevel.Watching, $"{server.Latest.Info.Version} has no load per slot. That needs Valkey 8.0, Redis 8.2 or later."),
+            FindingLevel.Watching, $"{server.Latest.Info.Version} has no load per slot. That needs Valkey 8.0, Redis 8.2 or later.")
+        {
+            NeedsUpgrade = true,
+        },
         _ => null,
     };
 

@@ -30,8 +30,11 @@ internal sealed record NodeSnapshot(
     /// <summary>Its shard's slots, ascending; null in polls without load.</summary>
     public ImmutableArray<SlotCounters>? Counters { get; init; }
 
+    /// <summary>Its command-line client, with the flags that it needs to connect. No password is printed.</summary>
+    public string Program => $"{Info.Cli}{(Setup.UsesTls ? " --tls" : "")}{(Setup.RequiresAuth ? " --askpass" : "")}";
+
     /// <summary>The command line that runs "--cluster check" or "--cluster fix" through this server.</summary>
-    public string Cli(string subcommand) => $"{Info.Cli} --cluster {subcommand} {Address.Unbracketed}";
+    public string Cli(string subcommand) => $"{Program} --cluster {subcommand} {Address.Unbracketed}";
 }
 
 /// <summary>What a server supports and how it is configured.</summary>
@@ -64,6 +67,8 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
 
     /// <summary>The server refuses clients that do not authenticate.</summary>
     public bool RequiresAuth { get; init; }
+
+    public bool UsesTls { get; init; }
 
     /// <summary>Null if CONFIG GET is not available. The password itself is never kept.</summary>
     public bool? HasPrimaryAuth { get; init; }

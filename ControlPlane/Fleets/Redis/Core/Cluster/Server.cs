@@ -69,6 +69,6 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
 
     /// <summary>A command line that runs <paramref name="command"/> on this server.</summary>
     public string Run(string command) => Latest is { } known
-        ? string.Create(CultureInfo.InvariantCulture, $"{known.Info.Cli} -h {known.Address.Host} -p {known.Address.Port} {command}")
+        ? string.Create(CultureInfo.InvariantCulture, $"{known.Program} -h {known.Address.Host} -p {known.Address.Port} {command}")
         : command;
 }

@@ -44,8 +44,10 @@ internal static class ClientCounters
             return latencies.Find(point => (left -= point.Calls) <= 0).Micros / 1000;
         }
 
+        // Only reads count as hits and misses, so a replica's other commands are its primary's writes.
+        var ofClients = now["role"] == "slave" ? Math.Clamp(Growth("keyspace_hits") + Growth("keyspace_misses"), 0, calls) : calls;
         return new ClientSample(before.At, after.At, new ClientFigures(
-            calls / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
+            ofClients / seconds, calls > 0 ? commands.Sum(command => Of(command, "usec")) / calls / 1000 : null, Percentile(0.5),
             Percentile(0.99), Math.Max(0, errors) / seconds, Growth("evicted_keys") / seconds, Growth("rejected_connections") / seconds,
             now.ReplicationLag));
     }

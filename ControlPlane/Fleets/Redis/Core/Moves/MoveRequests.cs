@@ -70,7 +70,7 @@ internal static class MoveRequests
 
         var shard = view.Shards.FirstOrDefault(s => s.Primary.Id == server.Id);
         var others = ledger.Record.Draining.Remove(shard?.Id ?? default);
-        var remove = $"{server.Latest?.Info.Cli ?? "redis-cli"} --cluster del-node HOST:PORT {server.Id}";
+        var remove = $"{server.Latest?.Program ?? "redis-cli"} --cluster del-node HOST:PORT {server.Id}";
         return change switch
         {
             MemberChange.CancelDrain => (ledger with { Record = ledger.Record with { Draining = others } }, FleetAnswer.Accept()),

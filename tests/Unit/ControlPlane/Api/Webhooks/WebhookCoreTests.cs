@@ -105,6 +105,16 @@ public sealed class WebhookCoreTests
     }
 
     [Fact]
+    public void A_notice_that_reaches_Alertmanager_late_has_not_ended()
+    {
+        var e = new WebhookEvent(WebhookKinds.PlanApproved, Now, "Plan 7c1e was approved", "", "ann", "7c1e94", "7c1e94", "/plans/7c1e94");
+
+        var alert = JsonDocument.Parse(WebhookBody.Of("alertmanager", e, 12, "shop", "", sentAt: Now.AddHours(1))).RootElement[0];
+
+        Assert.Equal(Now.AddMinutes(75), alert.GetProperty("endsAt").GetDateTimeOffset());
+    }
+
+    [Fact]
     public void The_forms_hold_the_same_and_a_reason_forges_no_link_in_slack()
     {
         var e = new WebhookEvent(WebhookKinds.PlanApproved, Now, "Plan 7c1e was approved", "see <https://evil|here> & <!channel>", "ann", "7c1e94", "7c1e94", "/plans/7c1e94");

@@ -48,6 +48,17 @@ public sealed class FullNodeTests
         Assert.Empty(SecondLook.At(input, Options, result.Plan!, result.Plan!.Moves.Select(move => move.Number).ToHashSet(), result.Basis));
     }
 
+    [Fact]
+    public void An_uncertain_peak_is_not_spread_beyond_what_the_target_can_carry()
+    {
+        var input = new ClusterCase
+        {
+            Threshold = 840, Spread = 0.25, Correlation = 1, Course = (segment, step) => segment < 8 && step is >= 6 and < 9 ? 10 : 1,
+        }.With(1, [.. Enumerable.Repeat(30.0, 8)]).With(2, 10).Plan();
+
+        Assert.InRange(Worded.Run(input, Options).Nodes[1].After, 0, 0.9);
+    }
+
     [Theory]
     [InlineData(650, false)]
     [InlineData(750, true)]
@@ -58,6 +69,7 @@ public sealed class FullNodeTests
 
         var result = Worded.Run(cluster.Plan(), Options);
 
-        Assert.Equal((isTooSmall, isTooSmall), (result.Sizing is not null, result.Reason.Contains("add a node", StringComparison.Ordinal)));
+        Assert.Equal(
+            (isTooSmall, isTooSmall), (result.Shortage is not null, result.Reason.Contains("add a node", StringComparison.Ordinal)));
     }
 }

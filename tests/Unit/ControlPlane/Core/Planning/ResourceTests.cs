@@ -46,7 +46,7 @@ public sealed class ResourceTests
     {
         var result = Worded.Run(Input(NodeResource.Memory, [400, 400], [800], [800], [800]), Options);
 
-        Assert.Matches("^Too small: .*5 nodes.* 4 .*Add 1.*3.2 GB of memory.*700.0 MB", result.Advice());
+        Assert.Matches("^Too small: .*5 nodes.* 4 up, limited by memory. Add 1", result.Advice());
     }
 
     [Fact]

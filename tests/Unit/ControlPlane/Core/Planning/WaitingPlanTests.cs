@@ -62,21 +62,20 @@ public sealed class WaitingPlanTests
     [Fact]
     public void Sizing_advice_says_how_many_nodes_are_missing()
     {
-        var small = Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 90).With(2, 90).Plan(), Options);
+        var small = Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 30, 30, 30).With(2, 30, 30, 30).Plan(), Options);
         var fits = Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
-        var large = Worded.Run(new ClusterCase { Nodes = 4, Shards = 4, CpuMillicores = 100 }.With(1, 60).With(2, 60).Plan(), Options);
 
-        Assert.Matches("^Too small: .*3 nodes.* 2 .*Add 1.*180 millicores at 03:00", small.Advice());
+        Assert.Matches("^Too small: .*3 nodes now and has 2 up, limited by CPU. Add 1", small.Advice());
         Assert.Null(fits.Advice());
-        Assert.Matches("^Too large: .*2 nodes.* 4 ", large.Advice());
     }
 
     [Theory]
-    [InlineData(90, "4 primaries and has 3 up")]
+    [InlineData(80, "4 primaries now and has 3 up, limited by CPU")]
     [InlineData(10, null)]
     public void Replicas_of_a_Valkey_cluster_count_neither_as_capacity_nor_in_the_imbalance(double load, string? advice)
     {
-        var input = new ClusterCase { Nodes = 6, Shards = 3, CpuMillicores = 100 }.With(1, load).With(2, load).With(3, load).Plan();
+        double[] parts = [.. Enumerable.Repeat(load / 9, 9)];
+        var input = new ClusterCase { Nodes = 6, Shards = 3, CpuMillicores = 100 }.With(1, parts).With(2, parts).With(3, parts).Plan();
         var members = input.Scores.Members.Select((member, i) => member with { IsPrimary = i < 3 }).ToList();
 
         var result = Worded.Run(input with { Scores = input.Scores with { Members = members } }, Options);
@@ -99,8 +98,8 @@ public sealed class WaitingPlanTests
     }
 
     [Fact]
-    public void Sizing_advice_counts_a_single_node_as_one() => Assert.Contains(
-        " 1 node ", Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 10).With(2, 10).Plan(), Options).Advice(), StringComparison.Ordinal);
+    public void Segments_that_no_node_can_carry_ask_for_no_node() =>
+        Assert.Null(Worded.Run(new ClusterCase { CpuMillicores = 100 }.With(1, 90).With(2, 90).Plan(), Options).Advice());
 
     [Fact]
     public void A_swap_is_found_where_no_single_move_fits()

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.Shared.Cluster;
@@ -9,9 +10,9 @@ namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 internal static class Worded
 {
     public static PlanningResult Run(PlanningInput input, PlanningOptions options) =>
-        PlanText.Write(Planner.Run(input, options), input.Now);
+        PlanText.Write(Sizing.AddTo(Planner.Run(input, options), input), input.Now);
 
-    public static string? Advice(this PlanningResult result) => result.Sizing is { } size ? FindingText.Of(size, ClusterCase.Now) : null;
+    public static string? Advice(this PlanningResult result) => result.Shortage is { } size ? FindingText.Of(size, ClusterCase.Now) : null;
 
     public static IReadOnlyDictionary<ShardId, double> ShardPeaks(this PlanningInput input) =>
         PlanPreconditionCheck.ShardPeaks(input.Scores, input.UnderWay);

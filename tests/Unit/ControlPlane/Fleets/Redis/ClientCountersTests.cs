@@ -24,6 +24,14 @@ public sealed class ClientCountersTests
         new ClientFigures(100, 0.02, 0.01, 0.04, 4, 5, 1, 300), ClientCounters.Between(At(0, "run_id:a"), At(10, Busy))!.Figures);
 
     [Fact]
+    public void The_writes_that_a_replica_applies_are_no_commands_of_clients()
+    {
+        var replica = At(10, $"{Busy}\nrole:slave\ncmdstat_set:calls=5000,usec=5000\nkeyspace_hits:900\nkeyspace_misses:100");
+
+        Assert.Equal(100, ClientCounters.Between(At(0, "run_id:a"), replica)!.Figures.CommandsPerSecond);
+    }
+
+    [Fact]
     public void A_restart_is_a_gap() => Assert.Null(ClientCounters.Between(At(0, "run_id:before"), At(10, Busy)));
 
     private static NodeSnapshot At(int seconds, string info) => new(

@@ -43,6 +43,16 @@ public sealed class PlanDeskTests : IDisposable
     }
 
     [Fact]
+    public async Task A_waiting_plan_stops_warning_of_a_memory_limit_once_that_is_known()
+    {
+        var plan = await world.ProposeAsync(PlanWorld.Of("one", 2));
+        var warned = plan with { Findings = plan.Findings with { Doubts = new PlanDoubts(["n2"], null, 0, false) } };
+
+        Assert.Empty(PlanViews.Summary(warned, world.Fleet.State, world.Settings.Now, TestClock.Start).Warnings);
+        Assert.Single(PlanViews.Summary(warned with { State = PlanState.Done }, world.Fleet.State, world.Settings.Now, TestClock.Start).Warnings);
+    }
+
+    [Fact]
     public async Task A_plan_whose_segment_has_another_owner_is_stale_and_says_which()
     {
         var plan = await world.ProposeAsync(PlanWorld.Of("one", 2, 4));

@@ -1,0 +1,37 @@
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Capacity;
+
+/// <summary>Tells whether the overload that a planner's result leaves is due to the cluster's size, by the formula of capacity.</summary>
+internal static class Sizing
+{
+    public static PlanningResult AddTo(PlanningResult result, PlanningInput input) =>
+        result.Findings.Any(finding => finding.After > finding.Limit) ? result with { Shortage = ShortageOf(input) } : result;
+
+    private static Shortage? ShortageOf(PlanningInput input)
+    {
+        // The demand on a full node is only an estimate, which must not ask for servers.
+        var board = input.Scores.IsOverNow && input.ForFullNodes() is var served && Evaluation.Of(served).FullNodes().Count > 0
+            ? served.Scores : input.Scores;
+        var memoryBase = board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory)?.Base ?? 0;
+        var steps = CapacityOutlook.Of(board, input.SegmentBytes, memoryBase, isSplitByCount: false).Select(step => step.Placed()).ToList();
+        var up = board.Members.Count(member => member is { Alive: true, TakesLoad: true });
+
+        // Only the mean says that a cluster is too small. The size to grow to has the safety margin.
+        if (steps.TrueForAll(step => step.WithCpu(step.Cpu with { OwnMargin = 0, SharedMargin = 0 }).Tolerates(up)))
+        {
+            return null;
+        }
+
+        var (need, at) = steps.Select(step => (Need: step.Need(1), step.Start)).MaxBy(step => step.Need.Primaries);
+        return new Shortage(need.Primaries, up, board.Members[0].IsPrimary is not null, at, need.LimitedBy switch
+        {
+            CapacityLimit.Memory => NodeResource.Memory,
+            CapacityLimit.Network => NodeResource.Network,
+            CapacityLimit.Disk => NodeResource.Disk,
+            _ => null,
+        });
+    }
+}
