@@ -132,7 +132,8 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         var countsKeys = time.GetUtcNow() - uncountedAt > RefusalKept;
 
         // INFO comes last, so that a reset of the counters while they are read shows in it.
-        var counted = depth.HasFlag(PollDepth.Load) ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned, countsKeys) : null;
+        var counted = depth.HasFlag(PollDepth.Load)
+            ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned, countsKeys, time) : null;
         var at = time.GetUtcNow();
         uncountedAt = countsKeys && counted is { Slots: null } ? at : uncountedAt;
         var info = new ServerInfo((await server.AskAsync("INFO", "all")).ToString());

@@ -23,7 +23,8 @@ internal static class SlotStatsReader
     /// <param name="stats">What the last probe found. The setting and the right can have changed since.</param>
     /// <param name="owned">The slots of the server's shard.</param>
     /// <param name="countsKeys">Without statistics, the keys of each slot are to be counted.</param>
-    public static async Task<SlotReading> ReadAsync(ServerConnection server, SlotStats stats, SlotSet owned, bool countsKeys)
+    public static async Task<SlotReading> ReadAsync(
+        ServerConnection server, SlotStats stats, SlotSet owned, bool countsKeys, TimeProvider time)
     {
         if (stats is SlotStats.Denied or SlotStats.Unsupported)
         {
@@ -33,12 +34,13 @@ internal static class SlotStatsReader
         var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
         foreach (var piece in Pieces(owned))
         {
+            var at = time.GetUtcNow();
             var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
             if (reply is null)
             {
                 return !error!.IsRefusal ? throw error
                     : await ReadAsync(
-                        server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys);
+                        server, error.Fault == ServerFault.Denied ? SlotStats.Denied : SlotStats.Unsupported, owned, countsKeys, time);
             }
 
             if (reply.Items() is [var first, ..] entries)
@@ -48,7 +50,7 @@ internal static class SlotStatsReader
 
                 // If the setting changed between two pieces, some of the counters are missing.
                 stats = slots.Count == 0 || found == stats ? found : SlotStats.Disabled;
-                slots.AddRange(entries.Select(ParserFor(names)));
+                slots.AddRange(entries.Select(ParserFor(names)).Select(slot => slot with { ReadAt = at }));
             }
         }
 

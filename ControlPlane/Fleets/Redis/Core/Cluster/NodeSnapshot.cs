@@ -94,4 +94,11 @@ internal enum SlotStats
 
 /// <summary>A slot's key count and cumulative counters. Without slot statistics the counters are 0.</summary>
 /// <param name="MemoryBytes">Null unless the server tracks it.</param>
-internal readonly record struct SlotCounters(int Slot, long Keys, long CpuMicros, long BytesIn, long BytesOut, long? MemoryBytes = null);
+internal readonly record struct SlotCounters(int Slot, long Keys, long CpuMicros, long BytesIn, long BytesOut, long? MemoryBytes = null)
+{
+    /// <summary>When the counters were requested, which is up to a whole poll before INFO.</summary>
+    public DateTimeOffset ReadAt { get; init; }
+
+    /// <summary>In the difference of two readings: the interval of INFO over that of these counters.</summary>
+    public double Stretch { get; init; } = 1;
+}

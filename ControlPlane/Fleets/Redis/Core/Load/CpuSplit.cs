@@ -93,11 +93,13 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
             : Math.Min(Math.Min(d.BytesIn / 32.0, 4.0 * (d.CpuMicros + 1)), d.BytesOut > 0 ? d.BytesOut / 4.0 : double.MaxValue);
 
         var factor = Math.Clamp(calls / Math.Max(1, slots.Sum(Requests)), 0.25, 2);
+
+        // The fit rests on variations of a per cent, and the delay between a slot's counters and INFO varies by more.
         return
         [
-            .. slots.Select(d =>
-                new Work(
-                    (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut, d.BytesIn > 0 ? d.BytesIn : d.BytesOut)),
+            .. slots.Select(d => new Work(
+                (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut,
+                d.Stretch * (d.BytesIn > 0 ? d.BytesIn : d.BytesOut))),
         ];
     }
 }

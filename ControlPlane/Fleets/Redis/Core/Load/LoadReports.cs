@@ -41,7 +41,13 @@ internal static class LoadReports
 
         var left = old.ToDictionary(c => c.Slot);
         var deltas = counters.Select(c => left.Remove(c.Slot, out var was)
-            ? c with { CpuMicros = c.CpuMicros - was.CpuMicros, BytesIn = c.BytesIn - was.BytesIn, BytesOut = c.BytesOut - was.BytesOut }
+            ? c with
+            {
+                CpuMicros = c.CpuMicros - was.CpuMicros,
+                BytesIn = c.BytesIn - was.BytesIn,
+                BytesOut = c.BytesOut - was.BytesOut,
+                Stretch = c.ReadAt > was.ReadAt && was.ReadAt != default ? (after.At - before.At) / (c.ReadAt - was.ReadAt) : 1,
+            }
             : c).ToArray();
 
         // If busy slots left, their part of the server's CPU would be charged to the others.

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MathNet.Numerics.Distributions;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -6,6 +7,9 @@ namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
 public sealed class CpuSplitTests
 {
+    private static readonly ImmutableArray<NodeEntry> Self =
+        [.. NodeEntry.ParseAll($"{new string('a', 40)} 10.0.0.1:6379@16379 myself,master - 0 0 1 connected 0-16383")];
+
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
@@ -31,6 +35,35 @@ public sealed class CpuSplitTests
         }
 
         Assert.InRange(error, 0, 0.05);
+    }
+
+    [Fact]
+    public void The_pipelining_tenant_is_found_although_its_counters_are_read_at_varying_times_before_INFO()
+    {
+        var (random, fit, start) = (new Random(4), new RoundTripFit(), DateTimeOffset.UnixEpoch);
+        (int Depth, double Rate)[] tenants = [(16, 456), (1, 2300)];
+        var trips = Array.ConvertAll(tenants, tenant =>
+        {
+            long sum = 0;
+            return Enumerable.Range(0, 70_000).Select(_ => sum += Poisson.Sample(random, tenant.Rate / 1000)).ToArray();
+        });
+        NodeSnapshot Poll(int ms)
+        {
+            var (early, reads) = (ms - random.Next(20, 250), trips[0][ms] + trips[1][ms]);
+            var calls = (16 * trips[0][ms]) + trips[1][ms];
+            var info = Info($"used_cpu_user:{ms / 1000}e-1 used_cpu_sys:0 total_reads_processed:{reads} total_commands_processed:{calls}");
+            return new(new("a", 1), start.AddMilliseconds(ms), info, true, Self, new(MigrationDialect.Export, SlotStats.Enabled))
+            {
+                Counters = [.. tenants.Select((tenant, i) => tenant.Depth * trips[i][early]).Select((count, i) =>
+                    new SlotCounters(i, 1, count / 2, count * 32, count * 108) { ReadAt = start.AddMilliseconds(early) })],
+            };
+        }
+
+        var polls = Enumerable.Range(1, 12).Select(poll => Poll(5000 * poll)).ToList();
+        var splits = polls.Zip(polls.Skip(1), (old, now) => CpuSplit.Of(old.Info, now.Info, LoadReports.Deltas(old, now), fit)).ToList();
+
+        // Its 456 round trips and 7,300 requests weigh a quarter of the whole.
+        Assert.InRange(splits[^1].Slots[0] / splits[^1].Slots.Sum(), 0.2, 0.36);
     }
 
     [Fact]
