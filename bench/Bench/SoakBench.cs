@@ -34,7 +34,7 @@ internal static partial class SoakBench
         [
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
-            new("upgrade", 2, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
+            new("upgrade", 3, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
             new("loop", loops, "Unit", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
