@@ -13,9 +13,11 @@ public sealed class PlanCoursesTests : ConsoleContext
         var page = RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, Desks.Detail.Summary.Id[..4]));
         Assert.Contains("computing…", page.Find(".outcome").TextContent, StringComparison.Ordinal);
 
-        Desks.Courses = new PlanCourses(Cluster.Now, [Cluster.Now, Cluster.Now.AddHours(1)], new Course([0.5, 0.9], 530), new Course([0.5, 0.9], 65), new Course([0.5, 0.7], 0));
+        Desks.Courses = new PlanCourses(Cluster.Now, [Cluster.Now, Cluster.Now.AddHours(1)], new Course([0.5, 0.9], 240), new Course([0.5, 0.9], 65), new Course([0.5, 0.7], 230));
         Cluster.RaiseChanged();
 
-        page.WaitForAssertion(() => Assert.Equal(["530", "65", "0"], page.FindAll(".outcome dd").Select(d => d.TextContent).Skip(3)));
+        // The other two are the plan's own figures, whatever the simulation has counted.
+        var own = page.Find("#benefit b").TextContent.Split(" → ");
+        page.WaitForAssertion(() => Assert.Equal([own[0], "1\u00A0h\u00A005\u00A0min", own[1]], page.FindAll(".outcome dd").Select(d => d.TextContent).Skip(3)));
     }
 }

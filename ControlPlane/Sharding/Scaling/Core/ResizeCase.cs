@@ -32,7 +32,7 @@ internal sealed class ResizeCase
 
         var fit = facts.Evidence.IsInDoubt ? present : WithMargin(facts.Steps[0]).Need(facts.Size.Minimum).Primaries;
         var outdated = facts.Fits.Count(earlier => earlier.At <= now - Lasting);
-        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit)];
+        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit, !facts.Steps[0].Tolerates(present))];
 
         // A scale-out must not count on a scale-in that comes before it.
         var advice = SizeSchedule.Of(facts.Steps, bounds);

@@ -9,9 +9,12 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Scaling;
 /// <summary>Five primaries with room for 100 millicores each, and a day of nearly level load.</summary>
 public sealed class ResizeDecisionTests
 {
-    private const double Low = 200, High = 650;
+    private const double Low = 200, Burst = 560, High = 650;
 
     private static readonly DateTimeOffset Now = new(2026, 3, 4, 11, 0, 0, TimeSpan.Zero);
+
+    private static readonly EndedResize AfterScaleIn = new(
+        "abcd", new PlanResize(7, 5, 0, []), PlanState.Done, Now.AddHours(-3), HasRun: true, IsRefused: false, WasDue: true);
 
     /// <summary>For each check, a change of the facts that makes it fail.</summary>
     private static readonly Dictionary<string, Func<ResizeFacts, ResizeFacts>> Faults = new()
@@ -23,6 +26,7 @@ public sealed class ResizeDecisionTests
         ["first-report"] = f => f with { Evidence = f.Evidence with { Unreported = "a" } },
         ["not-refused"] = f => f with { Ended = [Ended(7, PlanState.Rejected)] },
         ["retry"] = f => f with { Failures = new(3, "abcd", FailureKind.Transient, Now.AddMinutes(-8)) },
+        ["burst"] = f => f.Steps[0].Cpu.Total < High ? f : f with { Steps = Facts(Burst).Steps, Ended = [AfterScaleIn] },
         ["fill"] = f => f with { FillObstacle = "No segment could move." },
         ["will-not-repeat"] = f => f with { Failures = new(1, "abcd", FailureKind.Permanent, Now.AddDays(-3)) },
         ["maximum"] = f => f with { Settings = f.Settings with { MaxPrimaries = 6 } },
@@ -70,6 +74,12 @@ public sealed class ResizeDecisionTests
     [InlineData(7, false)]
     public void A_refused_scale_out_does_not_delay_one_that_is_larger_or_has_become_due(int refused, bool wasDue) => Assert.Equal(
         7, ResizeDecision.Of(Facts(High) with { Ended = [Ended(refused, PlanState.Rejected) with { WasDue = wasDue }] }).Change?.To);
+
+    [Theory]
+    [InlineData(Burst, true, 6)]
+    [InlineData(High, false, 7)]
+    public void A_scale_in_is_undone_by_a_load_that_lasts_or_fills_the_primaries(double load, bool hasLasted, int size) => Assert.Equal(
+        size, ResizeDecision.Of(Facts(load) with { Ended = [AfterScaleIn], Fits = [new(Now.AddMinutes(-11), 7, hasLasted)] }).Change?.To);
 
     [Theory]
     [InlineData(Low, Low, null)]
