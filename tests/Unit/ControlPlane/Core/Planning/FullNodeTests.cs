@@ -53,7 +53,10 @@ public sealed class FullNodeTests
     {
         var input = new ClusterCase
         {
-            Threshold = 840, Spread = 0.25, Correlation = 1, Course = (segment, step) => segment < 8 && step is >= 6 and < 9 ? 10 : 1,
+            Threshold = 840,
+            Spread = 0.25,
+            Correlation = 1,
+            Course = (segment, step) => segment < 8 && step is >= 6 and < 9 ? 10 : 1,
         }.With(1, [.. Enumerable.Repeat(30.0, 8)]).With(2, 10).Plan();
 
         Assert.InRange(Worded.Run(input, Options).Nodes[1].After, 0, 0.9);
