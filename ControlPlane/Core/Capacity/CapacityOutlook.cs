@@ -6,6 +6,9 @@ namespace ShardConsole.ControlPlane.Core.Capacity;
 /// <summary>Converts the planner's outlook into demand that is independent of the placement.</summary>
 internal static class CapacityOutlook
 {
+    /// <summary>Servers cost more than a copy, so a size has this share of a placement's margin. It turns q90 into q80.</summary>
+    private const double MarginShare = 2 / 3.0;
+
     /// <summary>One for each step, for an even split; empty if no primary is up. All primaries count as the median one.</summary>
     /// <param name="memoryBase">The bytes that a node's process takes without data.</param>
     /// <param name="isSplitByCount">The present placement is such a split, and ShardConsole cannot change it.</param>
@@ -81,8 +84,8 @@ internal static class CapacityOutlook
         return new Demand(CapacityLimit.Cpu, Math.Min(byComfort, byThreshold), total)
         {
             Followers = Ratio(following),
-            OwnMargin = field.Deviations * Ratio(Math.Sqrt(own)),
-            SharedMargin = field.Deviations * Ratio(Math.Sqrt(shared.Sum(loading => loading * loading))),
+            OwnMargin = MarginShare * field.Deviations * Ratio(Math.Sqrt(own)),
+            SharedMargin = MarginShare * field.Deviations * Ratio(Math.Sqrt(shared.Sum(loading => loading * loading))),
         };
     }
 
@@ -105,7 +108,7 @@ internal static class CapacityOutlook
         return means.Sum() is not (> 0 and var total) ? null : new Spread(means, board, isSplitByCount).Over(
             new Demand(CapacityLimit.ReplicaCpu, room, total)
             {
-                SharedMargin = board.Field.Deviations * Math.Sqrt(variance + shared) / total,
+                SharedMargin = MarginShare * board.Field.Deviations * Math.Sqrt(variance + shared) / total,
             });
     }
 

@@ -21,7 +21,7 @@ internal sealed record SizeChange(DateTimeOffset StartAt, DateTimeOffset Until, 
 internal sealed record SizeSchedule(IReadOnlyList<StepDemand> Steps, IReadOnlyList<Need> Needs, IReadOnlyList<int> Sizes, SizeRules Rules)
 {
     /// <summary>A resize has to save as much as the whole cluster costs in this time, so large clusters resize no more often.</summary>
-    private const double PriceHours = 1 / 6.0;
+    private const double PriceHours = 0.1;
 
     public IEnumerable<SizeChange> Changes
     {

@@ -26,13 +26,14 @@ internal sealed class ResizeCase
         SizeChange? DueScaleIn(SizeSchedule of) => of.Changes.FirstOrDefault() is { } first && first.To < present && first.StartAt <= now
             ? first : null;
 
-        (Facts, Margin) = (facts, facts.ForecastDoubt > MaxDoubt ? 1 + facts.ForecastDoubt : MinMargin);
+        var surprise = Surprise.Of(facts);
+        (Facts, Margin) = (facts, Math.Max(1 + surprise.Excess, facts.ForecastDoubt > MaxDoubt ? 1 + facts.ForecastDoubt : MinMargin));
         IsAboveMaximum = present > bounds.Maximum;
         IsOversized = IsAboveMaximum || facts.Steps[0].Need(facts.Size.Minimum).Primaries < present;
 
         var fit = facts.Evidence.IsInDoubt ? present : WithMargin(facts.Steps[0]).Need(facts.Size.Minimum).Primaries;
         var outdated = facts.Fits.Count(earlier => earlier.At <= now - Lasting);
-        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit, !facts.Steps[0].Tolerates(present))];
+        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit, !facts.Steps[0].Tolerates(present)) { Surprise = surprise }];
 
         // A scale-out must not count on a scale-in that comes before it.
         var advice = SizeSchedule.Of(facts.Steps, bounds);

@@ -92,8 +92,9 @@ internal static class ResizeChecks
         new("usual-load", NoScaleInByLoad, "the load is at least half of the usual for this time", (f, _) =>
             f.Evidence.IsFarBelowHistory ? $"{f.Evidence.Doubt}, which may be an outage, so no server is removed."
             : double.IsNaN(f.Evidence.UsualMillicores) ? "A scale-in needs history of this time of day to compare the load with." : null),
-        new("margin", NoScaleInByLoad, "the smaller cluster has room for 10 % more load and data, or for up to twice the load after "
-            + "unreliable forecasts", (_, c) => c is not { IsScaleInAdvised: true, SafeScaleIn: null } ? null
+        new("margin", NoScaleInByLoad, "the smaller cluster has room for 10 % more load and data, for the unforeseen bursts of the last "
+            + "hours, and for up to twice the load after unreliable forecasts", (_, c) =>
+                c is not { IsScaleInAdvised: true, SafeScaleIn: null } ? null
                 : $"{(c.Margin > ResizeCase.MinMargin ? "The forecast has been unreliable, so a" : "A")} scale-in has to leave room for "
                     + $"{Words.Percent(c.Margin)} of the load."),
         new("not-rising", NoScaleInByLoad, "with a resize command, the load will not rise by 5 % within the lead time", (f, _) =>

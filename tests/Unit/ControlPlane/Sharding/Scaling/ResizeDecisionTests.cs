@@ -82,6 +82,31 @@ public sealed class ResizeDecisionTests
         size, ResizeDecision.Of(Facts(load) with { Ended = [AfterScaleIn], Fits = [new(Now.AddMinutes(-11), 7, hasLasted)] }).Change?.To);
 
     [Theory]
+    [InlineData(1.4, false, 1, 4)]
+    [InlineData(1.4, false, 18, 3)]
+    [InlineData(1.4, true, 1, 3)]
+    [InlineData(1.05, false, 1, 3)]
+    public void A_scale_in_leaves_room_for_an_unforeseen_burst_until_it_has_faded(double burst, bool isForeseen, int hoursAgo, int size)
+    {
+        const double Usual = 240;
+        IReadOnlyList<SizeFit> fits = [];
+        ResizeDecision Decide(int minutes, double load, double later)
+        {
+            var shift = TimeSpan.FromMinutes(minutes);
+            var steps = Facts(later).Steps.Skip(1).Prepend(Facts(load).Steps[0]).Select(step => step with { Start = step.Start + shift });
+            var decision = ResizeDecision.Of(Facts(load) with { Now = Now + shift, Steps = [.. steps], Fits = fits });
+            fits = decision.Fits;
+            return decision;
+        }
+
+        Decide(-(60 * hoursAgo) - 5, Usual, isForeseen ? burst * Usual : Usual);
+        Decide(-60 * hoursAgo, burst * Usual, Usual);
+        Decide(-11, Usual, Usual);
+
+        Assert.Equal(size, Decide(0, Usual, Usual).Change?.To);
+    }
+
+    [Theory]
     [InlineData(Low, Low, null)]
     [InlineData(330, Low, "the load now needs 4 primaries")]
     [InlineData(20, Low, "the load is far below its history")]
