@@ -40,6 +40,11 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 
     public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";
 
+    public string LeaderHeading => Say("Leader");
+
+    /// <summary>The short name of the sharding threshold.</summary>
+    public string Limit => HasPrimaries ? "load limit" : "threshold";
+
     /// <summary>The terms of a cluster that is known by its rows alone.</summary>
     public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes) => !nodes.Any(node => node.Role is not null) ? OwnNodes : new(
         nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name)).DistinctBy(p => p.Shard).ToDictionary(),
@@ -53,6 +58,12 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     public string Shard(string shard) => Primaries?.GetValueOrDefault(shard) ?? shard;
 
     public string Shard(ShardId shard) => Shard(shard.ToString());
+
+    /// <summary>"10.0.0.1:6379" or "s-07 on node-2".</summary>
+    public string Place(ShardId shard, string node) => HasPrimaries ? node : $"{shard} on {node}";
+
+    /// <summary>"{tenant-3}" or "258", in the first column of a list of moves.</summary>
+    public string MoveCell(SegmentId segment) => HasPrimaries ? NameOf(segment.Value) ?? "" : segment.ToString();
 
     /// <summary>"32 %" of a primary's CPU, or "320 millicores".</summary>
     public string Load(double millicores) => HasPrimaries ? Show.FinePercent(millicores / Capacity) : Show.Score(millicores);

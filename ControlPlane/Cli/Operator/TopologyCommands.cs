@@ -29,7 +29,7 @@ internal static class TopologyCommands
             // An address names its shard, and all share one limit. The other columns fit into 80 characters.
             T[] Shown<T>(T[] row) => isBrief ? [.. row[1..^2], row[^1]] : row;
             string[] columns =
-                ["SHARD", terms.HasPrimaries ? "PRIMARY" : "LEADER", "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"];
+                ["SHARD", terms.LeaderHeading.ToUpperInvariant(), "UP", "SLOTS", "KEYS", "SIZE", "LOAD", "PEAK", "LIMIT", "EXCEEDS AT"];
             run.Print.Result(
                 shards, () => run.Print.Table(Shown(columns), shards.Read<ShardRow[]>().Select(s => Shown(Row(s, nodes, Load)))));
             return ExitCodes.Ok;

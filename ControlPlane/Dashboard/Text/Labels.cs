@@ -41,9 +41,6 @@ internal static class Labels
     /// <summary>Whether the cluster measures a metric per segment.</summary>
     public static bool IsMeasured(this LoadMetric metric, FleetCapabilities can) => can.CountsCommands || metric is not (LoadMetric.Reads or LoadMetric.Writes);
 
-    /// <summary>What the node that serves a shard is called.</summary>
-    public static string Leader(this FleetCapabilities can) => can.HasPrimaries ? "Primary" : "Leader";
-
     /// <summary>Unit of a metric's values.</summary>
     public static string Unit(this LoadMetric metric) => metric switch
     {

@@ -39,7 +39,7 @@ internal sealed class MoveSteps(
             return new(resize, $"Plan {moves.Id[..4]} is moving the segments.");
         }
 
-        var rules = new ResizeRules(state, fleet.Capabilities.HasPrimaries);
+        var rules = new ResizeRules(state, fleet.Capabilities);
         var isDone = resize.Step == ResizeStep.Draining ? rules.Empty(resize).Count == resize.Servers.Count
             : moves?.State == PlanState.Done && rules.Empty(resize).Count == 0;
         var why = moves is null ? "" : $"Plan {moves.Id[..4]} is {Show.Word(moves.State)}: {moves.Log[^1].Reason.TrimEnd('.')}.";

@@ -17,7 +17,7 @@ internal sealed class ProvisionerSteps(
     public async Task<Resize> BeginAsync(Resize idle, StoredPlan plan, CancellationToken cancellation)
     {
         var (state, wanted) = (fleet.State, plan.Plan.Resize!);
-        var rules = new ResizeRules(state, fleet.Capabilities.HasPrimaries);
+        var rules = new ResizeRules(state, fleet.Capabilities);
         var shards = rules.ShardsOf(wanted.Remove);
         var resize = idle with { Copies = rules.CopiesBeside(shards) };
         try

@@ -22,7 +22,7 @@ internal sealed class ProvisionerTrials(
         try
         {
             var servers = await own.ListAsync(situation.Basis.State, cancellation);
-            var removable = new ResizeRules(situation.Basis.State, fleet.Capabilities.HasPrimaries)
+            var removable = new ResizeRules(situation.Basis.State, fleet.Capabilities)
                 .Removable(servers, await provisioner.StopOrderAsync(cancellation));
             return situation with
             {

@@ -75,7 +75,7 @@ internal sealed class ServerSteps(
     public async Task<StepResult> JoinAsync(Resize resize, int replicas, CancellationToken cancellation)
     {
         var progress = await membership.JoinAsync([.. (await LocateAsync(resize, cancellation)).Chunk(1 + replicas)], cancellation);
-        var shards = new ResizeRules(fleet.State, fleet.Capabilities.HasPrimaries).ShardsOf(resize.Servers.Select(server => server.Node));
+        var shards = new ResizeRules(fleet.State, fleet.Capabilities).ShardsOf(resize.Servers.Select(server => server.Node));
         return progress.State == ProgressState.Done ? new(resize.Enter(ResizeStep.Filling, Now) with { Shards = shards })
             : FailureOf(progress, resize, Deadline) is { } failure ? new(resize
                 .Fail(failure, progress.State == ProgressState.Refused ? FailureKind.Permanent : FailureKind.Transient)

@@ -16,7 +16,7 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
     public bool IsCurrent => Shard.Now > Shard.Threshold;
 
     /// <summary>"s-07 exceeds its threshold: 133 % now".</summary>
-    public string Sentence => $"{Terms.Shard(Shard.Id)} {Before} {(Terms.HasPrimaries ? "load limit" : "threshold")}{After}";
+    public string Sentence => $"{Terms.Shard(Shard.Id)} {Before} {Terms.Limit}{After}";
 
     /// <summary>"s-07: 133 % now".</summary>
     public string Brief => $"{Terms.Shard(Shard.Id)}: {Figure}";

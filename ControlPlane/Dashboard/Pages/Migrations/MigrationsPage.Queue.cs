@@ -46,7 +46,7 @@ public sealed partial class MigrationsPage
         .. plan.Transfers.Where(t => t is { Begun: false, Outcome: null })
             .Select(t => new Queued(plan.Summary, t.Transfer.Number, $"{t.Transfer.Shard}, leader transfer", t.FromName, t.ToName, t.Transfer.To, null, t.BeginsAt)),
         .. plan.Moves.Where(m => m is { Phase: null, Outcome: null })
-            .Select(m => new Queued(plan.Summary, m.Move.Number, Can.HasPrimaries ? Terms.NameOf(m.Move.Segment.Value) ?? "" : m.Move.Segment.ToString(), EndOf(m.Move.From, m.FromNode), EndOf(m.Move.To, m.ToNode), m.ToNode, m.Move.Bytes, m.BeginsAt) { Slots = m.Slots }),
+            .Select(m => new Queued(plan.Summary, m.Move.Number, Terms.MoveCell(m.Move.Segment), EndOf(m.Move.From, m.FromNode), EndOf(m.Move.To, m.ToNode), m.ToNode, m.Move.Bytes, m.BeginsAt) { Slots = m.Slots }),
         .. plan.Replacements.Where(r => r is { Begun: false, Outcome: null })
             .Select(r => new Queued(plan.Summary, r.Replacement.Number, $"{r.Replacement.Shard}, replica", r.FromName, r.ToName, r.Replacement.To, r.Replacement.Bytes, null)),
     ];

@@ -1,12 +1,15 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 
 /// <summary>Which servers a resize asks for, and which it may remove.</summary>
-/// <param name="hasPrimaries">Servers come and go as whole shards. Otherwise they do one by one.</param>
-internal sealed class ResizeRules(FleetState state, bool hasPrimaries)
+internal sealed class ResizeRules(FleetState state, FleetCapabilities can)
 {
+    /// <summary>Servers come and go as whole shards. Otherwise they do one by one.</summary>
+    private readonly bool hasPrimaries = can.HasPrimaries;
+
     /// <summary>A zone for each new server: the emptiest, and another for each server of a shard. Empty if there are no zones.</summary>
     public IReadOnlyList<string> Zones(int primaries, int replicas)
     {
