@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Goals;
 using ShardConsole.ControlPlane.Core.Planning.Model;
@@ -31,7 +32,15 @@ internal static class Planner
 
         var expected = Evaluation.Of(input.AnswersMeasuredLoad ? input.ForMeasuredLoad() : input);
         var result = Search(expected, options);
-        if (!input.Scores.IsOverNow || After(expected, result).FullNodes().Count == 0
+        if (!input.Scores.IsOverNow)
+        {
+            return result;
+        }
+
+        // The rollout drops a move that harms its target by the forecast, so such a plan relieves less than it says.
+        var planned = After(expected, result);
+        var isCutShort = SecondLook.FirstHarm(planned, expected.Model.Field.StepsBefore(input.Now + result.Basis.Ahead)) is not null;
+        if ((planned.FullNodes().Count == 0 && !isCutShort)
             || Evaluation.Of(input.ForFullNodes()) is var served && served.FullNodes().Count == 0)
         {
             return result;
@@ -41,7 +50,8 @@ internal static class Planner
         double Load(Evaluation after) => served.FullNodes().Sum(cpu => after.Peak(cpu, 1) / cpu.Capacity);
 
         var urgent = Search(served, options);
-        return result.Plan is null || Load(After(served, urgent)) < Load(After(served, result)) - PlanLimits.Margin ? urgent : result;
+        return result.Plan is null || (isCutShort && urgent.Plan is not null)
+            || Load(After(served, urgent)) < Load(After(served, result)) - PlanLimits.Margin ? urgent : result;
     }
 
     /// <summary>The plan of exactly these actions, with what they would do under the newest outlook.</summary>

@@ -13,6 +13,8 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
             new() { Nodes = 8, Quiet = 0.41, Height = 3.45, Skew = 0.45, Minutes = 18, Told = 1.92, LateMinutes = 6, WrongTenants = true },
         ["tenants of half a node"] = new() { Nodes = 12, Quiet = 0.18, Height = 6.98, Minutes = 15, RampMinutes = 10, Told = 0.81 },
         ["three heavy tenants on a node"] = new() { Nodes = 10, Quiet = 0.3, Height = 5.24, Minutes = 13, Told = 0.68 },
+        ["every target is full by the forecast"] =
+            new() { Nodes = 8, Quiet = 0.17, Height = 4.63, Minutes = 29, Told = 1.43, LateMinutes = -18, WrongTenants = true },
     };
 
     public static TheoryData<string> Names => [.. Fixed.Keys];
