@@ -98,8 +98,8 @@ public sealed class AccessTests
         foreach (var words in (await FindingsAsync(steering)).Select(f =>
             f.Fix!.Replace("PASSWORD", "pw-1", StringComparison.Ordinal).Split(' ')))
         {
-            Assert.Equal("valkey-cli", words[0]);
-            await cluster.Servers.Single(s => $"{s.Port}" == words[4]).RunAsync(string.Join(' ', words[5..]));
+            Assert.Equal(["valkey-cli", "--askpass"], words[..2]);
+            await cluster.Servers.Single(s => $"{s.Port}" == words[5]).RunAsync(string.Join(' ', words[6..]));
         }
 
         Assert.Empty(await FindingsAsync(steering));

@@ -19,6 +19,8 @@ internal sealed class PostgresServer : IDisposable
     private static readonly string? Programs = FindPrograms();
     private static readonly Lazy<PostgresServer> One = new(() => new PostgresServer());
 
+    private static int lastPort = RandomNumberGenerator.GetInt32(4000);
+
     private readonly string folder = Path.Combine(Path.GetTempPath(), $"shardconsole-postgres-{Path.GetRandomFileName()}");
     private readonly Process guard;
     private readonly Lazy<string> template;
@@ -40,8 +42,7 @@ internal sealed class PostgresServer : IDisposable
         {
             Run("/bin/cp", "-a", original.folder, folder);
             Run("/bin/touch", Path.Combine(folder, "standby.signal"));
-            File.AppendAllLines(Path.Combine(folder, "postgresql.conf"), [$"port = {Port}"]);
-            Start();
+            Port = StartOnFreePort();
             Run("pg_ctl", "promote", "-D", folder, "-w");
             return;
         }
@@ -52,17 +53,17 @@ internal sealed class PostgresServer : IDisposable
         File.AppendAllLines(
             Path.Combine(folder, "postgresql.conf"),
             [
-                $"port = {Port}", "listen_addresses = '127.0.0.1'", "unix_socket_directories = ''", "max_connections = 300",
+                "listen_addresses = '127.0.0.1'", "unix_socket_directories = ''", "max_connections = 300",
                 "fsync = off", "full_page_writes = off", "shared_buffers = 32MB", "jit = off",
             ]);
-        Start();
+        Port = StartOnFreePort();
         Execute(SuperuserUrl("postgres"), $"CREATE ROLE {Owner} LOGIN PASSWORD '{Password}'");
     }
 
     /// <summary>The server of all tests that never stop it. Skips the test where PostgreSQL is not installed.</summary>
     public static PostgresServer Shared => Require(() => One.Value);
 
-    public int Port { get; } = FreePort();
+    public int Port { get; }
 
     /// <summary>A server for one test. Skips the test where PostgreSQL is not installed.</summary>
     public static PostgresServer Launch() => Require(() => new PostgresServer());
@@ -99,7 +100,12 @@ internal sealed class PostgresServer : IDisposable
     public PostgresServer PromoteCopy() => new(this);
 
     /// <summary>Returns when the server accepts connections.</summary>
-    public void Start() => Run("pg_ctl", "start", "-D", folder, "-w", "-l", Path.Combine(folder, "server.log"));
+    public void Start()
+    {
+        var log = Path.Combine(folder, "server.log");
+        var (code, output) = TryRun("pg_ctl", "start", "-D", folder, "-w", "-l", log);
+        Assert.True(code == 0, code == 0 ? null : $"PostgreSQL did not start:\n{output}\n{File.ReadAllText(log)}");
+    }
 
     /// <param name="crash">Stop without a checkpoint and without notice to the clients.</param>
     public void Stop(bool crash = false) => Run("pg_ctl", "stop", "-D", folder, "-w", "-m", crash ? "immediate" : "fast");
@@ -131,7 +137,8 @@ internal sealed class PostgresServer : IDisposable
     {
         for (var attempt = 0; ; attempt++)
         {
-            using var listener = new TcpListener(IPAddress.Loopback, RandomNumberGenerator.GetInt32(20_000, 24_000));
+            // A stopped server keeps its port, so none is given twice.
+            using var listener = new TcpListener(IPAddress.Loopback, 20_000 + (Interlocked.Increment(ref lastPort) % 4000));
             try
             {
                 listener.Start();
@@ -144,12 +151,27 @@ internal sealed class PostgresServer : IDisposable
         }
     }
 
+    // The port is chosen last, since another process could take it during initdb.
+    private int StartOnFreePort()
+    {
+        var port = FreePort();
+        File.AppendAllLines(Path.Combine(folder, "postgresql.conf"), [$"port = {port}"]);
+        Start();
+        return port;
+    }
+
     private static void Run(string program, params string[] arguments)
+    {
+        var (code, output) = TryRun(program, arguments);
+        Assert.True(code == 0, $"{program} {string.Join(' ', arguments)} failed:\n{output}");
+    }
+
+    private static (int Code, string Output) TryRun(string program, params string[] arguments)
     {
         using var process = Process.Start(AsServerUser(Path.Combine(Programs!, program), arguments))!;
         var output = process.StandardOutput.ReadToEnd() + process.StandardError.ReadToEnd();
         process.WaitForExit();
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', arguments)} failed:\n{output}");
+        return (process.ExitCode, output);
     }
 
     // PostgreSQL refuses to run as root.
