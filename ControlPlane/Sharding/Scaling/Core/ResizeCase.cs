@@ -33,7 +33,7 @@ internal sealed class ResizeCase
 
         var fit = facts.Evidence.IsInDoubt ? present : WithMargin(facts.Steps[0]).Need(facts.Size.Minimum).Primaries;
         var outdated = facts.Fits.Count(earlier => earlier.At <= now - Lasting);
-        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit, !facts.Steps[0].Tolerates(present)) { Surprise = surprise }];
+        Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit) { Surprise = surprise }];
 
         // A scale-out must not count on a scale-in that comes before it.
         var advice = SizeSchedule.Of(facts.Steps, bounds);

@@ -38,9 +38,6 @@ internal static class ResizeChecks
 {
     private const int MaxFailures = 5;
 
-    /// <summary>With the tolerance of a size, this takes a primary from the default comfort zone to 90 %.</summary>
-    private const double MaxBurst = 1.22;
-
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(45), Pause = TimeSpan.FromMinutes(30);
 
     /// <summary>In the order in which they are made.</summary>
@@ -60,9 +57,6 @@ internal static class ResizeChecks
         new("retry", NoScaleOut, "1, 3, 9 or 27 minutes have passed since the first, second, third or fourth failure in a row, "
             + "or 30 since a person stopped its moves", (f, _) => f.Failures is { } failed && RetryAt(failed) is var at && at > f.Now
                 ? $"Resize {failed.Plan[..4]} failed, so the next scale-out waits until {Words.Time(at, f.Now)}." : null),
-        new("burst", NoScaleOut, "a scale-out that undoes the last scale-in is not for a CPU burst of less than ten minutes, "
-            + "unless that is 28 % above the limit", (f, c) =>
-                IsBurst(f, c) ? "The load has just risen after a scale-in, and still fits. A scale-out follows if it lasts." : null),
         new("fill", NoScaleOut, "without a resize command, the planner can give every new primary a segment", (f, _) => f.FillObstacle),
         new("will-not-repeat", NeedsPerson, "since the last scale-out that succeeded, fewer than five have failed, and the latest "
             + "left neither a server nor an unfinished change behind, and refused no server", (f, _) =>
@@ -116,12 +110,6 @@ internal static class ResizeChecks
         .Where(check => effects.Contains(check.Otherwise))
         .Select(check => check.Objection(@case.Facts, @case) is { } reason ? new ResizeHold(check, reason) : null)
         .FirstOrDefault(hold => hold is not null);
-
-    // The comfort zone leaves room for a burst. Without this, noise would undo each scale-in within hours.
-    private static bool IsBurst(ResizeFacts facts, ResizeCase @case) =>
-        facts.Ended.FirstOrDefault(ended => ended.HasRun) is { Size: { Change: < 0 } undone } && @case.ScaleOut?.To <= undone.From
-        && @case.Fits[^1].IsShort && !(@case.Fits[0].At <= facts.Now - ResizeCase.Lasting && @case.Fits.All(fit => fit.IsShort))
-        && facts.Steps[0].WithCpu(facts.Steps[0].Cpu.Times(1 / MaxBurst)).Tolerates(facts.Size.Present);
 
     private static bool WillRepeat(FailedResizes failed) => failed.Kind == FailureKind.Permanent || failed.Count >= MaxFailures;
 

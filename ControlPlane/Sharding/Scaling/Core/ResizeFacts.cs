@@ -64,7 +64,7 @@ internal sealed record EndedResize(
     string Id, PlanResize Size, PlanState State, DateTimeOffset At, bool HasRun, bool IsRefused, bool WasDue);
 
 /// <summary>The smallest size that was known to carry the load with the margin of a scale-in, at one time.</summary>
-internal readonly record struct SizeFit(DateTimeOffset At, int Primaries, bool IsShort = false)
+internal readonly record struct SizeFit(DateTimeOffset At, int Primaries)
 {
     public Surprise? Surprise { get; init; }
 }

@@ -26,7 +26,6 @@ public sealed class ResizeDecisionTests
         ["first-report"] = f => f with { Evidence = f.Evidence with { Unreported = "a" } },
         ["not-refused"] = f => f with { Ended = [Ended(7, PlanState.Rejected)] },
         ["retry"] = f => f with { Failures = new(3, "abcd", FailureKind.Transient, Now.AddMinutes(-8)) },
-        ["burst"] = f => f.Steps[0].Cpu.Total < High ? f : f with { Steps = Facts(Burst).Steps, Ended = [AfterScaleIn] },
         ["fill"] = f => f with { FillObstacle = "No segment could move." },
         ["will-not-repeat"] = f => f with { Failures = new(1, "abcd", FailureKind.Permanent, Now.AddDays(-3)) },
         ["maximum"] = f => f with { Settings = f.Settings with { MaxPrimaries = 6 } },
@@ -76,10 +75,10 @@ public sealed class ResizeDecisionTests
         7, ResizeDecision.Of(Facts(High) with { Ended = [Ended(refused, PlanState.Rejected) with { WasDue = wasDue }] }).Change?.To);
 
     [Theory]
-    [InlineData(Burst, true, 6)]
-    [InlineData(High, false, 7)]
-    public void A_scale_in_is_undone_by_a_load_that_lasts_or_fills_the_primaries(double load, bool hasLasted, int size) => Assert.Equal(
-        size, ResizeDecision.Of(Facts(load) with { Ended = [AfterScaleIn], Fits = [new(Now.AddMinutes(-11), 7, hasLasted)] }).Change?.To);
+    [InlineData(Burst, 6)]
+    [InlineData(High, 7)]
+    public void A_scale_in_does_not_delay_the_next_scale_out(double load, int size) => Assert.Equal(
+        size, ResizeDecision.Of(Facts(load) with { Ended = [AfterScaleIn], Fits = [new(Now.AddMinutes(-11), 5)] }).Change?.To);
 
     [Theory]
     [InlineData(1.4, false, 1, 4)]
