@@ -12,6 +12,7 @@ using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Redis.Clients;
 using ShardConsole.NodeAgent.Redis.ClientSockets;
 using ShardConsole.NodeAgent.Store;
@@ -57,6 +58,7 @@ try
     NodeStartup.ThrowOn(problems);
     builder.Logging.UseConsoleLog(options.LogFormat, builder.Configuration);
     Failpoint.Arm(failpoints);
+    Probe.Attached = ProcessProbe.Open(Environment.GetEnvironmentVariable(ProcessProbe.Variable), options.Data, TimeProvider.System);
     RecoveryFence.ThrowIfSet(options.Data);
     NodeStartup.ThrowOn(PortCheck.Problems(options));
     Rejoin.SetAside(options);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Store;
@@ -192,6 +193,7 @@ internal sealed partial class NodeStore
 
                 if (maxChunks > 0)
                 {
+                    Probe.Hit(RarePath.GarbageDeleted);
                     garbage.Remove(node);
                 }
             }

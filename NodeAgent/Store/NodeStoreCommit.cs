@@ -1,4 +1,5 @@
 using System.Text;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
@@ -127,6 +128,7 @@ internal sealed partial class NodeStore
                 next++;
             }
 
+            Probe.HitIf(from > 0, RarePath.LogRowSplit);
             AppendRow_NeedsLock(group, rows, entries[from..next]);
         }
     }
@@ -172,6 +174,7 @@ internal sealed partial class NodeStore
     {
         for (var bytes = 0L; bytes < options.LogBytesDeletedPerCommit && slots.TakeSurplus(options.MaxFreeLogBytes) is { } slot; bytes += slot.Capacity)
         {
+            Probe.Hit(RarePath.FreeLogDeleted);
             statements.DeleteSlot.Bind(1, slot.Id).Run();
         }
     }
@@ -214,6 +217,7 @@ internal sealed partial class NodeStore
                 $"Truncation of group {new GroupId(group)} before {firstKept} passes the end of its log at {rows.Last} or its snapshot mark at {rows.SnapshotIndex}.");
         }
 
+        Probe.Hit(RarePath.LogCompacted);
         rows.DropBefore(firstKept, freeRow);
         rows.StartAt(firstKept, termBefore);
         rows.Held = rows.Held with { LogStart = true };

@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Store;
 
 /// <summary>Options of a node's store. Sizes in bytes.</summary>
@@ -16,22 +18,22 @@ internal sealed record StoreOptions
     public int MaxChunkBytes { get; init; } = (1 << 20) + 1024;
 
     /// <summary>Largest log row: a longer run of entries of one group is split into several rows of the same transaction.</summary>
-    public int MaxLogRowBytes { get; init; } = 1 << 20;
+    public int MaxLogRowBytes { get; init; } = Probe.Threshold(1 << 20, least: 4096);
 
     /// <summary>Chunks of replaced checkpoints that are deleted for each chunk that is staged: bounds the longest commit.</summary>
     public int GarbageChunksPerStagedChunk { get; init; } = 2;
 
     /// <summary>Bytes of such chunks that are deleted together: each commit that deletes makes SQLite look through its whole cache.</summary>
-    public long GarbageBytesAtOnce { get; init; } = 4 << 20;
+    public long GarbageBytesAtOnce { get; init; } = Probe.Threshold(4 << 20, least: 256);
 
     /// <summary>Bytes of places for log rows that are kept although they are free; the next rows are written over them.</summary>
-    public long MaxFreeLogBytes { get; init; } = 256 << 20;
+    public long MaxFreeLogBytes { get; init; } = Probe.Threshold(256 << 20, least: 4096);
 
     /// <summary>Bytes of places over <see cref="MaxFreeLogBytes"/> that are deleted with one commit: bounds the longest one.</summary>
-    public long LogBytesDeletedPerCommit { get; init; } = 128 << 10;
+    public long LogBytesDeletedPerCommit { get; init; } = Probe.Threshold(128 << 10, least: 256);
 
     /// <summary>Pages of SQLite's log that are moved into the database between two commits, at least; more where the commits bring more.</summary>
-    public int WalPagesMovedAtOnce { get; init; } = 128;
+    public int WalPagesMovedAtOnce { get; init; } = Probe.Threshold(128, least: 1);
 
     /// <summary>Largest database in pages; 0: no limit but the disk. Beyond it commits answer <see cref="StoreErrorKind.Full"/>.</summary>
     public int MaxPages { get; init; }

@@ -22,16 +22,18 @@ internal static partial class SoakBench
         var seeds = Given.Whole("--seeds", 500, "Seeds of each profile of the simulator");
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
         var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
-        var only = Given.Only("One matrix alone", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
-        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, seed, only };
-        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(seed), given.GetValue(only)));
+        var clusters = Given.Whole("--clusters", 12, "Clusters of real nodes with tiny thresholds");
+        var only = Given.Only("One matrix alone", "rare", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
+        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, seed, only };
+        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(seed), given.GetValue(only)));
         return command;
     }
 
-    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int loops, int seed, string? only)
+    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int loops, int clusters, int seed, string? only)
     {
         Part[] parts =
         [
+            new("rare", clusters, "EndToEnd", ["-explicit", "on", .. OfClass("RarePathTests")], [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_CLUSTERS", clusters)]),
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
             new("upgrade", 3, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
@@ -41,7 +43,7 @@ internal static partial class SoakBench
             new("loop", loops / 5, "Unit", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
-            .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--profile", p], [])),
+            .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--thresholds", "drawn", "--profile", p], [])),
             new("seeds", seeds, "Simulation", ["-method", "*.Fresh_seeds_of_all_profiles_hold"], [("SIM_SEED", seed), ("SIM_COUNT", seeds)]),
             new("matrices", 1, "Unit", ["-trait", "Soak=Matrix"], [("SHARDCONSOLE_SOAK_FULL", 1)]),
         ];
@@ -99,6 +101,6 @@ internal static partial class SoakBench
     /// <summary>One matrix: a test program, what it is asked to run, and of what size.</summary>
     private sealed record Part(string Name, int Size, string Project, string[] Arguments, (string Name, int Value)[] Variables);
 
-    [GeneratedRegex(@"RESULT (?!soak).*")]
+    [GeneratedRegex(@"(RESULT (?!soak)|PATH ).*")]
     private static partial Regex Results();
 }

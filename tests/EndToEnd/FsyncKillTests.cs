@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Soaks;
+using ShardConsole.NodeAgent.Platform.Probes;
 
 namespace ShardConsole.EndToEnd;
 
@@ -24,10 +26,12 @@ public sealed class FsyncKillTests(ITestOutputHelper output)
 
     private async Task KillAtFsyncsAsync(int nodes)
     {
-        var random = new Random(Seed());
+        var seed = Seed();
+        var random = new Random(seed);
         var (first, most) = (Number("SHARDCONSOLE_SOAK_FIRST") ?? 1, Number("SHARDCONSOLE_SOAK_FSYNCS"));
         var places = most is { } last ? [.. Enumerable.Range(first, last - first + 1)] : Enumerable.Range(0, Sampled).Select(i => i == 0 ? random.Next(1, 8) : random.Next(1, LastFsync + 1)).ToList();
-        await using var cluster = await TestCluster.StartAsync(nodes);
+        await using var soak = await SoakCluster.StartAsync(nodes, seed, most is not null, output);
+        var cluster = soak.Cluster;
         var writer = LoadWriter.Start(cluster, Enumerable.Range(0, 40).Select(i => $"fsync:{i}"), fullSpeed: true);
         foreach (var place in places)
         {
@@ -45,8 +49,10 @@ public sealed class FsyncKillTests(ITestOutputHelper output)
         }
 
         await writer.WaitForMoreAsync(20);
+        await soak.RestartAndCompareAsync();
         await writer.StopAndVerifyAsync();
         await VerifyFoldersAsync(cluster);
+        soak.Pass(RarePath.Checkpoint, RarePath.LogCompacted, RarePath.GarbageDeleted, RarePath.WalCheckpoint);
         output.WriteLine($"RESULT kills={places.Count} acknowledged={writer.Acknowledged} lost=0");
     }
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Soaks;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -26,21 +28,25 @@ public sealed class KillSampleTests(ITestOutputHelper output)
         var seed = text is null ? RandomNumberGenerator.GetInt32(int.MaxValue) : int.Parse(text, CultureInfo.InvariantCulture);
         output.WriteLine($"SHARDCONSOLE_TEST_SEED={seed.ToString(CultureInfo.InvariantCulture)}");
         var random = new Random(seed);
-        await using var cluster = await TestCluster.StartAsync(3);
+        var isSoak = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked);
+        await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output);
+        var cluster = soak.Cluster;
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 20);
 
         // Retention of a second: long enough to be met, and the way back is not what is tested here. One attempt at a move: the next round moves the same segment.
         await cluster.Admin.LimitAsync(MigrationLimits.Default with { NodeBytesPerSecond = 1_000_000, ClusterBytesPerSecond = 1_000_000, RetainSeconds = 1, CutOverLimitMs = 5000, CutOverAttempts = 1 });
         var writer = LoadWriter.Start(cluster, [.. move.Keys(20, "r"), .. move.KeysElsewhere(10)], fullSpeed: true);
-        var rounds = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked) ? asked : Rounds;
+        var rounds = isSoak ? asked : Rounds;
         for (var round = 1; round <= rounds; round++)
         {
             await (round % 2 == 0 ? ExactRoundAsync(cluster, move, writer, round, random) : RoundAsync(cluster, move, writer, round, random));
         }
 
+        await soak.RestartAndCompareAsync();
         await writer.StopAndVerifyAsync();
         await move.VerifyFillAsync();
+        soak.Pass(RarePath.Checkpoint, RarePath.LogCompacted, RarePath.SnapshotInstalled, RarePath.RollbackWindowEnded);
         output.WriteLine($"RESULT kills={rounds} acknowledged={writer.Acknowledged} lost=0");
     }
 

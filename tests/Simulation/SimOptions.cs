@@ -118,13 +118,16 @@ internal sealed record SimOptions(int Seed)
 
     public ReplicaOptions Replicas { get; init; } = new() { RepeatMs = 100, CaughtUpLag = 8, ReplaceDeadMs = 0 };
 
+    /// <summary>Once all has come to rest, every node crashes and restarts before the replicas are compared.</summary>
+    public bool RestartsAtEnd { get; init; }
+
     /// <summary>Name of the profile from which it was made.</summary>
     public string Profile { get; init; } = "plain";
 
     /// <summary>Repeats the run.</summary>
     public string Command =>
         $"--seed {Seed} --nodes {Nodes} --steps {DisturbedMs} --profile {Profile}{(Planted == Planted.None ? "" : $" --planted {Planted}")}"
-        + (Redis ? " --clients redis" : "");
+        + (Redis ? " --clients redis" : "") + (RestartsAtEnd ? " --thresholds drawn" : "");
 
     /// <summary>Any fault beside loss, partitions and crashes.</summary>
     public bool Hinders => DiskFaults || Pauses || Clocks || Transfers || Squeezes || Splits;

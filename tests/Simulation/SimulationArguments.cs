@@ -10,6 +10,10 @@ internal sealed record SimulationArguments(int First, int Last, int Steps, int N
 
     public bool Redis { get; init; }
 
+    public bool DrawsThresholds { get; init; }
+
+    public Verdict Judge(int seed, PathCounts counts) => DrawsThresholds ? SimProbe.Judge(Options(seed), counts) : Verdict.Of(Options(seed));
+
     public SimOptions Options(int seed) =>
         SimOptions.Of(Profile, seed)! with { DisturbedMs = Steps, Nodes = Nodes, Planted = Planted, Redis = Redis };
 
@@ -40,6 +44,7 @@ internal sealed record SimulationArguments(int First, int Last, int Steps, int N
         "--nodes" when Number(value, MaxNodes) is { } nodes and > 0 => run with { Nodes = nodes },
         "--profile" when SimOptions.Profiles.Contains(value) => run with { Profile = value },
         "--clients" when value is "simple" or "redis" => run with { Redis = value == "redis" },
+        "--thresholds" when value is "usual" or "drawn" => run with { DrawsThresholds = value == "drawn" },
         "--planted" when Enum.TryParse<Planted>(value, out var planted) && Enum.IsDefined(planted) => run with { Planted = planted },
         _ => null,
     };

@@ -11,6 +11,7 @@ internal static class SimulationProgram
           --nodes M        1 to 9 (default 3)
           --profile P      chaos (default), plain, disk, network, clock, migration, replicas, churn, wipe, integrity, connections, joins, store, skew
           --clients C      simple (default), or redis: commands on collections, transactions and Lua scripts
+          --thresholds T   usual (default), or drawn: from the seed, with a restart of all nodes at the end; --seeds then counts the rare paths
           --planted BUG    plant a bug; --planted list names them, --planted find looks for each of them in up to 1000 seeds and prints what finds it
         prints one line per run (hash of the event log and verdict); with --seeds the failing ones and a sum. Exit code 0: nothing found, 1: found, 2: wrong arguments.
         """;
@@ -59,7 +60,7 @@ internal static class SimulationProgram
 
     private static int One(SimulationArguments run)
     {
-        var verdict = Verdict.Of(run.Options(run.First));
+        var verdict = run.Judge(run.First, new PathCounts());
         Console.WriteLine(verdict);
         return verdict.Failure is null ? 0 : 1;
     }
@@ -68,9 +69,10 @@ internal static class SimulationProgram
     {
         var failed = 0;
         var printing = new Lock();
+        var counts = new PathCounts();
         Parallel.For(run.First, (long)run.Last + 1, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
-            var verdict = Verdict.Of(run.Options((int)seed));
+            var verdict = run.Judge((int)seed, counts);
             if (verdict.Failure is not null)
             {
                 lock (printing)
@@ -81,6 +83,12 @@ internal static class SimulationProgram
             }
         });
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"seeds {run.First}..{run.Last} profile {run.Profile}: {(long)run.Last - run.First + 1} run, {failed} failed"));
-        return failed == 0 ? 0 : 1;
+        var expected = run.DrawsThresholds ? SimProbe.Expected(run.Options(run.First)) : [];
+        if (run.DrawsThresholds)
+        {
+            Console.WriteLine(counts.Report(expected));
+        }
+
+        return failed + counts.Missing(expected).Count == 0 ? 0 : 1;
     }
 }

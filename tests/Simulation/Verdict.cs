@@ -7,9 +7,10 @@ namespace ShardConsole.Simulation;
 internal sealed record Verdict(SimOptions Options, ulong Hash, RunSummary? Summary, Invariant? Broken, string? Failure)
 {
     /// <summary>Runs it. Whatever is thrown inside is a finding.</summary>
-    public static Verdict Of(SimOptions options)
+    public static Verdict Of(SimOptions options, Action<World>? created = null)
     {
         using var world = new World(options);
+        created?.Invoke(world);
         try
         {
             return new Verdict(options, Finish(world, out var summary), summary, null, null);

@@ -145,6 +145,13 @@ internal sealed partial class World : IDisposable
 
         Heal();
         StepUntil(IsAtRest);
+        if (Options.RestartsAtEnd)
+        {
+            Nodes.FindAll(node => node.IsUp).ForEach(node => node.Crash());
+            Heal();
+            StepUntil(IsAtRest);
+        }
+
         Addresses?.Converge(Step);
         IsEnding = true;
         foreach (var client in Clients)

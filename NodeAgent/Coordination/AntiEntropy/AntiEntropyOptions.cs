@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Coordination.AntiEntropy;
 
 /// <summary>Pace and limits of comparing the replicas of a shard.</summary>
@@ -10,7 +12,7 @@ internal sealed class AntiEntropyOptions
     public long OrphanMs { get; set; } = 60_000;
 
     /// <summary>Bytes of one shard's keys and values that are hashed anew per tick, so that damage of memory is found; one pass a period.</summary>
-    public long ScrubBytesPerTick { get; set; } = 256 << 10;
+    public long ScrubBytesPerTick { get; set; } = Probe.Threshold(256 << 10, least: 8 << 10);
 
     /// <summary>Pause after which a question that brought nothing is asked again, milliseconds.</summary>
     public int RepeatMs { get; set; } = 300;
@@ -46,7 +48,7 @@ internal sealed class AntiEntropyOptions
     public int MaxRepairs { get; set; } = 4096;
 
     /// <summary>Segments whose buckets are asked for in one question.</summary>
-    public int SegmentsPerQuestion { get; set; } = 32;
+    public int SegmentsPerQuestion { get; set; } = Probe.Threshold(32, least: 1);
 
     /// <summary>Differences that a report lists; all are counted.</summary>
     public int MaxListed { get; set; } = 64;

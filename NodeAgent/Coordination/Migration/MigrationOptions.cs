@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Coordination.Migration;
 
 /// <summary>Options of migrations on one node. The limits that M holds come with its records.</summary>
@@ -19,10 +21,10 @@ internal sealed record MigrationOptions
     public int ProgressMs { get; init; } = 1000;
 
     /// <summary>Entries whose effects are kept for one outgoing stream; beyond it the stream restarts by digests.</summary>
-    public int MaxLogEntries { get; init; } = 262_144;
+    public int MaxLogEntries { get; init; } = Probe.Threshold(262_144, least: 4);
 
     /// <summary>Bytes of effects that are kept for one outgoing stream.</summary>
-    public long MaxLogBytes { get; init; } = 32 << 20;
+    public long MaxLogBytes { get; init; } = Probe.Threshold(32 << 20, least: 8 << 10);
 
     /// <summary>Bytes on their way to a target and not confirmed; beyond it the stream waits.</summary>
     public long WindowBytes { get; init; } = 8 << 20;
@@ -31,10 +33,10 @@ internal sealed record MigrationOptions
     public long NodeWindowBytes { get; init; } = 1 << 20;
 
     /// <summary>Messages on their way to a target and not confirmed.</summary>
-    public int WindowMessages { get; init; } = 64;
+    public int WindowMessages { get; init; } = Probe.Threshold(64, least: 1);
 
     /// <summary>Bytes of effects in one message; one larger entry travels alone.</summary>
-    public int MessageBytes { get; init; } = 256 << 10;
+    public int MessageBytes { get; init; } = Probe.Threshold(256 << 10, least: 1 << 10);
 
     /// <summary>Verification rounds that may find a difference before the migration is aborted.</summary>
     public int MaxVerifyRounds { get; init; } = 8;

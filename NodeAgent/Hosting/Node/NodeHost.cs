@@ -4,11 +4,13 @@ using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Platform.Peers;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.NodeAgent.Store.Failpoints;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Hosting.Node;
@@ -124,6 +126,12 @@ internal sealed partial class NodeHost : IGroupHost, IDisposable
         writer.Start(Loop.Persisted);
         Loop.Ticked += snapshotSender.Tick;
         Loop.Ticked += new DiskGuard(Loop, services, store.ProbeDisk, () => Broadcast(PeerFrameKind.DiskImpaired)).Tick;
+        if (Probe.Attached is not null && !Failpoint.Has("table.corrupt"))
+        {
+            var audit = new StoreAudit(Loop, services);
+            Loop.Applied += () => audit.Run(genesis);
+        }
+
         Loop.Start();
         stalls.Start();
     }

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Redis.Commands;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
@@ -80,6 +81,7 @@ internal sealed class Evictor(IGroupHost host, Random random)
             if (outcome == ProposalOutcome.Applied && reply.SequenceEqual(":1\r\n"u8))
             {
                 Interlocked.Increment(ref evictor.evictedKeys);
+                Probe.Hit(RarePath.Eviction);
             }
 
             Release();

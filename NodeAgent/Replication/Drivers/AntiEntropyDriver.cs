@@ -3,6 +3,7 @@ using ShardConsole.NodeAgent.Coordination.AntiEntropy;
 using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -95,6 +96,7 @@ internal sealed partial class AntiEntropyDriver(
     /// <summary>A comparison has ended.</summary>
     public void OnEnded(ShardId shard, CheckReport report)
     {
+        Probe.Hit(RarePath.ConsistencyCheck);
         checks++;
         differences += report.Differences;
         repaired += report.Repaired;

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store.Failpoints;
@@ -24,6 +25,9 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     private int generation;
     private int replaced;
 
+    // The log at which a round is due, as a percentage of the data that it would write.
+    private static int DuePercent => Probe.Threshold(100, least: 1);
+
     /// <summary>Checkpoints written so far.</summary>
     public long Written { get; private set; }
 
@@ -38,6 +42,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     {
         if (mark is null && IsDue())
         {
+            Probe.Hit(RarePath.Checkpoint);
             mark = new SnapshotMark(replica.Applied, replica.Log.TermOf(replica.Applied) ?? 0, replica.Core.Configuration);
             record = replica.RecordNow();
             copiedBefore = replica.Machine.CopiedBytes;
@@ -60,6 +65,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
     /// <summary>Gives the round up: a snapshot has replaced what it was about.</summary>
     public void Abandon()
     {
+        Probe.HitIf(mark is not null, RarePath.CheckpointAbandoned);
         todo.Clear();
         mark = null;
         (pending, ahead, copiedBefore) = (0, 0, replica.Machine.CopiedBytes);
@@ -74,14 +80,14 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
 
     private bool IsDue()
     {
-        var held = replica.Log.Bytes;
-        if (held < MinLogBytes || replica.Log.Snapshot.Index >= replica.Applied || replica.Log.TermOf(replica.Applied) is null)
+        var (held, isForced) = (replica.Log.Bytes, replica.Log.Snapshot.Index < replica.Machine.LeastMark);
+        if ((held < MinLogBytes && !isForced) || replica.Log.Snapshot.Index >= replica.Applied || replica.Log.TermOf(replica.Applied) is null)
         {
             return false;
         }
 
         var kept = replica.Machine.Segments.Where(s => s.DirtySince != 0).Sum(s => s.Table?.DataBytes ?? 0);
-        return Outgrows(held, replica.Machine.CopiedBytes - copiedBefore, kept);
+        return isForced || Outgrows(held, replica.Machine.CopiedBytes - copiedBefore, kept * DuePercent / 100);
     }
 
     private void Pump()
@@ -89,6 +95,7 @@ internal sealed class CheckpointRound(ShardReplica replica, RaftLoop loop, Shard
         // Until a received snapshot is installed, memory holds the old segments, and their checkpoints would overwrite its own.
         if (mark is null || replica.Core.IsInstallingSnapshot)
         {
+            Probe.HitIf(mark is not null, RarePath.CheckpointDuringInstall);
             return;
         }
 

@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>
@@ -18,6 +20,7 @@ internal sealed class ExpiryPace(int least, int most)
     {
         if (count >= PerTick && PerTick < most)
         {
+            Probe.Hit(RarePath.ExpiryBacklog);
             doublings++;
         }
         else if (count < PerTick / 2 && doublings > 0)

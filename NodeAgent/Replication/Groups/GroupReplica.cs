@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
@@ -133,6 +134,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
     /// </summary>
     public bool TryReceive(SnapshotRequest request, ReadOnlyMemory<byte> record, IReadOnlyList<SnapshotPart> parts, long now)
     {
+        Probe.HitIf(core.IsInstallingSnapshot, RarePath.SnapshotDuringInstall);
         if (core.IsInstallingSnapshot || !Stage(request.Mark, record, parts))
         {
             return false;
@@ -141,6 +143,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
         Receive(request, now);
         if (!core.IsInstallingSnapshot)
         {
+            Probe.Hit(RarePath.SnapshotIgnored);
             Unstage();
         }
 
@@ -163,6 +166,7 @@ internal abstract class GroupReplica(GroupId id, RaftCore core, GroupLog log, Ra
         if (ready.Snapshot is { } mark)
         {
             Failpoint.Hit("snapshot.install.after");
+            Probe.Hit(id == GroupId.Meta ? RarePath.MetaSnapshotInstalled : RarePath.SnapshotInstalled);
             log.Install(mark);
             (Applied, AppliedTerm) = (mark.Index, mark.Term);
             FailWaiting();

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
 
@@ -20,6 +21,7 @@ internal sealed class LogFetcher(GroupReplica replica, RaftLoop loop, NodeStore 
         {
             // Not those that memory still holds: they may be replaced while, or after, they are read.
             reading = true;
+            Probe.Hit(RarePath.LogReadBack);
             var to = replica.Log.FirstInMemory;
             _ = Task.Run(() => Read(from, to));
         }

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Meta;
 using ShardConsole.NodeAgent.Store;
@@ -26,6 +27,9 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     private ulong term;
     private ulong servingTerm;
     private long servingSince;
+
+    // The log at which the state is written again, as a percentage of its last size.
+    private static int DuePercent => Probe.Threshold(200, least: 2);
 
     /// <param name="machine">Restored from its record.</param>
     /// <param name="core">At the applied index of the machine.</param>
@@ -90,16 +94,19 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     /// <inheritdoc/>
     public override void OnTick(long now)
     {
-        // The state in memory is older than a snapshot that is being installed, and must not be written over it.
-        if (Core.IsInstallingSnapshot)
+        if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, (long)record.Length * DuePercent / 100) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index)
         {
             return;
         }
 
-        if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, 2L * record.Length) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index)
+        // The state in memory is older than a snapshot that is being installed, and must not be written over it.
+        if (Core.IsInstallingSnapshot)
         {
+            Probe.Hit(RarePath.MetaCheckpointDuringInstall);
             return;
         }
+
+        Probe.Hit(RarePath.MetaCheckpoint);
 
         // Thousands of moves take tens of milliseconds, in which the loop would serve nobody.
         writing = true;

@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>Limits and pace of the raft loop.</summary>
@@ -31,37 +33,37 @@ internal sealed class RaftLoopOptions
     public int LostWaitMs { get; set; } = 5000;
 
     /// <summary>Bytes of checkpoints that go into one transaction beside the logs, as clients and cut-overs wait for that commit; as much as the logs themselves where these are more, so that no log outgrows its checkpoints.</summary>
-    public long StepBytesPerBatch { get; set; } = 64 << 10;
+    public long StepBytesPerBatch { get; set; } = Probe.Threshold(64 << 10, least: 256);
 
     /// <summary>After this many milliseconds without a log entry, a transaction takes up to <see cref="CheckpointBytesAhead"/>.</summary>
     public int QuietAfterMs { get; set; } = 1000;
 
     /// <summary>A checkpoint is written in pieces of this size.</summary>
-    public int CheckpointPieceBytes { get; set; } = 64 << 10;
+    public int CheckpointPieceBytes { get; set; } = Probe.Threshold(64 << 10, least: 4 << 10);
 
     /// <summary>Log bytes of one group from which on a checkpoint round begins; it also waits until the log outgrows the dirty segments.</summary>
-    public long MinLogBytes { get; set; } = 8 << 20;
+    public long MinLogBytes { get; set; } = Probe.Threshold(8 << 20, least: 256);
 
     /// <summary>A node's shards share this many log bytes if that gives each more than <see cref="MinLogBytes"/>.</summary>
-    public long SharedLogBytes { get; set; } = 64 << 20;
+    public long SharedLogBytes { get; set; } = Probe.Threshold(64 << 20, least: 256);
 
     /// <summary>Log bytes of the meta group from which on its state is written and the log before it goes; twice what the state took last where that is more.</summary>
-    public long MinMetaLogBytes { get; set; } = 4 << 20;
+    public long MinMetaLogBytes { get; set; } = Probe.Threshold(4 << 20, least: 64);
 
     /// <summary>Most times <see cref="MinLogBytesWith"/> that are kept for followers that are a little behind.</summary>
-    public int MaxLogFactor { get; set; } = 4;
+    public int MaxLogFactor { get; set; } = Probe.Threshold(4, least: 1);
 
     /// <summary>Log bytes of one group that stay in memory for followers that are a little behind; what those further behind need is read from the disk.</summary>
-    public long LogBytesInMemory { get; set; } = 4 << 20;
+    public long LogBytesInMemory { get; set; } = Probe.Threshold(4 << 20, least: 256);
 
     /// <summary>Log bytes that are read at once for a follower that is further behind.</summary>
-    public long LogReadBytes { get; set; } = 1 << 20;
+    public long LogReadBytes { get; set; } = Probe.Threshold(1 << 20, least: 256);
 
     /// <summary>Bytes of one shard's checkpoints that wait to be written; beyond it no further segment is read.</summary>
-    public long CheckpointBytesAhead { get; set; } = 1 << 20;
+    public long CheckpointBytesAhead { get; set; } = Probe.Threshold(1 << 20, least: 256);
 
     /// <summary>Expired keys that one shard deletes per tick without being asked, while that is enough.</summary>
-    public int ExpirePerTick { get; set; } = 200;
+    public int ExpirePerTick { get; set; } = Probe.Threshold(200, least: 1);
 
     /// <summary>Expired keys that one shard deletes per tick at most, where they come faster: see <see cref="ExpiryPace"/>.</summary>
     public int MaxExpirePerTick { get; set; } = 10_000;
@@ -76,7 +78,7 @@ internal sealed class RaftLoopOptions
     public ulong ReturnLeadershipLag { get; set; } = 1000;
 
     /// <summary>Bytes of the database's write-ahead log from which on it is moved into the database.</summary>
-    public long MaxWalBytes { get; set; } = 64 << 20;
+    public long MaxWalBytes { get; set; } = Probe.Threshold(64 << 20, least: 64 << 10);
 
     /// <summary>Pause before a commit that failed because the disk is full is tried again, milliseconds.</summary>
     public int DiskFullRetryMs { get; set; } = 250;

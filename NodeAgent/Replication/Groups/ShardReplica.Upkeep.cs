@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
@@ -253,6 +254,7 @@ internal sealed partial class ShardReplica
             }
         }
 
+        Probe.HitIf(entries.Count > 0, RarePath.ExpirySweep);
         expiryPace.Found(entries.Count);
         expireFrom++;
         foreach (var entry in entries)

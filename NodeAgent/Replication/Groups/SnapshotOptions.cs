@@ -1,19 +1,21 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>Limits of sending snapshots to replicas that fell behind.</summary>
 internal sealed class SnapshotOptions
 {
     /// <summary>Bytes on their way to one receiver before its answers are awaited.</summary>
-    public long WindowBytes { get; set; } = 8 << 20;
+    public long WindowBytes { get; set; } = Probe.Threshold(8 << 20, least: 4 << 10);
 
     /// <summary>Silence after which what is not answered is sent again, milliseconds; grows until an answer comes.</summary>
-    public int RepeatMs { get; set; } = 1000;
+    public int RepeatMs { get; set; } = Probe.Threshold(1000, least: 50);
 
     /// <summary>A transfer that has not moved for so long is given up, milliseconds; Raft begins a new one.</summary>
-    public int StallMs { get; set; } = 20_000;
+    public int StallMs { get; set; } = Probe.Threshold(20_000, least: 1500);
 
     /// <summary>Transfers that one node sends at once; more wait for Raft's next try.</summary>
-    public int MaxTransfers { get; set; } = 4;
+    public int MaxTransfers { get; set; } = Probe.Threshold(4, least: 1);
 
     /// <summary>Bytes of one snapshot that a receiver holds in memory until it is complete. A shard that is larger gets no new replica: a node allows half of its memory, where that is more.</summary>
     public long MaxStagedBytes { get; set; } = 4L << 30;

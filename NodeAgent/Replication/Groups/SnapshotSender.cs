@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using ShardConsole.NodeAgent.Platform.Peers;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store.Failpoints;
 using ShardConsole.Shared.Cluster;
@@ -25,6 +26,7 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
 
         if (transfers.Count >= options.MaxTransfers)
         {
+            Probe.Hit(RarePath.SnapshotDeferred);
             group.Core.ReportSnapshot(request.To, false);
             return;
         }
@@ -78,6 +80,7 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
 
             if (again.Count > 0)
             {
+                Probe.Hit(RarePath.SnapshotPiecesRepeated);
                 hub.Flush(new NodeId(transfer.Request.To), PeerLane.Data);
             }
         }
@@ -94,6 +97,7 @@ internal sealed class SnapshotSender(PeerHub hub, SnapshotOptions options, Func<
 
     private void End(Transfer transfer, bool succeeded)
     {
+        Probe.HitIf(!succeeded, RarePath.SnapshotInterrupted);
         transfers.Remove(transfer.Id);
         transfer.Parts.Dispose();
         transfer.Group.Core.ReportSnapshot(transfer.Request.To, succeeded);

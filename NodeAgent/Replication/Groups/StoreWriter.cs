@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Failpoints;
 
@@ -206,6 +207,7 @@ internal sealed class StoreWriter(NodeStore store, RaftLoopOptions options, Time
         // A few pages with each commit, so that few are left when all commits have to wait. Where it fails the next commit says so, and nothing is lost: the log stays.
         if ((store.MoveWalEarly() || store.WalBytes > 2 * options.MaxWalBytes) && Failpoint.Ask("wal.checkpoint") is null)
         {
+            Probe.Hit(RarePath.WalCheckpoint);
             _ = store.CheckpointWal();
         }
     }

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using ShardConsole.NodeAgent.Platform.Probes;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -115,6 +116,7 @@ internal unsafe struct BucketDirectory(NativeArena arena, int splitBytes)
             next = NewBuckets(2 << level, out nextCapacity);
         }
 
+        Probe.Hit(RarePath.BucketSplit);
         ref var lower = ref next[2 * split];
         ref var upper = ref next[(2 * split) + 1];
         NativeBytes -= current[split].NativeBytes;

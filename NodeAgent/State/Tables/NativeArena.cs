@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using ShardConsole.NodeAgent.Platform.Probes;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -138,6 +139,7 @@ internal sealed unsafe class NativeArena(bool poison = false)
                     return released;
                 }
 
+                Probe.Hit(RarePath.ArenaTrimmed);
                 slab->FreedInSweep = 0;
                 released += SystemPages.Discard((byte*)slab + slab->Untouched, SlabBytes - slab->Untouched);
                 for (var block = slab->Free; block is not null && slab->Size > 2 * Environment.SystemPageSize; block = *(byte**)block)

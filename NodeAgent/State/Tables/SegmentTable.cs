@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Runtime.Intrinsics.X86;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.State.Tables.Collections;
 
 namespace ShardConsole.NodeAgent.State.Tables;
@@ -28,7 +29,7 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     public const int LargeValueBytes = 64 << 10;
 
     /// <summary>Mean bytes per physical bucket above which the next one is split.</summary>
-    public const int DefaultSplitBytes = 512 << 10;
+    public static int DefaultSplitBytes => Probe.Threshold(512 << 10, least: 512);
 
     private BucketDirectory buckets;
     private int walking;
@@ -37,8 +38,8 @@ internal sealed unsafe partial class SegmentTable : IPageSource, IDisposable
     /// <summary>An empty table, which holds no native memory.</summary>
     /// <param name="arena">Where its memory comes from; null: the process's.</param>
     /// <param name="splitBytes">Mean bytes per bucket above which one is split.</param>
-    public SegmentTable(NativeArena? arena = null, int splitBytes = DefaultSplitBytes) =>
-        buckets = new BucketDirectory(arena ?? NativeArena.Shared, splitBytes);
+    public SegmentTable(NativeArena? arena = null, int? splitBytes = null) =>
+        buckets = new BucketDirectory(arena ?? NativeArena.Shared, splitBytes ?? DefaultSplitBytes);
 
     /// <summary>Null, or sees every change.</summary>
     public ITableObserver? Observer { get; set; }

@@ -1,3 +1,5 @@
+using ShardConsole.NodeAgent.Platform.Probes;
+
 namespace ShardConsole.NodeAgent.State.Tables;
 
 /// <summary>Walks by hash, bucket and expiry, and what is asked of a bucket under any bucket count.</summary>
@@ -195,6 +197,7 @@ internal sealed unsafe partial class SegmentTable
             }
         }
 
+        Probe.HitIf(MayCompact, RarePath.TableCompacted);
         MayCompact = false;
     }
 

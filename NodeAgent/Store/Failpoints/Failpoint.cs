@@ -13,6 +13,9 @@ internal static class Failpoint
     /// <summary>True where rules are set.</summary>
     public static bool IsArmed => armed is not null;
 
+    /// <summary>Whether a rule names the point.</summary>
+    public static bool Has(string point) => armed?.Has(point) == true;
+
     /// <summary>Sets the rules for the life of the process; rules about files need <see cref="FaultyFiles.Install"/>, which this calls.</summary>
     public static void Arm(IReadOnlyList<FailpointRule> rules)
     {
@@ -76,6 +79,8 @@ internal static class Failpoint
     {
         private readonly Lock gate = new();
         private readonly Dictionary<string, long> hits = rules.Select(r => r.Point).Distinct().ToDictionary(p => p, _ => 0L);
+
+        public bool Has(string point) => rules.Any(rule => rule.Point == point);
 
         /// <summary>Counts a hit and answers the rule that it meets.</summary>
         public FailpointRule? Next(string point)

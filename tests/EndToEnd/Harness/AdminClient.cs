@@ -131,10 +131,21 @@ internal sealed class AdminClient : IDisposable
         return null;
     });
 
+    /// <summary>Sends a change once, to the meta group's leader as one node knows it, and ignores the answer.</summary>
+    public async Task OfferAsync<T>(NodeProcess node, string path, T body)
+    {
+        using var response = await http.PostAsJsonAsync(At(node, path), body);
+        if (response.StatusCode == HttpStatusCode.MisdirectedRequest
+            && await ReadAsync<NotMetaLeader>(response) is { AdminAddress.Length: > 0 } leader)
+        {
+            using var redirected = await http.PostAsJsonAsync(new Uri($"http://{leader.AdminAddress}{path}"), body);
+        }
+    }
+
     public void Dispose() => http.Dispose();
 
     /// <summary>A request that is carried out once, however often it has to be sent until its answer comes back.</summary>
-    private static ChangeMigration Once() => new("test", "end-to-end test") { RequestId = RandomNumberGenerator.GetHexString(32, lowercase: true) };
+    public static ChangeMigration Once() => new("test", "end-to-end test") { RequestId = RandomNumberGenerator.GetHexString(32, lowercase: true) };
 
     private static Uri At(NodeProcess node, string path) => new($"http://127.0.0.1:{node.AdminPort}{path}");
 

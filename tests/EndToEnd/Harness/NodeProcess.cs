@@ -39,6 +39,9 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     /// <summary>Extra environment variables for its next process.</summary>
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>Gives each of its processes the seeds of its thresholds; empty for the usual ones.</summary>
+    public Func<string> Thresholds { get; init; } = () => "";
+
     /// <summary>Port on which its peers call.</summary>
     public int PeerPort => ports[1];
 
@@ -84,14 +87,16 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     public void Start(string failpoint = "")
     {
         process?.Dispose();
-        output.Enqueue($"(starts) {failpoint}");
+        var thresholds = Thresholds();
+        output.Enqueue($"(starts) {failpoint} {thresholds}");
         var variables = new Dictionary<string, string>(Variables)
         {
             ["SHARDCONSOLE_FAILPOINT"] = failpoint,
             ["SHARDCONSOLE_JOIN_TOKEN"] = JoinToken,
+            ["SHARDCONSOLE_TEST_THRESHOLDS"] = thresholds,
         };
 
-        isReusable = Native is null && failpoint.Length == 0 && Variables.Count == 0 && SystemGroup is null;
+        isReusable = Native is null && failpoint.Length + thresholds.Length == 0 && Variables.Count == 0 && SystemGroup is null;
         if (isReusable)
         {
             process = ReusableProcess.Start(Program, arguments, variables, Keep, ReusableProcess.NodePool);

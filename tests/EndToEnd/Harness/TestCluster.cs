@@ -44,7 +44,12 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>The same, with a failpoint armed on every node until it is restarted.</summary>
     public static Task<TestCluster> StartWithFailpointAsync(int count, string failpoint) => LaunchAsync(count, null, 2, failpoint, []);
 
-    private static async Task<TestCluster> LaunchAsync(int count, int? replicationFactor, int shardsPerNode, string failpoint, string[] more)
+    /// <summary>The same, with <see cref="NodeProcess.Thresholds"/>.</summary>
+    public static Task<TestCluster> StartWithThresholdsAsync(int count, Func<string> thresholds, string[] more) =>
+        LaunchAsync(count, null, 2, "", more, thresholds);
+
+    private static async Task<TestCluster> LaunchAsync(
+        int count, int? replicationFactor, int shardsPerNode, string failpoint, string[] more, Func<string>? thresholds = null)
     {
         var folder = Directory.CreateTempSubdirectory("shardconsole-").FullName;
         var key = Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16));
@@ -84,7 +89,7 @@ internal sealed class TestCluster : IAsyncDisposable
                 arguments.AddRange(more);
             }
 
-            nodes.Add(new NodeProcess(name, ports[i], Path.Combine(folder, name), arguments));
+            nodes.Add(new NodeProcess(name, ports[i], Path.Combine(folder, name), arguments) { Thresholds = thresholds ?? (() => "") });
         }
 
         var cluster = new TestCluster(folder, key, nodes, string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{ports[0][2]}"));

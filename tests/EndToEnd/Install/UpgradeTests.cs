@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.EndToEnd.Soaks;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.EndToEnd.Install;
@@ -69,6 +71,11 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
             await writer.WaitForMoreAsync(WritesPerStep);
         }
 
+        await Task.WhenAll(programs.Values.Select(program => program.StopAsync()));
+        nodes.ForEach(node => Start(NodeProcess.Command, node, nodes));
+        await WaitUntilSettledAsync(admin);
+        var reports = await ReplicaComparison.RunAsync(admin, nodes, () => string.Join('\n', programs.Values.Select(one => one.Output)));
+        Assert.All(reports, report => Assert.Equal(CheckOutcome.Equal, report.Outcome));
         await writer.StopAndVerifyAsync();
         await Assert.AllAsync(stored, async name => Assert.Equal(name, (await client.RepeatAsync("GET", name)).Text));
         output.WriteLine(

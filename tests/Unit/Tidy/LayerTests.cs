@@ -30,7 +30,7 @@ public sealed class LayerTests
         ],
         ["NodeAgent"] =
         [
-            "Platform.Primitives", "Platform.Options", "Platform.Peers",
+            "Platform.Primitives", "Platform.Probes", "Platform.Options", "Platform.Peers",
             "Raft",
             "State.Tables", "State.Machines",
             "Store", "Store.Failpoints",

@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -245,6 +246,7 @@ internal sealed partial class MetaMachine
         var first = 0;
         while (kept.Length - first > MaxEnded || kept[first].Log[^1].UnixMs < unixMs - RememberEndedMs)
         {
+            Probe.Hit(RarePath.MigrationForgotten);
             first++;
         }
 

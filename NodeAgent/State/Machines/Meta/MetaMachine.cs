@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -12,13 +13,13 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
     public const long RememberEndedMs = 30L * 24 * 3600 * 1000;
 
     /// <summary>Ended migrations that are kept for the operator at most.</summary>
-    public const int MaxEnded = 4096;
+    public static int MaxEnded => Probe.ReplicatedThreshold(4096, least: 2);
 
     /// <summary>Migrations that may be known at once, queued ones included.</summary>
     public const int MaxMigrations = 1024;
 
     /// <summary>Answers of named requests that are kept.</summary>
-    public const int MaxAnswered = 256;
+    public static int MaxAnswered => Probe.ReplicatedThreshold(256, least: 2);
 
     private readonly MetaRules rules = rules ?? MetaRules.Standard;
 
@@ -60,6 +61,7 @@ internal sealed partial class MetaMachine(MetaRules? rules = null)
         if (command.RequestId.Length > 0)
         {
             var answered = State.Answered.Add(new AnsweredRequest(command.RequestId, result.Answer));
+            Probe.HitIf(answered.Length > MaxAnswered, RarePath.RequestForgotten);
             State = State with { Answered = answered.Length > MaxAnswered ? answered.RemoveAt(0) : answered };
         }
 

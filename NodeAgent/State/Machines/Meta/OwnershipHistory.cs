@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Platform.Probes;
 
 namespace ShardConsole.NodeAgent.State.Machines.Meta;
 
@@ -9,14 +10,17 @@ namespace ShardConsole.NodeAgent.State.Machines.Meta;
 /// <param name="Changes">Ascending by index; from each on the segment is, or is not, Owned.</param>
 internal sealed record OwnershipHistory(ImmutableArray<OwnershipChange> Changes)
 {
-    /// <summary>Changes that are kept: many times what can happen to one segment while the log holds its entries.</summary>
-    public const int MaxChanges = 256;
+    /// <summary>Changes that are kept. They have to reach back to the snapshot mark, see <see cref="HalfwayIndex"/>.</summary>
+    public static int MaxChanges => Probe.ReplicatedThreshold(256, least: 2);
 
     /// <summary>Never Owned.</summary>
     public static readonly OwnershipHistory Never = new([new OwnershipChange(0, false)]);
 
     /// <summary>Owned since genesis.</summary>
     public static readonly OwnershipHistory SinceGenesis = new([new OwnershipChange(0, true)]);
+
+    /// <summary>The index since which half of <see cref="MaxChanges"/> have happened; 0 if there are fewer.</summary>
+    public ulong HalfwayIndex => Changes.Length > MaxChanges / 2 ? Changes[^(MaxChanges / 2)].Index : 0;
 
     /// <summary>Whether the segment was Owned when the entry at <paramref name="index"/> was about to be applied.</summary>
     /// <exception cref="InvalidOperationException">The index is before the oldest change that is kept.</exception>
@@ -42,6 +46,7 @@ internal sealed record OwnershipHistory(ImmutableArray<OwnershipChange> Changes)
         }
 
         var next = Changes.Add(new OwnershipChange(index, owned));
+        Probe.HitIf(next.Length > MaxChanges, RarePath.OwnerForgotten);
         return new OwnershipHistory(next.Length > MaxChanges ? next.RemoveAt(0) : next);
     }
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.State.Tables;
 
 namespace ShardConsole.NodeAgent.State.Machines.Shard;
@@ -65,6 +66,7 @@ internal sealed class EffectLog(ulong startIndex, int maxEntries, long maxBytes)
             (first, Bytes) = (0, 0);
             StartIndex = index;
             Overflows++;
+            Probe.Hit(RarePath.EffectLogOverflow);
         }
     }
 

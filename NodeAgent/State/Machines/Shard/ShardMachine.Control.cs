@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.State.Tables;
 
@@ -24,6 +25,7 @@ internal sealed partial class ShardMachine
         };
         owned = segment.State == before ? owned : null;
         segment.Ownership = segment.Ownership.With(entry.Index, segment.State == SegmentState.Owned);
+        LeastMark = Math.Max(LeastMark, segment.Ownership.HalfwayIndex);
         return new ApplyResult(applied ? ApplyOutcome.Applied : ApplyOutcome.Nothing, head.Kind, segment.Id, segment.State != before);
     }
 
@@ -119,6 +121,7 @@ internal sealed partial class ShardMachine
             return false;
         }
 
+        Probe.HitIf(state == SegmentState.Retained, RarePath.RollbackWindowEnded);
         segment.State = SegmentState.Absent;
         segment.Migration = 0;
         segment.Table?.Dispose();

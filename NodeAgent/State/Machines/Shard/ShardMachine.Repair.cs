@@ -1,3 +1,4 @@
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.NodeAgent.Raft;
 
 namespace ShardConsole.NodeAgent.State.Machines.Shard;
@@ -27,6 +28,7 @@ internal sealed partial class ShardMachine
             table.ClearBucket(repair.Bucket, repair.BucketCount);
             EffectCodec.Apply(repair.Content.Span, table, new ImportCursor(0, repair.BucketCount, repair.BucketCount, []));
             RepairedBuckets++;
+            Probe.Hit(RarePath.Repair);
         }
 
         return new ApplyResult(ApplyOutcome.Applied, ShardEntryKind.Repair, segment.Id, false);

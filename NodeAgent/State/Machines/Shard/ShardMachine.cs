@@ -67,6 +67,9 @@ internal sealed partial class ShardMachine
     /// <summary>Bytes of the buckets that migrations have brought through the log since this replica was opened.</summary>
     public long CopiedBytes { get; private set; }
 
+    /// <summary>The log must be compacted up to here however small it is, before a segment forgets the owners that a replay needs.</summary>
+    public ulong LeastMark { get; private set; }
+
     public SegmentReplica Segment(SegmentId id) => segments[id.Value];
 
     /// <summary>

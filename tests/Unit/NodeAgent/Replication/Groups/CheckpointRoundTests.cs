@@ -149,6 +149,37 @@ public sealed class CheckpointRoundTests : IDisposable
     }
 
     [Fact]
+    public async Task A_small_log_is_compacted_before_a_segment_forgets_the_owners_that_its_replay_needs()
+    {
+        await DrainAsync();
+        options.MinLogBytes = int.MaxValue;
+        Entry[] cutOvers =
+        [
+            .. Enumerable.Range(1, OwnershipHistory.MaxChanges / 4).Select(migration => (ulong)migration).SelectMany(migration => new[]
+            {
+                new Entry(1, 1 + (2 * migration), EntryKind.Normal, ShardEntryCodec.Freeze(MachineScript.Segment, migration)),
+                new Entry(1, 2 + (2 * migration), EntryKind.Normal, ShardEntryCodec.Unfreeze(MachineScript.Segment, migration)),
+            }),
+        ];
+        StoreFolder.MustCommit(store, batch => batch.Append(replica.Id, cutOvers));
+        var end = false;
+        await OnLoopAsync(() =>
+        {
+            log.Append(cutOvers);
+            replica.ApplyAll(cutOvers);
+            replica.OnTick(0);
+            loop.Write(new StoreStep(0, _ => { }, () => loop.Write(new StoreStep(0, _ => { }, () => end = true))));
+        });
+
+        while (!end)
+        {
+            await CommitAsync(await batches.NextAsync(Guard), _ => { });
+        }
+
+        Assert.Equal(cutOvers[^1].Index, log.Snapshot.Index);
+    }
+
+    [Fact]
     public Task A_second_snapshot_is_refused_until_the_first_is_installed() => OnLoopAsync(() =>
     {
         Assert.True(replica.TryReceive(Request(9), replica.RecordNow(), [Newer()], 0));
