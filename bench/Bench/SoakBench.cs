@@ -23,7 +23,7 @@ internal static partial class SoakBench
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
         var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
         var clusters = Given.Whole("--clusters", 12, "Clusters of real nodes with tiny thresholds");
-        var only = Given.Only("One matrix alone", "rare", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
+        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
         var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, seed, only };
         command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(seed), given.GetValue(only)));
         return command;
@@ -34,6 +34,7 @@ internal static partial class SoakBench
         Part[] parts =
         [
             new("rare", clusters, "EndToEnd", ["-explicit", "on", .. OfClass("RarePathTests")], [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_CLUSTERS", clusters)]),
+            new("season", 2, "Unit", ["-explicit", "on", .. OfClass("SeasonTests")], [("SHARDCONSOLE_TEST_SEED", seed)]),
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
             new("upgrade", 3, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
@@ -101,6 +102,6 @@ internal static partial class SoakBench
     /// <summary>One matrix: a test program, what it is asked to run, and of what size.</summary>
     private sealed record Part(string Name, int Size, string Project, string[] Arguments, (string Name, int Value)[] Variables);
 
-    [GeneratedRegex(@"(RESULT (?!soak)|PATH ).*")]
+    [GeneratedRegex(@"(RESULT (?!soak)|PATH |WEEK ).*")]
     private static partial Regex Results();
 }

@@ -4,7 +4,7 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Probes;
 
-/// <summary>The probe of a node in a soak. It counts in a mapped file, so that the counts survive a kill and add up over restarts.</summary>
+/// <summary>The probe of a node in a soak. It counts in a mapped file, so that the counts survive a kill.</summary>
 internal sealed class ProcessProbe : IProbe
 {
     public const string Variable = "SHARDCONSOLE_TEST_THRESHOLDS";

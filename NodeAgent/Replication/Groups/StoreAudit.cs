@@ -7,27 +7,43 @@ namespace ShardConsole.NodeAgent.Replication.Groups;
 
 /// <summary>
 /// Checks, in a soak, that a restart would give each replica the state that it has in memory. A stale checkpoint would otherwise show
-/// only if the node died before the next round replaced it. Runs on the loop's thread, one group at a time.
+/// only if the node died before the next round replaced it. Runs on the loop's thread.
 /// </summary>
 internal sealed class StoreAudit(RaftLoop loop, ShardServices services)
 {
-    private const int PeriodMs = 300;
+    /// <summary>The meta group is cheap to check, and rewrites its whole state so often that a wrong one lasts only a tick.</summary>
+    private const int MetaPeriodMs = 10, ShardPeriodMs = 300;
 
     /// <summary>Replaying more would stall the loop.</summary>
     private const long MaxLogBytes = 1 << 20;
 
-    private long due;
+    private long metaDue;
+    private long shardDue;
     private int turn;
 
     /// <exception cref="InvalidDataException">The store and the memory differ.</exception>
     public void Run(Genesis? genesis)
     {
-        if (loop.Now < due || loop.IsWriting || loop.Groups.Count == 0 || genesis is null)
+        if (loop.IsWriting || genesis is null)
         {
             return;
         }
 
-        var group = loop.Groups.OrderBy(replica => replica.Id.Value).ElementAt(turn++ % loop.Groups.Count);
+        if (loop.Now >= metaDue && loop.Find(GroupId.Meta) is { } meta)
+        {
+            Check(meta, genesis);
+            metaDue = loop.Now + MetaPeriodMs;
+        }
+
+        if (loop.Now >= shardDue && loop.Groups.OfType<ShardReplica>().OrderBy(shard => shard.Id.Value).ToList() is [_, ..] shards)
+        {
+            Check(shards[turn++ % shards.Count], genesis);
+            shardDue = loop.Now + ShardPeriodMs;
+        }
+    }
+
+    private void Check(GroupReplica group, Genesis genesis)
+    {
         Probe.IsMuted = true;
         var difference = group.Log.Bytes < MaxLogBytes ? Difference(group, genesis) : null;
         Probe.IsMuted = false;
@@ -35,8 +51,6 @@ internal sealed class StoreAudit(RaftLoop loop, ShardServices services)
         {
             throw new InvalidDataException($"The store holds another state of group {group.Id} than the memory: {difference}.");
         }
-
-        due = loop.Now + PeriodMs;
     }
 
     private string? Difference(GroupReplica group, Genesis genesis)

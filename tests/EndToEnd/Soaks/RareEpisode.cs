@@ -6,7 +6,7 @@ using ShardConsole.Simulation;
 
 namespace ShardConsole.EndToEnd.Soaks;
 
-/// <summary>One cluster of <see cref="RarePathTests"/>: rounds of faults under load and migrations, then a restart and a comparison.</summary>
+/// <summary>One cluster of <see cref="RarePathTests"/>: faults under load and migrations, then a restart and a comparison.</summary>
 internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper output)
 {
     private const int Rounds = 10, Segments = 64;
@@ -112,7 +112,7 @@ internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper 
         string?[] rules =
         [
             random.Next(2) == 0 ? string.Format(null, death, random.Next(1, hits + 1)) : null,
-            random.Next(2) == 0 ? $"append.after@1-{random.Next(20, 80)}:sleep={random.Next(20, 200)}" : null,
+            random.Next(3) > 0 ? $"append.after@1-{random.Next(20, 80)}:sleep={random.Next(20, 200)}" : null,
             random.Next(3) == 0 ? $"snapshot.install.before@1-{random.Next(2, 12)}:sleep={random.Next(100, 450)}" : null,
             corrupts && random.Next(2) == 0 ? "table.corrupt@1:error" : null,
         ];

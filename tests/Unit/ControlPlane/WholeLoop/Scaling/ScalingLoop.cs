@@ -39,20 +39,29 @@ internal sealed class ScalingLoop : IAsyncDisposable
     private readonly ScalingSetup setup;
     private readonly FakeTimeProvider time;
     private readonly HostSettings settings;
-    private readonly DataFolder folder = DataFolder.Open(Directory.CreateTempSubdirectory("shardconsole-loop-").FullName, exclusive: false);
+    private readonly DataFolder folder;
     private long sequence;
 
     private ScalingLoop(ScalingSetup setup)
     {
         (this.setup, time) = (setup, new FakeTimeProvider(setup.Start));
+        folder = DataFolder.Open(Directory.CreateTempSubdirectory("shardconsole-loop-").FullName, exclusive: false, setup.Postgres);
         Fleet = setup.CreateFleet(time);
         Servers = new SimulatedServers(Fleet, setup.Provisioning, time);
-        using var flags = HostSettings.Load(
-            new Dictionary<string, string?> { ["Fleet:Kind"] = "simulated", ["Jobs:ForecastMinutes"] = $"{setup.ForecastMinutes}" });
+        using var flags = HostSettings.Load(new Dictionary<string, string?>
+        {
+            ["Fleet:Kind"] = "simulated",
+            ["Jobs:ForecastMinutes"] = $"{setup.ForecastMinutes}",
+            ["Forecasting:TimeZone"] = setup.TimeZone,
+        });
         settings = HostSettings.Read(flags);
         (settings.Scaling.Allow, settings.Scaling.ScaleIn) = (true, true);
         settings.Scaling.HandedOver = string.Join(',', Fleet.Members.Select(member => member.Name));
-        DataRegistration.Migrate(folder);
+        if (setup.Postgres is null)
+        {
+            DataRegistration.Migrate(folder);
+        }
+
         Plane = new ManualPlane(settings, folder, Fleet, Servers, time);
     }
 
@@ -107,9 +116,17 @@ internal sealed class ScalingLoop : IAsyncDisposable
             await ServeAsync(rates, start.AddSeconds(ReportSeconds));
             await ReportAsync(start, rates);
             await (start.ToUnixTimeSeconds() % (60 * setup.ForecastMinutes) == 0 ? Plane.ForecastAsync() : Task.CompletedTask);
-            await Plane.PlanAsync();
+            await (start.ToUnixTimeSeconds() / 60 % setup.PlanMinutes == 0 ? Plane.PlanAsync() : Task.CompletedTask);
             await DriveAsync();
         }
+    }
+
+    /// <summary>Replaces the control plane by one that has only what was stored.</summary>
+    public async Task RestartAsync()
+    {
+        await Plane.DisposeAsync();
+        Plane = new ManualPlane(settings, folder, Fleet, Servers, time);
+        await OpenAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -163,12 +180,7 @@ internal sealed class ScalingLoop : IAsyncDisposable
     {
         while (await Plane.DriveAsync())
         {
-            if (RestartsAfterEachStep)
-            {
-                await Plane.DisposeAsync();
-                Plane = new ManualPlane(settings, folder, Fleet, Servers, time);
-                await OpenAsync();
-            }
+            await (RestartsAfterEachStep ? RestartAsync() : Task.CompletedTask);
         }
     }
 }

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Fleets.Simulated.Core;
+using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -22,6 +23,14 @@ internal sealed record ScalingSetup(DateTimeOffset Start, double HistoryDays, in
     public int MetaReplicas { get; init; } = 3;
 
     public int ForecastMinutes { get; init; } = 15;
+
+    /// <summary>The time between two turns of the planner and the proposer of resizes.</summary>
+    public int PlanMinutes { get; init; } = 1;
+
+    public string TimeZone { get; init; } = "UTC";
+
+    /// <summary>An empty, migrated database to use instead of SQLite.</summary>
+    public PostgresDatabase? Postgres { get; init; }
 
     /// <summary>The primary of each segment, if the largest always goes to the emptiest one.</summary>
     public static int[] Balance(IReadOnlyList<double> loads, int primaries)
