@@ -29,7 +29,9 @@ public sealed class KillSampleTests(ITestOutputHelper output)
         output.WriteLine($"SHARDCONSOLE_TEST_SEED={seed.ToString(CultureInfo.InvariantCulture)}");
         var random = new Random(seed);
         var isSoak = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked);
-        await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output);
+
+        // An exact round counts on a restart replaying every earlier migration.
+        await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output, usual: ["MinMetaLogBytes", "MaxEnded"]);
         var cluster = soak.Cluster;
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 20);

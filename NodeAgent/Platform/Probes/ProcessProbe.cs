@@ -11,16 +11,16 @@ internal sealed class ProcessProbe : IProbe
 
     private readonly Lock gate = new();
     private readonly PathTally tally;
-    private readonly (int Cluster, int Process) seeds;
+    private readonly (int Cluster, int Process, string[] Usual) seeds;
     private readonly TimeProvider time;
 
-    private ProcessProbe((int Cluster, int Process) seeds, MemoryMappedViewAccessor cells, TimeProvider time)
+    private ProcessProbe((int Cluster, int Process, string[] Usual) seeds, MemoryMappedViewAccessor cells, TimeProvider time)
     {
         (this.seeds, this.time) = (seeds, time);
         tally = new PathTally(cell => cells.Write(cell * sizeof(long), cells.ReadInt64(cell * sizeof(long)) + 1));
     }
 
-    /// <param name="text">The value of <see cref="Variable"/>.</param>
+    /// <param name="text">The cluster's seed, the process's, and the names of any thresholds that keep their usual value.</param>
     /// <returns>Null if the variable is not set.</returns>
     /// <exception cref="StartupException">The value is malformed.</exception>
     public static ProcessProbe? Open(string? text, string dataFolder, TimeProvider time)
@@ -30,7 +30,8 @@ internal sealed class ProcessProbe : IProbe
             return null;
         }
 
-        if (text.Split(',') is not [var first, var second] || !int.TryParse(first, CultureInfo.InvariantCulture, out var cluster)
+        if (text.Split(',') is not [var first, var second, .. var usual]
+            || !int.TryParse(first, CultureInfo.InvariantCulture, out var cluster)
             || !int.TryParse(second, CultureInfo.InvariantCulture, out var process))
         {
             throw new StartupException($"{Variable}: '{text}' is not two seeds, such as 7,12. Only the soak tests set it; unset it.");
@@ -38,10 +39,11 @@ internal sealed class ProcessProbe : IProbe
 
         using var file = MemoryMappedFile.CreateFromFile(
             $"{dataFolder}.paths", FileMode.OpenOrCreate, null, PathTally.Paths * PathTally.Paths * sizeof(long));
-        return new ProcessProbe((cluster, process), file.CreateViewAccessor(), time);
+        return new ProcessProbe((cluster, process, usual), file.CreateViewAccessor(), time);
     }
 
-    public int? SeedOf(string threshold, bool isReplicated) => isReplicated ? seeds.Cluster : seeds.Process;
+    public int? SeedOf(string threshold, bool isReplicated) =>
+        seeds.Usual.Contains(threshold) ? null : isReplicated ? seeds.Cluster : seeds.Process;
 
     public void Hit(RarePath path)
     {

@@ -14,10 +14,13 @@ internal sealed class SoakCluster(TestCluster cluster, int seed, bool draws, ITe
     public TestCluster Cluster => cluster;
 
     /// <param name="draws">False: the usual thresholds.</param>
-    public static async Task<SoakCluster> StartAsync(int nodes, int seed, bool draws, ITestOutputHelper output, params string[] flags)
+    /// <param name="usual">The thresholds that are not drawn.</param>
+    public static async Task<SoakCluster> StartAsync(
+        int nodes, int seed, bool draws, ITestOutputHelper output, string[]? flags = null, string[]? usual = null)
     {
         var random = new Random(seed);
-        var cluster = await TestCluster.StartWithThresholdsAsync(nodes, () => draws ? $"{seed},{random.Next()}" : "", flags);
+        string Thresholds() => draws ? string.Join(',', (usual ?? []).Prepend($"{seed},{random.Next()}")) : "";
+        var cluster = await TestCluster.StartWithThresholdsAsync(nodes, Thresholds, flags ?? []);
         return new SoakCluster(cluster, seed, draws, output);
     }
 

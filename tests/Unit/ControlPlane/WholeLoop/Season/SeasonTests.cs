@@ -17,7 +17,7 @@ public sealed class SeasonTests(ITestOutputHelper output)
     private const int TrainedWeek = 5;
 
     /// <summary>What the manual says grows.</summary>
-    private static readonly string[] Growing = ["Audit", "Plans", "PlanLog", "PlanMoves", SeasonWeek.HourFrames];
+    private static readonly string[] Growing = ["audit", "plans", "plan_log", "plan_moves", SeasonWeek.HourFrames];
 
     private readonly SeasonLoad load = new(Variable("SHARDCONSOLE_TEST_SEED") ?? 1);
 
@@ -55,10 +55,10 @@ public sealed class SeasonTests(ITestOutputHelper output)
         }
 
         var trained = weeks[Math.Min(TrainedWeek, weeks.Count) - 1].Error;
-        Assert.Empty(last.Sizes.ExceptBy(Growing, size => size.Key, StringComparer.OrdinalIgnoreCase)
+        Assert.Empty(last.Sizes.ExceptBy(Growing, size => size.Key)
             .Where(size => size.Value > 20 + (1.15 * settled.Sizes.GetValueOrDefault(size.Key))));
         Assert.InRange(last.Error, 0, 1.15 * trained);
-        Assert.True(last.Sizes.Single(size => size.Key.Equals("Plans", StringComparison.OrdinalIgnoreCase)).Value > 7 * weeks.Count);
+        Assert.True(last.Sizes["plans"] > 7 * weeks.Count);
         output.WriteLine($"RESULT season database={database} days={7 * weeks.Count} error_week5={trained:0.000} error={last.Error:0.000}");
     }
 
