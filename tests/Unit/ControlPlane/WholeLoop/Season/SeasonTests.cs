@@ -55,8 +55,9 @@ public sealed class SeasonTests(ITestOutputHelper output)
         }
 
         var trained = weeks[Math.Min(TrainedWeek, weeks.Count) - 1].Error;
-        Assert.Empty(last.Sizes.ExceptBy(Growing, size => size.Key)
-            .Where(size => size.Value > 20 + (1.15 * settled.Sizes.GetValueOrDefault(size.Key))));
+        Assert.All(
+            last.Sizes.ExceptBy(Growing, size => size.Key),
+            size => Assert.InRange(size.Value, 0, 20 + (1.15 * settled.Sizes.GetValueOrDefault(size.Key))));
         Assert.InRange(last.Error, 0, 1.15 * trained);
         Assert.True(last.Sizes["plans"] > 7 * weeks.Count);
         output.WriteLine($"RESULT season database={database} days={7 * weeks.Count} error_week5={trained:0.000} error={last.Error:0.000}");
