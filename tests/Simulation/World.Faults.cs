@@ -273,6 +273,16 @@ internal sealed partial class World
         cut.Add((b, a));
     }
 
+    private void RestartAllIfAsked()
+    {
+        if (Options.RestartsAtEnd)
+        {
+            Nodes.FindAll(node => node.IsUp).ForEach(node => node.Crash());
+            Heal();
+            StepUntil(IsAtRest);
+        }
+    }
+
     private void Heal()
     {
         disturbed = false;

@@ -145,13 +145,7 @@ internal sealed partial class World : IDisposable
 
         Heal();
         StepUntil(IsAtRest);
-        if (Options.RestartsAtEnd)
-        {
-            Nodes.FindAll(node => node.IsUp).ForEach(node => node.Crash());
-            Heal();
-            StepUntil(IsAtRest);
-        }
-
+        RestartAllIfAsked();
         Addresses?.Converge(Step);
         IsEnding = true;
         foreach (var client in Clients)

@@ -7,7 +7,7 @@ internal sealed class UsageClock
 {
     public const int TicksPerSecond = 20;
 
-    // The ticks from the start to the first wrap. Usually that is a whole turn, which is the same as none.
+    // A soak starts the clock so many ticks before it wraps.
     private readonly uint firstTurn = Probe.Attached is null ? 0 : (uint)Probe.Threshold(int.MaxValue, least: 100);
 
     private volatile uint ticks;

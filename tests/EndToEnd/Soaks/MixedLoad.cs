@@ -67,6 +67,7 @@ internal sealed class MixedLoad
                 }
                 else
                 {
+                    // A client's back-off: an election or a restart has no event that it could wait for.
                     await Task.Delay(20);
                 }
             }
