@@ -111,6 +111,9 @@ public sealed class ClusterPlanTests
         await using var console = await StartAsync(cluster, "--allow-moves");
         using var rest = await RestClient.SignInAsync(console);
         await using var traffic = new SlotTraffic(cluster, Skewed);
+
+        // Plans ignore load below a twentieth of the threshold as noise. By default, that can be all of this traffic.
+        await rest.PutAsync("/api/v1/settings", new { thresholdMillicores = 100, planAfterForecast = false, reason = "test" });
         await Eventually.TrueAsync("the load is measured", async () => await LoadAsync(rest) > 10);
 
         var added = await cluster.AddAsync();
