@@ -4,14 +4,13 @@ using ShardConsole.EndToEnd.Harness;
 namespace ShardConsole.EndToEnd.Scaling;
 
 /// <summary>New servers that differ from the cluster's, or fail.</summary>
-[Trait("Tier", "Slow")]
 public sealed class NewcomerTests
 {
     private const string App = "user app on >app-secret ~* +@read +@write";
 
     [Theory]
-    [InlineData(Engine.Valkey)]
-    [InlineData(Engine.Redis8)]
+    [InlineData(Engine.Valkey, Traits = ["Tier", "Slow"])]
+    [InlineData(Engine.Redis8, Traits = ["Tier", "Soak"])]
     public async Task A_server_that_is_unlike_the_members_is_stopped_before_it_joins_and_a_person_decides_on_the_next(Engine engine)
     {
         await using var scene = await ScalingScene.StartAsync(engine, settings: [App, "maxmemory 100mb"], flags: ["--clock", "60"]);
@@ -38,6 +37,7 @@ public sealed class NewcomerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_server_with_another_password_is_not_followed_by_more()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, flags: ["--clock", "600"]);
@@ -52,6 +52,7 @@ public sealed class NewcomerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Users_that_cannot_be_listed_are_named_in_the_plan()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, settings: ["user default on nopass ~* &* +@all -acl|list"]);
@@ -62,6 +63,7 @@ public sealed class NewcomerTests
     }
 
     [Fact]
+    [Trait("Tier", "Soak")]
     public async Task A_new_primary_that_dies_during_the_fill_leaves_an_alert_for_its_shard()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, hasReplicas: true, ["cluster-node-timeout 5000"]);
@@ -80,6 +82,7 @@ public sealed class NewcomerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Members_that_announce_other_addresses_to_clients_are_joined_and_found()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);

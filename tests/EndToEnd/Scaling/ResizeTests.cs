@@ -12,7 +12,7 @@ public sealed class ResizeTests
 
     [Theory]
     [InlineData(Engine.Valkey, true, "", Traits = ["Tier", "Slow"])]
-    [InlineData(Engine.Redis8, false, StaysEmpty, Traits = ["Tier", "Slow"])]
+    [InlineData(Engine.Redis8, false, StaysEmpty, Traits = ["Tier", "Soak"])]
     [InlineData(Engine.Valkey, true, StaysEmpty, Traits = ["Tier", "Soak"])]
     [InlineData(Engine.Redis8, true, "", Traits = ["Tier", "Soak"])]
     public async Task Two_cycles_reuse_the_servers_and_clients_notice_nothing(Engine engine, bool hasReplicas, string setting)
@@ -148,7 +148,7 @@ public sealed class ResizeTests
     }
 
     [Theory]
-    [InlineData(true, Traits = ["Tier", "Slow"])]
+    [InlineData(true, Traits = ["Tier", "Soak"])]
     [InlineData(false, Traits = ["Tier", "Soak"])]
     public async Task A_failover_of_the_added_shard_does_not_stop_its_resize(bool duringDrain)
     {
@@ -174,7 +174,7 @@ public sealed class ResizeTests
     }
 
     [Fact]
-    [Trait("Tier", "Slow")]
+    [Trait("Tier", "Soak")]
     public async Task A_departing_server_that_has_become_another_shards_primary_is_not_touched()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey, hasReplicas: true, [StaysEmpty]);

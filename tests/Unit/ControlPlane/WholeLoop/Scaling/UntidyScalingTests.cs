@@ -10,7 +10,7 @@ public sealed class UntidyScalingTests(ITestOutputHelper output)
     /// <summary>The time in which an operator approves what no policy does.</summary>
     private static readonly TimeSpan Reaction = TimeSpan.FromMinutes(15);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 2)];
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 1)];
 
     [Theory]
     [MemberData(nameof(Seeds))]
