@@ -1,15 +1,17 @@
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
 
 /// <summary>Gathers changes of the fleet, the load and the scores, refreshes what the queries answer from, and tells at most four times a second.</summary>
-internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
+internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, PlanStore plans, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
 {
     private const int TicksPerSecond = 4;
 
+    private readonly ChangeGate gate = new(realTime);
     private int changed = 1;
     private int scoresChanged = 1;
 
@@ -47,7 +49,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, Clu
 
     private async Task TurnAsync(int turn, CancellationToken stopping)
     {
-        if (turn % TicksPerSecond == 0)
+        if (turn % TicksPerSecond == 0 && gate.Opens(plans.Version))
         {
             await queries.RefreshAsync(stopping);
         }

@@ -29,11 +29,13 @@ internal sealed partial class RolloutDriver(
     private readonly RollbackTracker rollbacks = new(plans);
     private readonly RollbackWindows windows = new(fleet, plans);
     private readonly OverduePlans overdue = new(plans, check, log);
+    private readonly ChangeGate gate = new(realTime);
     private readonly Dictionary<MoveId, int> tries = [];
     private readonly Dictionary<MoveId, int> missing = [];
 
     // Moves that were started and that the fleet's snapshot may not show yet.
     private readonly List<(string Plan, Move Move)> started = [];
+    private bool hasPlans;
 
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
@@ -45,7 +47,7 @@ internal sealed partial class RolloutDriver(
         {
             try
             {
-                await TurnAsync(stopping);
+                await (hasPlans || gate.Opens((plans.Version, fleet.State)) ? TurnAsync(stopping) : Task.CompletedTask);
             }
             catch (Exception e) when (e is Microsoft.EntityFrameworkCore.DbUpdateException or System.Data.Common.DbException)
             {
@@ -65,13 +67,16 @@ internal sealed partial class RolloutDriver(
         await settings.ResolveDoubtAsync(cancellation);
         await advice.TurnAsync(fleet.State, clock.GetUtcNow(), cancellation);
         await rollbacks.PollAsync(fleet.State.Migrations, clock.GetUtcNow(), cancellation);
+        hasPlans = false;
         foreach (var plan in await plans.InAsync(PlanStates.Going, cancellation))
         {
+            hasPlans = true;
             await ApartAsync(plan, plan.Damage is not null ? FailDamagedAsync : plan.State == PlanState.Running ? RunAsync : MaybeBeginAsync, cancellation);
         }
 
         foreach (var plan in await plans.StoppingAsync(cancellation))
         {
+            hasPlans = true;
             await ApartAsync(plan, WindDownAsync, cancellation);
         }
 
