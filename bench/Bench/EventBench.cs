@@ -42,8 +42,12 @@ internal static class EventBench
         List<Outcome> Found(int apart) => [.. Enumerable.Range(0, Rounds).SelectMany(_ => Plants(apart)).ToList().AsParallel().AsOrdered().Select(p => Propose(p, apart))];
         var (daily, weekly) = (Found(1), Found(7));
         Console.WriteLine("calendar            error within events, ratio to none: median   geometric mean");
-        var announced = Print("factor announced", results.Select(r => r.Announced));
-        var learnt = Print("factor learnt", results.Select(r => r.Learnt));
+        var announced = Print("factor announced", results.Select(r => r.Announced / r.Without));
+        var learnt = Print("factor learnt", results.Select(r => r.Learnt / r.Without));
+        Console.WriteLine("calendar            error within events, ratio to load: median   geometric mean");
+        Print("none", results.Select(r => r.Without / r.Load));
+        Print("factor announced", results.Select(r => r.Announced / r.Load));
+        Print("factor learnt", results.Select(r => r.Learnt / r.Load));
         PrintByClearness(daily, weekly);
         var looks = series.SelectMany(v => Enumerable.Range(0, MostLooks).Select(k => v.Length - Week - (2 * k * Day)).Where(end => end >= 14 * Day).Select(end => (Values: v, End: end))).ToList();
         var own = looks.AsParallel().AsOrdered().Select(look => Own(look.Values, look.End)).Where(found => found.Count > 0).ToList();
@@ -139,7 +143,7 @@ internal static class EventBench
     }
 
     // A weekly spike whose next occurrence is the forecast's.
-    private static (double Announced, double Learnt) Measure(Planted planted)
+    private static (double Announced, double Learnt, double Without, double Load) Measure(Planted planted)
     {
         var values = (float[])planted.Values.Clone();
         var last = LastOf(values, planted.Slot, planted.Steps);
@@ -168,7 +172,7 @@ internal static class EventBench
 
         CalendarEvent Event(double? factor) => new("planted", rule, Step * planted.Steps, TimeZoneInfo.Utc, factor);
         var without = Error([]);
-        return (Error([Event(planted.Factor)]) / without, Error([Event(null)]) / without);
+        return (Error([Event(planted.Factor)]), Error([Event(null)]), without, Enumerable.Range(last, planted.Steps).Sum(i => (double)values[i]));
     }
 
     // Minutes, the shorter way round the clock.

@@ -95,14 +95,15 @@ internal static class ScoreBench
             sum.Add(LoadRole.Lead, s);
         }
 
-        for (var k = 0; k < field.StepCount; k++)
+        // A step's score has to hold in each of its five minutes.
+        var buckets = Enumerable.Range(0, field.StepCount).SelectMany(k => Enumerable.Repeat(k, (int)field.SpanMinutes[k] / 5));
+        foreach (var (bucket, k) in buckets.Index())
         {
-            var (from, steps) = k < ForecastSteps.Fine ? (end + k, 1) : (end + ((k - ForecastSteps.Fine + 1) * 12), 12);
             double actual = 0, quantiles = 0;
             for (var s = first; s < first + Together; s++)
             {
-                actual += series[s].AsSpan(series[s].Length - shortest + from, steps).ToArray().Average();
-                quantiles += result.Frame.Q90[k][s];
+                actual += series[s][series[s].Length - shortest + end + bucket];
+                quantiles += result.Frame.Q90[OutlookStep.FrameStepOf(bucket)][s];
             }
 
             tally.Sums++;
