@@ -94,7 +94,8 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     /// <inheritdoc/>
     public override void OnTick(long now)
     {
-        if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, (long)record.Length * DuePercent / 100) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index)
+        if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, (long)record.Length * DuePercent / 100) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index
+            || Probe.Defers())
         {
             return;
         }
