@@ -1,4 +1,5 @@
 using ShardConsole.EndToEnd.Harness;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -10,6 +11,7 @@ namespace ShardConsole.EndToEnd.Soaks;
 internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper output)
 {
     private const int Rounds = 10, Segments = 64;
+    private const string Corruption = "table.corrupt@1:error";
 
     private static readonly string[] Verbs = ["rollback", "cancel", "finish"];
 
@@ -53,6 +55,8 @@ internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper 
             {
                 await DisturbAsync(load, round);
             }
+
+            await (corrupts && !load.HasFailed ? ProvokeRepairAsync() : Task.CompletedTask);
         }
         finally
         {
@@ -105,6 +109,19 @@ internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper 
         await ProceedAsync(load, random.Next(300, 1500));
     }
 
+    // During the rounds, a kill or a snapshot usually undoes a corruption before a check finds it.
+    private async Task ProvokeRepairAsync()
+    {
+        await Task.WhenAll(cluster.Nodes.Select(node => node.KillAsync()));
+        foreach (var (index, node) in cluster.Nodes.Index())
+        {
+            node.Start(index == 0 ? Corruption : "");
+        }
+
+        await Eventually.TrueAsync(
+            "a replica is repaired", () => Task.FromResult(soak.AddTo(new PathCounts())[RarePath.Repair] > 0), () => cluster.Output);
+    }
+
     // A slow commit widens every window between the writer's thread and the loop's, and lets the node fall behind.
     private string DrawRules()
     {
@@ -114,7 +131,7 @@ internal sealed class RareEpisode(SoakCluster soak, int seed, ITestOutputHelper 
             random.Next(2) == 0 ? string.Format(null, death, random.Next(1, hits + 1)) : null,
             random.Next(3) > 0 ? $"append.after@1-{random.Next(20, 80)}:sleep={random.Next(20, 200)}" : null,
             random.Next(3) == 0 ? $"snapshot.install.before@1-{random.Next(2, 12)}:sleep={random.Next(100, 450)}" : null,
-            corrupts && random.Next(2) == 0 ? "table.corrupt@1:error" : null,
+            corrupts && random.Next(2) == 0 ? Corruption : null,
         ];
         return string.Join(',', rules.OfType<string>());
     }
