@@ -107,11 +107,7 @@ internal sealed partial class RaftCore
 
         outstanding = null;
         persisted = ready.HardState ?? persisted;
-        if (ready.Entries is [.., var last])
-        {
-            log.StableTo(last.Index, last.Term);
-        }
-
+        log.StableTo(ready.Entries);
         if (ready.Snapshot is { } mark)
         {
             log.SnapshotInstalled(mark);

@@ -159,12 +159,20 @@ internal sealed class RaftLog
     /// <summary>The driver applied everything up to <paramref name="index"/>.</summary>
     public void AppliedTo(ulong index) => Applied = Math.Max(Applied, index);
 
-    /// <summary>The driver persisted entries up to (<paramref name="index"/>, <paramref name="term"/>). Ignored where they have been replaced meanwhile.</summary>
-    public void StableTo(ulong index, ulong term)
+    /// <summary>
+    /// The driver persisted these entries. A new leader may have replaced the last ones meanwhile; those before them are stable all the
+    /// same, and may already be applied, so they must not be written again.
+    /// </summary>
+    public void StableTo(IReadOnlyList<Entry> persisted)
     {
-        if (index >= unstable.FirstIndex && index < unstable.NextIndex && unstable[index].Term == term)
+        for (var i = persisted.Count - 1; i >= 0; i--)
         {
-            unstable.CutBefore(index + 1);
+            var (index, term) = (persisted[i].Index, persisted[i].Term);
+            if (index >= unstable.FirstIndex && index < unstable.NextIndex && unstable[index].Term == term)
+            {
+                unstable.CutBefore(index + 1);
+                return;
+            }
         }
     }
 
