@@ -46,7 +46,9 @@ public sealed class FacesTests : ConsoleContext
         Assert.Contains("until 05:10.", RenderAs<OverviewPage>("operator").Find(".need").TextContent, StringComparison.Ordinal);
 
         Desks.Detail = Desks.Detail with { Summary = Desks.Detail.Summary with { PlannedUntil = Cluster.Now.AddHours(2) } };
-        Assert.Contains("n3 peaks at 69 % instead of 91 % until 05:10", TextOf(RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, Desks.Detail.Summary.Id[..4]))), StringComparison.Ordinal);
+        var page = RenderAs<PlanPage>("viewer", p => p.Add(x => x.Id, Desks.Detail.Summary.Id[..4]));
+        Assert.Contains("n3 peaks at 69 % instead of 91 % until 05:10", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("until 05:10", page.Find("#benefit").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]

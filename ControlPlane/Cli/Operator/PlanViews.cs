@@ -31,6 +31,7 @@ internal static class PlanViews
             ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
             ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
                 .Select(spot => $"{spot.Name} {PlanPhrases.Value(spot, spot.Before)} -> {PlanPhrases.Value(spot, spot.After)}"))),
+            ("Predicted until", plan.HasPrediction ? plan.PlannedUntil : null),
             ("Overdue", plan.Overdue ? "yes: the overload was due before the plan started" : null),
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),

@@ -96,6 +96,9 @@ public sealed partial class PlanPage
 
     private bool IsAhead => plan?.Summary.IsAhead == true;
 
+    // The charts reach further than a plan's figures, and may show a later peak.
+    private string Period => plan?.Summary.PlannedUntil is { } end ? $"until {Zone.When(end, Queries.Summary().Now)}" : "";
+
     private PlanHotSpot? HotSpot => plan?.Summary.HotSpots is [var first, ..] spots ? spots.FirstOrDefault(h => h.Name == pickedHotSpot) ?? first : null;
 
     private List<PlanMove> ShownMoves => [.. plan!.Moves.Where(m => NodeFilter is null || NameOf(m.FromNode) == NodeFilter || NameOf(m.ToNode) == NodeFilter).OrderBy(m => m.Move.Number)];
