@@ -13,9 +13,6 @@ internal interface IProbe
 
     /// <summary>Called on any thread.</summary>
     void Hit(RarePath path);
-
-    /// <summary>Whether work that is due waits for another tick.</summary>
-    bool Defers() => false;
 }
 
 /// <summary>Lets a soak shrink the thresholds of rare paths and count those paths. Without one, each call reads one static field.</summary>
@@ -37,9 +34,6 @@ internal static class Probe
             probe.Hit(path);
         }
     }
-
-    /// <summary>In a soak, work that is due may start some ticks later, so that it meets states that it rarely would.</summary>
-    public static bool Defers() => Attached?.Defers() == true;
 
     /// <summary>The usual value, or in a soak one between it and the least.</summary>
     public static int Threshold(int usual, int least, [CallerMemberName] string name = "") =>

@@ -13,13 +13,10 @@ internal sealed class ProcessProbe : IProbe
     private readonly PathTally tally;
     private readonly (int Cluster, int Process, string[] Usual) seeds;
     private readonly TimeProvider time;
-    private readonly Random random;
-    private readonly int meanTicks;
 
     private ProcessProbe((int Cluster, int Process, string[] Usual) seeds, MemoryMappedViewAccessor cells, TimeProvider time)
     {
-        (this.seeds, this.time, random) = (seeds, time, new Random(seeds.Process));
-        meanTicks = 1 << random.Next(6);
+        (this.seeds, this.time) = (seeds, time);
         tally = new PathTally(cell => cells.Write(cell * sizeof(long), cells.ReadInt64(cell * sizeof(long)) + 1));
     }
 
@@ -47,14 +44,6 @@ internal sealed class ProcessProbe : IProbe
 
     public int? SeedOf(string threshold, bool isReplicated) =>
         seeds.Usual.Contains(threshold) ? null : isReplicated ? seeds.Cluster : seeds.Process;
-
-    public bool Defers()
-    {
-        lock (gate)
-        {
-            return random.Next(meanTicks) > 0;
-        }
-    }
 
     public void Hit(RarePath path)
     {

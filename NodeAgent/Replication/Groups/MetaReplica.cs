@@ -94,8 +94,10 @@ internal sealed class MetaReplica : GroupReplica, IMetaView
     /// <inheritdoc/>
     public override void OnTick(long now)
     {
-        if (writing || Log.Bytes < Math.Max(services.Options.MinMetaLogBytes, (long)record.Length * DuePercent / 100) || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index
-            || Probe.Defers())
+        // A checkpoint can come due at any tick. In a soak it does at the worst one, which chance would meet once in many clusters.
+        var isDue = Log.Bytes >= Math.Max(services.Options.MinMetaLogBytes, (long)record.Length * DuePercent / 100)
+            || (Probe.Attached is not null && Core.IsInstallingSnapshot);
+        if (writing || !isDue || Log.TermOf(Applied) is not { } appliedTerm || Applied <= Log.Snapshot.Index)
         {
             return;
         }
