@@ -56,7 +56,7 @@ internal sealed record LoopRun(
         var plan = approve ? await ApproveAsync(cluster.Console, replay) : default;
         var report = await replay;
         await watching;
-        var done = (await cluster.Console.GetAsync("/api/v1/migrations?limit=200")).GetProperty("items").EnumerateArray()
+        var done = (await MigrationsAsync(cluster.Console))
             .Where(m => m.GetProperty("status").GetProperty("phase").GetString() is "Retaining" or "Cleaning" or "Done").ToList();
         return new LoopRun(
             report, looks, done.Count, done.Sum(m => m.GetProperty("status").GetProperty("copiedBytes").GetInt64()), await LeadAsync(cluster, settings, plan, done, time),
@@ -64,6 +64,19 @@ internal sealed record LoopRun(
             plan.ValueKind == JsonValueKind.Object ? plan.GetProperty("reason").GetString()! : "no plan",
             BasisOf(plan),
             done.Count == 0 ? double.PositiveInfinity : (done.Min(CommittedAt) - began).TotalSeconds);
+    }
+
+    private static async Task<List<JsonElement>> MigrationsAsync(ConsoleClient console)
+    {
+        var all = new List<JsonElement>();
+        for (var next = ""; next is not null;)
+        {
+            var page = await console.GetAsync($"/api/v1/migrations?limit=200{next}");
+            all.AddRange(page.GetProperty("items").EnumerateArray());
+            next = page.TryGetProperty("cursor", out var cursor) && cursor.GetString() is { } text ? $"&cursor={Uri.EscapeDataString(text)}" : null;
+        }
+
+        return all;
     }
 
     // A plan for an unforeseen overload has the kind "load" too, but only the reason says that it rests on measurements.
