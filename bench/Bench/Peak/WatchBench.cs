@@ -18,7 +18,7 @@ internal static class WatchBench
         var primaries = Given.Whole("--primaries", 0, "Valkey primaries, at least 3; 0: first 6, then 60", least: 0);
         var days = Given.Whole("--days", 14, "Days of imported history", least: 0);
         var seconds = Given.Whole("--seconds", 300, "Seconds that are measured; each 300 have one forecast");
-        var settle = Given.Whole("--settle", 600, "Seconds before that, in which the import is corrected and the forecaster retrained", least: 0);
+        var settle = Given.Whole("--settle", 120, "Seconds before that", least: 0);
         primaries.Validators.Add(given =>
         {
             if (given.GetValueOrDefault<int>() is 1 or 2)
