@@ -7,13 +7,13 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.EndToEnd.Scaling;
 
 /// <summary>The real program asks the owner of a real cluster for resizes, with no right beyond watching.</summary>
-[Trait("Tier", "Slow")]
 public sealed class OwnerResizeTests
 {
     private const string Watcher = "user watcher on nopass -@all +ping +info +cluster|info +cluster|nodes "
         + "+cluster|countkeysinslot +config|get";
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_redis_cli_example_resizes_Redis_7_under_writes_and_a_kill_does_not_repeat_it()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, [Watcher]);
@@ -45,6 +45,7 @@ public sealed class OwnerResizeTests
     }
 
     [Fact]
+    [Trait("Tier", "Soak")]
     public async Task A_command_that_misbehaves_ends_the_plan_with_its_reason_and_waits_for_a_person()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, [Watcher]);

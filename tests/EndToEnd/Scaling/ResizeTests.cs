@@ -53,7 +53,7 @@ public sealed class ResizeTests
     }
 
     [Fact]
-    [Trait("Tier", "Slow")]
+    [Trait("Tier", "Soak")]
     public async Task The_example_command_adds_and_removes_two_primaries()
     {
         var folder = Directory.CreateTempSubdirectory("shardconsole-servers-").FullName;
