@@ -31,6 +31,7 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
 
     private byte[] reply = new byte[32];
     private int replyLength;
+    private bool isWrite;
 
     /// <summary>Holds the reply where it is larger than <see cref="LargeBytes"/>; else null.</summary>
     private ReplyBlock? large;
@@ -68,20 +69,22 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
         (IsSilent, MayAddData) = (session.Replies != ReplyMode.On, spec.Has(CommandFlags.DenyOom));
         IsQuick = spec.Has(CommandFlags.Fast) || spec.Group == "string";
         (BytesIn, StartedAt, CpuTicks, Proposals, replyLength) = (bytesIn, startedAt, 0, 1, 0);
-        WasApplied = false;
+        (WasApplied, isWrite) = (false, true);
         State = SlotState.Proposed;
     }
 
     /// <summary>Hands the write, or the script, to the replica that serves its segment.</summary>
     public void Propose(IShardReplica replica)
     {
-        if (Spec.Job is null)
+        var job = Spec.Job?.Invoke(services, Command.ToArray());
+        isWrite = job is not { IsReadOnly: true };
+        if (job is null)
         {
             replica.Propose(Segment, Command, MayAddData, this);
         }
         else
         {
-            services.Jobs.Submit(replica, Segment, HashSlot, Spec.Job(services, Command.ToArray()), this);
+            services.Jobs.Submit(replica, Segment, HashSlot, job, this);
         }
     }
 
@@ -124,7 +127,7 @@ internal sealed class ReplySlot(ReplyRing ring, ClientServices services, ClientS
         services.Observer.Written(Spec, Command.Span, WasApplied, answeredAt - StartedAt, head, IsSilent ? 0 : replyLength, session);
         if (WasApplied)
         {
-            services.Load.Served(Segment, isWrite: true, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);
+            services.Load.Served(Segment, isWrite, BytesIn, replyLength, CpuTicks, answeredAt - StartedAt);
         }
     }
 

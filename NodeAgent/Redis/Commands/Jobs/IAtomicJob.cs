@@ -8,6 +8,9 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Jobs;
 /// </summary>
 internal interface IAtomicJob
 {
+    /// <summary>Whether the job is known not to write before it runs. Its load then counts as a read.</summary>
+    bool IsReadOnly => false;
+
     /// <summary>Executes the commands and writes the reply.</summary>
     /// <exception cref="JobFailedException">The job changes nothing.</exception>
     void Run(JobContext context, int protocol, ReplyBuffer reply);

@@ -86,7 +86,7 @@ internal static class JobRouter
             if (outcome == ProposalOutcome.Applied)
             {
                 var latency = services.Clock.GetTimestamp() - began;
-                services.Load.Served(route.Segment, isWrite: true, bytesIn, waiter.Reply.Length, waiter.CpuTicks, latency);
+                services.Load.Served(route.Segment, isWrite: !job.IsReadOnly, bytesIn, waiter.Reply.Length, waiter.CpuTicks, latency);
                 return new JobResult(waiter.Reply, null);
             }
 

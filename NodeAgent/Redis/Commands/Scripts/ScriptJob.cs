@@ -11,6 +11,9 @@ namespace ShardConsole.NodeAgent.Redis.Commands.Scripts;
 /// <param name="command">The call, encoded; null for SCRIPT LOAD, which only compiles.</param>
 internal sealed class ScriptJob(Script? script, string? error, byte[]? command, bool isReadOnly) : IAtomicJob
 {
+    /// <inheritdoc/>
+    public bool IsReadOnly => isReadOnly || script?.Has("no-writes") == true;
+
     /// <summary>The script is cached at once, so that an EVALSHA later in the same pipeline finds it.</summary>
     public static ScriptJob Eval(ClientServices services, byte[] command, bool isReadOnly) =>
         new(Script.Load(DecodedCommand.Of(command)[1], services.Scripts, out var error), error, command, isReadOnly);
@@ -41,7 +44,7 @@ internal sealed class ScriptJob(Script? script, string? error, byte[]? command, 
         }
 
         ScriptHost.Use(
-            context, isReadOnly || script!.Has("no-writes"), refusesGrowth: script!.Flags is null && context.IsOutOfMemory,
+            context, IsReadOnly, refusesGrowth: script!.Flags is null && context.IsOutOfMemory,
             (sandbox, host) => Run(context, script, sandbox, host, new RespWriter(reply, protocol)));
     }
 

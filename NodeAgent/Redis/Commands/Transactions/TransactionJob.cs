@@ -12,6 +12,9 @@ internal sealed class TransactionJob(List<QueuedCommand> commands, Watch? watch)
     public int[]? Ends { get; private set; }
 
     /// <inheritdoc/>
+    public bool IsReadOnly => commands.TrueForAll(c => c.Spec.Has(CommandFlags.ReadOnly) || c.Spec.Node is not null);
+
+    /// <inheritdoc/>
     public void Run(JobContext context, int protocol, ReplyBuffer reply)
     {
         Ends = null;
