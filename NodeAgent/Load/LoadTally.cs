@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
+using ShardConsole.NodeAgent.Platform.Probes;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.NodeAgent.Load;
@@ -25,6 +26,9 @@ internal sealed class LoadTally(LoadRecorder recorder)
     private readonly Dictionary<int, Previous> previous = [];
     private readonly uint[] all = new uint[LatencyHistogram.Bins];
 
+    /// <summary>What the 32-bit latency bins count from. A soak starts them shortly before they wrap.</summary>
+    public uint FirstCount { get; init; } = Probe.Attached is null ? 0 : uint.MaxValue - (uint)Probe.Threshold(int.MaxValue, least: 1);
+
     /// <summary>The service times of the last <see cref="Take"/>, one count per bin.</summary>
     public ReadOnlySpan<uint> Latencies => all;
 
@@ -47,17 +51,18 @@ internal sealed class LoadTally(LoadRecorder recorder)
     private SegmentTally TakeSegment(int segment)
     {
         ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(previous, segment, out _);
-        last ??= new Previous();
+        last ??= new Previous(FirstCount);
         Span<long> now = stackalloc long[LoadRecorder.Line];
         now.Clear();
         recorder.Read(segment, now);
         Span<uint> counts = stackalloc uint[LatencyHistogram.Bins];
-        counts.Clear();
+        counts.Fill(FirstCount);
         recorder.ReadLatencies(segment, counts);
         Span<uint> bins = stackalloc uint[LatencyHistogram.Bins];
         for (var bin = 0; bin < bins.Length; bin++)
         {
             var count = counts[bin];
+            Probe.HitIf(count < last.Latencies[bin], RarePath.LatencyBinWrapped);
             bins[bin] = unchecked(count - last.Latencies[bin]);
             last.Latencies[bin] = count;
             all[bin] += bins[bin];
@@ -82,10 +87,10 @@ internal sealed class LoadTally(LoadRecorder recorder)
         return tally;
     }
 
-    private sealed class Previous
+    private sealed class Previous(uint firstCount)
     {
         public long[] Counters { get; } = new long[LoadRecorder.Line];
 
-        public uint[] Latencies { get; } = new uint[LatencyHistogram.Bins];
+        public uint[] Latencies { get; } = [.. Enumerable.Repeat(firstCount, LatencyHistogram.Bins)];
     }
 }

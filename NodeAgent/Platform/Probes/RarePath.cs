@@ -45,6 +45,9 @@ internal enum RarePath
 
     /// <summary>The 32-bit clock of LRU and LFU wraps, which takes six years.</summary>
     UsageClockWrapped,
+
+    /// <summary>A 32-bit bin of a segment's latency histogram wraps, which takes half a day at 100,000 requests a second.</summary>
+    LatencyBinWrapped,
     ExpirySweep,
 
     /// <summary>Keys expire faster than the sweep deletes them, so it speeds up.</summary>

@@ -15,6 +15,19 @@ public sealed class LoadRecorderTests
     private readonly LoadRecorder recorder = new(Options, new FakeTimeProvider(DateTimeOffset.FromUnixTimeMilliseconds(1_000)));
 
     [Fact]
+    public void A_latency_bin_that_wraps_keeps_its_count()
+    {
+        var tally = new LoadTally(recorder) { FirstCount = uint.MaxValue - 1 };
+        for (var i = 0; i < 3; i++)
+        {
+            recorder.Served(new SegmentId(3), false, 1, 1, TicksPerMicro, 7 * TicksPerMicro);
+        }
+
+        Assert.Equal(7, tally.Take().LatencyP99Micros);
+        Assert.Equal([3u], tally.Latencies.ToArray().Where(count => count > 0));
+    }
+
+    [Fact]
     public void What_was_served_and_followed_is_tallied_per_segment_once()
     {
         var tally = new LoadTally(recorder);
