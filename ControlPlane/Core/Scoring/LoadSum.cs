@@ -24,6 +24,9 @@ internal sealed class LoadSum
         Array.Fill(mean, fixedLoad);
     }
 
+    /// <summary>The mean in each step, in millicores.</summary>
+    public ReadOnlySpan<double> Means => mean;
+
     /// <summary>The sum of some segments in one role.</summary>
     public static LoadSum Of(LoadField field, LoadRole role, ReadOnlySpan<int> segments)
     {

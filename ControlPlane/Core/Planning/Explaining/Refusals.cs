@@ -112,7 +112,7 @@ internal sealed class Refusals(LocalSearch search, int steps)
     private string WhyNotTaken(Subject source, Change[] changes, Effect effect) =>
         effect.Harm is { } harm ? Words.WouldReach(harm, input.Now)
         : effect.Gain <= 1e-6 ? $"would not offload {source.Name}, or would only shift its overload"
-        : !changes[0].IsTransfer && effect.Gain <= search.Price.Of(placement, changes)
+        : !changes[0].IsTransfer && search.Try(changes, objective with { GainsAtMean = true }).Gain <= search.Price.Of(placement, changes)
         ? $"benefit too small to justify copying {Words.Bytes(changes.Sum(move => input.SegmentBytes[move.Item]))}"
         : placement.Changes.IsEmpty ? "benefit too small for a plan"
         : "deferred to the next plan";

@@ -12,7 +12,7 @@ internal static class OverloadGoal
     {
         var over = search.Model.Input.IsUrgent ? search.Current.FullNodes() : search.Current.HotSpots(steps);
         Subject[] hot = [.. over.Where(search.Model.MayOffload)];
-        var objective = Objective.ForOverload(steps, search.Options);
+        var objective = Objective.ForOverload(steps, search.Options) with { GainsAtMean = true };
         var offloading = new Offloading(search, objective);
 
         // Only moves help a shard. They relieve its node too, which may then need no leader transfer.

@@ -22,6 +22,9 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
     /// <summary>Replaces <see cref="Ceiling"/> after the first step, where load is only predicted.</summary>
     public Func<Subject, double>? ForecastCeiling { get; init; }
 
+    /// <summary>A move's gain is that at the mean load, where <see cref="ClusterModel.CopiesCanWait"/>.</summary>
+    public bool GainsAtMean { get; init; }
+
     /// <summary>The objective of a plan for overload.</summary>
     public static Objective ForOverload(int steps, PlanningOptions options) => new(steps, _ => PlanLimits.Aim(options), _ => 1);
 
@@ -33,7 +36,7 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
         placement.Model.Subjects.Sum(subject => CostOf(subject, placement.Scores(subject)).Planned);
 
     /// <returns>The cost in the planned steps, and the cost that ranks candidates, which includes the later steps and evenness.</returns>
-    public (double Planned, double Rank) CostOf(Subject subject, double[] scores)
+    public (double Planned, double Rank) CostOf(Subject subject, ReadOnlySpan<double> scores)
     {
         if (!subject.IsLimited)
         {
@@ -41,10 +44,14 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
         }
 
         var (minutes, aim) = (subject.Field.SpanMinutes, Aim(subject));
-        var (planned, squares) = Sum(scores.AsSpan(0, Steps), minutes.AsSpan(0, Steps), 1 / subject.Limit, aim);
-        var (later, laterSquares) = Sum(scores.AsSpan(Steps), minutes.AsSpan(Steps), 1 / subject.Limit, aim);
+        var (planned, squares) = Sum(scores[..Steps], minutes.AsSpan(0, Steps), 1 / subject.Limit, aim);
+        var (later, laterSquares) = Sum(scores[Steps..], minutes.AsSpan(Steps), 1 / subject.Limit, aim);
         return (planned, planned + (Evenness * squares) + (LaterWeight * (later + (Evenness * laterSquares))));
     }
+
+    /// <summary>The cost of these loads in the planned steps.</summary>
+    public double PlannedCostOf(Subject subject, ReadOnlySpan<double> loads) =>
+        subject.IsLimited ? Sum(loads[..Steps], subject.Field.SpanMinutes.AsSpan(0, Steps), 1 / subject.Limit, Aim(subject)).Cost : 0;
 
     // The search spends most of its time here.
     private static (double Cost, double Squares) Sum(ReadOnlySpan<double> scores, ReadOnlySpan<double> minutes, double scale, double aim)

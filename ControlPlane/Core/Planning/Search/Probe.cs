@@ -46,6 +46,12 @@ internal sealed class Probe(ClusterModel model)
             }
 
             var (before, after) = (objective.CostOf(subject, current), objective.CostOf(subject, scores));
+            if (objective.GainsAtMean && !changes[0].IsTransfer && model.CopiesCanWait(subject))
+            {
+                before.Planned = objective.PlannedCostOf(subject, placement.SumOf(subject).Means);
+                after.Planned = objective.PlannedCostOf(subject, buffers[subject.Index]!.Means);
+            }
+
             (gain, rank) = (gain + before.Planned - after.Planned, rank + before.Rank - after.Rank);
         }
 
