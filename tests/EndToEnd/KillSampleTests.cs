@@ -30,8 +30,9 @@ public sealed class KillSampleTests(ITestOutputHelper output)
         var random = new Random(seed);
         var isSoak = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked);
 
-        // An exact round counts on a restart replaying every earlier migration.
-        await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output, usual: ["MinMetaLogBytes", "MaxEnded"]);
+        // An exact round counts on a restart replaying every earlier migration. With a tiny effect log, most would abort while copying.
+        string[] usual = ["MinMetaLogBytes", "MaxEnded", "MaxLogEntries", "MaxLogBytes"];
+        await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output, usual: usual);
         var cluster = soak.Cluster;
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
         await move.FillAsync(1 << 20);

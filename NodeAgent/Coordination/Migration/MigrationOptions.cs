@@ -32,8 +32,8 @@ internal sealed record MigrationOptions
     /// <summary>Bytes of buckets on their way from one node, in all its streams, and not confirmed; beyond it no more is copied. What arrives together is one commit of the target: a smaller window means more of them.</summary>
     public long NodeWindowBytes { get; init; } = 1 << 20;
 
-    /// <summary>Messages on their way to a target and not confirmed.</summary>
-    public int WindowMessages { get; init; } = Probe.Threshold(64, least: 1);
+    /// <summary>Unconfirmed messages to a target. At least 2, or effects would leave no room for a bucket.</summary>
+    public int WindowMessages { get; init; } = Probe.Threshold(64, least: 2);
 
     /// <summary>Bytes of effects in one message; one larger entry travels alone.</summary>
     public int MessageBytes { get; init; } = Probe.Threshold(256 << 10, least: 1 << 10);
