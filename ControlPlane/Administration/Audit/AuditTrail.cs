@@ -39,6 +39,10 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
 
     private const int VerifyBatch = 2000;
     private readonly SemaphoreSlim one = new(1, 1);
+    private int saves;
+
+    /// <summary>Grows with every change that this process has saved.</summary>
+    public int Version => Volatile.Read(ref saves);
 
     /// <summary>Adds one row.</summary>
     public Task AddAsync(string by, string action, string subject, string detail, CancellationToken cancellation) =>
@@ -90,6 +94,7 @@ internal sealed class AuditTrail(IDbContextFactory<ControlPlaneDb> dbs, TimeProv
 
             await db.SaveChangesAsync(cancellation);
             await transaction.CommitAsync(CancellationToken.None);
+            Interlocked.Increment(ref saves);
         }
         finally
         {

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -14,9 +15,11 @@ namespace ShardConsole.ControlPlane.Api.Webhooks;
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
     WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log,
-    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null, IPromises? promises = null) : BackgroundService
+    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null, IPromises? promises = null, AuditTrail? audit = null) : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
+    private readonly ChangeGate gate = new(time);
+    private volatile bool awaitsRetry;
 
     /// <summary>One look: queues what came to be, and begins to send what is due. One caller at a time.</summary>
     public async Task TurnAsync(CancellationToken cancellation)
@@ -46,7 +49,8 @@ internal sealed partial class WebhookDriver(
             {
                 try
                 {
-                    await TurnAsync(stopping);
+                    var isDue = awaitsRetry || gate.Opens((audit?.Version, health.Settled?.Reason));
+                    await (isDue ? TurnAsync(stopping) : Task.CompletedTask);
                 }
                 catch (Exception e) when (e is System.Data.Common.DbException or Microsoft.EntityFrameworkCore.DbUpdateException)
                 {
@@ -97,6 +101,7 @@ internal sealed partial class WebhookDriver(
         var wait = attempt.Taken ? null : Backoff.Next(delivery.Attempts, attempt.Status, attempt.RetryAfter, random.NextDouble(), options);
         delivery.State = attempt.Taken ? WebhookStore.Delivered : wait is null ? WebhookStore.Failed : WebhookStore.Waiting;
         delivery.NextAt = delivery.TriedAt + wait;
+        awaitsRetry = wait is not null;
         await store.SaveAsync(delivery, cancellation);
         if (delivery.State == WebhookStore.Failed)
         {

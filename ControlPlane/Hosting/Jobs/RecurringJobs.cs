@@ -1,4 +1,6 @@
 using Hangfire;
+using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
@@ -11,7 +13,7 @@ namespace ShardConsole.ControlPlane.Hosting.Jobs;
 /// </summary>
 internal sealed partial class RecurringJobs(
     IRecurringJobManager recurring, ForecastJob forecast, ForecastStore store, HistoryStore history, JobsOptions options, ModelClock clock,
-    TimeProvider realTime, ILogger<RecurringJobs> log) : BackgroundService
+    AuditTrail audit, SettingsStore settings, TimeProvider realTime, ILogger<RecurringJobs> log) : BackgroundService
 {
     private const string TrimId = "trim";
 
@@ -40,12 +42,14 @@ internal sealed partial class RecurringJobs(
     private async Task FollowInputsAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1), realTime);
+        var gate = new ChangeGate(realTime);
         int? seen = null;
         do
         {
             try
             {
-                if (history.SegmentCount > 0 && forecast.InputsVersion is var version && version != seen)
+                if (history.SegmentCount > 0 && gate.Opens((audit.Version, settings.Now))
+                    && forecast.InputsVersion is var version && version != seen)
                 {
                     seen = version;
                     Trigger(JobSchedule.ForecastId);

@@ -32,6 +32,9 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private readonly SemaphoreSlim one = new(1, 1);
     private readonly Dictionary<string, int> looksOver = [];
 
+    /// <summary>The version of the plans at which no membership plan was open.</summary>
+    private int? noneOpenAt;
+
     /// <summary>Proposes the plan of a member that waits to be filled, or is to be emptied. Id of the outcome is the plan's.</summary>
     /// <param name="replicas">Its replicas go to others; so they do where it is dead.</param>
     public async Task<Outcome> MakeAsync(NodeId node, bool replicas, Actor by, CancellationToken cancellation)
@@ -186,7 +189,10 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     /// <summary>Ends plans for drains that are over, and those that fill shards which are to go: what they would still move is to stay.</summary>
     private async Task EndAsync(FleetState state, CancellationToken cancellation)
     {
-        var over = (await OpenAsync(cancellation)).Where(p => WhyOver(state, p) is not null).ToList();
+        var version = plans.Version;
+        var open = version == noneOpenAt ? [] : await OpenAsync(cancellation);
+        noneOpenAt = open.Count == 0 ? version : null;
+        var over = open.Where(p => WhyOver(state, p) is not null).ToList();
         foreach (var id in looksOver.Keys.Except(over.Select(p => p.Id)).ToList())
         {
             looksOver.Remove(id);

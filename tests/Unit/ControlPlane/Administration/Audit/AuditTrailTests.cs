@@ -21,6 +21,17 @@ public sealed class AuditTrailTests : IDisposable
     }
 
     [Fact]
+    public async Task The_version_changes_with_a_write_and_not_with_a_read()
+    {
+        var before = audit.Version;
+        await audit.VerifyAsync(default);
+        Assert.Equal(before, audit.Version);
+
+        await audit.AddAsync("ann", "test", "x", "why", default);
+        Assert.NotEqual(before, audit.Version);
+    }
+
+    [Fact]
     public async Task An_untouched_trail_is_intact()
     {
         await Task.WhenAll(Enumerable.Range(0, 20).Select(i => audit.AddAsync("ann", "test", $"{i}", "why", default)));
