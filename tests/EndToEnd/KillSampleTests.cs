@@ -31,7 +31,8 @@ public sealed class KillSampleTests(ITestOutputHelper output)
         var isSoak = int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_ROUNDS"), CultureInfo.InvariantCulture, out var asked);
 
         // An exact round counts on a restart replaying every earlier migration. With a tiny effect log, most would abort while copying.
-        string[] usual = ["MinMetaLogBytes", "MaxEnded", "MaxLogEntries", "MaxLogBytes"];
+        // A tiny window would take a round trip for each of 2,000 tiny buckets.
+        string[] usual = ["MinMetaLogBytes", "MaxEnded", "MaxLogEntries", "MaxLogBytes", "WindowMessages"];
         await using var soak = await SoakCluster.StartAsync(3, seed, isSoak, output, usual: usual);
         var cluster = soak.Cluster;
         var move = await SegmentMove.PickAsync(cluster, otherLeader: true);
