@@ -14,7 +14,11 @@ internal static class MigrationRegistration
         .AddSingleton(new MigrationOptions { ComfortZone = options.ComfortPercent / 100.0 })
         .AddSingleton(p => ActivatorUtilities.CreateInstance<MigrationDriver>(p, p.GetRequiredService<NodeHost>()))
 
-        // Asked for late: the load's reports name the migrations.
-        .AddSingleton<Func<ILoadView>>(p => p.GetRequiredService<ILoadView>)
+        // Resolved late, because load reports name the migrations, and only once, because the Raft loop outlives the container.
+        .AddSingleton<Func<ILoadView>>(p =>
+        {
+            var load = new Lazy<ILoadView>(p.GetRequiredService<ILoadView>);
+            return () => load.Value;
+        })
         .AddSingleton<IMigrationView>(p => p.GetRequiredService<MigrationDriver>());
 }

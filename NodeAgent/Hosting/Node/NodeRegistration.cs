@@ -42,9 +42,13 @@ internal static class NodeRegistration
         .AddMembership(_ => GossipOptions.From(options, store.Identity.Node, store.Identity.ClusterId, key))
         .AddSingleton(p => new ClusterKnowledge(store.Identity.Node, p.GetRequiredService<IMembership>()))
         .AddSingleton<INodeView>(p => p.GetRequiredService<ClusterKnowledge>())
-        .AddSingleton(p => new PeerHub(
-            store.Identity.Node, key.Bytes.ToArray(), new PeerOptions(),
-            peer => NodeHost.Resolve(p.GetRequiredService<IMembership>(), p.GetRequiredService<ClusterKnowledge>(), peer), p.GetRequiredService<TimeProvider>(), trust, p.GetRequiredService<ILogger<PeerHub>>()))
+        .AddSingleton(p =>
+        {
+            var (membership, knowledge) = (p.GetRequiredService<IMembership>(), p.GetRequiredService<ClusterKnowledge>());
+            return new PeerHub(
+                store.Identity.Node, key.Bytes.ToArray(), new PeerOptions(), peer => NodeHost.Resolve(membership, knowledge, peer),
+                p.GetRequiredService<TimeProvider>(), trust, p.GetRequiredService<ILogger<PeerHub>>());
+        })
         .AddSingleton<PeerConnectionHandler>()
         .AddSingleton(p => new NodeHost(
             options, store, p.GetRequiredService<ClusterKnowledge>(), p.GetRequiredService<IMembership>(), p.GetRequiredService<PeerHub>(),
