@@ -36,7 +36,7 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
         placement.Model.Subjects.Sum(subject => CostOf(subject, placement.Scores(subject)).Planned);
 
     /// <returns>The cost in the planned steps, and the cost that ranks candidates, which includes the later steps and evenness.</returns>
-    public (double Planned, double Rank) CostOf(Subject subject, ReadOnlySpan<double> scores)
+    public (double Planned, double Rank) CostOf(Subject subject, double[] scores)
     {
         if (!subject.IsLimited)
         {
@@ -44,8 +44,8 @@ internal sealed record Objective(int Steps, Func<Subject, double> Aim, Func<Subj
         }
 
         var (minutes, aim) = (subject.Field.SpanMinutes, Aim(subject));
-        var (planned, squares) = Sum(scores[..Steps], minutes.AsSpan(0, Steps), 1 / subject.Limit, aim);
-        var (later, laterSquares) = Sum(scores[Steps..], minutes.AsSpan(Steps), 1 / subject.Limit, aim);
+        var (planned, squares) = Sum(scores.AsSpan(0, Steps), minutes.AsSpan(0, Steps), 1 / subject.Limit, aim);
+        var (later, laterSquares) = Sum(scores.AsSpan(Steps), minutes.AsSpan(Steps), 1 / subject.Limit, aim);
         return (planned, planned + (Evenness * squares) + (LaterWeight * (later + (Evenness * laterSquares))));
     }
 
