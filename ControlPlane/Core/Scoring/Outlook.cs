@@ -72,13 +72,14 @@ internal sealed record Outlook(
             correction = PeakCorrection.Apply(field, input, owned, noise);
 
             // A predicted peak that has not come must not hide a real one on the shard's other segments.
-            raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => owned.Of(id).GroupBy(correction.Peaking.Contains)
-                .Count(part => MaybeRaise(field, [.. part], correction.Measured, input.Now + lasts, noise)) > 0));
+            raised.AddRange(input.Map.Shards.Select(s => s.Id).Where(id => MaybeRaise(
+                field, [.. owned.Of(id).GroupBy(correction.Peaking.Contains).Select(part => part.ToArray())], correction.Measured,
+                input.Now + lasts, noise)));
 
             // Clients' reads on a replica rise and fall without its primary's load.
             var read = input.Members.Where(member => member is { IsPrimary: false, ReadShare: > 0 }).Select(m => m.Member.Id).ToHashSet();
             raised.AddRange(input.Map.Shards.Where(shard => shard.Replicas.Any(read.Contains)).Select(shard => shard.Id)
-                .Where(id => MaybeRaise(field, owned.Of(id), correction.Measured, input.Now + lasts, noise, LoadRole.Follow))
+                .Where(id => MaybeRaise(field, [owned.Of(id)], correction.Measured, input.Now + lasts, noise, LoadRole.Follow))
                 .Except([.. raised]));
         }
 
@@ -138,19 +139,29 @@ internal sealed record Outlook(
         }
     }
 
-    // Holds a shard at its measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus may
-    // be the predicted peak arriving early.
+    // Noise is allowed once for the whole shard. An allowance for each part would show room on a target that is not there.
     private static bool MaybeRaise(
-        LoadField field, int[] segments, MeasuredLoad measured, DateTimeOffset until, double noise, LoadRole of = LoadRole.Lead)
+        LoadField field, int[][] parts, MeasuredLoad measured, DateTimeOffset until, double noise, LoadRole of = LoadRole.Lead)
     {
-        double Demand(LoadRole role, int segment, int step) => measured.Demand(role, segment) ?? field.Means(role, segment)[step];
+        double Surplus(int[] part) => part.Sum(segment => (double?)measured.Demand(of, segment) - field.Means(of, segment)[0] ?? 0);
 
-        var forecast = LoadSum.Of(field, of, segments);
-        if (segments.Sum(segment => Demand(of, segment, 0)) <= forecast.Mean(0) + noise)
+        var higher = Array.FindAll(parts, part => Surplus(part) > 0);
+        if (higher.Sum(Surplus) <= noise)
         {
             return false;
         }
 
+        Array.ForEach(higher, part => Raise(field, part, measured, until, of));
+        return true;
+    }
+
+    // Holds segments at their measured demand in the steps that forecast less. It takes the maximum and not the sum, because the surplus
+    // may be the predicted peak arriving early.
+    private static void Raise(LoadField field, int[] segments, MeasuredLoad measured, DateTimeOffset until, LoadRole of)
+    {
+        double Demand(LoadRole role, int segment, int step) => measured.Demand(role, segment) ?? field.Means(role, segment)[step];
+
+        var forecast = LoadSum.Of(field, of, segments);
         foreach (var step in Enumerable.Range(0, field.StepsBefore(until)))
         {
             var (demand, mean, score) = (segments.Sum(s => Demand(of, s, step)), forecast.Mean(step), forecast.Score(step));
@@ -167,7 +178,5 @@ internal sealed record Outlook(
                 }
             }
         }
-
-        return true;
     }
 }

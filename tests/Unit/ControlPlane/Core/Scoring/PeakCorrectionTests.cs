@@ -35,6 +35,20 @@ public sealed class PeakCorrectionTests
         Assert.Equal([500], Means(Scorer.Run(input with { Measured = Measured(30, 200, 50) }, new ScoringOptions()), 0, 0));
     }
 
+    [Theory]
+    [InlineData(302, 22, 320)]
+    [InlineData(304, 24, 328)]
+    [InlineData(310, 24, 334)]
+    public void A_shard_in_a_peak_has_one_allowance_for_noise(float peaking, float steady, double expected)
+    {
+        var input = new ClusterCase { Course = (segment, step) => segment == 0 && step < 6 ? 10 : 1 }.With(1, 30, 20).With(2, 50).Input();
+
+        // Noise is 5 % of the threshold.
+        var board = Scorer.Run(input with { Measured = Measured(peaking, steady, 50) }, new ScoringOptions { ThresholdMillicores = 100 });
+
+        Assert.Equal([expected], Means(board, 0, 0));
+    }
+
     [Fact]
     public void A_mean_that_is_still_catching_up_does_not_pass_for_a_low_peak() =>
         Assert.Equal([500], Means(Board(Measured(90, 60, 50) with { LatestCpu = [240, 160, 50] }), 0, 0));
