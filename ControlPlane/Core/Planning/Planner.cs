@@ -81,6 +81,11 @@ internal static class Planner
             OverloadGoal.Pursue(search, steps);
             if (IsWorthIt(search.Current, steps, options))
             {
+                if (steps <= near)
+                {
+                    OverloadGoal.Finish(search, steps);
+                }
+
                 var schedule = Schedule.Of(search.Current, steps, options, from);
                 return Explain(new PlanReport(search.Current, steps, options).WithPlan(KindOf(input), schedule), search, steps);
             }

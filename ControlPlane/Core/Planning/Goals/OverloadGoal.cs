@@ -50,6 +50,19 @@ internal static class OverloadGoal
             && cpu.Field.SpanMinutes[k] < 60 && search.Current.SumOf(cpu) is var load && load.Sd(k) <= PlanLimits.Far * load.Mean(k));
     }
 
+    /// <summary>
+    /// Brings under its limit each hot spot that the plan's copies leave just over it. Those have paid at the mean, and the little
+    /// that remains has to pay at the score only.
+    /// </summary>
+    public static void Finish(LocalSearch search, int steps)
+    {
+        var (model, planned) = (search.Model, search.Current);
+        var sources = planned.Changes.Where(change => !change.IsTransfer).SelectMany(model.SourcesOf).Distinct()
+            .Where(source => model.CopiesCanWait(source) && model.MayOffload(source) && planned.Baseline.IsHot(source, steps))
+            .Where(source => planned.Peak(source, steps) <= (1 + PlanLimits.Margin) * source.Limit);
+        new Offloading(search, Objective.ForOverload(steps, search.Options)).Move([.. sources], _ => 1);
+    }
+
     // Lets targets of the source's kind exceed their limit too, as long as they stay clearly below the source's present peak.
     private static void Overflow(LocalSearch search, Objective objective, Subject source, Func<Subject, double>? predicted)
     {

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
@@ -20,5 +21,19 @@ public sealed class PossibleLoadTests
 
         Assert.Equal(copies, result.Plan is { Moves.IsEmpty: false });
         Assert.Equal(!copies, result.Refusals.Any(refusal => refusal.Reason.Contains("to justify copying", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData(3, 2)]
+    [InlineData(9, 1)]
+    public void A_source_that_copies_leave_just_over_its_limit_is_brought_under_it(double light, int moves)
+    {
+        // Without its first segment the shard scores 102 or 110. Its mean is then too low to pay for another copy.
+        var cluster = new ClusterCase { Shards = 3, Replication = 2, Spread = 0.25, Correlation = 1 };
+        var input = cluster.With(1, 50, 74, light).With(2, 1).With(3, 1).Plan() with { Pinned = new HashSet<SegmentId> { new(1) } };
+
+        var result = Planner.Run(input, new PlanningOptions());
+
+        Assert.Equal(moves, result.Plan!.Moves.Length);
     }
 }
