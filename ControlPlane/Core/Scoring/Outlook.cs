@@ -39,7 +39,7 @@ internal sealed record Outlook(
     /// <summary>A measurement that exceeds the forecast by less than this share of the lowest CPU limit is noise.</summary>
     private const double Noise = 0.05;
 
-    /// <summary>The shards whose predicted peak has begun, and is measured to be lower.</summary>
+    /// <summary>The shards whose predicted peak has begun, and is measured to be clearly lower.</summary>
     public IReadOnlyList<ShardId> Lowered { get; init; } = [];
 
     public static Outlook Of(ScoreInput input, ScoringOptions options)

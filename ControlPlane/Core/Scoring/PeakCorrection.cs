@@ -6,7 +6,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// Replaces the predicted height of a peak that has begun by its measured one. A peak that has not begun keeps its forecast, because it
 /// may be late, and so does one that is predicted to rise further.
 /// </summary>
-/// <param name="Lowered">The shards whose predicted peak was too high.</param>
+/// <param name="Lowered">The shards whose predicted peak was clearly too high.</param>
 /// <param name="Measured">The measurement, with the demand on saturated nodes that the rest of their peak implies.</param>
 /// <param name="Peaking">The segments that are predicted to be in a peak now, whether or not it has begun.</param>
 internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLoad Measured, IReadOnlySet<int> Peaking)
@@ -58,9 +58,13 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
                 factors[segment] = (float)(demand / peak.Measured);
             }
 
-            if (Same * demand < peak.Predicted)
+            if (demand < peak.Predicted)
             {
                 Lower(field, measured, peak, demand);
+            }
+
+            if (Same * demand < peak.Predicted)
+            {
                 lowered.Add(peak.Shard);
             }
         }

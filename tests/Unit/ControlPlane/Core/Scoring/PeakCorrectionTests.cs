@@ -13,6 +13,15 @@ public sealed class PeakCorrectionTests
         Assert.Equal([250, 250, 50], Means(Board(Measured(150, 100, 50)), 0, 0, 5, 6));
 
     [Fact]
+    public void A_slightly_lower_peak_is_corrected_without_waking_the_planner()
+    {
+        var board = Board(Measured(276, 184, 50));
+
+        Assert.Equal([460, 460, 50], Means(board, 0, 0, 5, 6));
+        Assert.Empty(board.Outlook.Lowered);
+    }
+
+    [Fact]
     public void A_higher_peak_is_raised() => Assert.Equal([800, 800], Means(Board(Measured(500, 300, 50)), 0, 0, 5));
 
     [Fact]
