@@ -105,7 +105,8 @@ internal static class PlanText
         var problem = FindingText.Problem(main, now, terms);
         if (result.NoPlan == NoPlan.Unlikely)
         {
-            return ("An overload is too unlikely to justify a migration.", problem);
+            var what = main.Basis == FindingBasis.Measured ? "The overload is too slight" : "An overload is too unlikely";
+            return ($"{what} to justify a migration.", problem);
         }
 
         problem += MainCause(main, now, terms, withRemedy: true);

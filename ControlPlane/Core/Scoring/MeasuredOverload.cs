@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Scoring;
@@ -5,7 +6,8 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 /// <summary>A shard or node whose measured demand exceeds its CPU limit now.</summary>
 /// <param name="Subject">The shard's or the node's name.</param>
 /// <param name="IsUnforeseen">There is no forecast, or the measurement has raised it.</param>
-internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSaturated)
+/// <param name="IsSlight">It is within <see cref="PlanLimits.Hot"/> of the limit. One that grows beyond that is a new overload.</param>
+internal readonly record struct MeasuredOverload(string Subject, bool IsUnforeseen, bool IsSaturated, bool IsSlight = false)
 {
     public static IReadOnlyList<MeasuredOverload> Of(
         ScoreInput input, ScoringOptions options, Outlook outlook, OwnedSegments owned,
@@ -16,15 +18,20 @@ internal readonly record struct MeasuredOverload(string Subject, bool IsUnforese
         var raised = outlook.Raised.ToHashSet();
         bool IsUnforeseen(ShardId shard) => outlook.Gap is not null || raised.Contains(shard);
 
-        var shards = input.Map.Shards.Select(shard => shard.Id)
-            .Where(id => owned.Of(id).Sum(segment => Demand(segment, LoadRole.Lead)) > options.ThresholdMillicores)
-            .Select(id => new MeasuredOverload(id.ToString(), IsUnforeseen(id), false));
+        var shards =
+            from shard in input.Map.Shards
+            let demand = owned.Of(shard.Id).Sum(segment => Demand(segment, LoadRole.Lead))
+            let limit = options.ThresholdMillicores
+            where demand > limit
+            select new MeasuredOverload(shard.Id.ToString(), IsUnforeseen(shard.Id), false, demand <= PlanLimits.Hot * limit);
         var nodes =
             from node in input.Members
             let carried = hosted[node.Member.Id]
             let limit = options.ComfortZone * node.Member.Capacity.CpuMillicores
-            where node.Alive && limit > 0 && node.BaseMillicores + carried.Sum(c => Demand(c.Segment, c.Role)) > limit
-            select new MeasuredOverload(node.Member.Name, carried.Any(c => IsUnforeseen(input.Map.Owners[c.Segment])), node.IsSaturated);
+            let demand = node.BaseMillicores + carried.Sum(c => Demand(c.Segment, c.Role))
+            where node.Alive && limit > 0 && demand > limit
+            let isUnforeseen = carried.Any(c => IsUnforeseen(input.Map.Owners[c.Segment]))
+            select new MeasuredOverload(node.Member.Name, isUnforeseen, node.IsSaturated, demand <= PlanLimits.Hot * limit);
         return [.. shards, .. nodes];
     }
 }

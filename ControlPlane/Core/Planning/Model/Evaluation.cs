@@ -113,7 +113,7 @@ internal sealed class Evaluation
     public double Likely(Subject subject, int step) => (sums[subject.Index].Mean(step) + Scores(subject)[step]) / 2;
 
     /// <summary>
-    /// Whether a subject needs a plan: its likely load clearly exceeds the limit, or its mean over the next hour does at all.
+    /// Whether a subject needs a plan: its likely load clearly exceeds the limit, or its forecast for the next hour does at all.
     /// </summary>
     public bool IsHot(Subject subject, int steps)
     {
@@ -122,9 +122,12 @@ internal sealed class Evaluation
             return false;
         }
 
+        // A measurement is assumed to last an hour, but one just over the limit is mostly noise. The next forecast shows if it lasts.
+        var isUnconfirmed = subject.Resource is null && Model.Input.Scores is { Reactive: null } board
+            && board.MeasuredOverloads.Any(overload => overload is { IsUnforeseen: true, IsSlight: true } && overload.Subject == subject.Name);
         var hour = Math.Min(steps, Model.Field.StepsBefore(Model.Input.Now.AddHours(1)));
         return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > PlanLimits.Hot * subject.Limit)
-            || Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit;
+            || (!isUnconfirmed && Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit);
     }
 
     /// <summary>The subjects that need a plan, the furthest over its limit first.</summary>

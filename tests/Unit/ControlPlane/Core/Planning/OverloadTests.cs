@@ -21,6 +21,24 @@ public sealed class OverloadTests
         Assert.Equal("No plan lowers the peak of n1 enough to be worth it.", result.Headline);
     }
 
+    [Theory]
+    [InlineData(60, 71, true, false)]
+    [InlineData(60, 73, true, true)]
+    [InlineData(71, 71, true, true)]
+    [InlineData(71, 71, false, true)]
+    public void A_measurement_just_over_the_limit_waits_for_the_forecast_to_confirm_it(
+        double forecast, double measured, bool hasForecast, bool plans)
+    {
+        var input = Primaries(forecast, 25, 25).Input();
+        input = input with { Measured = Primaries(measured, 25, 25).Input().Measured, Cpu = hasForecast ? input.Cpu : null };
+        var scores = Scorer.Run(input, new ScoringOptions { ThresholdMillicores = 84 });
+
+        var result = Worded.Run(Primaries(forecast, 25, 25).Plan() with { Scores = scores }, new PlanningOptions());
+
+        Assert.Equal(plans, result.Plan is not null);
+        Assert.Equal(!plans, result.Headline == "The overload is too slight to justify a migration.");
+    }
+
     [Fact]
     public void A_mild_overload_is_not_passed_on_to_nodes_that_it_takes_to_their_limit() => Assert.Null(Run(Primaries(76, 65, 65)).Plan);
 

@@ -31,6 +31,17 @@ public sealed class PlanDeciderTests
         Assert.True(PlanDecider.IsDue(Signals, Signals with { Scores = lowered }, second));
     }
 
+    [Theory]
+    [InlineData(1.42, false)]
+    [InlineData(1.46, true)]
+    public void The_planner_is_due_again_when_a_slight_overload_grows(double ratio, bool isDue)
+    {
+        PlanSignals At(double measured) =>
+            Signals with { Scores = new ClusterCase { Threshold = 900, MeasuredRatio = measured }.With(1, 250, 250).With(2, 100).Board() };
+
+        Assert.Equal(isDue, PlanDecider.IsDue(At(1.41), At(ratio), TimeSpan.FromSeconds(5)));
+    }
+
     [Fact]
     public void No_plan_is_stored_while_the_last_one_is_being_measured() =>
         Assert.IsType<PlanDecision.Wait>(Decide(PlanOccasion.Due, On(1, isMiss: false), On(2, isMiss: false)));
