@@ -46,7 +46,7 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
 
         // What other plans move counted as done when this one was made; where it did not count now, their moves would look like another forecast.
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
-        var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? PlanPreconditionCheck.ShardPeaks(board, underWay) : new Dictionary<ShardId, double>();
+        var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? PlanPreconditionCheck.ShardPeaks(board, [.. MovedSince(board), .. underWay]) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
         return
         [
@@ -65,7 +65,7 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
             return null;
         }
 
-        var underWay = await inputs.UnderWayAsync(plan.Id, cancellation);
+        MoveUnderWay[] underWay = [.. MovedSince(board), .. await inputs.UnderWayAsync(plan.Id, cancellation)];
         var until = plan.Findings.PlannedUntil > now ? plan.Findings.PlannedUntil : null;
         var found = await ComputeThreads.RunAsync(() => PlanEffects.Of(plan.Plan, board, settings.Now.Planning, underWay, until), cancellation);
         return findings => findings with { MinutesOverBefore = found.MinutesOverBefore, MinutesOverAfter = found.MinutesOverAfter, GainMinutes = found.GainMinutes, ReassessedAt = now };
@@ -94,13 +94,22 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
             var begun = plan.Moves.Where(m => m.Outcome is null && !left.Contains(m.Number)).Select(m => m.Number).ToHashSet();
             var input = new PlanningInput(board.MadeAt, board, new long[board.Map.SegmentCount])
             {
-                UnderWay = [.. await inputs.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
+                UnderWay = [.. MovedSince(board), .. await inputs.UnderWayAsync(plan.Id, cancellation), .. plan.Plan.Moves.Where(m => begun.Contains(m.Number)).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
                 Constraints = inputs.ConstraintsOf(null),
-                TransfersUnderWay = [.. plan.Plan.Transfers.Where(t => begun.Contains(t.Number)).Select(t => new TransferUnderWay(t.Shard, t.To))],
+                TransfersUnderWay = [.. plan.Plan.Transfers.Where(t => begun.Contains(t.Number)).Select(t => new TransferUnderWay(t.Shard, t.To)), .. TransferredSince(board)],
             };
             looked = (plan.Id, left.Count, board, SecondLook.At(input, settings.Now.Planning, plan.Plan, left, plan.Findings.Basis ?? PlanBasis.Forecast));
         }
 
         return looked.Found.GetValueOrDefault(number);
     }
+
+    // Scores are a few seconds old, and a small move takes less. Without it, the second half of a swap would look harmful or needless.
+    private IEnumerable<MoveUnderWay> MovedSince(ScoreBoard board) => board.Map.Owners.Zip(fleet.State.Map.Owners).Index()
+        .Where(owners => owners.Item.First != owners.Item.Second)
+        .Select(owners => new MoveUnderWay(new SegmentId((ushort)owners.Index), owners.Item.First, owners.Item.Second));
+
+    private IEnumerable<TransferUnderWay> TransferredSince(ScoreBoard board) => fleet.State.Map.Shards
+        .Where(shard => board.Map.Find(shard.Id)?.PreferredLeader != shard.PreferredLeader)
+        .Select(shard => new TransferUnderWay(shard.Id, shard.PreferredLeader));
 }

@@ -37,6 +37,15 @@ public sealed class RolloutSecondLookTests : RolloutCase
     }
 
     [Fact]
+    public async Task A_move_that_finished_after_the_last_scores_counts_as_done()
+    {
+        // Segment 3 carried all load of shard 2, which now has room for two of the moves.
+        await RunAsync(Planner.Predictive, first: 300, second: 100, movedSince: 3);
+
+        Assert.Equal([1, 2], World.Fleet.Started.Select(s => s.MoveNumber));
+    }
+
+    [Fact]
     public async Task As_much_is_moved_as_is_still_needed()
     {
         var (_, ended) = await RunAsync(Planner.Reactive, first: 270, second: 10);
@@ -54,7 +63,8 @@ public sealed class RolloutSecondLookTests : RolloutCase
     }
 
     // Begins a plan of three moves away from shard 1, then measures what the shards carry, and lets the rollout go on.
-    private async Task<(Plan Plan, StoredPlan Ended)> RunAsync(string kind, int first, int second, double? threshold = null)
+    private async Task<(Plan Plan, StoredPlan Ended)> RunAsync(
+        string kind, int first, int second, double? threshold = null, ushort? movedSince = null)
     {
         var plan = new Plan(kind, Plan.MadeAt, Plan.Epoch, "hot", Plan.Moves, Plan.Preconditions);
         await World.ProposeAsync(plan);
@@ -67,6 +77,11 @@ public sealed class RolloutSecondLookTests : RolloutCase
         await World.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Load(2, first / 3), Load(4, first / 3), Load(6, first / 3)), default);
         await World.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start, Load(3, second)), default);
         await World.Scores.RefreshAsync(default);
+        if (movedSince is { } segment)
+        {
+            World.Fleet.State = World.Fleet.State with { Map = World.Fleet.Moved(new(segment), new(1)) };
+        }
+
         if (threshold is { } changed)
         {
             await World.SetAsync(v => v with { ThresholdMillicores = changed, ComfortZone = 1 });
