@@ -22,6 +22,9 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     /// </summary>
     private const int ChainSurcharge = 3;
 
+    /// <summary>Loads this close differ by noise. A swap would gain nothing, and one node would carry both meanwhile.</summary>
+    private const double SwapMargin = 2 * PlanLimits.Margin;
+
     /// <summary>The round trip that doubles a candidate's price. It is so long that distance only breaks ties.</summary>
     private const double FarMicros = 1e6;
 
@@ -186,7 +189,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
                 {
                     var places = rooms.Where(room => room != target && room.Shard != from).Take(2)
                         .Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
-                    var isLighter = partner.Sum(move => Load(move.Item)) < moves.Sum(move => Load(move.Item));
+                    var isLighter = partner.Sum(move => Load(move.Item)) < (1 - SwapMargin) * moves.Sum(move => Load(move.Item));
                     foreach (var place in target.IsTooSmallFor(moves, partner) ? [] : isLighter ? places.Prepend(from) : places)
                     {
                         Consider([.. Array.ConvertAll(partner, move => move with { To = place }), .. first], relief, ChainSurcharge);

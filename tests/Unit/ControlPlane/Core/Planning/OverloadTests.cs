@@ -2,6 +2,7 @@ using System.Text.Json;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
@@ -15,7 +16,7 @@ public sealed class OverloadTests
     [Fact]
     public void A_trifle_gets_no_plan()
     {
-        var result = Run(Primaries(72, 69, 69));
+        var result = Run(Primaries(72, 66, 69));
 
         Assert.Null(result.Plan);
         Assert.Equal("No plan lowers the peak of n1 enough to be worth it.", result.Headline);
@@ -37,6 +38,18 @@ public sealed class OverloadTests
 
         Assert.Equal(plans, result.Plan is not null);
         Assert.Equal(!plans, result.Headline == "The overload is too slight to justify a migration.");
+    }
+
+    [Theory]
+    [InlineData(46, false)]
+    [InlineData(43, true)]
+    public void Segments_of_nearly_equal_load_are_not_swapped(double partner, bool swaps)
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3, CpuMillicores = 100, Threshold = 1000 }
+            .With(1, 49, 49).With(2, partner, 20).With(3, partner, 20);
+        var input = cluster.Plan() with { Pinned = new HashSet<SegmentId> { new(3), new(5) } };
+
+        Assert.Equal(swaps, Run(input).Plan is not null);
     }
 
     [Fact]
