@@ -124,7 +124,7 @@ internal sealed class Evaluation
 
         // A measurement is assumed to last an hour, but one just over the limit is mostly noise. The next forecast shows if it lasts.
         var isUnconfirmed = subject.Resource is null && Model.Input.Scores is { Reactive: null } board
-            && board.MeasuredOverloads.Any(overload => overload is { IsUnforeseen: true, IsSlight: true } && overload.Subject == subject.Name);
+            && board.MeasuredOverloads.Any(over => over is { IsUnforeseen: true, IsSlight: true } && over.Subject == subject.Name);
         var hour = Math.Min(steps, Model.Field.StepsBefore(Model.Input.Now.AddHours(1)));
         return Enumerable.Range(0, steps).Any(step => Likely(subject, step) > PlanLimits.Hot * subject.Limit)
             || (!isUnconfirmed && Enumerable.Range(0, hour).Average(sums[subject.Index].Mean) > subject.Limit);
