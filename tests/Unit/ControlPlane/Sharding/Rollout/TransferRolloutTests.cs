@@ -136,6 +136,25 @@ public sealed class TransferRolloutTests : IDisposable
         Assert.Empty((await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default))!.TransfersUnderWay);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_transfer_that_finished_after_the_last_scores_counts_as_done(bool finished)
+    {
+        // The second half of a swap is needed only once n2 leads both shards.
+        var second = new LeaderTransfer(1, Reports.S2, Reports.N2, Reports.N1, 200, "hot");
+        var swap = new Plan(Planner.Reactive, plan.MadeAt, plan.Epoch, "swap", [], plan.Preconditions, [second]);
+        var stored = await world.ProposeAsync(swap);
+        await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, Reports.Load(2, 1000, 0, 180_000)), default);
+        await world.Intake.AcceptAsync(Reports.Report(Reports.N2, 1, TestClock.Start, Reports.Load(3, 1000, 0, 200_000)), default);
+        await world.Scores.RefreshAsync(default);
+
+        ShowLed(named: finished, leads: finished);
+
+        Assert.Equal(finished, await world.Check.ObjectionAsync(stored, second.Number, default) is null);
+    }
+
     private sealed record PastTransferOf(ShardId Shard, NodeId From, NodeId To);
 
     private static PastTransferOf Of(PastTransfer t) => new(t.Shard, t.From, t.To);
