@@ -47,10 +47,13 @@ internal sealed partial class RedisFleetDriver(
 
     private async Task WorkAsync(CancellationToken stopping)
     {
-        var (period, loadPolled) = (TimeSpan.FromMilliseconds(options.PollMs), (long?)null);
+        var (period, loadPolled, loadTook) = (TimeSpan.FromMilliseconds(options.PollMs), (long?)null, TimeSpan.Zero);
+
+        // A saturated server makes a load poll take seconds. The moves that relieve it get at least as much time.
+        TimeSpan LoadPeriod() => MovePace() is not null && 2 * loadTook > period ? 2 * loadTook : period;
         while (true)
         {
-            var isLoadDue = loadPolled is not { } at || time.GetElapsedTime(at) >= 0.98 * period;
+            var isLoadDue = loadPolled is not { } at || time.GetElapsedTime(at) >= 0.98 * LoadPeriod();
             loadPolled = isLoadDue ? time.GetTimestamp() : loadPolled;
             var goesOn = false;
             try
@@ -63,7 +66,9 @@ internal sealed partial class RedisFleetDriver(
             }
 
             LogAlerts();
-            var untilLoad = period - time.GetElapsedTime(loadPolled!.Value);
+            var sinceLoad = time.GetElapsedTime(loadPolled!.Value);
+            loadTook = isLoadDue ? sinceLoad : loadTook;
+            var untilLoad = LoadPeriod() - sinceLoad;
             var tick = MovePace() * Math.Max(1, fleet.State.Nodes.Count / 12.0) ?? untilLoad;
             await WaitAsync(goesOn ? TimeSpan.Zero : tick < untilLoad ? tick : untilLoad, stopping);
         }

@@ -24,7 +24,7 @@ public sealed class ManagedServiceTests
     public async Task Behind_a_proxy_that_hides_the_CPU_the_load_is_unknown_and_not_zero()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
-        using FilteringProxy a = new(cluster.A), b = new(cluster.B), c = new(cluster.C);
+        using ServerProxy a = new(cluster.A, isManaged: true), b = new(cluster.B, isManaged: true), c = new(cluster.C, isManaged: true);
         await using var steering = await Steering.StartAsync(cluster, options => (options.Seeds, options.Map) =
             (a.Name, $"{cluster.A.Name}={a.Name},{cluster.B.Name}={b.Name},{cluster.C.Name}={c.Name}"));
         var first = steering.State.AnsweredAt;

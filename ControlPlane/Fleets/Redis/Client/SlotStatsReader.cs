@@ -18,7 +18,10 @@ internal sealed record SlotReading(SlotStats Stats, ImmutableArray<SlotCounters>
 /// <summary>Reads the counters of a server's slots in pieces. One reply for 5,000 slots would stall its clients for 4 ms.</summary>
 internal static class SlotStatsReader
 {
-    private const int SlotsPerPiece = 256;
+    private const int SlotsPerPiece = 256, MostSlotsPerPiece = 2048;
+
+    /// <summary>Up to this round trip a piece has its usual size. Beyond it, a piece grows in proportion and takes 2 % of it.</summary>
+    private static readonly TimeSpan QuickRoundTrip = TimeSpan.FromMilliseconds(10);
 
     /// <param name="stats">What the last probe found. The setting and the right can have changed since.</param>
     /// <param name="owned">The slots of the server's shard.</param>
@@ -32,10 +35,12 @@ internal static class SlotStatsReader
         }
 
         var slots = ImmutableArray.CreateBuilder<SlotCounters>(owned.Count);
-        foreach (var piece in Pieces(owned))
+        var roundTrip = TimeSpan.Zero;
+        foreach (var piece in Pieces(owned, () => roundTrip))
         {
-            var at = time.GetUtcNow();
+            var (at, sent) = (time.GetUtcNow(), time.GetTimestamp());
             var (reply, error) = await server.AskAsync("CLUSTER", "SLOT-STATS", "SLOTSRANGE", piece.First, piece.Last).OrErrorAsync();
+            roundTrip = time.GetElapsedTime(sent);
             if (reply is null)
             {
                 return !error!.IsRefusal ? throw error
@@ -58,10 +63,24 @@ internal static class SlotStatsReader
     }
 
     /// <summary>Ranges with a bounded number of owned slots. They cover all slots, so slots that have just arrived are read too.</summary>
-    public static IEnumerable<SlotRange> Pieces(SlotSet owned)
+    /// <param name="roundTrip">That of the previous piece. On a saturated server each piece waits for all of its clients.</param>
+    public static IEnumerable<SlotRange> Pieces(SlotSet owned, Func<TimeSpan> roundTrip)
     {
-        var starts = owned.Slots.Where((_, i) => i > 0 && i % SlotsPerPiece == 0).Prepend(0).ToList();
-        return starts.Zip(starts.Skip(1).Append(Slot.Count), (first, next) => new SlotRange(first, next - 1));
+        int Size() => (int)Math.Clamp(SlotsPerPiece * (roundTrip() / QuickRoundTrip), SlotsPerPiece, MostSlotsPerPiece);
+
+        var (first, left) = (0, Size());
+        foreach (var slot in owned.Slots)
+        {
+            if (left == 0)
+            {
+                yield return new SlotRange(first, slot - 1);
+                (first, left) = (slot, Size());
+            }
+
+            left--;
+        }
+
+        yield return new SlotRange(first, Slot.Count - 1);
     }
 
     private static async Task<ImmutableArray<SlotCounters>?> CountKeysAsync(ServerConnection server, SlotSet owned)

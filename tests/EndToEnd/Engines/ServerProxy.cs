@@ -5,19 +5,25 @@ using System.Text.RegularExpressions;
 
 namespace ShardConsole.EndToEnd.Engines;
 
-/// <summary>Stands before a server like a managed service's proxy: it blocks commands, and hides the CPU time in INFO.</summary>
-internal sealed partial class FilteringProxy : IDisposable
+/// <summary>Stands before a server, and makes it look slow or managed.</summary>
+internal sealed partial class ServerProxy : IDisposable
 {
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource closing = new();
+    private readonly bool isManaged;
 
-    public FilteringProxy(EngineServer server)
+    /// <param name="isManaged">Blocks commands, and hides the CPU time in INFO, as a managed service's proxy does.</param>
+    public ServerProxy(EngineServer server, bool isManaged = false)
     {
+        this.isManaged = isManaged;
         listener.Start();
         _ = AcceptAsync(server.Port, closing.Token);
     }
 
     public string Name => $"{listener.LocalEndpoint}";
+
+    /// <summary>How long each batch of commands is held, as by a server that serves all other clients first.</summary>
+    public TimeSpan Delay { get; set; }
 
     public void Dispose()
     {
@@ -27,26 +33,30 @@ internal sealed partial class FilteringProxy : IDisposable
     }
 
     // Each replacement keeps its length, so the protocol stays intact.
-    private static async Task PumpAsync(Stream from, Stream to, Func<string, string> change, CancellationToken cancellation)
+    private async Task PumpAsync(Stream from, Stream to, bool isReply, CancellationToken cancellation)
     {
         var (buffer, text) = (new byte[1 << 20], "");
         while (await from.ReadAsync(buffer, cancellation) is > 0 and var count)
         {
             text += Encoding.Latin1.GetString(buffer, 0, count);
             var whole = text.LastIndexOf('\n') + 1;
-            await to.WriteAsync(Encoding.Latin1.GetBytes(change(text[..whole])), cancellation);
+            var passed = !isManaged ? text[..whole]
+                : isReply ? Hidden().Replace(text[..whole], m => new('x', m.Length))
+                : Blocked().Replace(text[..whole], m => new('X', m.Length));
+            await Task.Delay(isReply ? TimeSpan.Zero : Delay, TimeProvider.System, cancellation);
+            await to.WriteAsync(Encoding.Latin1.GetBytes(passed), cancellation);
             text = text[whole..];
         }
     }
 
-    private static async Task ServeAsync(TcpClient client, int port, CancellationToken cancellation)
+    private async Task ServeAsync(TcpClient client, int port, CancellationToken cancellation)
     {
         using (client)
         using (var server = new TcpClient("127.0.0.1", port))
         {
             await Task.WhenAny(
-                PumpAsync(client.GetStream(), server.GetStream(), text => Blocked().Replace(text, m => new('X', m.Length)), cancellation),
-                PumpAsync(server.GetStream(), client.GetStream(), text => Hidden().Replace(text, m => new('x', m.Length)), cancellation));
+                PumpAsync(client.GetStream(), server.GetStream(), isReply: false, cancellation),
+                PumpAsync(server.GetStream(), client.GetStream(), isReply: true, cancellation));
         }
     }
 
