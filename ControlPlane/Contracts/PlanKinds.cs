@@ -9,6 +9,9 @@ internal static class PlanKinds
     /// <summary>The plan adds or removes servers.</summary>
     public const string Resize = "resize";
 
+    /// <summary>An operator chose the segments and their target.</summary>
+    public const string Manual = "manual";
+
     /// <summary>Purpose of a membership plan that reverts another plan.</summary>
     public const string Revert = "revert";
 
