@@ -172,18 +172,3 @@ internal interface IRolloutDesk
     /// <summary>Changes the limits of all migrations. One change after the other: <paramref name="change"/> gets what the one before has left, and answers null where that is not what its caller has looked at: "changed".</summary>
     Task<Outcome> SetLimitsAsync(Func<MigrationLimits, MigrationLimits?> change, string by, CancellationToken cancellation);
 }
-
-/// <summary>Imports of historical query logs.</summary>
-internal interface IImportDesk
-{
-    IReadOnlyList<ImportRow> List();
-
-    /// <summary>Takes the stream (plain or gzip CSV: timestamp,key,op), keeps it beside the data and queues its import. Id of the outcome is the import's.</summary>
-    Task<Outcome> UploadAsync(string fileName, Stream content, ImportSettings settings, string by, CancellationToken cancellation);
-
-    /// <summary>Cancels an import that waits or runs.</summary>
-    Task<Outcome> CancelAsync(long id, string by, CancellationToken cancellation);
-
-    /// <summary>Takes what a done import brought out of the history again.</summary>
-    Task<Outcome> TakeBackAsync(long id, string by, CancellationToken cancellation);
-}

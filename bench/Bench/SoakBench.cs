@@ -34,19 +34,19 @@ internal static partial class SoakBench
         Part[] parts =
         [
             new("rare", clusters, "EndToEnd", ["-explicit", "on", .. OfClass("RarePathTests")], [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_CLUSTERS", clusters)]),
-            new("season", 2, "Unit", ["-explicit", "on", .. OfClass("SeasonTests")], [("SHARDCONSOLE_TEST_SEED", seed)]),
+            new("season", 2, "Unit.ControlPlane", ["-explicit", "on", .. OfClass("SeasonTests")], [("SHARDCONSOLE_TEST_SEED", seed)]),
             new("fsync", fsyncs, "EndToEnd", OfClass("FsyncKillTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_FSYNCS", fsyncs), ("SHARDCONSOLE_SOAK_FIRST", first)]),
             new("phases", rounds, "EndToEnd", OfClass("KillSampleTests"), [("SHARDCONSOLE_TEST_SEED", seed), ("SHARDCONSOLE_SOAK_ROUNDS", rounds)]),
             new("upgrade", 3, "EndToEnd", ["-explicit", "on", .. OfClass("UpgradeTests")], []),
             // Without enumeration the runner does not see the trait of a single row.
-            .. new[] { "Unit", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
-            new("loop", loops, "Unit", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
-            new("loop", loops / 5, "Unit", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
+            .. new[] { "Unit.NodeAgent", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
+            new("loop", loops, "Unit.ControlPlane", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
+            new("loop", loops / 5, "Unit.ControlPlane", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
             .. Profiles.Select(p => new Part("seeds", seeds, "Simulation", ["--seeds", $"{seed}..{seed + seeds - 1}", "--thresholds", "drawn", "--profile", p], [])),
             new("seeds", seeds, "Simulation", ["-method", "*.Fresh_seeds_of_all_profiles_hold"], [("SIM_SEED", seed), ("SIM_COUNT", seeds)]),
-            new("matrices", 1, "Unit", ["-trait", "Soak=Matrix"], [("SHARDCONSOLE_SOAK_FULL", 1)]),
+            .. new[] { "Unit.Core", "Unit.NodeAgent" }.Select(suite => new Part("matrices", 1, suite, ["-trait", "Soak=Matrix"], [("SHARDCONSOLE_SOAK_FULL", 1)])),
         ];
         var failed = 0;
         var cases = 0L;

@@ -74,7 +74,7 @@ internal static partial class ErrorAnswers
     private static string Known(string type, IServiceProvider services)
     {
         var options = services.GetRequiredService<IOptions<JsonOptions>>().Value.SerializerOptions;
-        return typeof(ErrorAnswers).Assembly.GetType(type) is { } body ? $"; the valid fields are {string.Join(", ", options.GetTypeInfo(body).Properties.Select(p => p.Name))}" : "";
+        return OwnAssemblies.FindType(type) is { } body ? $"; the valid fields are {string.Join(", ", options.GetTypeInfo(body).Properties.Select(p => p.Name))}" : "";
     }
 
     private static IResult OfStatus(int status, HttpContext context) => status switch

@@ -49,8 +49,7 @@ internal static class OpenApiSetup
         generator.MapType<NodeId>(() => new OpenApiSchema { Type = JsonSchemaType.String, Description = "A node id of 16 hexadecimal digits, or empty for none." });
         generator.OperationFilter<OperationDetails>();
         generator.DocumentFilter<BodyExamples>();
-        var comments = Path.Combine(AppContext.BaseDirectory, "ShardConsole.ControlPlane.xml");
-        if (File.Exists(comments))
+        foreach (var comments in Directory.GetFiles(AppContext.BaseDirectory, "ShardConsole.ControlPlane*.xml"))
         {
             generator.IncludeXmlComments(comments);
         }

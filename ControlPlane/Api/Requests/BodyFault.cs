@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Reflection;
 using System.Text.Json;
 
 namespace ShardConsole.ControlPlane.Api.Requests;
@@ -8,8 +7,6 @@ namespace ShardConsole.ControlPlane.Api.Requests;
 /// <param name="Field">The field of the body, also where the fault is deeper in it.</param>
 internal sealed record BodyFault(string Field, string Problem)
 {
-    private static readonly Assembly Own = typeof(BodyFault).Assembly;
-
     /// <summary>The first fault of a body; null where it has none.</summary>
     public static BodyFault? In(object body) =>
         (from property in body.GetType().GetProperties()
@@ -32,6 +29,6 @@ internal sealed record BodyFault(string Field, string Problem)
         string text => InText(text),
         null => null,
         IEnumerable entries => entries.Cast<object?>().Select(e => e is null ? "The list must not contain null." : Of(e)).FirstOrDefault(p => p is not null),
-        _ => value.GetType().Assembly == Own ? In(value)?.Problem : null,
+        _ => OwnAssemblies.All.Contains(value.GetType().Assembly) ? In(value)?.Problem : null,
     };
 }

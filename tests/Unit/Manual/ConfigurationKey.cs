@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using ShardConsole.ControlPlane.Api;
 using ShardConsole.ControlPlane.Hosting;
 
 namespace ShardConsole.Unit.Manual;
@@ -20,7 +21,8 @@ internal sealed partial record ConfigurationKey(
     private static List<ConfigurationKey> Read()
     {
         var assembly = typeof(HostSettings).Assembly;
-        var summaries = XDocument.Load(Path.ChangeExtension(assembly.Location, ".xml")).Descendants("member")
+        var summaries = OwnAssemblies.All
+            .SelectMany(own => XDocument.Load(Path.ChangeExtension(own.Location, ".xml")).Descendants("member"))
             .ToLookup(member => (string?)member.Attribute("name"), member => Text(member.Element("summary")));
         var flags = CommandLine.Create(TextWriter.Null).Options;
         return

@@ -7,7 +7,7 @@ namespace ShardConsole.Unit.Support;
 internal static class TestClock
 {
     /// <summary>A whole hour.</summary>
-    public static readonly DateTimeOffset Start = new(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
+    public static readonly DateTimeOffset Start = WatchedTime.Origin;
 
     public static FakeTimeProvider Real() => new(Start);
 

@@ -6,11 +6,14 @@ namespace ShardConsole.Unit.Support;
 /// <summary>Time that passes as far as somebody waits for it, so that a test needs not guess when a service waits.</summary>
 internal sealed class WatchedTime : FakeTimeProvider
 {
+    /// <summary>A whole hour.</summary>
+    public static readonly DateTimeOffset Origin = new(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
+
     private readonly Channel<TimeSpan> waits = Channel.CreateUnbounded<TimeSpan>();
     private TimeSpan setBy;
 
     public WatchedTime()
-        : base(TestClock.Start)
+        : base(Origin)
     {
     }
 

@@ -45,7 +45,8 @@ public sealed class LayerTests
     };
 
     private static readonly Dictionary<string, List<(string From, string To)>> References = Layers.Keys.ToDictionary(
-        program => program, program => TypeReferences.In(Path.Combine(AppContext.BaseDirectory, $"ShardConsole.{program}.dll")));
+        program => program,
+        program => Directory.GetFiles(AppContext.BaseDirectory, $"ShardConsole.{program}*.dll").SelectMany(TypeReferences.In).ToList());
 
     public static TheoryData<string> Programs => [.. Layers.Keys];
 

@@ -1,7 +1,7 @@
+using Microsoft.Extensions.Time.Testing;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
-using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Load;
 
@@ -10,7 +10,7 @@ public sealed class ExpectedLoadTests
     [Fact]
     public void What_was_said_last_counts_until_nobody_has_said_anything_for_a_while()
     {
-        var time = TestClock.Real();
+        var time = new FakeTimeProvider();
         var expected = new ExpectedLoad(new LoadOptions { OutlookMs = 1000 }, time);
         Assert.Equal(0, expected.Of(new ShardId(1)));
 

@@ -1,6 +1,4 @@
-using Microsoft.EntityFrameworkCore;
 using ShardConsole.NodeAgent.Store;
-using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
 
@@ -17,16 +15,5 @@ public sealed class FullSyncTests
         NodeStore.Configure(database, new StoreOptions { Folder = folder.Path });
 
         Assert.Equal("1", database.Execute("PRAGMA fullfsync"));
-    }
-
-    [Fact]
-    public async Task The_control_planes_database_uses_fullfsync()
-    {
-        using var database = new TestDatabase();
-        await using var db = database.CreateDbContext();
-
-        var values = await db.Database.SqlQueryRaw<int>("PRAGMA fullfsync").ToListAsync(TestContext.Current.CancellationToken);
-
-        Assert.Equal([1], values);
     }
 }

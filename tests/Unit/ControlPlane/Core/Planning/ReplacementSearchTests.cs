@@ -6,7 +6,7 @@ using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
-using static ShardConsole.Unit.ControlPlane.Sharding.Members.MemberWorld;
+using static ShardConsole.Unit.Support.ZonedCluster;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
@@ -164,7 +164,7 @@ public sealed class ReplacementSearchTests
     {
         var state = Of(zones, founders: 3, shards: 3);
         return new ReplacementInput(
-            state.Map, [.. state.Nodes.Select(n => new MemberLoad(n.Member, !dead.Contains((int)n.Id.Value), null))], N(leaving), cause, $"n{leaving} {(cause == ReplacementCause.Dead ? "is dead" : "is to be empty")}");
+            state.Map, [.. state.Members.Select(n => new MemberLoad(n, !dead.Contains((int)n.Id.Value), null))], N(leaving), cause, $"n{leaving} {(cause == ReplacementCause.Dead ? "is dead" : "is to be empty")}");
     }
 
     private static ReplacementResult Loaded(ScoreBoard board, ReplacementCause cause, int[] dead) => ReplacementSearch.Run(new ReplacementInput(

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.Shared.Cluster;
@@ -18,14 +17,7 @@ internal static class MemberWorld
     /// <param name="founders">So many of the first members hold the shards.</param>
     public static FleetState Of(string[] zones, int founders, int shards = 12, int replicas = 3)
     {
-        var members = zones.Select((z, i) => new Member(N(i + 1), $"n{i + 1}", z, new NodeCapacity(500, 1 << 30, 0, 0), new NodeAddresses("127.0.0.1", 1, 2, 3, 4))).ToImmutableArray();
-        var map = new ShardMap
-        {
-            Epoch = 1,
-            Owners = [.. Enumerable.Range(0, 64).Select(i => S((i % shards) + 1))],
-            Shards = [.. Enumerable.Range(0, shards).Select(i => new ShardInfo(
-                S(i + 1), [.. Enumerable.Range(0, replicas).Select(r => N(((i + r) % founders) + 1)).Order()], N((i % founders) + 1)))],
-        };
+        var (members, map) = ZonedCluster.Of(zones, founders, shards, replicas);
         var heard = members.ToDictionary(m => m.Id, m => new Heard(TestClock.Start, "1", new NodeStatus(1, 1, new NodeUse(0, 0, 0, 0), 0, N(1), false, [], []), []));
         return FleetSnapshot.Build(
             new ClusterState("c-1", map, 1, members, MigrationLimits.Default, false, "", N(1)) { MetaReplicas = [N(1), N(2), N(3)] }, heard, [], TestClock.Start, TimeSpan.FromSeconds(5));

@@ -3,7 +3,7 @@ using ShardConsole.NodeAgent.Membership;
 using ShardConsole.NodeAgent.Membership.Core;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Unit.ControlPlane.Load.Intake;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Platform.Primitives;
 
@@ -16,7 +16,7 @@ internal sealed class Alone : IMembership
         remove { }
     }
 
-    public MembershipView View { get; } = new(Reports.N1, FrozenDictionary<NodeId, MemberView>.Empty, 0);
+    public MembershipView View { get; } = new(TwoNodes.N1, FrozenDictionary<NodeId, MemberView>.Empty, 0);
 
     public string? Trouble => null;
 

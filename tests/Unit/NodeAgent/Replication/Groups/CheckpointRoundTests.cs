@@ -6,11 +6,11 @@ using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.NodeAgent.Platform.Primitives;
 using ShardConsole.Unit.NodeAgent.Redis.Routing;
 using ShardConsole.Unit.NodeAgent.State.Machines;
 using ShardConsole.Unit.NodeAgent.Store;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 
@@ -33,7 +33,7 @@ public sealed class CheckpointRoundTests : IDisposable
         store = folder.Open();
         loop = new RaftLoop(options, new Nowhere(), batches, TimeProvider.System, _ => { });
         var core = new RaftCore(new RaftOptions { Id = 1, Random = new Random(1) }, log, 1);
-        replica = new ShardReplica(machine, core, log, default, loop, new ShardServices(options, new ClusterKnowledge(Reports.N1, new Alone()), store, null!, new FakeLoad(), null!, TimeProvider.System, long.MaxValue));
+        replica = new ShardReplica(machine, core, log, default, loop, new ShardServices(options, new ClusterKnowledge(TwoNodes.N1, new Alone()), store, null!, new FakeLoad(), null!, TimeProvider.System, long.MaxValue));
         machine.RestoreGroup(1, 0);
         var written = new Entry(1, 2, EntryKind.Normal, MachineScript.Command(MachineScript.Segment, "k", new string('a', Bytes)));
         StoreFolder.MustCommit(store, b =>
@@ -280,7 +280,7 @@ public sealed class CheckpointRoundTests : IDisposable
     private MetaReplica Meta(GroupLog held, ReadOnlyMemory<byte> record)
     {
         var core = new RaftCore(new RaftOptions { Id = 1, Random = new Random(1) }, held, held.Snapshot.Index);
-        var knowledge = new ClusterKnowledge(Reports.N1, new Alone());
+        var knowledge = new ClusterKnowledge(TwoNodes.N1, new Alone());
         var services = new ShardServices(options, knowledge, store, null!, new FakeLoad(), null!, TimeProvider.System, 0);
         return new MetaReplica(new MetaMachine(), core, held, record, loop, services);
     }

@@ -3,10 +3,10 @@ using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
-using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.NodeAgent.Platform.Primitives;
 using ShardConsole.Unit.NodeAgent.Redis.Routing;
 using ShardConsole.Unit.NodeAgent.State.Machines;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 
@@ -27,7 +27,7 @@ public sealed class HandOverTests : IDisposable
         machine.RestoreGroup(1, 0);
         replica = new ShardReplica(
             machine, core, log, default, loop,
-            new ShardServices(options, new ClusterKnowledge(Reports.N1, new Alone()), null!, null!, new FakeLoad(), null!, TimeProvider.System, long.MaxValue));
+            new ShardServices(options, new ClusterKnowledge(TwoNodes.N1, new Alone()), null!, null!, new FakeLoad(), null!, TimeProvider.System, long.MaxValue));
         core.Campaign(0);
         Work();
         Step(new VoteResponse(2, 1, core.Term, false), 0);

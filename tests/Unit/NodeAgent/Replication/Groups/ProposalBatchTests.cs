@@ -3,10 +3,10 @@ using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.NodeAgent.Platform.Primitives;
 using ShardConsole.Unit.NodeAgent.Redis.Routing;
 using ShardConsole.Unit.NodeAgent.State.Machines;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 
@@ -33,7 +33,7 @@ public sealed class ProposalBatchTests : IDisposable, IBatchWaiter
         loop = new RaftLoop(options, null!, null!, TimeProvider.System, _ => { });
         var machine = MachineScript.NewMachine(owned: true);
         machine.RestoreGroup(1, 0);
-        var knowledge = new ClusterKnowledge(Reports.N1, new Alone());
+        var knowledge = new ClusterKnowledge(TwoNodes.N1, new Alone());
         var services = new ShardServices(options, knowledge, null!, null!, new FakeLoad(), null!, TimeProvider.System, 0)
         {
             Memory = memory,

@@ -4,10 +4,10 @@ using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
-using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.NodeAgent.Platform.Primitives;
 using ShardConsole.Unit.NodeAgent.Redis.Routing;
 using ShardConsole.Unit.NodeAgent.State.Machines;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 
@@ -29,7 +29,7 @@ public sealed class SegmentHoldsTests : IDisposable
         core = new RaftCore(new RaftOptions { Id = 1, Random = new Random(1), PreVote = false, RestartGuard = false }, log, 1);
         loop = new RaftLoop(options, null!, null!, TimeProvider.System, _ => { });
         replica = new ShardReplica(machine, core, log, default, loop, new ShardServices(
-            options, new ClusterKnowledge(Reports.N1, new Alone()), null!, null!, new FakeLoad(), null!, TimeProvider.System, 0));
+            options, new ClusterKnowledge(TwoNodes.N1, new Alone()), null!, null!, new FakeLoad(), null!, TimeProvider.System, 0));
         core.Campaign(0);
         Settle();
         Receive(new VoteResponse(2, 1, core.Term, false));

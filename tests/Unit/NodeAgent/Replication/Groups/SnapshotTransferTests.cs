@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Microsoft.Extensions.Time.Testing;
 using ShardConsole.NodeAgent.Platform.Peers;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Replication.Groups;
@@ -12,7 +13,7 @@ namespace ShardConsole.Unit.NodeAgent.Replication.Groups;
 public sealed class SnapshotTransferTests : IDisposable
 {
     private static readonly NodeId Sender = new(2);
-    private readonly PeerHub hub = new(new NodeId(1), new byte[32], new PeerOptions(), _ => null, TestClock.Real());
+    private readonly PeerHub hub = new(new NodeId(1), new byte[32], new PeerOptions(), _ => null, new FakeTimeProvider());
     private readonly LoopGroup group = LoopGroup.Of(1, new RaftLoopOptions(), 1, 2, 3);
     private readonly SnapshotOptions options = new() { WindowBytes = 10 };
 
@@ -80,7 +81,7 @@ public sealed class SnapshotTransferTests : IDisposable
     public void A_copy_that_is_too_large_for_this_node_is_refused_and_the_operator_hears_what_to_do()
     {
         var log = new SaidLog<PeerHub>();
-        using var heard = new PeerHub(new NodeId(1), new byte[32], new PeerOptions(), _ => null, TestClock.Real(), log: log);
+        using var heard = new PeerHub(new NodeId(1), new byte[32], new PeerOptions(), _ => null, new FakeTimeProvider(), log: log);
         var receiver = new SnapshotReceiver(heard, new SnapshotOptions { MaxStagedBytes = 10 });
         Receive(receiver, 9, new SentPiece(0, SnapshotPieceKind.Segment, new SegmentId(4), 7, new byte[6]));
         Assert.Empty(log.Sentences);

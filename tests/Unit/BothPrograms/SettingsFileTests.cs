@@ -8,7 +8,7 @@ using ShardConsole.Shared.Startup;
 using ShardConsole.Unit.Manual;
 using ShardConsole.Unit.Tidy;
 
-namespace ShardConsole.Unit.ControlPlane.Hosting;
+namespace ShardConsole.Unit.BothPrograms;
 
 /// <summary>Both programs read the same appsettings.json.</summary>
 public sealed class SettingsFileTests : IDisposable

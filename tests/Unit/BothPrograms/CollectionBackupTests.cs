@@ -7,11 +7,12 @@ using ShardConsole.NodeAgent.Replication.Groups;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.NodeAgent.State.Tables.Collections;
 using ShardConsole.Shared.Backup;
+using ShardConsole.Unit.ControlPlane.Backup;
 using ShardConsole.Unit.NodeAgent.Redis.Differential;
 using ShardConsole.Unit.NodeAgent.State.Machines;
 using StackExchange.Redis;
 
-namespace ShardConsole.Unit.ControlPlane.Backup;
+namespace ShardConsole.Unit.BothPrograms;
 
 /// <summary>Collections of every type, from a shard's snapshot through a backup file into Redis.</summary>
 public sealed class CollectionBackupTests
