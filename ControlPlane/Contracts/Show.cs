@@ -47,6 +47,9 @@ internal static class Show
     /// <summary>Exactly two decimals, for figures that are compared with each other: "1.75", "0.40".</summary>
     public static string Ratio(double value) => double.IsFinite(value) ? value.ToString("0.00", CultureInfo.InvariantCulture) : Nothing;
 
+    /// <summary>A multiple: "5.46×". A shard's load is one of its threshold, so that it cannot be read as a node's utilisation.</summary>
+    public static string Times(double ratio) => double.IsFinite(ratio) ? Number(ratio) + "×" : Nothing;
+
     /// <summary>A rate with k or M: "96 k ops/s".</summary>
     public static string Rate(double value, string unit)
     {
