@@ -13,7 +13,7 @@ internal static class PlanPhrases
     public static string? Label(PlanSummary plan) => plan.Purpose switch
     {
         PlanKinds.Membership => "fill or drain",
-        PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or Planner.Reactive => plan.Purpose,
+        PlanKinds.Resize or PlanKinds.Revert or PlanKinds.CoLocate or PlanKinds.Manual or Planner.Reactive => plan.Purpose,
         SteeringPlanner.Kind => "leader balancing",
         RebalancePlanner.Kind => "low priority",
         _ => null,
@@ -33,7 +33,9 @@ internal static class PlanPhrases
     /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
     public static string? Remaining(PlanSummary plan)
     {
-        var spots = plan.HotSpots.Where(s => s.Remains).OrderByDescending(s => s.After / s.Limit).ToList();
+        // What a manual plan raises is among its warnings.
+        var spots = plan.HotSpots.Where(s => s.Remains && !(plan.Purpose == PlanKinds.Manual && s.After > s.Before))
+            .OrderByDescending(s => s.After / s.Limit).ToList();
         var returning = plan.Reverts is null ? [] : spots.FindAll(s => s.After > s.Before);
         var named = returning.Count > 0 ? returning : spots;
         var list = string.Join(", ", named.Take(MaxNames).Select(Excess)) + (named.Count > MaxNames ? " and others" : "");

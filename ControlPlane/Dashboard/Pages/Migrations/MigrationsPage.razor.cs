@@ -188,7 +188,7 @@ public sealed partial class MigrationsPage
                     _ => "The targets discard their partial copies, and the sources keep serving. Completed moves stay.",
                 }] },
             { x => x.Clients, "None." },
-            { x => x.Undo, change == MoveChange.Pause ? "Resume all." : change == MoveChange.Resume ? "Pause all." : Terms.Say("Move the segments with a new plan.") },
+            { x => x.Undo, change == MoveChange.Pause ? "Resume all." : change == MoveChange.Resume ? "Pause all." : "Use “Move to…” on the Plans page." },
             { x => x.Call, MoveAction.Of(first).First(a => a.Change == change).Call(first) },
             { x => x.Do, async reason =>
                 {

@@ -113,6 +113,11 @@ internal static class AutoApply
 
     private static string? WhyNot(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now)
     {
+        if (facts.Kind == PlanKinds.Manual)
+        {
+            return "no policy approves a manual plan";
+        }
+
         if (facts.Moves == 0)
         {
             return "the plan has no moves";
