@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.SignalR;
+using Microsoft.Extensions.Options;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
@@ -6,7 +7,8 @@ namespace ShardConsole.ControlPlane.Api.Live;
 
 /// <summary>Pushes to the hub what has changed: once per change, at most once per <see cref="ApiOptions.PushMs"/>; changes that come meanwhile are merged.</summary>
 internal sealed partial class ClusterFeed(
-    IClusterQueries queries, IPlanDesk plans, IHubContext<ClusterHub> hub, ApiOptions options, TimeProvider time, ILogger<ClusterFeed> log) : BackgroundService
+    IClusterQueries queries, IPlanDesk plans, IHubContext<ClusterHub> hub, IOptions<JsonHubProtocolOptions> json, ApiOptions options,
+    TimeProvider time, ILogger<ClusterFeed> log) : BackgroundService
 {
     /// <summary>Topic and event: the number of the push.</summary>
     public const string Changed = "changed";
@@ -22,8 +24,9 @@ internal sealed partial class ClusterFeed(
 
     // Due from the beginning: what has changed before anybody listened here is in the first push.
     private readonly SemaphoreSlim due = new(1, 1);
-    private Dictionary<ulong, MigrationRow> seenMigrations = [];
-    private Dictionary<string, PlanSummary> seenPlans = [];
+    private readonly ChangeTracker<ClusterSummary> seenSummary = new(json.Value.PayloadSerializerOptions, WithoutClock);
+    private readonly ChangeTracker<MigrationRow> seenMigrations = new(json.Value.PayloadSerializerOptions, WithoutClock);
+    private readonly ChangeTracker<PlanSummary> seenPlans = new(json.Value.PayloadSerializerOptions, WithoutEstimates);
     private long sequence;
 
     /// <summary>Number of the newest push; 0 before the first.</summary>
@@ -37,19 +40,18 @@ internal sealed partial class ClusterFeed(
     {
         var number = Interlocked.Increment(ref sequence);
         await hub.Clients.Group(Changed).SendAsync(Changed, number, cancellation);
-        await hub.Clients.Group(Summary).SendAsync(Summary, queries.Summary(), cancellation);
-        var migrations = queries.Migrations().ToDictionary(m => m.Status.Id);
-        var moved = migrations.Values.Where(m => !seenMigrations.TryGetValue(m.Status.Id, out var old) || !Same(old, m)).OrderBy(m => m.Status.Id).ToList();
-        seenMigrations = migrations;
+        if (seenSummary.Update([queries.Summary()]) is [var summary])
+        {
+            await hub.Clients.Group(Summary).SendAsync(Summary, summary, cancellation);
+        }
+
+        var moved = seenMigrations.Update(queries.Migrations().OrderBy(m => m.Status.Id));
         if (moved.Count > 0)
         {
             await hub.Clients.Group(Migrations).SendAsync(Migrations, moved, cancellation);
         }
 
-        var listed = (await plans.ListAsync(cancellation)).ToDictionary(p => p.Id);
-        var changed = listed.Values.Where(p => !seenPlans.TryGetValue(p.Id, out var old) || !IsSame(old, p)).OrderBy(p => p.MadeAt).ToList();
-        seenPlans = listed;
-        foreach (var plan in changed)
+        foreach (var plan in seenPlans.Update(await plans.ListAsync(cancellation)).OrderBy(p => p.MadeAt))
         {
             await hub.Clients.Group(Plan).SendAsync(Plan, plan, cancellation);
         }
@@ -93,10 +95,6 @@ internal sealed partial class ClusterFeed(
         }
     }
 
-    // The log of a migration is an array that each answer of the cluster makes anew, so its length stands for it: it only grows.
-    private static bool Same(MigrationRow one, MigrationRow other) =>
-        one.Status.Log.Length == other.Status.Log.Length && one with { Status = one.Status with { Log = [] } } == other with { Status = other.Status with { Log = [] } };
-
     private void OnChanged()
     {
         try
@@ -109,9 +107,23 @@ internal sealed partial class ClusterFeed(
         }
     }
 
-    // A record compares its lists by reference.
-    private static bool IsSame(PlanSummary one, PlanSummary other) =>
-        one with { HotSpots = other.HotSpots, Warnings = other.Warnings } == other && one.HotSpots.SequenceEqual(other.HotSpots);
+    private static ClusterSummary WithoutClock(ClusterSummary summary) => summary with { Now = default };
+
+    // A migration without a log reports the present as its start.
+    private static MigrationRow WithoutClock(MigrationRow row) =>
+        row with { StartedAt = default, GossipAgeSeconds = row.GossipAgeSeconds is null ? null : 0 };
+
+    // These are recomputed from the latest load every two seconds, while the plan itself stays the same.
+    private static PlanSummary WithoutEstimates(PlanSummary plan) => plan with
+    {
+        ReassessedAt = null,
+        BalanceBefore = 0,
+        BalanceAfter = 0,
+        MinutesOverBefore = 0,
+        MinutesOverAfter = 0,
+        PeakAfter = null,
+        HotSpots = [],
+    };
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Pushing an update to the hub failed; the next update will include it")]
     private static partial void Failed(ILogger logger, Exception exception);

@@ -10,7 +10,7 @@ namespace ShardConsole.ControlPlane.Api.Live;
 /// <para>A client invokes <c>Subscribe(["changed", "summary", …])</c> and then receives, at most four times a second and only when something has changed:</para>
 /// <list type="bullet">
 /// <item><c>changed</c>: a number that rises with every push. Fetch over REST what you show; a number that did not rise by one says that pushes were merged or missed, which loses nothing.</item>
-/// <item><c>summary</c>: the body of GET /api/v1/cluster.</item>
+/// <item><c>summary</c>: the body of GET /api/v1/cluster, when more than its time has changed.</item>
 /// <item><c>migrations</c>: an array, the migrations that changed since the last push, each as in GET /api/v1/migrations/{id}.</item>
 /// <item><c>plan</c>: one plan that is new or has changed, as in GET /api/v1/plans. One event per plan.</item>
 /// </list>

@@ -1,8 +1,11 @@
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Options;
 using ShardConsole.ControlPlane.Api;
+using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Live;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
@@ -13,9 +16,15 @@ public sealed class ClusterFeedTests : IDisposable
     private readonly PlanWorld world = new();
     private readonly RecordingHub hub = new();
     private readonly ClusterFeed feed;
+    private Func<ClusterSummary, ClusterSummary> shape = summary => summary;
 
-    public ClusterFeedTests() =>
-        feed = new ClusterFeed(new FakeCluster(world.Fleet), world.Desk, hub, new ApiOptions(), world.Real, NullLogger<ClusterFeed>.Instance);
+    public ClusterFeedTests()
+    {
+        var json = Options.Create(new JsonHubProtocolOptions());
+        ApiJson.Configure(json.Value.PayloadSerializerOptions);
+        var cluster = new FakeCluster(world.Fleet) { Shape = summary => shape(summary) };
+        feed = new ClusterFeed(cluster, world.Desk, hub, json, new ApiOptions(), world.Real, NullLogger<ClusterFeed>.Instance);
+    }
 
     public void Dispose() => world.Dispose();
 
@@ -28,12 +37,42 @@ public sealed class ClusterFeedTests : IDisposable
         world.Fleet.Show(plan, 2, MigrationPhase.Preparing);
 
         Assert.Equal(["changed 1", "summary", "migrations 1001,1002", $"plan {plan.Hash}"], await PushAsync());
-        Assert.Equal(["changed 2", "summary"], await PushAsync());
+        Assert.Equal(["changed 2"], await PushAsync());
         world.Fleet.Show(plan, 2, MigrationPhase.Shadowing);
-        Assert.Equal(["changed 3", "summary", "migrations 1002"], await PushAsync());
+        Assert.Equal(["changed 3", "migrations 1002"], await PushAsync());
         await world.Desk.RejectAsync(plan.Hash, null, "ann", "no", default);
-        Assert.Equal(["changed 4", "summary", $"plan {plan.Hash}"], await PushAsync());
+        Assert.Equal(["changed 4", $"plan {plan.Hash}"], await PushAsync());
         Assert.Equal(4, feed.Sequence);
+    }
+
+    [Fact]
+    public async Task A_summary_is_sent_for_a_changed_alert_but_not_for_the_time()
+    {
+        var (seconds, alert) = (0, "Disk full");
+        shape = summary => summary with { Now = summary.Now.AddSeconds(++seconds), Alerts = [new FleetAlert(alert, "")] };
+
+        Assert.Equal(["changed 1", "summary"], await PushAsync());
+        Assert.Equal(["changed 2"], await PushAsync());
+        alert = "Clock skew";
+        Assert.Equal(["changed 3", "summary"], await PushAsync());
+        alert = "Disk full";
+        Assert.Equal(["changed 4", "summary"], await PushAsync());
+    }
+
+    [Fact]
+    public async Task A_plan_is_sent_for_a_changed_finding_but_not_for_a_new_estimate()
+    {
+        var (plan, now) = (await world.ProposeAsync(PlanWorld.Of("one", 2)), world.Clock.GetUtcNow());
+        var finding = new PlanFinding(FindingKind.Overload, SubjectKind.Node, "n1", FindingResource.Cpu, now, now, 0.7, 0.9, 0.6, default);
+        await PushAsync();
+
+        await world.Plans.UpdateFindingsAsync(plan.Id, f => f with { Causes = [finding] }, null, default);
+        Assert.Equal(["changed 2", $"plan {plan.Id}"], await PushAsync());
+        Assert.Equal(["changed 3"], await PushAsync());
+        await world.Plans.UpdateFindingsAsync(plan.Id, f => f with { ReassessedAt = now, BalanceAfter = 1.07 }, null, default);
+        Assert.Equal(["changed 4"], await PushAsync());
+        await world.Plans.UpdateFindingsAsync(plan.Id, f => f with { Causes = [finding with { Subject = "n2" }] }, null, default);
+        Assert.Equal(["changed 5", $"plan {plan.Id}"], await PushAsync());
     }
 
     private async Task<List<string>> PushAsync()
