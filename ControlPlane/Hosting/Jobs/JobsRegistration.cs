@@ -32,6 +32,8 @@ internal static class JobsRegistration
             server.WorkerCount = options.Workers;
             server.SchedulePollingInterval = TimeSpan.FromSeconds(database is null ? 1 : 15);
         });
+        services.AddSingleton(p => ScheduledJob.Forecast(options, p.GetRequiredService<ModelClock>(), p.GetRequiredService<TimeProvider>()))
+            .AddSingleton(p => ScheduledJob.Trim(options, p.GetRequiredService<TimeProvider>()));
         return services.AddHostedService<RecurringJobs>();
     }
 
@@ -39,8 +41,16 @@ internal static class JobsRegistration
     public static IEndpointRouteBuilder MapJobs(this IEndpointRouteBuilder endpoints)
     {
         var console = endpoints.ServiceProvider.GetRequiredService<ControlPlaneOptions>().PathBase.TrimEnd('/') + "/";
-        endpoints.MapHangfireDashboard("/jobs", new DashboardOptions { AppPath = console, Authorization = [], DarkModeEnabled = true, DashboardTitle = "ShardConsole jobs" })
-            .RequireAuthorization(DashboardPolicy);
+        var titles = endpoints.ServiceProvider.GetServices<ScheduledJob>().ToDictionary(job => job.Work.Type, job => job.Title);
+        var dashboard = new DashboardOptions
+        {
+            AppPath = console,
+            Authorization = [],
+            DarkModeEnabled = true,
+            DashboardTitle = "ShardConsole jobs",
+            DisplayNameFunc = (_, job) => titles.GetValueOrDefault(job.Type, job.ToString()),
+        };
+        endpoints.MapHangfireDashboard("/jobs", dashboard).RequireAuthorization(DashboardPolicy);
         return endpoints;
     }
 }

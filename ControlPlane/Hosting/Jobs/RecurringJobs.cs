@@ -8,15 +8,14 @@ using ShardConsole.ControlPlane.Prediction.Forecasts;
 namespace ShardConsole.ControlPlane.Hosting.Jobs;
 
 /// <summary>
-/// Registers the recurring jobs at every start and triggers them on time; Hangfire runs and records them. It also loads the last forecast,
+/// Registers the recurring jobs with Hangfire, and triggers those whose schedule cron cannot express. It also loads the last forecast,
 /// and triggers a new one as soon as the cluster is known, and when the calendar or the model changes.
 /// </summary>
 internal sealed partial class RecurringJobs(
-    IRecurringJobManager recurring, ForecastJob forecast, ForecastStore store, HistoryStore history, JobsOptions options, ModelClock clock,
-    AuditTrail audit, SettingsStore settings, TimeProvider realTime, ILogger<RecurringJobs> log) : BackgroundService
+    IEnumerable<ScheduledJob> jobs, IRecurringJobManager recurring, JobStorage storage, ForecastJob forecast, ForecastStore store,
+    HistoryStore history, JobsOptions options, AuditTrail audit, SettingsStore settings, TimeProvider realTime, ILogger<RecurringJobs> log)
+    : BackgroundService
 {
-    private const string TrimId = "trim";
-
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
@@ -24,19 +23,48 @@ internal sealed partial class RecurringJobs(
     {
         await store.LoadAsync(stopping);
         await forecast.RecallAsync(stopping);
-        recurring.AddOrUpdate<ForecastJob>(JobSchedule.ForecastId, job => job.RunTurnAsync(CancellationToken.None), Cron.Never());
-        recurring.AddOrUpdate<TrimJob>(TrimId, job => job.RunTurnAsync(), Cron.Never());
+        foreach (var job in jobs)
+        {
+            job.Register(recurring);
+        }
+
         if (forecast.Interval != TimeSpan.FromMinutes(options.ForecastMinutes))
         {
             IntervalRaised(log, forecast.Interval.TotalMinutes, options.ForecastMinutes, options.ForecastMinSeconds);
         }
 
-        // The forecast follows the reported time: at the end of a bucket itself, it would still start from the bucket before.
-        var forecasts = new IntervalTimer(forecast.Interval, () => ForecastSchedule.ReportedUntil(clock), clock.Factor, realTime);
-        var trims = new IntervalTimer(TimeSpan.FromMinutes(options.TrimMinutes), realTime.GetUtcNow, 1, realTime);
-        await SteadyWork.TogetherAsync(
-            stopping, FollowInputsAsync, stop => RepeatAsync(JobSchedule.ForecastId, forecasts, stop),
-            stop => RepeatAsync(TrimId, trims, stop));
+        var timers = jobs.Where(job => job.Cron is null)
+            .Select<ScheduledJob, Func<CancellationToken, Task>>(job => stop => RepeatAsync(job.Id, job.Timer, stop));
+        await SteadyWork.TogetherAsync(stopping, [FollowInputsAsync, KeepScheduledAsync, .. timers]);
+    }
+
+    private async Task KeepScheduledAsync(CancellationToken stopping)
+    {
+        using var timer = new PeriodicTimer(TimeSpan.FromMinutes(1), realTime);
+        while (await timer.WaitForNextTickAsync(stopping))
+        {
+            foreach (var job in jobs)
+            {
+                Restore(job);
+            }
+        }
+    }
+
+    private void Restore(ScheduledJob job)
+    {
+        try
+        {
+            if (job.Restore(storage, recurring, realTime.GetUtcNow()))
+            {
+                Restored(log, job.Id);
+            }
+        }
+#pragma warning disable CA1031 // Hangfire reports a lost database by several exceptions that have no common base.
+        catch (Exception e)
+        {
+            NotChecked(log, job.Id, e.GetBaseException().Message);
+        }
+#pragma warning restore CA1031
     }
 
     private async Task FollowInputsAsync(CancellationToken stopping)
@@ -79,6 +107,12 @@ internal sealed partial class RecurringJobs(
             Skipped(log, job, reason);
         }
     }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The {Job} job was deleted or had no run due, and is scheduled again")]
+    private static partial void Restored(ILogger logger, string job);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not check the schedule of the {Job} job ({Reason}); retrying in a minute")]
+    private static partial void NotChecked(ILogger logger, string job, string reason);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "This run of the {Job} job is skipped: {Reason}")]
     private static partial void Skipped(ILogger logger, string job, string reason);

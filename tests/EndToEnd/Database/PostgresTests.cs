@@ -28,6 +28,7 @@ public sealed class PostgresTests
         long Number(string query) => PostgresServer.Execute(url, query) as long? ?? 0;
         Task UntilAsync(string what, Func<bool> holds) => Eventually.TrueAsync(what, () => Task.FromResult(holds()), () => console.Output);
         await UntilAsync("a job has run, and load is stored", () => Number(Jobs) > 0 && Number($"SELECT count(*) {Measured}") > 0);
+        Assert.Equal(2, Number("SELECT count(*) FROM hangfire.set WHERE key = 'recurring-jobs' AND score > 0"));
 
         server.Stop();
         await UntilAsync("the outage is logged", () => console.Output.Contains("The database is unavailable", StringComparison.Ordinal));
