@@ -49,7 +49,7 @@ internal sealed record PlanSummary(
     /// <summary>What the planner found, the main one first, one for each cause. The reason is written from them.</summary>
     public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
 
-    /// <summary>What was unknown about its servers when it was made.</summary>
+    /// <summary>What to know before approving it, such as an unknown memory limit, or an overload that a manual move causes.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>The first sentence of the reason, or all of it.</summary>
@@ -88,7 +88,7 @@ internal sealed record PlanSummary(
     /// <summary>The plan that this one edits, recomputes or reverts.</summary>
     public string? MadeFrom { get; init; }
 
-    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
+    /// <summary>"load"; "reactive", made from what is measured; "rebalance", low priority, for lasting imbalance or split co-access groups; "none", nothing to do; "manual", an operator's own move; "resize", adds or removes servers; "steering": transfers of leadership for the next five minutes; or "membership": for what a member brings or takes away, or to take a plan back. The last two promise nothing about the hours ahead.</summary>
     public string Kind { get; init; } = "load";
 
     /// <summary>"Too small: …" if an overload remained at planning time because of the cluster's size; otherwise null.</summary>
@@ -122,13 +122,14 @@ internal sealed record PlanSummary(
     public IReadOnlyList<PlanHotSpot> HotSpots { get; init; } = [];
 
     /// <summary>Imbalance and time over the limits were predicted for it.</summary>
-    internal bool HasPrediction => IsForLoad || (Reverts is not null && (HotSpots.Count > 0 || double.IsFinite(BalanceBefore)));
+    internal bool HasPrediction => IsForLoad || Kind == PlanKinds.Manual
+        || (Reverts is not null && (HotSpots.Count > 0 || double.IsFinite(BalanceBefore)));
 
     /// <summary>Moves, leader transfers and replica replacements.</summary>
     internal int ActionCount => Moves + Transfers + Replacements;
 
     /// <summary>It promises to bring down what is predicted.</summary>
-    internal bool IsForLoad => Kind is not (PlanKinds.Membership or PlanKinds.Resize or SteeringPlanner.Kind);
+    internal bool IsForLoad => Kind is not (PlanKinds.Membership or PlanKinds.Manual or PlanKinds.Resize or SteeringPlanner.Kind);
 
     /// <summary>What it is for is still to come, and can be held against what would be without it.</summary>
     internal bool IsAhead => IsForLoad && State is (PlanState.Proposed or PlanState.Approved or PlanState.Scheduled);

@@ -127,6 +127,12 @@ internal enum PlanTiming
 /// <summary>Changing plans before they are approved.</summary>
 internal interface IPlanBench
 {
+    /// <summary>Proposes a plan for a manual move.</summary>
+    Task<MoveResult> MoveAsync(MoveRequest request, Actor by, CancellationToken cancellation);
+
+    /// <summary>Checks a manual move and predicts its effect. It stores nothing.</summary>
+    Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation);
+
     /// <summary>Approves the plan for a moment that the cluster's windows or the forecast give. "conflict" where there is no such moment.</summary>
     Task<Outcome> ScheduleAsync(string id, string? etag, PlanTiming when, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation);
 

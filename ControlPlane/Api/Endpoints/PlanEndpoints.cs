@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Mvc;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
@@ -22,7 +23,8 @@ internal static class PlanEndpoints
             .WithDescription("state: a single state (proposed, approved, scheduled, running, done, rejected, stale, expired, halted, failed, nothingToDo) or a group of states (waiting, going, past). " + Paging.Words)
             .Produces<Page<PlanSummary>>().ProducesValidationProblem();
         plans.MapGet("/{id}", GetAsync).WithName("GetPlan").WithSummary("Get a plan with its moves, reasons, rejected moves, effects and history")
-            .WithDescription("id: the plan id, or a unique prefix of at least four characters. The response has an ETag.").Produces<PlanDetail>().ProducesProblem(404);
+            .WithDescription("id: the plan id, or a unique prefix of at least four characters. The response has an ETag.")
+            .Produces<PlanDetail>().Produces(StatusCodes.Status304NotModified).ProducesProblem(404);
         plans.MapGet("/{id}/slots", SlotsAsync).WithName("GetPlanSlots").WithSummary("List a plan's moves as slots with source and target, for use with other tools")
             .WithDescription("Source and target are the shards' current primaries. format=csv returns the same rows as CSV.").Produces<IReadOnlyList<PlanSlotRow>>().ProducesProblem(404);
         plans.MapGet("/{id}/courses", CoursesAsync).WithName("GetPlanCourses").WithSummary("Get load projections with no moves, with reactive moves and with this plan")
@@ -30,8 +32,9 @@ internal static class PlanEndpoints
         var change = plans.MapGroup("").RequireAuthorization(Roles.Operator);
         change.MapPost("", MakeAsync).WithName("MakePlan").WithSummary("Run the planner now; returns the id of the plan, or of the entry that explains why none is needed")
             .WithDescription(AsyncAnswer.Words).Produces<Outcome>(StatusCodes.Status201Created).Produces<OperationView>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(503);
-        Decision(change.MapPost("/{id}/approve", ApproveAsync), "ApprovePlan", "Approve a plan to start immediately or at startAt");
-        Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approve a plan to start later");
+        MoveEndpoints.Map(change);
+        Decision(change.MapPost("/{id}/approve", ApproveAsync), "ApprovePlan", "Approve a proposed or scheduled plan to start now or at startAt");
+        Decision(change.MapPost("/{id}/schedule", ScheduleAsync), "SchedulePlan", "Approve a plan to start later, or change its start");
         Decision(change.MapPost("/{id}/unschedule", UnscheduleAsync), "UnschedulePlan", "Unschedule a plan and return it to the proposed state");
         Decision(change.MapPost("/{id}/reject", RejectAsync), "RejectPlan", "Reject a plan with a reason");
         Decision(change.MapPost("/{id}/stop", StopAsync), "StopPlan", "Stop a running plan: queued moves are skipped, running ones are rolled back and completed ones remain");
@@ -46,9 +49,11 @@ internal static class PlanEndpoints
     }
 
     private static void Decision(RouteHandlerBuilder route, string name, string summary) => route.WithName(name).WithSummary(summary).WithDescription(MatchNote)
-        .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412);
+        .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409).ProducesProblem(412).ProducesProblem(503);
 
-    private static async Task<IResult> ListAsync(string? state, int? offset, int? limit, string? cursor, HttpContext http, IPlanDesk desk, ApiOptions options, CancellationToken cancellation)
+    private static async Task<IResult> ListAsync(
+        [EnumDataType(typeof(PlanState)), AllowedValues("all", "waiting", "going", "past")] string? state, int? offset, int? limit,
+        string? cursor, HttpContext http, IPlanDesk desk, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, "plans", limit, cursor, offset, options.PageRows, options.MaxPageRows);
@@ -173,7 +178,7 @@ internal static class PlanEndpoints
     {
         if (startAt is { } at && queries.Summary().Now is var now && at <= now)
         {
-            check.Add("startAt", $"{at:O} is not in the future (model time is {now:O}). Omit it to start the plan immediately.");
+            check.Add("startAt", $"{at:u} is not in the future (model time is {now:u}). Give a later time, or approve without one.");
         }
     }
 

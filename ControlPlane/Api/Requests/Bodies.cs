@@ -8,6 +8,15 @@ namespace ShardConsole.ControlPlane.Api.Requests;
 /// <param name="Together">Whether to bring the segments together in one shard, regardless of load. Default: false.</param>
 internal sealed record MakePlanBody(IReadOnlyList<int>? Segments, bool? Together = null) : IBody;
 
+/// <summary>A manual move. It takes the union of the four lists, and each slot takes its whole segment along.</summary>
+/// <param name="Tags">Hash tags, with or without their braces.</param>
+/// <param name="To">A shard (s-07), a node's name, a primary's address or id, or "best". Default: "best".</param>
+/// <param name="Pin">Whether to pin the segments once they have moved. Default: false.</param>
+/// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>
+internal sealed record MoveBody(
+    IReadOnlyList<int>? Segments, IReadOnlyList<int>? Slots, IReadOnlyList<string>? Keys, IReadOnlyList<string>? Tags, string? To,
+    bool? Pin, string? Reason) : IBody;
+
 /// <summary>Approves a plan.</summary>
 /// <param name="StartAt">Start time, in model time and in the future. Default: now.</param>
 /// <param name="Reason">Recorded in the audit log; up to 1000 characters.</param>

@@ -42,7 +42,7 @@ internal static class AccessTable
             "DELETE /what-if/{id}", "DELETE /operations/{id}", "POST /operations/{id}/cancel",
             "POST /members", "POST /members/{id}/drain", "DELETE /members/{id}/drain", "POST /members/{id}/leave", "POST /members/{id}/remove", "POST /members/{id}/fill", "POST /members/{id}/plan",
             "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /replicas/{id}/cancel", "POST /integrity/comparisons", "POST /patterns/monitor",
-            "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge"),
+            "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge", "POST /plans/move", "POST /plans/move/preview"),
         .. Of(
             Roles.Administrator, "PUT /policies/{name}", "DELETE /policies/{name}", "PUT /settings", "POST /settings/versions/{version}/undo", "GET /tokens", "POST /tokens", "DELETE /tokens/{id}",
             "POST /integrity/orphans/{id}/drop", "GET /sessions", "DELETE /sessions/{id}", "GET /users", "POST /users", "PATCH /users/{id}", "DELETE /users/{id}", "POST /users/{id}/password-reset",

@@ -16,6 +16,7 @@ internal static class OperatorCommands
         ExplainCommand.Create(host),
         CapacityCommand.Create(host),
         PlanCommands.Create(host),
+        MoveCommand.Create(host),
         MigrationCommands.Create(host),
         DrainCommand.Create(host),
         HaltCommands.Halt(host),

@@ -33,12 +33,26 @@ internal sealed class PlanCommands
     public static Command Create(Func<CommandHost> host) =>
         new PlanCommands().Build(new Verb("plans", "Lists and decides on plans.", host));
 
+    /// <param name="text">The value of --at.</param>
+    public static ScheduleBody ScheduleOf(string text, string? reason) => text switch
+    {
+        "window" => new ScheduleBody(null, reason, "window"),
+        "lowest-load" => new ScheduleBody(null, reason, "trough"),
+        _ when DateTimeOffset.TryParseExact(
+            text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
+            new ScheduleBody(time, reason),
+        _ => throw new StartupException($"--at {text} is not a time such as 2026-03-01T02:00Z, \"window\" or \"lowest-load\"."),
+    };
+
+    public static RemoteException NotExecuted(string why) =>
+        new(ExitCodes.Unsupported, $"ShardConsole does not execute plans in this cluster. {why}");
+
     private Command Build(Verb verb)
     {
         verb.Add("list", "Lists plans, the newest first.", ListAsync).With(state, limit);
         wait.AddTo(verb.Add("show", "Shows a plan with its actions and its history.", ShowAsync).With(id));
-        wait.AddTo(verb.Add("approve", "Approves a plan, which starts now.", ApproveAsync).With(id, optionalReason));
-        wait.AddTo(verb.Add("schedule", "Approves a plan for a later start.", ScheduleAsync).With(id, at, optionalReason));
+        wait.AddTo(verb.Add("approve", "Starts a proposed or scheduled plan now.", ApproveAsync).With(id, optionalReason));
+        wait.AddTo(verb.Add("schedule", "Approves a plan for a later start, or retimes it.", ScheduleAsync).With(id, at, optionalReason));
         verb.Add("reject", "Rejects a plan.", RejectAsync).With(id, requiredReason);
         verb.Add("accept-fewer-copies", "Lets a plan move slots to primaries with fewer replicas.", AcceptAsync).With(id, requiredReason);
         verb.Add("acknowledge", "Acknowledges that a plan missed its promise, so that policies act again.", AcknowledgeAsync)
@@ -60,7 +74,7 @@ internal sealed class PlanCommands
         var plan = await run.GetAsync(PathOf(run));
         if (wait.IsRequested(run.Parsed))
         {
-            return await run.WaitAsync(wait, () => PollAsync(run));
+            return await run.WaitAsync(wait, () => PollAsync(run, PathOf(run)));
         }
 
         run.Print.Result(plan, () => PlanViews.Detail(run.Print, plan.Read<PlanDetail>()));
@@ -70,19 +84,8 @@ internal sealed class PlanCommands
     private Task<int> ApproveAsync(Invocation run) =>
         StartAsync(run, "approve", new ApproveBody(null, run.Parsed.GetValue(optionalReason)));
 
-    private Task<int> ScheduleAsync(Invocation run)
-    {
-        var (text, reason) = (run.Parsed.GetRequiredValue(at), run.Parsed.GetValue(optionalReason));
-        return StartAsync(run, "schedule", text switch
-        {
-            "window" => new ScheduleBody(null, reason, "window"),
-            "lowest-load" => new ScheduleBody(null, reason, "trough"),
-            _ when DateTimeOffset.TryParseExact(
-                text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
-                new ScheduleBody(time, reason),
-            _ => throw new StartupException($"--at {text} is not a time such as 2026-03-01T02:00Z, \"window\" or \"lowest-load\"."),
-        });
-    }
+    private Task<int> ScheduleAsync(Invocation run) =>
+        StartAsync(run, "schedule", ScheduleOf(run.Parsed.GetRequiredValue(at), run.Parsed.GetValue(optionalReason)));
 
     private async Task<int> RejectAsync(Invocation run) =>
         run.Report(await run.PostAsync($"{PathOf(run)}/reject", new ReasonBody(run.Parsed.GetValue(requiredReason))));
@@ -98,13 +101,13 @@ internal sealed class PlanCommands
         var path = PathOf(run);
         if (await AdviceOnlyAsync(run) is { } why && (await run.GetAsync(path)).Read<PlanDetail>().Summary.Resize is null)
         {
-            throw new RemoteException(ExitCodes.Unsupported, $"ShardConsole does not execute plans in this cluster. {why}");
+            throw NotExecuted(why);
         }
 
-        return await run.ReportOrWaitAsync(await run.PostAsync($"{path}/{action}", body), wait, () => PollAsync(run));
+        return await run.ReportOrWaitAsync(await run.PostAsync($"{path}/{action}", body), wait, () => PollAsync(run, path));
     }
 
-    private static async Task<string?> AdviceOnlyAsync(Invocation run)
+    public static async Task<string?> AdviceOnlyAsync(Invocation run)
     {
         try
         {
@@ -117,9 +120,9 @@ internal sealed class PlanCommands
         }
     }
 
-    private async Task<WaitState> PollAsync(Invocation run)
+    public static async Task<WaitState> PollAsync(Invocation run, string path)
     {
-        var json = await run.GetAsync(PathOf(run));
+        var json = await run.GetAsync(path);
         var plan = json.Read<PlanDetail>();
         var item = PlanViews.Progress(plan.Summary);
         int? exitCode = plan.Summary.State switch

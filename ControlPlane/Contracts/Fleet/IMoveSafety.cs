@@ -11,6 +11,9 @@ internal interface IMoveSafety
     /// <summary>Why moves between these shards would lower the redundancy of slots; null if none would.</summary>
     FewerCopies? FewerCopiesOf(string planHash, IEnumerable<(ShardId From, ShardId To)> moves);
 
+    /// <summary>Why a check would refuse any move between two shards, with the remedy; null if none would.</summary>
+    string? WhyRefused(ShardId from, ShardId to);
+
     /// <summary>Lets the moves of one plan lower redundancy.</summary>
     Task<FleetAnswer> AcceptFewerCopiesAsync(string planHash, CancellationToken cancellation);
 }

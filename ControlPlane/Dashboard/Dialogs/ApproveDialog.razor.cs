@@ -18,6 +18,7 @@ public sealed partial class ApproveDialog : IDisposable
     private string comment = "";
     private readonly Deed deed = new();
     private bool changed;
+    private bool isRetiming;
     private MigrationLimits? limits;
 
     /// <summary>Hash of the plan, or its short name.</summary>
@@ -25,7 +26,7 @@ public sealed partial class ApproveDialog : IDisposable
     [EditorRequired]
     public string PlanId { get; set; } = "";
 
-    /// <summary>When it starts; null: as the plan suggests, or at once where it suggests nothing.</summary>
+    /// <summary>When it starts; null: as the plan suggests, or at once if it suggests nothing or is scheduled.</summary>
     [Parameter]
     public DateTimeOffset? StartAt { get; set; }
 
@@ -51,9 +52,9 @@ public sealed partial class ApproveDialog : IDisposable
     private MigrationLimits Limits => Queries.Summary().Limits;
 
     // What was refused because it is decided, or no longer holds, is not asked about again.
-    private bool Closed => deed.IsBusy || (changed && plan?.Summary.State != PlanState.Proposed);
+    private bool Closed => deed.IsBusy || (changed && plan?.Summary.State != (isRetiming ? PlanState.Scheduled : PlanState.Proposed));
 
-    private DateTimeOffset? Schedule => StartAt ?? (plan?.Summary.StartAt > now ? plan.Summary.StartAt : null);
+    private DateTimeOffset? Schedule => StartAt ?? (!isRetiming && plan?.Summary.StartAt > now ? plan.Summary.StartAt : null);
 
     /// <summary>When the last move begins, where the plan is carried out in its own time and that is later than its start.</summary>
     private DateTimeOffset? LastStart => Schedule is { } at && at == plan!.Summary.StartAt && plan.Moves.Max(m => m.BeginsAt) is { } last && last - at >= TimeSpan.FromMinutes(1) ? last : null;
@@ -67,6 +68,7 @@ public sealed partial class ApproveDialog : IDisposable
     {
         Queries.Changed += OnChanged;
         await LoadAsync();
+        isRetiming = plan?.Summary.State == PlanState.Scheduled;
     }
 
     /// <summary>Stops following.</summary>
@@ -103,13 +105,20 @@ public sealed partial class ApproveDialog : IDisposable
     {
         var done = await deed.DoAsync(async () =>
         {
+            // A suggested start that has passed means "as soon as possible". A chosen one does not.
+            if (at <= Queries.Summary().Now && at != plan!.Summary.StartAt)
+            {
+                return "That time has passed. Choose a later one, or start the plan now.";
+            }
+
             var outcome = await Plans.ApproveAsync(plan!.Summary.Id, plan.Etag, at, By, comment.Trim(), CancellationToken.None);
-            changed = outcome.Code is "changed" or "conflict" or "stale";
+            changed = outcome.Code is "changed" or "conflict" or "stale" && !(isRetiming && outcome.Code == "conflict");
             return outcome.Done ? null : outcome.Detail;
         });
         if (done)
         {
-            Dialog.Close(DialogResult.Ok(at is null ? "Approved" : "Scheduled"));
+            var verb = at is null ? "Approved" : "Scheduled";
+            Dialog.Close(DialogResult.Ok(plan!.Summary is { FourEyes: not null, RequestedBy: null } ? "Requested approval of" : verb));
         }
         else if (deed.Failure is not null)
         {

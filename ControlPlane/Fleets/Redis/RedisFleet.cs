@@ -148,6 +148,13 @@ internal sealed class RedisFleet(
         ? new FewerCopies(reason, now.Ledger.Record.FewerCopiesAccepted.Contains(planHash)) : null;
 
     /// <inheritdoc/>
+    public string? WhyRefused(ShardId from, ShardId to) =>
+        known is { View: var view }
+        && (view.Find(from), view.Find(to)) is ({ Primary.Now: not null } source, { Primary.Now: not null } target)
+            ? MoveChecks.WhyRefused(new PairCase(view.Topology, Policy, source, target))
+            : null;
+
+    /// <inheritdoc/>
     public Task<FleetAnswer> AcceptFewerCopiesAsync(string planHash, CancellationToken cancellation) =>
         SetAsync(record => record with { FewerCopiesAccepted = [.. record.FewerCopiesAccepted.Union([planHash]).TakeLast(MostOverrides)] });
 

@@ -24,7 +24,7 @@ internal sealed class CurrentFindings(ScoreKeeper scores, SettingsStore settings
     public PlanFindings Of(Plan plan, PlanFindings stored)
     {
         // An urgent plan rests on the served load, which no page shows.
-        if (plan.Kind is not (Planner.Predictive or RebalancePlanner.Kind) || stored.Basis is { IsUrgent: true }
+        if (plan.Kind is not (Planner.Predictive or RebalancePlanner.Kind or PlanKinds.Manual) || stored.Basis is { IsUrgent: true }
             || stored.Doubts is { IsLoadGuessed: true } || scores.Newest is not { Reactive: null } board)
         {
             return stored;

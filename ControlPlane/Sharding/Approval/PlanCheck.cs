@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -14,8 +15,13 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>Whether a kept plan still holds, with the cluster as it is now.</summary>
-internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, IScalingStatus? scaling = null)
+internal sealed class PlanCheck(
+    IFleet fleet, ScoreKeeper scores, PlanningInputs inputs, SettingsStore settings, IScalingStatus? scaling = null,
+    TermsSource? terms = null)
 {
+    public static readonly Outcome NotMeasured = new(
+        "unavailable", "The size of the data or the target's free memory has not been reported yet. Try again in a few seconds.");
+
     private (string Plan, int Left, ScoreBoard? Scores, IReadOnlyDictionary<int, Objection> Found) looked = ("", 0, null, new Dictionary<int, Objection>());
 
     /// <summary>The failed preconditions in words; empty when the plan holds.</summary>
@@ -48,14 +54,30 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
         // Without a forecast the current load says nothing about the peaks that a predictive plan was made for.
         var peaks = board is not null && (board.Reactive is null || plan.Plan.Kind != Planner.Predictive) ? PlanPreconditionCheck.ShardPeaks(board, [.. MovedSince(board), .. underWay]) : new Dictionary<ShardId, double>();
         var begun = plan.Moves.Where(m => m.MigrationId != 0 || m.StartedAt is not null || m.Outcome is not null).Select(m => m.Number).ToHashSet();
-        return
+
+        // A drain cannot wait for a manual plan.
+        var reserved = plan.Plan.Kind is PlanKinds.Manual or PlanKinds.Membership ? [] : await inputs.ReservationsAsync(cancellation);
+        List<string> failures =
         [
-            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, inputs.ConstraintsOf(null)).Select(f => Named(f, state)),
-            .. board is not null && plan.Plan.Kind != PlanKinds.Membership ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
+            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, [.. inputs.ConstraintsOf(null), .. reserved])
+                .Select(f => Named(f, state)),
+            .. board is not null && plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual)
+                ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],
             .. plan.Plan.Moves.Where(m => !begun.Contains(m.Number)).Select(m => PlanSlots.WhyChanged(plan.Plan, plan.Findings.Slots, m.Number, state)).OfType<string>(),
             .. fleet.Capabilities.HasPrimaries ? PlanSlots.LastSlots(plan.Plan, state) : [],
         ];
+        if (plan.IsManual && failures.Count == 0 && await inputs.ManualFactsAsync(plan.Id, terms?.Current, cancellation) is { } facts
+            && new ManualRules(facts).WhyNot(plan.Plan) is { } refusal)
+        {
+            failures.Add(refusal.Detail.TrimEnd('.'));
+        }
+
+        return failures;
     }
+
+    /// <summary>Whether a manual plan has to wait, as after a restart, because it is unknown if its data fits on the target.</summary>
+    public bool AwaitsMeasurement(StoredPlan plan) =>
+        plan is { IsManual: true, State: PlanState.Proposed or PlanState.Approved or PlanState.Scheduled } && !inputs.IsMeasured(plan.Plan);
 
     /// <summary>Updates a plan's findings with the time over the limits that it would still save; null before the cluster was measured.</summary>
     public async Task<Func<PlanFindings, PlanFindings>?> ReassessAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
@@ -83,7 +105,8 @@ internal sealed class PlanCheck(IFleet fleet, ScoreKeeper scores, PlanningInputs
     public async Task<Objection?> ObjectionAsync(StoredPlan plan, int number, CancellationToken cancellation)
     {
         var isScaleIn = plan.Findings is { PartOf: not null, Basis.IsDrain: true };
-        if ((plan.Plan.Kind is PlanKinds.Membership or SteeringPlanner.Kind && !isScaleIn) || scores.Current is not { } board)
+        if ((plan.Plan.Kind is PlanKinds.Membership or PlanKinds.Manual or SteeringPlanner.Kind && !isScaleIn)
+            || scores.Current is not { } board)
         {
             return null;
         }

@@ -2,6 +2,8 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
@@ -12,8 +14,10 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <summary>What a person, a program or a policy may do with plans. The store audits every change of a plan, the settings every change of a policy.</summary>
 internal sealed class PlanDesk(
     PlanStore plans, PlanMaker maker, PlanningInputs inputs, MembershipPlans membership, PlanCheck check, SettingsStore settings, IFleet fleet, ModelClock clock,
-    CurrentFindings? current = null) : IPlanDesk, IPlanBench
+    CurrentFindings? current = null, TermsSource? terms = null) : IPlanDesk, IPlanBench
 {
+    private readonly ManualPlans manual = new(fleet, inputs, plans, settings, terms);
+
     /// <inheritdoc/>
     public async Task<IReadOnlyList<PlanSummary>> ListAsync(CancellationToken cancellation) =>
         [.. (await plans.ListAsync(cancellation)).Select(p => PlanViews.Summary(current?.Of(p) ?? p, fleet.State, settings.Now, clock.GetUtcNow()))];
@@ -42,6 +46,14 @@ internal sealed class PlanDesk(
             : await membership.GatherAsync(input, segments, by, cancellation);
 
     /// <inheritdoc/>
+    public Task<MoveResult> MoveAsync(MoveRequest request, Actor by, CancellationToken cancellation) =>
+        manual.MakeAsync(request, by, cancellation);
+
+    /// <inheritdoc/>
+    public Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation) =>
+        manual.MakeAsync(request, null, cancellation);
+
+    /// <inheritdoc/>
     public async Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
         StartLimit.Problem(startAt, clock.GetUtcNow(), $"{startAt:u}") is { } problem
             ? new Outcome("invalid", $"startAt: {problem}")
@@ -62,40 +74,100 @@ internal sealed class PlanDesk(
         }
 
         var now = clock.GetUtcNow();
-        var failures = await check.FailuresAsync(plan, cancellation);
-        if (plan.State == PlanState.Proposed && failures.Count > 0)
+        var start = startAt is null || (inItsTime && startAt < now) ? now : startAt.Value;
+        var hasLaterActions = plan.Plan.Moves.Any(m => m.StartAt > now) || plan.Plan.Transfers.Any(t => t.StartAt > now);
+        var to = start > now || (inItsTime && hasLaterActions) ? PlanState.Scheduled : PlanState.Approved;
+        if (!PlanStates.MayFollow(plan.State, to))
+        {
+            return await ConflictAsync(plan, to, cancellation);
+        }
+
+        // A node that is down is a reason to postpone a plan, so a new time needs no check. The plan is checked when it starts.
+        var wasScheduled = plan.State == PlanState.Scheduled;
+        var obstacle = wasScheduled && start > now ? null : await WhyInvalidAsync(plan, now, cancellation);
+        if ((obstacle ?? await RequireSecondPersonAsync(plan, by, reason, now, cancellation)) is { } outcome)
+        {
+            return outcome;
+        }
+
+        if (wasScheduled)
+        {
+            reason = $"start changed from {plan.StartAt:u} to {(start > now ? start : now):u}{(reason.Length > 0 ? $": {reason}" : "")}";
+        }
+
+        if (!await plans.ChangeAsync(plan, to, now, by.Name, reason, start, cancellation))
+        {
+            return await ConflictAsync(plan, to, cancellation);
+        }
+
+        var done = to == PlanState.Scheduled ? $"Scheduled plan {plan.Id[..4]} for {start:u}." : $"Approved plan {plan.Id[..4]}.";
+        var late = $" The plan is overdue at its start: the overload was predicted for {plan.Findings.CrossesAt:u}.";
+        return new Outcome(null, plan.IsOverdue(start) ? done + late : done, plan.Id);
+    }
+
+    // A proposed plan that fails its preconditions becomes stale. A scheduled one keeps its time, by which they may hold again.
+    private async Task<Outcome?> WhyInvalidAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (check.AwaitsMeasurement(plan))
+        {
+            return PlanCheck.NotMeasured;
+        }
+
+        var name = plan.Id[..4];
+        if (await check.FailuresAsync(plan, cancellation) is { Count: > 0 } failures)
         {
             var drift = string.Join("; ", failures);
+            if (plan.State == PlanState.Scheduled)
+            {
+                return new Outcome("conflict", $"Plan {name} cannot start now: {drift}. It stays scheduled for {plan.StartAt:u}.", plan.Id);
+            }
+
             await plans.ChangeAsync(plan, PlanState.Stale, now, "precondition check", drift, null, cancellation);
-            return new Outcome("stale", $"Plan {plan.Id[..4]} is no longer valid: {drift}. Recompute it, or make a new plan.", plan.Id);
+            return new Outcome("stale", $"Plan {name} is no longer valid: {drift}. Recompute it, or make a new plan.", plan.Id);
         }
 
-        if (plan.State == PlanState.Proposed && MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan) is { Accepted: false } loss)
+        if (MoveGuard.FewerCopiesOf(fleet, plan.Id, plan.Plan) is { Accepted: false } loss)
         {
-            return new Outcome("fewer-copies", $"Plan {plan.Id[..4]} would lower the redundancy of slots. {loss.Reason} Fix that first, "
-                + $"or accept it on the plan's page or with: shardconsole plans accept-fewer-copies {plan.Id[..4]} --reason TEXT", plan.Id);
+            return new Outcome("fewer-copies", $"Plan {name} would lower the redundancy of slots. {loss.Reason} Fix that first, "
+                + $"or accept it on the plan's page or with: shardconsole plans accept-fewer-copies {name} --reason TEXT", plan.Id);
         }
 
-        if (plan.State == PlanState.Proposed && AutoApply.WhyFourEyes(FourEyesRules.For(settings.Now.Values, by.Person), plan.Facts) is { } why)
+        return null;
+    }
+
+    // Null if this person may decide. Under two-person approval, the first person's decision is only stored as a request.
+    private async Task<Outcome?> RequireSecondPersonAsync(
+        StoredPlan plan, Actor by, string reason, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (AutoApply.WhyFourEyes(FourEyesRules.For(settings.Now.Values, by.Person), plan.Facts) is not { } why)
         {
-            if (plan.RequestedBy is null)
-            {
-                return await plans.RequestAsync(plan, by, reason, now, cancellation)
-                    ? new Outcome(null, $"Requested approval of plan {plan.Id[..4]} by a second person ({why}).", plan.Id)
-                    : new Outcome("changed", $"Plan {plan.Id[..4]} has changed. Reload it and try again.", plan.Id);
-            }
-
-            if (PersonName.Same(plan.RequestedBy, by.Person))
-            {
-                return new Outcome("second-person", $"Plan {plan.Id[..4]} needs two-person approval ({why}). {by.Person} requested it, so another person must approve it.", plan.Id);
-            }
+            return null;
         }
 
-        startAt = inItsTime && startAt < now ? now : startAt;
-        var to = startAt > now || (inItsTime && (plan.Plan.Moves.Any(m => m.StartAt > now) || plan.Plan.Transfers.Any(t => t.StartAt > now))) ? PlanState.Scheduled : PlanState.Approved;
-        var late = plan.IsOverdue(startAt ?? now) ? $" The plan is overdue at its start: the overload was predicted for {plan.Findings.CrossesAt:u}." : "";
-        return !await plans.ChangeAsync(plan, to, now, by.Name, reason, startAt ?? now, cancellation) ? await ConflictAsync(plan, to, cancellation)
-            : new Outcome(null, to == PlanState.Scheduled ? $"Scheduled plan {plan.Id[..4]} for {startAt:u}.{late}" : $"Approved plan {plan.Id[..4]}.{late}", plan.Id);
+        var name = plan.Id[..4];
+        if (plan.RequestedBy is null)
+        {
+            return await plans.RequestAsync(plan, by, reason, now, cancellation)
+                ? new Outcome(null, $"Requested approval of plan {name} by a second person ({why}).", plan.Id)
+                : new Outcome("changed", $"Plan {name} has changed. Reload it and try again.", plan.Id);
+        }
+
+        var action = plan.State == PlanState.Scheduled ? "change its start" : "approve it";
+        var refusal = $"Plan {name} needs two-person approval ({why}). {by.Person} requested it, so another person must {action}.";
+        return PersonName.Same(plan.RequestedBy, by.Person) ? new Outcome("second-person", refusal, plan.Id) : null;
+    }
+
+    // The planner suggests a start for its own plans. A manual plan has none, and takes the trough of the newest forecast.
+    private async Task<DateTimeOffset?> LowestLoadAsync(StoredPlan plan, DateTimeOffset now, CancellationToken cancellation)
+    {
+        if (!plan.IsManual)
+        {
+            return plan.Findings.SuggestedStart ?? now;
+        }
+
+        return await inputs.InputAsync(settings.Now.Scoring, null, cancellation) is { Scores.Reactive: null } input
+            ? Schedule.Trough(Evaluation.Of(input))
+            : null;
     }
 
     /// <inheritdoc/>
@@ -122,9 +194,13 @@ internal sealed class PlanDesk(
             // Also where it is open already: the plan is that window's, and keeps to it.
             startAt = WindowCalendar.AfterFreeze(settings.Now.Values.Windows, next.Span.Start) is var begun && begun < next.Start ? begun : next.Start;
         }
-        else if (when == PlanTiming.Trough)
+        else if (when == PlanTiming.Trough && await plans.FindAsync(id, cancellation) is { } plan)
         {
-            startAt = await plans.FindAsync(id, cancellation) is { } plan ? plan.Findings.SuggestedStart ?? now : null;
+            startAt = await LowestLoadAsync(plan, now, cancellation);
+            if (startAt is null)
+            {
+                return new Outcome("no-trough", "There is no forecast yet, or a freeze window covers all of it. Give a start time.");
+            }
         }
 
         return await ApproveAsync(id, etag, when == PlanTiming.Now ? null : startAt, when == PlanTiming.Trough, by, reason, cancellation);
@@ -155,16 +231,33 @@ internal sealed class PlanDesk(
         var replacements = plan.Plan.Replacements.Where(r => Stays(r.Number)).ToList();
         var left = Enumerable.Range(1, plan.Plan.ActionCount).Where(n => !Stays(n)).ToList();
         var why = $"Plan {plan.Id[..4]} without move {string.Join(", ", left)}{(reason.Length > 0 ? $": {reason}" : "")}";
-        return left.Count == 0 ? new Outcome("invalid", "drop: name at least one move to remove.")
-            : plan.Plan.Kind != PlanKinds.Membership ? await maker.MakeFromAsync(by, plan, moves, transfers, why.TrimEnd('.') + ".", cancellation)
-            : moves.Count + transfers.Count + replacements.Count > 0 ? await membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation)
-            : new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
+        if (left.Count == 0)
+        {
+            return new Outcome("invalid", "drop: name at least one move to remove.");
+        }
+
+        if (left.Count == plan.Plan.ActionCount)
+        {
+            return new Outcome("invalid", "drop: no move would be left. Reject the plan instead.");
+        }
+
+        return await (plan.Plan.Kind switch
+        {
+            PlanKinds.Manual => manual.EditAsync(plan, moves, why, by, cancellation),
+            PlanKinds.Membership => membership.EditAsync(plan, moves, transfers, replacements, why, by, cancellation),
+            _ => maker.MakeFromAsync(by, plan, moves, transfers, why.TrimEnd('.') + ".", cancellation),
+        });
     }
 
     /// <inheritdoc/>
     public async Task<Outcome> RefreshAsync(string id, Actor by, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
+        if (plan is { IsManual: true })
+        {
+            return await manual.RefreshAsync(plan, by, cancellation);
+        }
+
         return plan is null ? refusal!
             : plan.Plan.Resize is not null || plan.Findings.PartOf is not null
                 ? new Outcome("conflict", $"Plan {plan.Id[..4]} belongs to a resize, and those are recomputed after each forecast.", plan.Id)
@@ -183,6 +276,12 @@ internal sealed class PlanDesk(
     public async Task<Outcome> UndoAsync(string id, Actor by, CancellationToken cancellation)
     {
         var (plan, refusal) = await OpenAsync(id, null, cancellation);
+        if (plan is not null && settings.Now.Values.Constraints.Any(rule => rule.Enabled && rule.Name == MovePins.NameOf(plan.Id)))
+        {
+            return new Outcome(
+                "pinned", $"What plan {plan.Id[..4]} moved is pinned. Remove the constraint “{MovePins.NameOf(plan.Id)}” first.", plan.Id);
+        }
+
         return plan is null ? refusal! : await membership.UndoAsync(plan, by, cancellation);
     }
 
@@ -252,6 +351,6 @@ internal sealed class PlanDesk(
     {
         var plan = await plans.FindAsync(seen.Id, cancellation) ?? seen;
         return plan.State == PlanState.Stale ? new Outcome("stale", $"Plan {plan.Id[..4]} is Stale: {plan.Log[^1].Reason}. Recompute it, or make a new plan.", plan.Id)
-            : new Outcome("conflict", $"Plan {plan.Id[..4]} {(plan.State == to ? $"is already {to}" : PlanStates.MayFollow(plan.State, to) ? "has changed; reload it and try again" : $"is {plan.State} and cannot become {to}")}.", plan.Id);
+            : new Outcome("conflict", $"Plan {plan.Id[..4]} {(plan.State == to && to != PlanState.Scheduled ? $"is already {to}" : PlanStates.MayFollow(plan.State, to) ? "has changed; reload it and try again" : $"is {plan.State} and cannot become {to}")}.", plan.Id);
     }
 }

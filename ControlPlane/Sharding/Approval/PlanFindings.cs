@@ -67,6 +67,12 @@ internal sealed record PlanFindings(
     /// <summary>When the minutes over the limits were last recomputed because the plan was overdue.</summary>
     public DateTimeOffset? ReassessedAt { get; init; }
 
+    /// <summary>What the operator asked for; set exactly in manual plans.</summary>
+    public MoveSelection? Manual { get; init; }
+
+    /// <summary>What it moves is still to be pinned.</summary>
+    public bool IsPinPending { get; init; }
+
     /// <summary>Hash of the plan that this one reverts.</summary>
     public string? Reverts { get; init; }
 

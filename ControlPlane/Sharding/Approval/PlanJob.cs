@@ -23,6 +23,7 @@ internal sealed partial class PlanJob(
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(250);
 
     private readonly RebalanceWatch rebalancing = new(maker, inputs, plans, settings, clock);
+    private readonly MovePins pins = new(plans, settings);
     private PlanSignals? seen;
     private DateTimeOffset? ranAt;
 
@@ -53,6 +54,7 @@ internal sealed partial class PlanJob(
             return;
         }
 
+        await pins.PollAsync(clock.GetUtcNow(), stopping);
         await promises.UpdateAsync(board, stopping);
         var before = seen;
         seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints);
@@ -77,7 +79,8 @@ internal sealed partial class PlanJob(
             return;
         }
 
-        foreach (var waiting in await plans.InAsync([PlanState.Proposed], stopping))
+        // A manual plan is checked when it is approved. The planner could not replace one that a node's restart had made stale.
+        foreach (var waiting in (await plans.InAsync([PlanState.Proposed], stopping)).Where(plan => !plan.IsManual))
         {
             if (await WhyStaleAsync(waiting, stopping) is { Count: > 0 } failures)
             {

@@ -9,7 +9,11 @@ internal static class PlanStates
     {
         [PlanState.Proposed] = [PlanState.Approved, PlanState.Scheduled, PlanState.Rejected, PlanState.Stale, PlanState.Expired],
         [PlanState.Approved] = [PlanState.Running, PlanState.Stale, PlanState.Rejected, PlanState.Failed],
-        [PlanState.Scheduled] = [PlanState.Running, PlanState.Stale, PlanState.Rejected, PlanState.Proposed, PlanState.Expired, PlanState.Failed],
+        [PlanState.Scheduled] =
+        [
+            PlanState.Running, PlanState.Scheduled, PlanState.Approved, PlanState.Stale, PlanState.Rejected, PlanState.Proposed,
+            PlanState.Expired, PlanState.Failed,
+        ],
         [PlanState.Running] = [PlanState.Done, PlanState.Halted, PlanState.Failed],
     };
 

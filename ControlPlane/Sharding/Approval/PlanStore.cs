@@ -59,10 +59,13 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
 
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
-            var row = NewRow(plan.Hash, PlanState.Proposed, plan, fleet is null ? findings : findings.In(fleet.State, plan), by.Name, plan.Reason);
+            var comment = findings.Manual is { Reason.Length: > 0 } manual ? manual.Reason : null;
+            var row = NewRow(plan.Hash, PlanState.Proposed, plan, fleet is null ? findings : findings.In(fleet.State, plan), by.Name, comment ?? plan.Reason);
             row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
             db.Plans.Add(row);
-            entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, findings.ForecastAt is { } made ? $"{plan.Reason} (forecast of {made:u})" : plan.Reason, plan.Hash));
+            var basis = findings.ForecastAt is { } made ? $"forecast of {made:u}" : comment;
+            var detail = basis is null ? plan.Reason : $"{plan.Reason} ({basis})";
+            entries.Add(new AuditEntry(by.Name, "plan-proposed", plan.Hash, detail, plan.Hash));
         }
 
         await audit.SaveWithAsync(db, entries, cancellation);
@@ -89,13 +92,14 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         Tell();
     }
 
-    /// <summary>Adds a step of a resize to its history and to the audit log.</summary>
-    public async Task NoteAsync(string id, DateTimeOffset at, string by, string step, CancellationToken cancellation)
+    /// <summary>Adds a step to a plan's history and to the audit log.</summary>
+    public async Task NoteAsync(
+        string id, DateTimeOffset at, string by, string step, CancellationToken cancellation, string action = "resize-step")
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var state = await db.Plans.Where(p => p.Hash == id).Select(p => p.State).FirstAsync(cancellation);
         db.PlanLog.Add(new PlanLogRow { PlanHash = id, At = at, State = state, By = by, Reason = step });
-        await audit.SaveWithAsync(db, [new AuditEntry(by, "resize-step", id, step, id)], cancellation);
+        await audit.SaveWithAsync(db, [new AuditEntry(by, action, id, step, id)], cancellation);
         Tell();
     }
 
@@ -154,6 +158,19 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
             .Where(p => (p.State == (byte)PlanState.Halted || p.State == (byte)PlanState.Failed) && p.Moves.Any(m => m.Outcome == null)).OrderBy(p => p.MadeAt).ToListAsync(cancellation);
         return rows.ConvertAll(PlanRecord.Read);
+    }
+
+    /// <summary>Plans that have run, whose moves have all ended, and whose segments are still to be pinned.</summary>
+    public async Task<IReadOnlyList<StoredPlan>> AwaitingPinAsync(CancellationToken cancellation)
+    {
+        byte[] hasRun = [(byte)PlanState.Done, (byte)PlanState.Halted, (byte)PlanState.Failed];
+        await using var db = await dbs.CreateDbContextAsync(cancellation);
+
+        // The text match only saves parsing the findings of every past plan.
+        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
+            .Where(p => hasRun.Contains(p.State) && p.Findings.Contains("\"isPinPending\":true") && p.Moves.All(m => m.Outcome != null))
+            .OrderBy(p => p.MadeAt).ToListAsync(cancellation);
+        return [.. rows.Select(PlanRecord.Read).Where(plan => plan.Findings.IsPinPending)];
     }
 
     /// <summary>By hash, or by an unambiguous beginning of at least four digits; null where there is none.</summary>

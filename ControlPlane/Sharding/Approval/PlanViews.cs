@@ -16,6 +16,9 @@ internal static class PlanViews
     {
         var f = plan.Findings;
         var last = plan.Log.FirstOrDefault(l => l.State == plan.State);
+        var comfortZone = settings.Scoring.ComfortZone;
+        var hotNodes = Nodes(f.Nodes.Where(n => n.Before > comfortZone || n.After > comfortZone), fleet);
+        var hotSpots = PlanHotSpots.Of(plan, hotNodes, comfortZone, fleet);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), f.BalanceBefore ?? double.NaN,
@@ -38,17 +41,17 @@ internal static class PlanViews
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
             Sizing = f.Sizing,
-            Warnings = [.. Doubts(plan, fleet)?.Warnings() ?? []],
+            Warnings = [.. plan.IsManual ? ManualText.Warnings(hotSpots) : [], .. Doubts(plan, fleet)?.Warnings() ?? []],
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
-            FourEyes = plan.State == PlanState.Proposed ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
+            FourEyes = plan.State is PlanState.Proposed or PlanState.Scheduled ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
             MovesRolledBack = plan.Moves.Count(m => m.Outcome == MoveOutcome.RolledBack),
             Overdue = plan.IsOverdue(now),
             ReassessedAt = f.ReassessedAt,
             Reverts = plan.Reverts,
             Promise = f.Promise?.Promise,
             Purpose = plan.Reverts is not null ? PlanKinds.Revert : plan.Plan.Kind == PlanKinds.Membership && f.Only is not null ? PlanKinds.CoLocate : plan.Plan.Kind,
-            HotSpots = PlanHotSpots.Of(plan, Nodes(f.Nodes.Where(n => n.Before > settings.Scoring.ComfortZone || n.After > settings.Scoring.ComfortZone), fleet), settings.Scoring.ComfortZone, fleet),
+            HotSpots = hotSpots,
         };
     }
 

@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
@@ -49,7 +50,7 @@ internal sealed class PlanningInputs(
                 .Select(c => c.Group.Shard).ToHashSet(),
             LeadersStay = fleet.Capabilities.HasPrimaries,
             Excluded = state.Draining.ToHashSet(),
-            Constraints = ConstraintsOf(null),
+            Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(cancellation)],
             Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, now, now.AddHours(scoring.HorizonHours)),
             Until = scaling?.GrowthAt is { } growth && growth > now ? growth : DateTimeOffset.MaxValue,
             Only = only?.ToHashSet(),
@@ -65,7 +66,53 @@ internal sealed class PlanningInputs(
         };
     }
 
-    /// <summary>The moves that run, and those that approved plans will start, except low-priority ones.</summary>
+    /// <summary>Null until the cluster was measured.</summary>
+    /// <param name="but">The manual plan that is checked again; null for a new one.</param>
+    public async Task<ManualFacts?> ManualFactsAsync(string? but, ClusterTerms? terms, CancellationToken cancellation)
+    {
+        if (await InputAsync(settings.Now.Scoring, null, cancellation) is not { } input)
+        {
+            return null;
+        }
+
+        var state = fleet.State;
+        var engine = state.AdviceOnly is null ? fleet as IMoveSafety : null;
+        var planned =
+            from plan in await plans.InAsync(PlanStates.Going, cancellation)
+            where plan.Id != but
+            from row in plan.Moves
+            where row.Outcome is null && row.Number <= plan.Plan.Moves.Length
+            select (plan.Plan.Moves[row.Number - 1].Segment, plan.Id);
+        input = input with { Constraints = ConstraintsOf(null), UnderWay = await UnderWayAsync(but, cancellation) };
+        return new ManualFacts(state, input, terms ?? ClusterTerms.OwnNodes)
+        {
+            Planned = planned.ToLookup(move => move.Segment, move => move.Id),
+            EngineRefusal = (source, target) => engine?.WhyRefused(source, target),
+        };
+    }
+
+    /// <summary>Whether the sizes of a plan's segments, and the memory use of its targets, were reported since the start.</summary>
+    public bool IsMeasured(Plan plan)
+    {
+        if (intake.Live is not { } live)
+        {
+            return false;
+        }
+
+        var (state, sizes) = (fleet.State, live.Now(LoadMetric.DataBytes));
+        var targets = plan.Moves.SelectMany(move => state.Map.Find(move.To)?.Replicas ?? []).Distinct();
+        return plan.Moves.All(move => !float.IsNaN(sizes.ElementAtOrDefault(move.Segment.Value)))
+            && targets.All(node => state.Find(node) is not { IsServing: true } || live.UseOf(node) is not null);
+    }
+
+    /// <summary>A pin for each open manual plan, which keeps the planner from moving its segments first.</summary>
+    public async Task<IReadOnlyList<PlanConstraint>> ReservationsAsync(CancellationToken cancellation) =>
+    [
+        .. (await plans.InAsync(PlanStates.Open, cancellation)).Where(plan => plan.IsManual).Select(plan => new PlanConstraint(
+            $"manual plan {plan.Id[..4]}", ConstraintKind.Pin, plan.Plan.Moves.Select(m => m.Segment).ToHashSet(), new HashSet<NodeId>())),
+    ];
+
+    /// <summary>The moves that run, and those that approved plans will start, except low-priority and distant manual ones.</summary>
     /// <param name="but">The plan whose moves are left out.</param>
     public async Task<IReadOnlyList<MoveUnderWay>> UnderWayAsync(string? but, CancellationToken cancellation)
     {
@@ -84,7 +131,19 @@ internal sealed class PlanningInputs(
         .Concat((state.HotKeys ?? []).Select(key => new HotKeyOf(new SegmentId((ushort)key.Segment), key.Key, key.ShareOfSegment)));
 
     private async Task<IEnumerable<StoredPlan>> GoingAsync(CancellationToken cancellation) =>
-        (await plans.InAsync(PlanStates.Going, cancellation)).Where(plan => !plan.IsLowPriority);
+        (await plans.InAsync(PlanStates.Going, cancellation)).Where(plan => !plan.IsLowPriority && !IsDistant(plan));
+
+    // A manual plan may be weeks away. If it counted as done, it would hide the overloads before its start from the planner.
+    private bool IsDistant(StoredPlan plan)
+    {
+        if (plan is not { IsManual: true, State: PlanState.Scheduled } || scores.Newest is not { } board)
+        {
+            return false;
+        }
+
+        var firstOverload = board.Shards.Select(shard => shard.CrossesAt).Concat(board.Nodes.Select(node => node.CrossesAt)).Min();
+        return firstOverload is null || plan.StartAt > firstOverload;
+    }
 
     // A transfer is no longer under way once the map names the new leader.
     private async Task<IReadOnlyList<TransferUnderWay>> TransfersUnderWayAsync(CancellationToken cancellation) =>

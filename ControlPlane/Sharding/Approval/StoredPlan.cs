@@ -16,6 +16,8 @@ internal sealed record StoredPlan(
 
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
+    public bool IsManual => Plan.Kind == PlanKinds.Manual;
+
     /// <summary>The user who approved or scheduled it; null if a policy or a resize did, or if it was not approved.</summary>
     public string? ApprovedByPerson =>
         Findings.PartOf is null && Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By is { } by

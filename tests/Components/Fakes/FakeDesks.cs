@@ -72,6 +72,16 @@ internal sealed class FakeDesks : IPlanDesk, IPlanBench, ICourseDesk, IRolloutDe
     public Task<Outcome> ApproveAsync(string id, string? etag, DateTimeOffset? startAt, Actor by, string reason, CancellationToken cancellation) =>
         Ask($"approve {id[..4]} {etag} {(startAt is null ? "now" : startAt.Value.ToString("HH:mm", System.Globalization.CultureInfo.InvariantCulture))} by {by}: {reason}", id);
 
+    public Func<MoveRequest, MoveResult> Moving { get; set; } = _ => new MoveResult(new Outcome("unavailable", "Not measured."));
+
+    public Task<MoveResult> PreviewMoveAsync(MoveRequest request, CancellationToken cancellation) => Task.FromResult(Moving(request));
+
+    public Task<MoveResult> MoveAsync(MoveRequest request, Actor by, CancellationToken cancellation)
+    {
+        Asked.Add($"move {string.Join(',', request.Segments)} to {request.To}, pin {request.Pin}, by {by}: {request.Reason}");
+        return Task.FromResult(Moving(request));
+    }
+
     public Task<Outcome> RejectAsync(string id, string? etag, string by, string reason, CancellationToken cancellation) => Ask($"reject {id[..4]} {etag} by {by}: {reason}", id);
 
     public Task<Outcome> LeadAsync(ShardId shard, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation) => Ask($"{shard} led by {to} instead of {from}, by {by}: {reason}", "");

@@ -26,7 +26,8 @@ public sealed partial class PlanPage
 
     private DateTimeOffset StartTime => Zone.OfWallClock(startLocal);
 
-    private bool MayChooseStart => CanOperate && plan?.Summary.State == PlanState.Proposed && fleet is { ForecastTimes.Count: > 0 };
+    private bool MayChooseStart => CanOperate && fleet is { ForecastTimes.Count: > 0 }
+        && (plan?.Summary.State == PlanState.Proposed || (scheduling && plan?.Summary.State == PlanState.Scheduled));
 
     // The slider's ends, minutes since 1970: the next whole step, and the last moment that is forecast.
     private (long First, long Last) StartRange =>

@@ -10,7 +10,9 @@ using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.ControlPlane.Dashboard.Layout;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
@@ -89,6 +91,17 @@ public sealed partial class PlanPage
         : plan.Nodes.OrderByDescending(n => Math.Max(n.Before, n.After) > Comfort).ThenByDescending(n => Math.Abs(n.After - n.Before)).Take(MostNodes)).OrderBy(n => n.Name, StringComparer.Ordinal)];
 
     private bool ShowsMemory => plan!.Nodes.Any(n => n.MemoryBefore is not null);
+
+    // Reasons help to decide. Afterwards, a row shows its reason when it is opened.
+    private bool ShowsReasons => !Can.HasPrimaries && !plan!.Summary.State.IsEnded() && plan.Summary.Kind != PlanKinds.Manual;
+
+    private bool IsPinned => Settings.Current().Values.Constraints.Any(c => c.Enabled && c.Name == MovePins.NameOf(plan!.Summary.Id));
+
+    private List<Move> Arrived =>
+    [
+        .. plan!.Moves.Where(m => MoveOutcome.HasMoved(m.Outcome)).Select(m => m.Move)
+            .Where(move => Queries.Map().Owners.ElementAtOrDefault(move.Segment.Value) == move.To),
+    ];
 
     private int SlotCount => plan!.Moves.Sum(m => SlotSet.Parse(m.Slots).Count);
 
@@ -184,8 +197,9 @@ public sealed partial class PlanPage
     private async Task ApproveAsync(DateTimeOffset? at)
     {
         var name = Labels.ShortId(plan!.Summary.Id);
+        var title = plan.Summary.State == PlanState.Scheduled ? $"Start plan {name} now" : $"Approve plan {name}";
         var dialog = await Dialogs.ShowAsync<ApproveDialog>(
-            at is null ? $"Approve plan {name}" : $"Schedule plan {name}", new DialogParameters<ApproveDialog> { { x => x.PlanId, plan.Summary.Id }, { x => x.StartAt, at }, { x => x.By, UserName } },
+            at is null ? title : $"Schedule plan {name}", new DialogParameters<ApproveDialog> { { x => x.PlanId, plan.Summary.Id }, { x => x.StartAt, at }, { x => x.By, UserName } },
             new DialogOptions { CloseOnEscapeKey = true, CloseButton = true, MaxWidth = MaxWidth.Small, FullWidth = true });
         if (await dialog.Result is { Canceled: false, Data: string done })
         {
@@ -253,6 +267,14 @@ public sealed partial class PlanPage
         await ReloadAsync();
     }
 
+    private async Task TogglePinAsync()
+    {
+        var (id, view) = (plan!.Summary.Id, Settings.Current());
+        var done = $"{(IsPinned ? "Unpinned" : "Pinned")} what plan {Labels.ShortId(id)} moved";
+        var outcome = await Settings.SaveAsync(MovePins.With(view.Values, id, IsPinned ? [] : Arrived), view.Etag, UserName, done, Gone);
+        Snackbar.Tell(outcome.Done ? done : outcome.Detail, outcome.Done ? Severity.Normal : Severity.Error);
+    }
+
     private async Task RefreshAsync()
     {
         var s = plan!.Summary;
@@ -310,10 +332,11 @@ public sealed partial class PlanPage
     private async Task ScheduleAsync(PlanTiming timing)
     {
         var s = plan!.Summary;
+        var bound = s.Kind == PlanKinds.Manual ? ", at least an hour from now" : " before the overload";
         var word = timing == PlanTiming.Window ? "next maintenance window" : "time of lowest load";
         var done = await AskAsync(
             $"Schedule plan {Labels.ShortId(s.Id)} for the {word}",
-            [timing == PlanTiming.Window ? "The plan starts when the next maintenance window opens, or now if one is open." : "The plan starts at the lowest forecast load before the overload.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
+            [timing == PlanTiming.Window ? "The plan starts when the next maintenance window opens, or now if one is open." : $"The plan starts at the lowest forecast load{bound}.", $"{Show.Actions(s)}, {Show.Bytes(s.Bytes)}."],
             Queries.Summary().AdviceOnly is not null && s.Resize is null ? "None: this plan is advice only."
                 : Can.RetainsCopies ? "Commands for each segment wait a few milliseconds at its cut-over." : "The source pauses all writes briefly at each hand-over.",
             Can.RetainsCopies ? "Undo the schedule before the plan starts. After that, roll moves back within the rollback window." : "Undo the schedule before the plan starts. After that, revert the plan.",
@@ -322,7 +345,7 @@ public sealed partial class PlanPage
         if (done is not null)
         {
             scheduling = false;
-            Snackbar.Tell($"Scheduled plan {Labels.ShortId(s.Id)}");
+            Snackbar.Tell($"{(s is { FourEyes: not null, RequestedBy: null } ? "Requested approval of" : "Scheduled")} plan {Labels.ShortId(s.Id)}");
         }
 
         await ReloadAsync();

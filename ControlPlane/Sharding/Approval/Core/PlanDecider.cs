@@ -158,7 +158,7 @@ internal static class PlanDecider
     private static OpenPlan? Staying(PlanFacts facts, PlanningResult result, PlanningOptions options) =>
         facts.Input.Only is null
         && facts.Open.Where(open => open.State == PlanState.Proposed)
-            .LastOrDefault(open => open.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize)) is { } waiting
+            .LastOrDefault(open => open.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Resize or PlanKinds.Manual)) is { } waiting
         && WaitingPlan.Stays(waiting.Plan, facts.Input, result, options)
             ? waiting
             : null;

@@ -82,6 +82,18 @@ internal static class MoveChecks
             new Obstacle(found.Reason, IsFinal: check.Otherwise is not (Waits or WaitsToConfirm)))
         .FirstOrDefault();
 
+    /// <summary>Why no job between two primaries would start, however long it waited, without an override.</summary>
+    public static string? WhyRefused(PairCase pair)
+    {
+        if (PairRules.LostCopies(pair.Source, pair.Target) is { } loss)
+        {
+            return $"{loss} Fix that first, or choose another target.";
+        }
+
+        return All.OfType<MoveCheck<PairCase>>().Where(check => check.Otherwise == Refused)
+            .SelectMany(check => check.Objections(pair)).FirstOrDefault()?.Reason;
+    }
+
     /// <summary>What a check objects to now, for a job between any two primaries. Null if it needs a job's slots.</summary>
     public static IEnumerable<Objection>? Survey(MoveCheck check, ClusterCase cluster, MovePolicy policy)
     {

@@ -18,7 +18,8 @@ public sealed class PlanStatesTests
                 "Approved>Failed", "Approved>Rejected", "Approved>Running", "Approved>Stale",
                 "Proposed>Approved", "Proposed>Expired", "Proposed>Rejected", "Proposed>Scheduled", "Proposed>Stale",
                 "Running>Done", "Running>Failed", "Running>Halted",
-                "Scheduled>Expired", "Scheduled>Failed", "Scheduled>Proposed", "Scheduled>Rejected", "Scheduled>Running", "Scheduled>Stale",
+                "Scheduled>Approved", "Scheduled>Expired", "Scheduled>Failed", "Scheduled>Proposed", "Scheduled>Rejected",
+                "Scheduled>Running", "Scheduled>Scheduled", "Scheduled>Stale",
             ],
             steps);
     }

@@ -1,0 +1,112 @@
+using System.CommandLine;
+using ShardConsole.ControlPlane.Api.Requests;
+using ShardConsole.ControlPlane.Cli.Remote;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
+
+namespace ShardConsole.ControlPlane.Cli.Operator;
+
+/// <summary>"move": proposes a manual plan, and optionally approves it.</summary>
+internal sealed class MoveCommand
+{
+    private readonly Option<string[]> segments = new("--segment") { Description = "Segments to move, such as 7 or 7,16-31" };
+    private readonly Option<string[]> slots = new("--slot") { Description = "Slots to move, such as 4128 or 100-199,4128" };
+    private readonly Option<string[]> keys = new("--key") { Description = "A key whose slot is to move. Repeatable" };
+    private readonly Option<string[]> tags = new("--tag") { Description = "A hash tag whose slot is to move. Repeatable" };
+    private readonly Option<string> to = new("--to") { Description = "A shard, a node, a primary's address, or \"best\". Default: best" };
+    private readonly Option<bool> pin = new("--pin") { Description = "Pin what has moved, so that no plan moves it again" };
+    private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show the predicted effect, and propose nothing" };
+    private readonly Option<bool> approve = new("--approve") { Description = "Also approve the plan, which starts now" };
+    private readonly Option<string> at = new("--at") { Description = "Also approve the plan for a time, \"window\" or \"lowest-load\"" };
+    private readonly Option<string> reason = Verb.Reason(required: false);
+    private readonly WaitOptions wait = new("the plan has ended");
+
+    public static Command Create(Func<CommandHost> host) =>
+        new MoveCommand().Build(new Verb("move", "Proposes a plan that moves segments, slots, keys or hash tags to a target.", host));
+
+    private Command Build(Verb verb)
+    {
+        wait.AddTo(verb.Command.With(segments, slots, keys, tags, to, pin, dryRun, approve, at, reason));
+        return verb.Runs(RunAsync);
+    }
+
+    private async Task<int> RunAsync(Invocation run)
+    {
+        var (body, start) = (BodyOf(run.Parsed), StartOf(run.Parsed));
+        var (isDryRun, waits) = (run.Parsed.GetValue(dryRun), wait.IsRequested(run.Parsed));
+        if (isDryRun && (start is not null || waits))
+        {
+            throw new StartupException("--dry-run cannot be combined with --approve, --at, --wait or --timeout.");
+        }
+
+        if (start is not null && await PlanCommands.AdviceOnlyAsync(run) is { } why)
+        {
+            throw PlanCommands.NotExecuted(why);
+        }
+
+        var json = await run.PostAsync(isDryRun ? "plans/move/preview" : "plans/move", body);
+        var proposal = json.Read<MoveProposal>();
+        var path = $"plans/{proposal.Id}";
+        if (start is null && !waits)
+        {
+            run.Print.Result(json, () => Describe(proposal, run.Print.Line));
+            NoteApproval(run, proposal);
+            return ExitCodes.Ok;
+        }
+
+        Describe(proposal, run.Print.Note);
+        if (start is null)
+        {
+            NoteApproval(run, proposal);
+            return await run.WaitAsync(wait, () => PlanCommands.PollAsync(run, path));
+        }
+
+        return await run.ReportOrWaitAsync(await run.PostAsync($"{path}/schedule", start), wait, () => PlanCommands.PollAsync(run, path));
+    }
+
+    private MoveBody BodyOf(ParseResult parsed)
+    {
+        var body = new MoveBody(
+            Numbers(parsed, segments), Numbers(parsed, slots), parsed.GetValue(keys) ?? [], parsed.GetValue(tags) ?? [],
+            parsed.GetValue(to), parsed.GetValue(pin), parsed.GetValue(reason));
+        return body is { Segments: [], Slots: [], Keys: [], Tags: [] }
+            ? throw new StartupException("Nothing is selected. Give --segment, --slot, --key or --tag.")
+            : body;
+    }
+
+    private ScheduleBody? StartOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(at) is { } time)
+        {
+            return PlanCommands.ScheduleOf(time, parsed.GetValue(reason));
+        }
+
+        return parsed.GetValue(approve) ? new ScheduleBody(null, parsed.GetValue(reason), "now") : null;
+    }
+
+    private static List<int> Numbers(ParseResult parsed, Option<string[]> option) =>
+    [
+        .. (parsed.GetValue(option) ?? []).SelectMany(text => MoveRequest.ParseNumbers(text) ?? throw new StartupException(
+            $"{option.Name} {text} is not a list of numbers from 0 to {Slot.Count - 1}. Write it as 7 or 7,16-31.")),
+    ];
+
+    private static void Describe(MoveProposal proposal, Action<string> print)
+    {
+        print(proposal.Id is { } id ? $"Proposed plan {PlanViews.ShortId(id)}. {proposal.Detail}" : $"Dry run. {proposal.Detail}");
+        var peaks = proposal.Nodes.Select(node => $"{node.Name} {Show.Percent(node.Before)} -> {Show.Percent(node.After)}");
+        print($"Predicted CPU peak: {string.Join(", ", peaks)}");
+        foreach (var warning in proposal.Warnings)
+        {
+            print($"Warning: {warning}");
+        }
+    }
+
+    private static void NoteApproval(Invocation run, MoveProposal proposal)
+    {
+        if (proposal.Id is { } id)
+        {
+            run.Print.Note($"Nothing moves until it is approved: shardconsole plans approve {PlanViews.ShortId(id)}");
+        }
+    }
+}

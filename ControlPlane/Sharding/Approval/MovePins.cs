@@ -1,0 +1,50 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Pins what a manual plan has moved, if its author asked for that. One caller at a time.</summary>
+internal sealed class MovePins(PlanStore plans, SettingsStore settings)
+{
+    private int? seenVersion;
+
+    public static string NameOf(string plan) => $"plan {plan[..8]}";
+
+    /// <summary>The settings with a plan's pin on exactly these moves; without the pin if there are none.</summary>
+    public static SettingsValues With(SettingsValues values, string plan, IReadOnlyList<Move> moved)
+    {
+        var others = values.Constraints.Where(rule => rule.Name != NameOf(plan));
+        var pin = new ConstraintRule(NameOf(plan), ConstraintKind.Pin, true, [.. moved.Select(m => (int)m.Segment.Value)], [], "manual move");
+        return values with { Constraints = moved.Count == 0 ? [.. others] : [.. others, pin] };
+    }
+
+    /// <summary>The pin is saved before the plan's mark is cleared, so a crash between the two only repeats it.</summary>
+    public async Task PollAsync(DateTimeOffset now, CancellationToken cancellation)
+    {
+        var version = plans.Version;
+        if (version == seenVersion)
+        {
+            return;
+        }
+
+        foreach (var plan in await plans.AwaitingPinAsync(cancellation))
+        {
+            var moved = plan.Moves.Where(row => MoveOutcome.HasMoved(row.Outcome)).Select(row => plan.Plan.Moves[row.Number - 1]).ToList();
+            if (moved.Count > 0)
+            {
+                var by = plan.Log[0].By;
+                var saved = await settings.ChangeAsync(
+                    current => (With(current.Values, plan.Id, moved), null), by, $"pins what plan {plan.Id[..4]} moved", null, cancellation);
+                var note = saved.Done ? $"pinned by the constraint “{NameOf(plan.Id)}”" : $"could not be pinned: {saved.Detail}";
+                await plans.NoteAsync(plan.Id, now, by, $"what has moved {(saved.Done ? "is " : "")}{note}", cancellation, "plan-pin");
+            }
+
+            await plans.UpdateFindingsAsync(plan.Id, findings => findings with { IsPinPending = false }, null, cancellation);
+        }
+
+        seenVersion = version;
+    }
+}
