@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
@@ -62,7 +63,22 @@ internal sealed class MoveCommand
             return await run.WaitAsync(wait, () => PlanCommands.PollAsync(run, path));
         }
 
-        return await run.ReportOrWaitAsync(await run.PostAsync($"{path}/schedule", start), wait, () => PlanCommands.PollAsync(run, path));
+        return await run.ReportOrWaitAsync(await StartAsync(run, path, start), wait, () => PlanCommands.PollAsync(run, path));
+    }
+
+    // Only the control plane can judge a start, since it is model time. A mistyped one must leave no plan that reserves the segments.
+    private static async Task<JsonElement> StartAsync(Invocation run, string path, ScheduleBody start)
+    {
+        try
+        {
+            return await run.PostAsync($"{path}/schedule", start);
+        }
+        catch (RemoteException e) when (e.Code is "invalid" or "no-window" or "no-trough")
+        {
+            await run.PostAsync($"{path}/reject", new ReasonBody("its start was refused"));
+            run.Print.Note("The plan was withdrawn, because its start was refused.");
+            throw;
+        }
     }
 
     private MoveBody BodyOf(ParseResult parsed)
