@@ -79,6 +79,12 @@ internal sealed record PlanSummary(
     /// <summary>Why its execution is on hold; otherwise null.</summary>
     public string? Held { get; init; }
 
+    /// <summary>What it is waiting for; null while it makes progress, and once it has ended.</summary>
+    public PlanWait? Wait { get; init; }
+
+    /// <summary>Its actions that an operator cancelled. They count neither as done nor as failed.</summary>
+    public int MovesCancelled { get; init; }
+
     /// <summary>The user who created it or requested its approval. Under two-person approval, another user must approve it.</summary>
     public string? RequestedBy { get; init; }
 

@@ -85,7 +85,12 @@ public sealed record MigrationLimits(
 }
 
 /// <summary>Asks the meta group to begin a migration. Safe to repeat: a known (PlanHash, MoveNumber) answers the existing migration, its last attempt.</summary>
-public sealed record StartMigration(string PlanHash, int MoveNumber, SegmentId Segment, ShardId From, ShardId To, string By, string Reason);
+public sealed record StartMigration(string PlanHash, int MoveNumber, SegmentId Segment, ShardId From, ShardId To, string By, string Reason)
+{
+    /// <summary>Null from callers that have not checked the target's load, and from older control planes.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TargetLimits? Limits { get; init; }
+}
 
 /// <summary>Asks the meta group to begin several migrations, so that they stand in its log together: a plan's hundred moves cost it little more than one.</summary>
 public sealed record StartMigrations(ImmutableArray<StartMigration> Moves)

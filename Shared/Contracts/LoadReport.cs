@@ -64,6 +64,12 @@ public sealed record NodeStatus(
 
     /// <summary>The node evicts keys at its memory limit by design. Older versions omit it.</summary>
     public bool Evicts { get; init; }
+
+    /// <summary>
+    /// The utilisation above which the node refuses moves while it leads the meta group; 0 if it follows the control plane's limits.
+    /// Null from older versions, which never follow them.
+    /// </summary>
+    public int? OwnComfortPercent { get; init; }
 }
 
 /// <summary>

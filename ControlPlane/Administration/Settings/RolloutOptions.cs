@@ -9,7 +9,7 @@ internal sealed class RolloutOptions
     /// <summary>Interval between checks for due moves, in real time, 50..10000.</summary>
     public int PollMs { get; set; } = 250;
 
-    /// <summary>Attempts to start a move while the cluster is unreachable, before the move fails, 1..10000.</summary>
+    /// <summary>Attempts to start a move while the cluster is unreachable or refuses it, before the move fails, 1..10000. A move that waits for other work in the cluster gets 30 times as many.</summary>
     public int MaxStartTries { get; set; } = 240;
 
     /// <summary>

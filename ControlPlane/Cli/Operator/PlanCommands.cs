@@ -128,7 +128,7 @@ internal sealed class PlanCommands
         int? exitCode = plan.Summary.State switch
         {
             PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Running => null,
-            PlanState.Done or PlanState.NothingToDo => ExitCodes.Ok,
+            PlanState.Done or PlanState.NothingToDo when plan.Summary.MovesCancelled == 0 => ExitCodes.Ok,
             _ => ExitCodes.Failed,
         };
         return new WaitState([item], json, exitCode, $"{item.Name}: {Show.Word(plan.Summary.State)} ({plan.Log.LastOrDefault()?.Reason})");

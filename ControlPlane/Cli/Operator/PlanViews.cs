@@ -27,7 +27,8 @@ internal static class PlanViews
         var benefit = $"{Show.Seconds(60 * plan.MinutesOverBefore)} -> {Show.Seconds(60 * plan.MinutesOverAfter)}";
         print.Fields(
         [
-            ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Reason", plan.Reason), ("Kind", plan.Purpose),
+            ("Plan", plan.Id), ("State", State(plan.State)), ("Held", plan.Held), ("Waiting", plan.Held is null ? plan.Wait?.Detail : null),
+            ("Reason", plan.Reason), ("Kind", plan.Purpose),
             ("Actions", $"{Show.Actions(plan)}, {Show.Bytes(plan.Bytes)}"), ("Time over limit", plan.HasPrediction ? benefit : null),
             ("Predicted peak", string.Join(", ", plan.HotSpots.Take(3)
                 .Select(spot => $"{spot.Name} {PlanPhrases.Value(spot, spot.Before)} -> {PlanPhrases.Value(spot, spot.After)}"))),
@@ -70,14 +71,17 @@ internal static class PlanViews
     {
         var state = plan switch
         {
+            { Held: { } held, Wait: { } wait } => $"held: {held} ({wait.Refusal ?? wait.Kind.ToString()})",
             { Held: { } held } => $"held: {held}",
             { State: PlanState.Scheduled } => $"scheduled for {(Cell)plan.StartAt}",
+            { State: PlanState.Running, Wait: { } wait } => $"waiting: {wait.Detail} ({wait.Kind})",
             _ => Show.Word(plan.State),
         };
         var failed = plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "";
+        var cancelled = plan.MovesCancelled > 0 ? $", {plan.MovesCancelled} cancelled" : "";
         var undone = plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "";
         return new WaitItem(
-            $"Plan {ShortId(plan.Id)}", $"{plan.MovesDone} of {plan.ActionCount} done{failed}{undone}, {state}",
+            $"Plan {ShortId(plan.Id)}", $"{plan.MovesDone} of {plan.ActionCount} done{failed}{cancelled}{undone}, {state}",
             (double)plan.MovesDone / Math.Max(1, plan.ActionCount));
     }
 

@@ -28,9 +28,8 @@ internal sealed record FleetAnswer
     /// <summary>Whether and how long the same request is worth repeating.</summary>
     public Retry Retry => Refusal switch
     {
-        FleetRefusal.Halted or FleetRefusal.Limit or FleetRefusal.NotBorn => Retry.UntilAccepted,
-        FleetRefusal.ReplicasUnderWay or FleetRefusal.OverComfort => Retry.UntilAccepted,
-        FleetRefusal.Unavailable or FleetRefusal.Unknown or FleetRefusal.DeadNode => Retry.Limited,
+        FleetRefusal.Halted or FleetRefusal.Limit or FleetRefusal.NotBorn or FleetRefusal.ReplicasUnderWay => Retry.Queued,
+        FleetRefusal.Unavailable or FleetRefusal.Unknown or FleetRefusal.DeadNode or FleetRefusal.OverComfort => Retry.Limited,
         _ => Retry.Never,
     };
 
@@ -41,7 +40,7 @@ internal sealed record FleetAnswer
     /// <summary>A refusal by its code. A code that this version does not know is passed on unchanged.</summary>
     public static FleetAnswer Refuse(string code, string? detail) => new(0, ByCode.GetValueOrDefault(code), code, detail);
 
-    private static string CodeOf(FleetRefusal refusal) => JsonNamingPolicy.KebabCaseLower.ConvertName(refusal.ToString());
+    public static string CodeOf(FleetRefusal refusal) => JsonNamingPolicy.KebabCaseLower.ConvertName(refusal.ToString());
 }
 
 /// <summary>What to do with a refused request.</summary>
@@ -52,6 +51,6 @@ internal enum Retry
     /// <summary>The cluster is at fault and may recover: repeat a bounded number of times.</summary>
     Limited,
 
-    /// <summary>The request only has to wait for its turn.</summary>
-    UntilAccepted,
+    /// <summary>The request only has to wait for its turn: repeat it for much longer.</summary>
+    Queued,
 }

@@ -164,6 +164,9 @@ internal sealed record FleetNode(
     /// <summary>The server evicts keys at its memory limit by design, so being full is not an overload.</summary>
     public bool Evicts { get; init; }
 
+    /// <summary>The utilisation above which it refuses moves as the meta leader, whatever the control plane allows; 0 for none.</summary>
+    public int OwnComfortPercent { get; init; }
+
     /// <summary>Whether the node can be asked for something.</summary>
     public bool IsServing => Health is NodeHealth.Alive or NodeHealth.Suspect;
 }

@@ -48,6 +48,7 @@ internal static class PlanPhrases
     public static string Progress(PlanSummary plan) =>
         plan.Resize is { } resize ? CapacityText.Of(resize) : $"{plan.MovesDone} of {plan.ActionCount} done"
         + (plan.MovesRolledBack > 0 ? $", {plan.MovesRolledBack} rolled back" : "")
+        + (plan.MovesCancelled > 0 ? $", {plan.MovesCancelled} cancelled" : "")
         + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
 
     private static string Excess(PlanHotSpot spot)

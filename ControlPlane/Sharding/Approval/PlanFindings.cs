@@ -79,6 +79,12 @@ internal sealed record PlanFindings(
     /// <summary>Hash of the resize whose primaries this plan fills or drains.</summary>
     public string? PartOf { get; init; }
 
+    /// <summary>What the rollout or the resize last waited for; null if it was making progress.</summary>
+    public PlanWait? Wait { get; init; }
+
+    /// <summary>The numbers of the actions that an operator cancelled.</summary>
+    public IReadOnlyList<int> CancelledByOperator { get; init; } = [];
+
     /// <summary>What the clients of its nodes saw around its moves; empty until it runs.</summary>
     public IReadOnlyList<ClientEffect> Clients { get; init; } = [];
 

@@ -250,7 +250,7 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         (stored.Outcome, stored.Phase, stored.EndedAt) = (MoveOutcome.RolledBack, (byte)MigrationPhase.RolledBack, at);
         if (((PlanState)row.State).IsEnded())
         {
-            var tally = MoveOutcome.Tally(row.Moves.OrderBy(m => m.Number).Select(m => m.Outcome));
+            var tally = PlanRecord.Read(row).Tally();
             _ = Change(db, row, (PlanState)row.State, at, entry.By, $"{tally}: move {number} was rolled back");
         }
 
@@ -287,6 +287,11 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
 
         Tell();
     }
+
+    /// <summary>Stores what a plan waits for, if that has changed. Unlike a hold, it is not part of the plan's history.</summary>
+    public Task SetWaitAsync(StoredPlan plan, PlanWait? wait, CancellationToken cancellation) => plan.Findings.Wait == wait
+        ? Task.CompletedTask
+        : UpdateFindingsAsync(plan.Id, findings => findings with { Wait = wait }, null, cancellation);
 
     /// <summary>Keeps why the rollout waits (null: it goes on), with a row in the plan's life; nothing where it is so already.</summary>
     public async Task HoldAsync(StoredPlan plan, string? held, DateTimeOffset at, string by, CancellationToken cancellation)

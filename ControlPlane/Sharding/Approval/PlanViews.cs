@@ -19,12 +19,13 @@ internal static class PlanViews
         var comfortZone = settings.Scoring.ComfortZone;
         var hotNodes = Nodes(f.Nodes.Where(n => n.Before > comfortZone || n.After > comfortZone), fleet);
         var hotSpots = PlanHotSpots.Of(plan, hotNodes, comfortZone, fleet);
+        var wait = PlanWaits.Of(plan, fleet, now);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
             PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
             plan.State == PlanState.Proposed ? AutoApply.Decide(settings.Values, plan.Facts, now).Verdict : f.PolicyVerdict,
-            plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(m => MoveOutcome.IsFailure(m.Outcome)),
+            plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(plan.HasFailed),
             plan.State is PlanState.Stale or PlanState.Expired or PlanState.Failed or PlanState.Halted ? last?.Reason : null)
         {
             PlannedUntil = f.PlannedUntil,
@@ -35,13 +36,20 @@ internal static class PlanViews
             Replacements = plan.Plan.Replacements.Length,
             Resize = plan.Plan.Resize,
             PartOf = f.PartOf,
-            Held = plan.Held ?? WhyNoJob(plan, fleet),
+            Held = plan.Held ?? (wait is { IsHold: true } ? wait.Detail : null),
+            Wait = wait,
+            MovesCancelled = plan.Moves.Count(plan.IsCancelled),
             DecidedBy = plan.Log.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
             RequestedBy = plan.RequestedBy,
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
             Sizing = f.Sizing,
-            Warnings = [.. plan.IsManual ? ManualText.Warnings(hotSpots) : [], .. Doubts(plan, fleet)?.Warnings() ?? []],
+            Warnings =
+            [
+                .. plan.IsManual ? ManualText.Warnings(hotSpots) : [],
+                .. plan.State.IsEnded() ? [] : NodeLimits.Warnings(plan.Plan, f.Nodes, fleet),
+                .. Doubts(plan, fleet)?.Warnings() ?? [],
+            ],
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,
             FourEyes = plan.State is PlanState.Proposed or PlanState.Scheduled ? AutoApply.WhyFourEyes(settings.Values, plan.Facts) : null,
@@ -83,11 +91,6 @@ internal static class PlanViews
     // A warning ends once its remedy is applied. A guessed load stays one, since the plan was made on it.
     private static PlanDoubts? Doubts(StoredPlan plan, FleetState fleet) =>
         plan is { State: PlanState.Proposed, Findings.Doubts.IsLoadGuessed: false } ? PlanDoubts.Of(plan.Plan, fleet) : plan.Findings.Doubts;
-
-    // Why the cluster starts none of the moves that it has queued for a running plan.
-    private static string? WhyNoJob(StoredPlan plan, FleetState fleet) =>
-        plan.State == PlanState.Running && fleet.Migrations.Where(m => m.PlanHash == plan.Id && !m.Phase.IsEnded()).ToList() is var open
-        && open.TrueForAll(m => m.Phase == MigrationPhase.Preparing) ? open.Select(m => m.WaitingFor).FirstOrDefault(why => why is not null) : null;
 
     private static IEnumerable<NodeEffect> Nodes(IEnumerable<NodeFinding> nodes, FleetState fleet) => nodes.Select(n =>
     {

@@ -250,6 +250,8 @@ internal sealed class ClusterQueries(
         var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
         waiting.RemoveAll(p => PlanRecord.Contents(p).Plan.Kind == RebalancePlanner.Kind);
         var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow(), current));
+        var running = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Running).ToListAsync(cancellation);
+        found.AddRange(running.Select(PlanNeed.OfRefused).OfType<NeedsYou>());
         found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
         found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
         found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));

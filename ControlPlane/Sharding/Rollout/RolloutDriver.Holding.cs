@@ -11,48 +11,48 @@ namespace ShardConsole.ControlPlane.Sharding.Rollout;
 internal sealed partial class RolloutDriver
 {
     /// <summary>Why nothing of a plan may begin now; null when it may. It is looked at anew each turn, so what waits goes on by itself.</summary>
-    private string? WhyHeld(StoredPlan plan)
+    private PlanWait? WhyHeld(StoredPlan plan)
     {
         var state = fleet.State;
         var values = settings.Now.Values;
         if (state.AdviceOnly is { } why && plan.Plan.Resize?.ByOwner != true)
         {
-            return $"the plan is advice only. {why}";
+            return new(PlanWaitKind.AdviceOnly, $"the plan is advice only. {why}");
         }
 
         if (state.Halted)
         {
-            return $"rebalancing is paused by {state.HaltedBy}";
+            return new(PlanWaitKind.RebalancingPaused, $"rebalancing is paused by {state.HaltedBy}");
         }
 
         if (WindowCalendar.Open(values.Windows, WindowKind.Freeze, clock.GetUtcNow()) is { } freeze)
         {
-            return $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}";
+            return new(PlanWaitKind.FreezeWindow, $"freeze window {freeze.Rule.Name} applies {freeze.Lasts}");
         }
 
         // Without the zone it is unknown whether the plan was scheduled for that window.
         if (plan.StartAt is not null && WindowCalendar.WhyClosed(values.Windows) is { } closed)
         {
-            return closed;
+            return new(PlanWaitKind.MaintenanceWindow, closed);
         }
 
         if (plan.StartAt is { } at && WindowCalendar.BegunAt(values.Windows, at) is { } own && own.End <= clock.GetUtcNow()
             && WindowCalendar.Open(values.Windows, WindowKind.Maintenance, clock.GetUtcNow()) is null)
         {
             var next = WindowCalendar.Next(values.Windows, clock.GetUtcNow());
-            return $"maintenance window {own.Rule.Name} has closed; {(next is { } later ? $"the plan resumes at {later.Start:u}" : "no further window is scheduled: stop the plan, or add a window")}";
+            return new(PlanWaitKind.MaintenanceWindow, $"maintenance window {own.Rule.Name} has closed; {(next is { } later ? $"the plan resumes at {later.Start:u}" : "no further window is scheduled: stop the plan, or add a window")}");
         }
 
         // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
         if (plan.State == PlanState.Running && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
         {
-            return $"node {lost.Member.Name} is down";
+            return new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down");
         }
 
         // Steering copies nothing, and is what helps slow clients soonest.
         var p99 = plan.Plan.Kind == SteeringPlanner.Kind ? 0 : clientP99Ms();
         return values.BackOffP99Ms > 0 && p99 > values.BackOffP99Ms
-            ? string.Create(System.Globalization.CultureInfo.InvariantCulture, $"client p99 latency exceeds {values.BackOffP99Ms:0.#} ms")
+            ? new(PlanWaitKind.ClientLatency, string.Create(System.Globalization.CultureInfo.InvariantCulture, $"client p99 latency exceeds {values.BackOffP99Ms:0.#} ms"))
             : null;
     }
 
@@ -60,11 +60,17 @@ internal sealed partial class RolloutDriver
     private string? WhyOutdated(StoredPlan plan) =>
         plan.Plan.Kind == SteeringPlanner.Kind && clock.GetUtcNow() > plan.Findings.PlannedUntil ? "the period that it was planned for has passed" : null;
 
-    private bool HasCome(StoredPlan plan, PlanMoveRow row)
+    private async Task HoldAsync(StoredPlan plan, PlanWait? hold, CancellationToken cancellation)
     {
-        var planned = plan.Plan.TransferOf(row.Number) is { } transfer ? transfer.StartAt : plan.Plan.Moves[row.Number - 1].StartAt;
-        return plan.OwnStartOf(planned) is not { } start || start <= clock.GetUtcNow();
+        if (hold is not null || plan.Held is not null)
+        {
+            await plans.SetWaitAsync(plan, hold, cancellation);
+        }
+
+        await plans.HoldAsync(plan, hold?.Detail, clock.GetUtcNow(), By, cancellation);
     }
+
+    private bool HasCome(StoredPlan plan, PlanMoveRow row) => !(IdleRollout.StartOf(plan, row) > clock.GetUtcNow());
 
     /// <summary>
     /// Ends an action that has not begun and should not any more: a plan may run for hours, and meanwhile operators forbid things and forecasts change. False: nothing is against it.

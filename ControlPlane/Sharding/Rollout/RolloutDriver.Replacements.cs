@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
@@ -29,6 +30,11 @@ internal sealed partial class RolloutDriver
                 break;
             case ReplacementStep.Cancelled:
                 missing.Remove(id);
+                if (state.ReplicaChanges.Any(c => c.Id == (ulong)row.MigrationId && ClusterMoves.IsCancelledByOperator(c)))
+                {
+                    await NoteCancelledAsync(plan, row, cancellation);
+                }
+
                 await EndAsync(plan, row, "cancelled", cancellation);
                 break;
             case ReplacementStep.Missing when (missing[id] = missing.GetValueOrDefault(id) + 1) >= options.MaxMissingTurns:
@@ -46,16 +52,15 @@ internal sealed partial class RolloutDriver
             GroupId.Of(replacement.Shard), new ReplaceReplica(replacement.From, replacement.To, ApproverOf(plan), replacement.Reason), cancellation));
         if (answer.Accepted)
         {
-            tries.Remove(id);
+            retries.Forget(id);
             row.MigrationId = (long)answer.Id;
             row.StartedAt = clock.GetUtcNow();
             await plans.SaveMoveAsync(
                 row, new AuditEntry(By, "replica-replaced", replacement.Shard.ToString(), $"replica of {replacement.Shard} from {replacement.From} to {replacement.To}, change {row.MigrationId}: {replacement.Reason}", plan.Id),
                 cancellation);
         }
-        else if (!MayYet(answer, id))
+        else if (!retries.MayRetry(id, answer))
         {
-            tries.Remove(id);
             await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }

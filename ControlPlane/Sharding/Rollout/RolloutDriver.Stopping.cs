@@ -23,6 +23,7 @@ internal sealed partial class RolloutDriver
             {
                 // That the plan was stopped is in the audit; a row for each move that never was would say nothing more, and webhooks would tell each as a failure.
                 (row.Outcome, row.EndedAt) = (MoveOutcome.NotBegun, clock.GetUtcNow());
+                retries.Forget(new MoveId(plan.Id, row.Number));
                 await plans.SaveMoveAsync(row, null, cancellation);
             }
             else if (plan.Plan.TransferOf(row.Number) is { } transfer)

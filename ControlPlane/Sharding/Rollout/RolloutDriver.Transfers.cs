@@ -49,14 +49,13 @@ internal sealed partial class RolloutDriver
         var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(transfer.Shard, new TransferLeader(transfer.From, transfer.To, ApproverOf(plan), transfer.Reason), cancellation));
         if (answer.Accepted)
         {
-            tries.Remove(id);
+            retries.Forget(id);
             row.StartedAt = clock.GetUtcNow();
             await plans.SaveMoveAsync(
                 row, new AuditEntry(By, "leader-transferred", transfer.Shard.ToString(), $"leadership of {transfer.Shard} from {transfer.From} to {transfer.To}: {transfer.Reason}", plan.Id), cancellation);
         }
-        else if (!MayYet(answer, id))
+        else if (!retries.MayRetry(id, answer))
         {
-            tries.Remove(id);
             await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }

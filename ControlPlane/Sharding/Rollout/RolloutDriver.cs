@@ -30,7 +30,7 @@ internal sealed partial class RolloutDriver(
     private readonly RollbackWindows windows = new(fleet, plans);
     private readonly OverduePlans overdue = new(plans, check, log);
     private readonly ChangeGate gate = new(realTime);
-    private readonly Dictionary<MoveId, int> tries = [];
+    private readonly StartRetries retries = new(options.MaxStartTries);
     private readonly Dictionary<MoveId, int> missing = [];
 
     // Moves that were started and that the fleet's snapshot may not show yet.
@@ -108,7 +108,7 @@ internal sealed partial class RolloutDriver(
 
         if (WhyHeld(plan) is { } held)
         {
-            await plans.HoldAsync(plan, held, now, By, cancellation);
+            await HoldAsync(plan, held, cancellation);
             return;
         }
 
@@ -118,6 +118,7 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
+        await plans.SetWaitAsync(plan, null, cancellation);
         await overdue.MaybeReassessAsync(plan, now, cancellation);
         await plans.ChangeAsync(plan, PlanState.Running, now, By, Words.Actions(plan.Plan), null, cancellation);
     }
@@ -135,7 +136,7 @@ internal sealed partial class RolloutDriver(
     {
         var state = fleet.State;
         var held = WhyHeld(plan);
-        await plans.HoldAsync(plan, held, clock.GetUtcNow(), By, cancellation);
+        await HoldAsync(plan, held, cancellation);
         var known = ClusterMoves.OfPlan(state.Migrations, plan.Id);
         var (moving, waiting, places) = (0, 0, Places(state));
 
@@ -187,6 +188,10 @@ internal sealed partial class RolloutDriver(
         }
 
         await StartAsync(plan, begins, cancellation);
+        if (held is null && plan.Plan.Resize is null)
+        {
+            await plans.SetWaitAsync(plan, retries.WaitOf(plan.Id) ?? IdleRollout.Why(plan, state, clock.GetUtcNow()), cancellation);
+        }
 
         // The driver of resizes ends those.
         if (moving + waiting == 0 && plan.Plan.Resize is null)
@@ -194,11 +199,6 @@ internal sealed partial class RolloutDriver(
             await FinishAsync(plan, cancellation);
         }
     }
-
-    // It waits for its turn, however long that takes, or until the cluster can be reached. What may be in force already is asked again: the answer is then what it was.
-    private bool MayYet(FleetAnswer answer, MoveId id) =>
-        answer.Retry == Retry.UntilAccepted
-        || (answer.Retry == Retry.Limited && (tries[id] = tries.GetValueOrDefault(id) + 1) < options.MaxStartTries);
 
     private static string ApproverOf(StoredPlan plan) => plan.Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By ?? By;
 
@@ -236,9 +236,17 @@ internal sealed partial class RolloutDriver(
         row.Phase = (byte)(migration.Phase.IsCommitted() && fleet.Capabilities.RetainsCopies ? MigrationPhase.Retaining : migration.Phase);
         var outcome = migration.Phase.IsCommitted() ? MoveOutcome.Done : migration.Phase == MigrationPhase.RolledBack ? MoveOutcome.RolledBack
             : !fleet.Capabilities.RetainsCopies && migration.Log.Any(e => e.Phase == MigrationPhase.Cleaning) ? $"{MoveOutcome.Unconfirmed}: {migration.Log[^1].Reason}" : MoveOutcome.Cancelled;
+        if (outcome == MoveOutcome.Cancelled && ClusterMoves.IsCancelledByOperator(migration))
+        {
+            await NoteCancelledAsync(plan, row, cancellation);
+        }
+
         await EndAsync(plan, row, outcome, cancellation);
         return false;
     }
+
+    private Task NoteCancelledAsync(StoredPlan plan, PlanMoveRow row, CancellationToken cancellation) => plans.UpdateFindingsAsync(
+        plan.Id, findings => findings with { CancelledByOperator = [.. findings.CancelledByOperator.Union([row.Number])] }, null, cancellation);
 
     /// <summary>
     /// A started move that the snapshot does not show: the snapshot is older than the start, or of a node that lags behind, or the cluster has
@@ -273,8 +281,11 @@ internal sealed partial class RolloutDriver(
         }
 
         var by = ApproverOf(plan);
-        var answers = await fleet.StartMovesAsync(
-            [.. rows.Select(r => plan.Plan.Moves[r.Number - 1]).Select(m => new StartMigration(plan.Id, m.Number, m.Segment, m.From, m.To, by, m.Reason))], cancellation);
+        var requests = rows.Select(r => plan.Plan.Moves[r.Number - 1]).Select(m => new StartMigration(plan.Id, m.Number, m.Segment, m.From, m.To, by, m.Reason)
+        {
+            Limits = NodeLimits.For(m, fleet.State, settings.Now.Scoring.ComfortZone),
+        });
+        var answers = await fleet.StartMovesAsync([.. requests], cancellation);
         foreach (var (row, answer) in rows.Zip(answers))
         {
             await NoteStartAsync(plan, row, answer, cancellation);
@@ -287,16 +298,19 @@ internal sealed partial class RolloutDriver(
         var id = new MoveId(plan.Id, move.Number);
         if (answer.Accepted)
         {
-            tries.Remove(id);
             started.Add((plan.Id, move));
             await RecordStartAsync(plan, row, answer.Id, cancellation);
             return;
         }
 
         row.StartedAt = null;
-        if (!MayYet(answer, id))
+        if (answer.Refusal == FleetRefusal.OverComfort && NodeLimits.OwnLimit(fleet.State) is { } remedy)
         {
-            tries.Remove(id);
+            answer = answer with { Detail = $"{answer.Detail} {remedy}" };
+        }
+
+        if (!retries.MayRetry(id, answer))
+        {
             await EndAsync(plan, row, $"refused: {answer.Detail ?? answer.Code}", cancellation);
         }
     }
@@ -304,6 +318,7 @@ internal sealed partial class RolloutDriver(
     private async Task RecordStartAsync(StoredPlan plan, PlanMoveRow row, ulong migration, CancellationToken cancellation)
     {
         row.MigrationId = (long)migration;
+        retries.Forget(new MoveId(plan.Id, row.Number));
 
         // A damaged plan has no moves to describe.
         var detail = plan.Plan.Moves.ElementAtOrDefault(row.Number - 1) is { } move
@@ -313,6 +328,7 @@ internal sealed partial class RolloutDriver(
 
     private async Task EndAsync(StoredPlan plan, PlanMoveRow row, string outcome, CancellationToken cancellation)
     {
+        retries.Forget(new MoveId(plan.Id, row.Number));
         row.Outcome = outcome;
         row.EndedAt = clock.GetUtcNow();
         started.RemoveAll(s => s.Plan == plan.Id && s.Move.Number == row.Number);
@@ -332,14 +348,14 @@ internal sealed partial class RolloutDriver(
             return;
         }
 
-        var bad = ended.Moves.Where(m => MoveOutcome.IsFailure(m.Outcome)).ToList();
+        var bad = ended.Moves.Where(ended.HasFailed).ToList();
         var spared = ended.Moves.Where(m => m.Outcome != MoveOutcome.Done).Except(bad).ToList();
         var why = bad.Count > 0 && WhyCancelled(ended, bad[0]) is { } words ? $": {words}" : "";
-        var tally = MoveOutcome.Tally(ended.Moves.Select(m => m.Outcome));
+        var tally = ended.Tally();
         var reason = bad.Count > 0 ? $"{tally}: move {bad[0].Number} {bad[0].Outcome}{why}"
             : spared.Count > 0 ? $"{tally}: move {spared[0].Number} {spared[0].Outcome}"
             : ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
-        await plans.ChangeAsync(ended, bad.Count == 0 ? PlanState.Done : PlanState.Failed, clock.GetUtcNow(), By, reason, null, cancellation);
+        await plans.ChangeAsync(ended, ended.FinalState(), clock.GetUtcNow(), By, reason, null, cancellation);
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Could not store the state of the rollout; retrying")]

@@ -59,6 +59,11 @@ internal sealed partial class ResizeDriver(
         }
 
         waitsFor = result.WaitsFor;
+        if (plan.Held is null)
+        {
+            await plans.SetWaitAsync(plan, waitsFor is null ? null : new(PlanWaitKind.ResizeStep, waitsFor), cancellation);
+        }
+
         return waitsFor is null;
     }
 

@@ -28,7 +28,8 @@ internal sealed class ComfortWatch(double comfortZone, int looks)
         expected[node] = Part(expectedMillicores, capacity.CpuMillicores);
         last.Enqueue(new Look(
             Part(use.CpuMillicores, capacity.CpuMillicores),
-            Math.Max(Part(use.MemoryBytes, capacity.MemoryBytes), Math.Max(Part(use.DiskBytesPerSecond, capacity.DiskBytesPerSecond), Part(use.NetworkBytesPerSecond, capacity.NetworkBytesPerSecond)))));
+            Math.Max(Part(use.MemoryBytes, capacity.MemoryBytes), Math.Max(Part(use.DiskBytesPerSecond, capacity.DiskBytesPerSecond), Part(use.NetworkBytesPerSecond, capacity.NetworkBytesPerSecond))),
+            Part(use.MemoryBytes, capacity.MemoryBytes)));
         if (last.Count > looks)
         {
             last.Dequeue();
@@ -67,10 +68,27 @@ internal sealed class ComfortWatch(double comfortZone, int looks)
                 $"{node.Name} {(after >= other && ahead > cpu ? "is predicted to" : "would")} use {100 * Math.Max(after, other):0} % of its {(after >= other ? "CPU" : "memory, disk or network")}{(after >= other && ahead > cpu ? " within the next hour after the move" : "")}, above its comfort zone of {100 * comfortZone:0} %. Move the segment elsewhere, or offload the node first.");
     }
 
+    /// <summary>Adopts the control plane's comfort zone.</summary>
+    public void SetZone(double zone) => comfortZone = Math.Clamp(zone, 0, 1);
+
+    /// <summary>Why a node is too full to take data; null if it is not, or if there is no limit.</summary>
+    public string? WhyNoMemory(Member node, double? limit)
+    {
+        var used = seen.TryGetValue(node.Id, out var last) ? last.Min(l => l.Memory) : 0;
+        if (limit is null || used <= limit)
+        {
+            return null;
+        }
+
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{node.Name} uses {100 * used:0} % of its memory, above the limit of {100 * limit:0} %. Move the segment elsewhere, or free memory first.");
+    }
+
     private (double Cpu, double Other) Lasting(NodeId node) =>
         seen.TryGetValue(node, out var last) && last.Count == looks ? (last.Min(l => l.Cpu), last.Min(l => l.Other)) : (0, 0);
 
     private static double Part(double use, double capacity) => capacity > 0 ? use / capacity : 0;
 
-    private readonly record struct Look(double Cpu, double Other);
+    private readonly record struct Look(double Cpu, double Other, double Memory);
 }

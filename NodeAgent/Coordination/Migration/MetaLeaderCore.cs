@@ -83,10 +83,21 @@ internal sealed class MetaLeaderCore
 
     /// <summary>Why the target of a move refuses it: it would go over its comfort zone; null: it does not. A move from one shard of a node to another brings it nothing.</summary>
     /// <param name="segmentMillicores">What the segment takes where it is now; 0 where that is not known.</param>
-    public string? WhyNotTake(ShardId from, ShardId to, int segmentMillicores)
+    public string? WhyNotTake(ShardId from, ShardId to, int segmentMillicores, TargetLimits? limits = null)
     {
         var (source, target) = (machine.State.LeaderOf(from), machine.State.LeaderOf(to));
-        return source != target && machine.State.Members.FirstOrDefault(m => m.Id == target) is { } member ? Comfort.WhyNotTake(member, segmentMillicores) : null;
+        var followed = options.HasOwnComfortZone ? null : limits;
+        if (followed is not null)
+        {
+            Comfort.SetZone(followed.ComfortZone);
+        }
+
+        if (source == target || machine.State.Members.FirstOrDefault(m => m.Id == target) is not { } member)
+        {
+            return null;
+        }
+
+        return followed is null ? Comfort.WhyNotTake(member, segmentMillicores) : Comfort.WhyNoMemory(member, followed.Memory);
     }
 
     /// <summary>A message for M's leader.</summary>

@@ -77,6 +77,9 @@ internal sealed record MigrationOptions
     /// </summary>
     public double ComfortZone { get; init; }
 
+    /// <summary>The operator has set the comfort zone on the node, so the control plane's limits do not replace it.</summary>
+    public bool HasOwnComfortZone { get; init; }
+
     /// <summary>A node counts as over its comfort zone when it was so in each of so many looks, one a second.</summary>
     public int ComfortLooks { get; init; } = 5;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Coordination.Migration;
 using ShardConsole.NodeAgent.Hosting.Node.Health;
 using ShardConsole.NodeAgent.Load;
 using ShardConsole.NodeAgent.Raft;
@@ -11,7 +12,7 @@ using ShardConsole.Shared.Contracts;
 namespace ShardConsole.NodeAgent.Hosting.Node;
 
 /// <summary>What the node says of itself in its reports, its gossip and on its admin port.</summary>
-internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations, CapacityMeter capacity) : IStatusSource
+internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, ClusterKnowledge knowledge, ClientServices clients, IMigrationView migrations, CapacityMeter capacity, MigrationOptions options) : IStatusSource
 {
     /// <inheritdoc/>
     public string ClusterId => host.Genesis?.ClusterId ?? "";
@@ -26,6 +27,7 @@ internal sealed class NodeStatusSource(NodeHost host, NodeHealthMonitor health, 
     {
         Problems = health.Problems,
         Addresses = knowledge.Announced(Node)?.Addresses,
+        OwnComfortPercent = options.HasOwnComfortZone ? (int)Math.Round(100 * options.ComfortZone) : 0,
         Measured = capacity.Latest,
         Evicts = EvictionPolicy.EvictsAtLimit(clients.Config.Word("maxmemory-policy"), clients.Config.Number("maxmemory"), clients.Stats.CountEvicted()),
     };

@@ -1,5 +1,6 @@
 using System.Net;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Options;
@@ -142,7 +143,10 @@ internal sealed partial class NodeOptions
     /// Comfort zone of every node, percent of its capacity, 0..100; 0: not judged. A move that would bring its target over it is refused, and a source that is over it keeps no
     /// copy of what it gave away. Read by the leader of the meta group.
     /// </summary>
-    public int ComfortPercent { get; set; } = 70;
+    public int ComfortPercent { get => OwnComfortPercent ?? TargetLimits.DefaultComfortPercent; set => OwnComfortPercent = value; }
+
+    /// <summary>Null unless the operator has set <see cref="ComfortPercent"/>, which then overrules the control plane's limits.</summary>
+    internal int? OwnComfortPercent { get; private set; }
 
     /// <summary>Time between two comparisons of the replicas of a shard, seconds, 0..604800; 0: only on demand.</summary>
     public int CheckSeconds { get; set; } = 3600;

@@ -82,7 +82,7 @@ internal sealed class MetaLeading(MigrationDriver driver, MetaReplica replica) :
     public string? WhyNotTake(StartMigration move, MembershipView members)
     {
         var heat = members.Members.Values.SelectMany(m => m.Gossip.Hottest).Where(h => h.Segment == move.Segment).Select(h => h.Millicores).DefaultIfEmpty().Max();
-        return core?.WhyNotTake(move.From, move.To, heat);
+        return core?.WhyNotTake(move.From, move.To, heat, move.Limits);
     }
 
     /// <inheritdoc/>

@@ -116,7 +116,7 @@ public abstract class FleetContract(FleetHost host)
         Assert.True((await Fleet.SetHaltAsync(new SetHalt(false, By, Reason), default)).Accepted);
 
         Assert.Equal((true, By), (halted.Halted, halted.HaltedBy));
-        Assert.Equal((FleetRefusal.Halted, Retry.UntilAccepted), (refused.Refusal, refused.Retry));
+        Assert.Equal((FleetRefusal.Halted, Retry.Queued), (refused.Refusal, refused.Retry));
         Assert.True((await StartAsync(move)).Accepted);
     }
 

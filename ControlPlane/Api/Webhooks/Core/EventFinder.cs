@@ -1,6 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.ControlPlane.Sharding.Scaling;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
@@ -57,6 +58,7 @@ internal static class EventFinder
             "plan-failed" when row.By == ResizeDriver.By => (WebhookKinds.ResizeFailed, $"Resize {plan} failed"),
             "plan-done" => (WebhookKinds.PlanFinished, $"Plan {plan} is done"),
             "plan-failed" => (WebhookKinds.PlanFinished, $"Plan {plan} failed"),
+            "plan-halted" when row.By == RolloutDriver.By => (WebhookKinds.PlanFinished, $"Plan {plan} was cancelled"),
             "move-ended" when BeganAndFailed(row.Detail) => (WebhookKinds.MigrationFailed, $"{Sentence(row.Subject)} of plan {plan} did not complete"),
             _ => ("", ""),
         };

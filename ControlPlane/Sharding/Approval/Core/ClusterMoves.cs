@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
@@ -21,6 +22,16 @@ internal static class ClusterMoves
     /// <summary>Why a migration was taken back, in the words of its log; null where that was not said.</summary>
     public static string? WhyCancelled(MigrationStatus migration) => migration.Log.IsDefault ? null
         : migration.Log.LastOrDefault(e => e.Phase == MigrationPhase.Aborting) is { Reason.Length: > 0 } entry ? entry.Reason : null;
+
+    /// <summary>Whether an operator cancelled a migration, as opposed to the cluster giving it up.</summary>
+    public static bool IsCancelledByOperator(MigrationStatus migration) =>
+        !migration.Log.IsDefault && migration.Log.Any(e => e.Phase == MigrationPhase.Aborting && IsOperator(e.By));
+
+    /// <inheritdoc cref="IsCancelledByOperator(MigrationStatus)"/>
+    public static bool IsCancelledByOperator(ReplicaChangeStatus change) => change.IsCancelled && change.Log.Skip(1).Any(e => IsOperator(e.By));
+
+    // Our nodes sign as "cluster" or as a shard, and the driver of Valkey and Redis as "ShardConsole".
+    private static bool IsOperator(string by) => by is not ("" or "cluster" or "ShardConsole") && !ShardId.TryParse(by, out _);
 
     /// <summary>Rollbacks that have ended since a moment: moves of their own, back to the former owner.</summary>
     /// <param name="toModel">Model time of a real moment.</param>

@@ -31,9 +31,4 @@ internal static class MoveOutcome
 
     /// <summary>Whether an action has taken effect and was not undone.</summary>
     public static bool HasMoved(string? outcome) => outcome == Done || outcome?.StartsWith(Unconfirmed, StringComparison.Ordinal) == true;
-
-    /// <summary>"7 done, 1 rolled back": the outcomes of a plan's actions. Those that have not ended are left out.</summary>
-    public static string Tally(IEnumerable<string?> outcomes) => string.Join(", ", outcomes.OfType<string>()
-        .CountBy(o => o is Done or RolledBack or Cancelled or NotBegun ? o : IsFailure(o) ? "failed" : "skipped")
-        .OrderBy(c => c.Key != Done).Select(c => $"{c.Value} {c.Key}"));
 }

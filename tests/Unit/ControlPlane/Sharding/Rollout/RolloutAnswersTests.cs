@@ -66,7 +66,7 @@ public sealed class RolloutAnswersTests : RolloutCase
     [Theory]
     [InlineData("limit")]
     [InlineData("halted")]
-    public async Task A_move_that_the_cluster_holds_back_waits_for_as_long_as_it_takes(string error)
+    public async Task A_move_that_the_cluster_holds_back_outlasts_the_tries_for_a_fault(string error)
     {
         await ApproveAsync(limit: 1);
         World.Fleet.Refusal = error;

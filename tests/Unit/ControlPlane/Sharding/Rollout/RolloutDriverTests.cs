@@ -79,7 +79,7 @@ public sealed class RolloutDriverTests : RolloutCase
         await TurnsAsync(driver, 1);
 
         var ended = await World.FindAsync(Plan);
-        Assert.Equal((PlanState.Failed, "2 done, 1 cancelled: move 2 cancelled"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((PlanState.Failed, "2 done, 1 failed: move 2 cancelled"), (ended.State, ended.Log[^1].Reason));
     }
 
     [Fact]

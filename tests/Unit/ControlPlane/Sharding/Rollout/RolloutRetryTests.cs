@@ -39,7 +39,7 @@ public sealed class RolloutRetryTests : RolloutCase
         await TurnsAsync(World.Driver(), 2);
 
         var ended = await World.FindAsync(Plan);
-        Assert.Equal((PlanState.Failed, $"2 done, 1 cancelled: move 2 cancelled: {Slow}"), (ended.State, ended.Log[^1].Reason));
+        Assert.Equal((PlanState.Failed, $"2 done, 1 failed: move 2 cancelled: {Slow}"), (ended.State, ended.Log[^1].Reason));
 
         // What a webhook tells of it.
         Assert.Contains(await World.Audit.ListAsync(0, 50, default), e => (e.Action, e.Subject, e.Detail) == ("move-ended", "move 2", $"migration 30: cancelled ({Slow})"));

@@ -71,6 +71,37 @@ public sealed class ComfortTests
     }
 
     [Fact]
+    public void The_control_planes_limits_replace_the_default_comfort_zone()
+    {
+        Look(1, 370, 3);
+        Assert.NotNull(leader.WhyNotTake(Led(0), Led(1), 100));
+        Assert.True(leader.Comfort.IsOver(members[1].Id));
+
+        Assert.Null(leader.WhyNotTake(Led(0), Led(1), 100, new TargetLimits(0.8, 0.9)));
+        Assert.False(leader.Comfort.IsOver(members[1].Id));
+    }
+
+    [Theory]
+    [InlineData(850, 0.9, false)]
+    [InlineData(950, 0.9, true)]
+    [InlineData(950, null, false)]
+    public void A_target_refuses_above_the_control_planes_memory_limit(long bytes, double? limit, bool refuses)
+    {
+        leader.Comfort.Note(members[1].Id, Capacity, new NodeUse(0, bytes, 0, 0));
+
+        Assert.Equal(refuses, leader.WhyNotTake(Led(0), Led(1), 0, new TargetLimits(0.7, limit)) is not null);
+    }
+
+    [Fact]
+    public void A_comfort_zone_that_is_set_on_the_node_overrules_the_control_plane()
+    {
+        var strict = new MetaLeaderCore(machine, new() { ComfortZone = 0.5, ComfortLooks = 1, HasOwnComfortZone = true }, 0, 1);
+        strict.Comfort.Note(members[1].Id, Capacity, new NodeUse(300, 0, 0, 0));
+
+        Assert.Contains("comfort zone of 50 %", strict.WhyNotTake(Led(0), Led(1), 0, new TargetLimits(0.9, 0.9)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Without_a_comfort_zone_nothing_is_refused_and_nothing_is_cut()
     {
         var free = new ComfortWatch(0, 1);

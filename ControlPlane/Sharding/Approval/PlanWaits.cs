@@ -1,0 +1,62 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval;
+
+/// <summary>Finds what a plan waits for, from its state, from what the rollout has recorded and from what the cluster shows.</summary>
+internal static class PlanWaits
+{
+    /// <summary>Null if the plan is making progress or has ended.</summary>
+    public static PlanWait? Of(StoredPlan plan, FleetState fleet, DateTimeOffset now)
+    {
+        if (plan.State.IsEnded())
+        {
+            return null;
+        }
+
+        if (plan.State == PlanState.Proposed)
+        {
+            return new(PlanWaitKind.Approval, "the plan needs approval");
+        }
+
+        if (plan.State != PlanState.Running && plan.StartAt is { } start && start > now)
+        {
+            return PlanWait.ForStart("the plan", start);
+        }
+
+        if (!fleet.Nodes.Any(node => node.IsServing))
+        {
+            return new(PlanWaitKind.ClusterUnreachable, "no node of the cluster responds");
+        }
+
+        return plan.Findings.Wait ?? InMigrations(plan, fleet) ?? InReplicaChanges(plan, fleet);
+    }
+
+    private static PlanWait? InMigrations(StoredPlan plan, FleetState fleet)
+    {
+        var open = ClusterMoves.OfPlan(fleet.Migrations, plan.Id);
+        var waits = plan.Moves.Where(row => row.Outcome is null && open.ContainsKey(row.Number))
+            .Select(row => Of(open[row.Number])).ToList();
+        return waits.Contains(null) ? null : waits.MaxBy(wait => wait!.IsHold);
+    }
+
+    private static PlanWait? Of(MigrationStatus migration) => migration switch
+    {
+        { Paused: true } => new(PlanWaitKind.MigrationPaused, $"migration {migration.Id} is paused; resume or cancel it"),
+        { WaitingFor: { } cause } => new(PlanWaitKind.MigrationBlocked, cause),
+        { Phase: not MigrationPhase.Preparing } => null,
+        { NotBeforeUnixMs: > 0 } => new(PlanWaitKind.RetryDelay, $"move {migration.MoveNumber} waits for attempt {migration.Attempt}"),
+        _ => new(PlanWaitKind.MigrationQueued, "the cluster has queued the moves"),
+    };
+
+    private static PlanWait? InReplicaChanges(StoredPlan plan, FleetState fleet)
+    {
+        var open = plan.Moves.Where(row => row.Outcome is null && plan.Plan.ReplacementOf(row.Number) is not null)
+            .Select(row => (ulong)row.MigrationId).ToHashSet();
+        var waiting = fleet.ReplicaChanges.FirstOrDefault(change => open.Contains(change.Id) && change.Waiting.Length > 0);
+        return waiting is null ? null : new(PlanWaitKind.ReplicaChange, $"replica change of {waiting.Group}: {waiting.Waiting}");
+    }
+}
