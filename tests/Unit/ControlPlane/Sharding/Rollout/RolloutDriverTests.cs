@@ -17,8 +17,8 @@ public sealed class RolloutDriverTests : RolloutCase
 
         Assert.Equal(
             [
-                new StartMigration(Plan.Hash, 1, Plan.Moves[0].Segment, Reports.S1, Reports.S2, "ann", "because"),
-                new StartMigration(Plan.Hash, 2, Plan.Moves[1].Segment, Reports.S1, Reports.S2, "ann", "because"),
+                new StartMigration(Plan.Hash, 1, Plan.Moves[0].Segment, Reports.S1, Reports.S2, "ann", "because") { Limits = new(0.7, 0.9) },
+                new StartMigration(Plan.Hash, 2, Plan.Moves[1].Segment, Reports.S1, Reports.S2, "ann", "because") { Limits = new(0.7, 0.9) },
             ],
             World.Fleet.Started);
         Assert.Equal([2], World.Fleet.Batches);
