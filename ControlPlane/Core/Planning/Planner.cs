@@ -68,7 +68,7 @@ internal static class Planner
 
     /// <summary>Whether a placement lowers a peak by five points, and eases at least the minimum benefit of overload.</summary>
     public static bool IsWorthIt(Evaluation after, int steps, PlanningOptions options) =>
-        Benefit.Minutes(after, steps) is > 0 and var minutes && minutes >= options.MinGainMinutes;
+        Benefit.Reaches(after, steps, options.MinGainMinutes);
 
     private static PlanningResult Search(Evaluation before, PlanningOptions options)
     {

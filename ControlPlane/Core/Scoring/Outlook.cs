@@ -42,6 +42,9 @@ internal sealed record Outlook(
     /// <summary>The shards whose predicted peak has begun, and is measured to be clearly lower.</summary>
     public IReadOnlyList<ShardId> Lowered { get; init; } = [];
 
+    /// <summary>How long measured load that no forecast explains is assumed to last.</summary>
+    public TimeSpan MeasuredLasts { get; init; }
+
     public static Outlook Of(ScoreInput input, ScoringOptions options)
     {
         var gap = GapOf(input);
@@ -84,7 +87,7 @@ internal sealed record Outlook(
         }
 
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, alive, options.ComfortZone);
-        return new Outlook(field, gap, raised, trust, resources) { Lowered = correction.Lowered };
+        return new Outlook(field, gap, raised, trust, resources) { Lowered = correction.Lowered, MeasuredLasts = lasts };
     }
 
     /// <summary>The load that is served now, as if it lasted. Only a segment that was not measured keeps its expected load.</summary>
@@ -94,7 +97,7 @@ internal sealed record Outlook(
             [input.Now], [TimeSpan.FromMinutes(options.ReactiveHorizonMinutes)], Field.SegmentCount,
             (role, segment, _) => input.Measured.Unbatched(role, segment) ?? Field.Means(role, segment)[0]);
         (var resources, field.Beside) = ResourceOutlook.Of(input, field, Placement.Alive(input.Members), options.ComfortZone);
-        return new Outlook(field, Gap, [.. input.Map.Shards.Select(shard => shard.Id)], Trust, resources);
+        return new Outlook(field, Gap, [.. input.Map.Shards.Select(shard => shard.Id)], Trust, resources) { MeasuredLasts = MeasuredLasts };
     }
 
     private static ForecastGap? GapOf(ScoreInput input) =>
