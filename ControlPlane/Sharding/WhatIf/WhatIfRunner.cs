@@ -109,7 +109,8 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         return all;
     }
 
-    private PaperOptions Limits(WhatIfChange change, FleetState state, DateTimeOffset from, DateTimeOffset to) => new PaperOptions
+    // At normal speed: a fast clock stretches every copy, which only reacting pays for.
+    private PaperOptions Limits(WhatIfChange change, FleetState state, DateTimeOffset from, DateTimeOffset to) => new()
     {
         MovesAtOnce = change.MovesAtOnce ?? Math.Clamp(state.Limits.MaxConcurrentMoves, 1, 1024),
         MovesPerNode = Math.Clamp(settings.Now.Values.MovesPerNode, 1, 64),
@@ -120,7 +121,7 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         ComfortZone = change.ComfortZone ?? settings.Now.Scoring.ComfortZone,
         Queue = new QueueModel(options.ServiceMs, options.TargetMs),
         Frozen = WindowCalendar.Frozen(settings.Now.Values.Windows, from, to.AddHours(change.HorizonHours ?? settings.Now.Scoring.HorizonHours)),
-    }.AtClock(clock.Factor);
+    };
 
     private async Task<PaperLoads> LoadsAsync(DateTimeOffset from, DateTimeOffset to, double traffic, CancellationToken cancellation)
     {

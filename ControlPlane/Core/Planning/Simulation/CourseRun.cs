@@ -9,8 +9,8 @@ namespace ShardConsole.ControlPlane.Core.Planning.Simulation;
 /// </summary>
 internal sealed class CourseRun
 {
-    /// <summary>The reactive policy looks this often, and sees what was measured since.</summary>
-    private static readonly TimeSpan Tick = PaperRun.Recent;
+    /// <summary>The reactive policy runs this often, as it does in a what-if replay.</summary>
+    private static readonly TimeSpan Tick = TimeSpan.FromMinutes(1);
 
     private readonly PlanningInput input;
     private readonly ScoringOptions scoring;
@@ -62,18 +62,19 @@ internal sealed class CourseRun
 
     private Course Follow(Func<ShardMap> next)
     {
-        var (busiest, minutes) = (new double[ahead.StepCount], 0.0);
-        Array.Fill(busiest, double.NaN);
+        var (sums, ticks, minutes) = (new double[ahead.StepCount], new int[ahead.StepCount], 0.0);
         for (var at = input.Now; at < End; at += Tick)
         {
             cancellation.ThrowIfCancellationRequested();
             var (_, cpu, over) = Judge(next());
             var step = StepAt(at);
-            busiest[step] = double.IsNaN(busiest[step]) ? cpu[step] : Math.Max(busiest[step], cpu[step]);
+            sums[step] += cpu[step];
+            ticks[step]++;
             minutes += ahead.Starts[step] < until ? over[step] * Tick.TotalMinutes : 0;
         }
 
-        return new Course(busiest, minutes);
+        // The maximum would draw the minutes before a reaction as a whole hour of overload.
+        return new Course([.. sums.Zip(ticks, (sum, count) => sum / count)], minutes);
     }
 
     private int StepAt(DateTimeOffset at) => Math.Max(0, Array.FindLastIndex(ahead.Starts, s => s <= at));
@@ -137,7 +138,10 @@ internal sealed class CourseRun
             ClusterBytesPerSecond = input.ClusterBytesPerSecond ?? double.PositiveInfinity, SecondsPerMove = planning.SecondsPerMove, CopyMillisecondsPerMegabyte = planning.CopyMillisecondsPerMegabyte,
             ComfortZone = scoring.ComfortZone, Frozen = input.Frozen,
         };
-        return new PaperRun(cluster, Loads(map), new OncePerStep(policy, at => StepAt(at - Tick)), options.AtClock(input.ClockFactor), input.Now, End);
+
+        // At normal speed: a fast clock stretches every copy, which only reacting pays for.
+        var onChange = new OnChange(policy, at => at < input.Now ? -1 : StepAt(at), TimeSpan.FromMinutes(planning.CoolDownMinutes));
+        return new PaperRun(cluster, Loads(map), onChange, options, input.Now, End);
     }
 
     // The load that a node is judged by, spread over its segments like what is expected of them. A shard that is judged to pass its threshold does so on paper too.
@@ -166,23 +170,24 @@ internal sealed class CourseRun
         return new PaperLoads(input.Now, Tick, [.. ticks.Select(k => lead[k])], [.. ticks.Select(k => follow[k])], 0);
     }
 
-    /// <summary>Within a step of the forecast the load stays as it is: what was refused would be refused again.</summary>
-    /// <param name="stepSeen">The step whose load is measured at a moment.</param>
-    private sealed class OncePerStep(IPaperPolicy policy, Func<DateTimeOffset, int> stepSeen) : IPaperPolicy
+    /// <summary>Skips a policy that had no orders until the map or the measured load changes, or a cooldown ends.</summary>
+    private sealed class OnChange(IPaperPolicy policy, Func<DateTimeOffset, int> stepAt, TimeSpan cooldown) : IPaperPolicy
     {
-        private (ShardMap Map, int Step)? refused;
+        private (ulong Epoch, int OldestStep, int NewestStep, int CoolingDown)? idleAt;
 
         /// <inheritdoc/>
         public PaperOrders Decide(PaperMoment moment)
         {
-            var step = stepSeen(moment.Now);
-            if (refused is { } last && ReferenceEquals(last.Map, moment.Map) && last.Step == step)
+            var since = moment.Now - cooldown;
+            var coolingDown = moment.Past.Count(move => move.EndedAt > since) + moment.PastTransfers.Count(t => t.EndedAt > since);
+            var state = (moment.Map.Epoch, stepAt(moment.Now - PaperRun.Recent), stepAt(moment.Now - Tick), coolingDown);
+            if (idleAt == state)
             {
                 return PaperOrders.None;
             }
 
             var orders = policy.Decide(moment);
-            refused = orders.Moves.Count + orders.Transfers.Count + moment.UnderWay.Count == 0 ? (moment.Map, step) : null;
+            idleAt = orders.Moves.Count + orders.Transfers.Count == 0 ? state : null;
             return orders;
         }
     }

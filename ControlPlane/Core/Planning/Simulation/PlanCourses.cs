@@ -1,7 +1,7 @@
 namespace ShardConsole.ControlPlane.Core.Planning.Simulation;
 
 /// <summary>A load projection.</summary>
-/// <param name="Busiest">CPU utilisation of the busiest node in each forecast step, as a ratio; NaN if no node has a CPU limit.</param>
+/// <param name="Busiest">Mean CPU utilisation of the busiest node per forecast step, as a ratio; NaN if no node has a CPU limit.</param>
 /// <param name="MinutesOver">The minutes in which any shard or node exceeds its limit.</param>
 internal sealed record Course(IReadOnlyList<double> Busiest, double MinutesOver);
 

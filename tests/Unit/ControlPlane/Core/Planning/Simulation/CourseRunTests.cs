@@ -13,15 +13,15 @@ public sealed class CourseRunTests
     [Fact]
     public void Reacting_leaves_what_passes_before_it_is_seen()
     {
-        // From the second hour on n1 bears 800 of 1000. A plan moves one of its segments before; whoever reacts does it in the five minutes after it was measured.
+        // From the second hour on n1 bears 800 of 1000. A plan moves one of its segments before; whoever reacts does it in the minute after it was measured.
         var input = Hot().Plan();
 
         var courses = Of(input, new SegmentMoved(new SegmentId(0), ClusterCase.Shard(2), ""));
 
-        Assert.Equal((23 * 60.0, 10.0, 0.0), (courses.NoMove.MinutesOver, courses.Reacting.MinutesOver, courses.WithPlan.MinutesOver));
-        Assert.Equal(0.8, courses.Reacting.Busiest[12], 3);
+        Assert.Equal((23 * 60.0, 2.0, 0.0), (courses.NoMove.MinutesOver, courses.Reacting.MinutesOver, courses.WithPlan.MinutesOver));
+        Assert.Equal(((2 * 0.8) + (58 * 0.5)) / 60, courses.Reacting.Busiest[12], 3);
         Assert.Equal(0.5, courses.Reacting.Busiest[13], 3);
-        Assert.Equal(courses.NoMove.Busiest.Take(13), courses.Reacting.Busiest.Take(13));
+        Assert.Equal(courses.NoMove.Busiest.Take(12), courses.Reacting.Busiest.Take(12));
     }
 
     [Fact]
@@ -33,7 +33,7 @@ public sealed class CourseRunTests
         var courses = Of(input);
 
         Assert.Equal(24 * 60, courses.NoMove.MinutesOver);
-        Assert.InRange(courses.Reacting.MinutesOver, 5, 30);
+        Assert.Equal(2, courses.Reacting.MinutesOver);
     }
 
     [Fact]
@@ -50,6 +50,16 @@ public sealed class CourseRunTests
         var input = Hot().Plan() with { UnderWay = [new MoveUnderWay(new SegmentId(0), ClusterCase.Shard(1), ClusterCase.Shard(2))] };
 
         Assert.Equal(0, Of(input).NoMove.MinutesOver);
+    }
+
+    [Theory]
+    [InlineData(130, 1)]
+    [InlineData(5, 144)]
+    public void Neither_a_high_minimum_benefit_nor_a_fast_clock_handicaps_reacting(double minimum, double clock)
+    {
+        var (input, options) = (Hot().Plan() with { ClockFactor = clock }, new PlanningOptions { MinGainMinutes = minimum });
+
+        Assert.Equal(2, CourseRun.Of(input, map => map, null, Scoring, options, CancellationToken.None).Reacting.MinutesOver);
     }
 
     private static ClusterCase Hot() => new ClusterCase { Threshold = 1e6, Course = (s, k) => s < 2 && k >= 12 ? 4 : 1 }.With(1, 100, 100).With(2, 100);
