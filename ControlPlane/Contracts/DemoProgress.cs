@@ -8,8 +8,9 @@ internal enum DemoStage
     Scheduled,
     Migrating,
     AwaitingPeak,
+    AtPeak,
     PeakPassed,
-    NextPlanWaiting,
+    Comparing,
     SaleAnnounced,
     ScaleOutWaiting,
     ResizeScheduled,
@@ -22,11 +23,7 @@ internal enum DemoStage
 /// <summary>The state of the demo's story.</summary>
 /// <param name="Plan">The plan that the stage is about, if any.</param>
 /// <param name="PeakAt">The first peak, in model time.</param>
-internal sealed record DemoProgress(DemoStage Stage, string? Plan = null, DateTimeOffset? PeakAt = null)
-{
-    /// <summary>The plan that waits in <see cref="DemoStage.NextPlanWaiting"/>.</summary>
-    public string? NextPlan { get; init; }
-}
+internal sealed record DemoProgress(DemoStage Stage, string? Plan = null, DateTimeOffset? PeakAt = null);
 
 /// <summary>Registered only with <c>--demo</c>.</summary>
 internal interface IDemoProgress

@@ -135,16 +135,12 @@ internal sealed record HostSettings(
         if (control.Demo)
         {
             derived["ControlPlane:Data"] = Path.Combine(control.Data, "demo");
-            derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.DefaultThresholdMillicores);
             derived["Intake:LiveSeconds"] = "5";
-            derived["Planning:RebalanceAfterHours"] = "24";
-            derived["Scoring:HorizonHours"] = Text(DemoOptions.HorizonHours);
         }
 
         if (control.Demo && !fleet.IsRedis)
         {
             derived["LocalCluster:NodeCpuMillicores"] = Text(DemoOptions.NodeMillicores);
-            derived["Planning:MinGainMinutes"] = Text(DemoOptions.MinGainMinutes);
         }
 
         if (fleet.IsSimulated)
@@ -167,7 +163,6 @@ internal sealed record HostSettings(
         derived["Fleet:AliveSeconds"] = Text(Math.Clamp(5 + (2 * redis.PollMs / 1000.0), 5, 600));
         if (control.Demo)
         {
-            derived["Scoring:ThresholdMillicores"] = Text(DemoOptions.ValkeyThresholdMillicores);
             derived["Redis:NodeCpuMillicores"] = Text(DemoOptions.ValkeyNodeMillicores);
             (derived["Redis:AllowMoves"], derived["Redis:PollMs"]) = ("true", "1000");
             (derived["Scaling:Allow"], derived["Scaling:ScaleIn"], derived["Scaling:MaxPrimaries"]) = ("true", "true", "6");

@@ -175,7 +175,7 @@ public sealed class ConsoleTests
         await page.Locator(".change button[type=submit]").ClickAsync();
         await Assertions.Expect(page.Locator(".outcomes .card")).ToHaveCountAsync(3);
         await WalkAsync(page, site, new Uri(page.Url).PathAndQuery);
-        await DemoStory.PeakPassedAsync(page, site);
+        await DemoStory.PeakComesAsync(page, site);
 
         await page.Locator("button.avatar").ClickAsync();
         await page.GetByText("Sign out", new() { Exact = true }).First.ClickAsync();

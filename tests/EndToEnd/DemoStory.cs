@@ -28,10 +28,10 @@ internal static partial class DemoStory
     }
 
     /// <summary>The clock has run on to the peak, and the plan's page draws the measured load beside what it would have been.</summary>
-    public static async Task PeakPassedAsync(IPage page, string site)
+    public static async Task PeakComesAsync(IPage page, string site)
     {
         await page.GotoAsync(site);
-        await Assertions.Expect(page.Locator(".tour")).ToHaveAttributeAsync("data-stage", AfterThePeak());
+        await Assertions.Expect(page.Locator(".tour")).ToHaveAttributeAsync("data-stage", FromThePeakOn());
         Assert.Equal(144, (await GetAsync(page, site, "cluster")).GetProperty("clockFactor").GetDouble());
 
         var plans = (await GetAsync(page, site, "plans?state=done")).GetProperty("items").EnumerateArray();
@@ -42,6 +42,6 @@ internal static partial class DemoStory
     private static async Task<JsonElement> GetAsync(IPage page, string site, string route) =>
         (await (await page.APIRequest.GetAsync($"{site}/api/v1/{route}")).JsonAsync())!.Value;
 
-    [GeneratedRegex("PeakPassed|NextPlanWaiting|Ended")]
-    private static partial Regex AfterThePeak();
+    [GeneratedRegex("AtPeak|PeakPassed|Comparing|Ended")]
+    private static partial Regex FromThePeakOn();
 }

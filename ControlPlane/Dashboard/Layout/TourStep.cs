@@ -26,7 +26,8 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
         {
             DemoStage.Preparing => new(1, "Learning the load", "The first forecast follows in under a minute.", ""),
             DemoStage.PlanWaiting when !onPlan => new(
-                1, "An overload is predicted", $"Load will peak in the hour from {peak}. The clock is slowed until you decide.",
+                1, "An overload is predicted",
+                $"This marketplace's ticket shops peak in the hour from {peak}. The clock is slowed until you decide.",
                 "hot-spot plan", ToPlan("Review the plan")),
             DemoStage.PlanWaiting => new(
                 2, "Approve the plan", "The chart shows the predicted load without and with it.", "reason approve"),
@@ -38,12 +39,15 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
             DemoStage.AwaitingPeak => new(
                 4, "The peak is coming", $"The clock is at full speed, and load peaks in the hour from {peak}.", "reason outcome",
                 ToPlan("Watch the peak")),
+            DemoStage.AtPeak => new(
+                4, "The peak is here", "The ticket shops are busy, and the plan has spread their load.", "reason outcome",
+                ToPlan("Watch the peak")),
             DemoStage.PeakPassed => new(
                 5, "The peak has passed", "Compare the measured load with what it would have been without the plan.", "outcome",
                 ToPlan("See the result")),
-            DemoStage.NextPlanWaiting => new(
-                6, "The next plan is ready", "Another peak is predicted. Policies under Settings can approve such plans for you.", "plan",
-                path == Urls.Plan(progress.NextPlan!) ? null : ("Review the next plan", Urls.Plan(progress.NextPlan!))),
+            DemoStage.Comparing => new(
+                6, "Compare with reacting", "Replay the past week with predictive planning, reactive planning and no moves.", "",
+                path == Urls.WhatIf ? null : ("Open What if", Urls.WhatIf)),
             DemoStage.SaleAnnounced => new(
                 6, "A sale is announced", $"It starts at {peak}. The next forecast includes it.", "",
                 path == Urls.Capacity ? null : ("See the capacity", Urls.Capacity)),

@@ -56,7 +56,7 @@ internal sealed class DemoDirector(
     private void Enter(DemoProgress progress)
     {
         current = progress;
-        var copying = fleet.State.Migrations.Any(m => !m.Phase.IsEnded() && !m.Phase.IsCommitted());
+        var copying = fleet.State.Migrations.Any(m => !m.Phase.IsEnded());
         var factor = DemoStory.Factor(progress.Stage, copying, clock.Factor);
         if (factor != clock.CurrentFactor)
         {

@@ -20,9 +20,8 @@ internal sealed partial class DemoDriver(
 {
     private const string Label = "Generated history (demo)";
 
-    // The first plan copies under a megabyte. At this rate that takes long enough to watch.
-    private const long CopyBytesPerSecond = 32_000;
     private const int RollbackSeconds = 60;
+    private const int MaxWarmUpRounds = 6;
 
     // What was measured so far is the filling of the cluster and the load from which its costs were taken.
     private static readonly ImportSettings Settings = new(OverMeasured: true);
@@ -35,13 +34,13 @@ internal sealed partial class DemoDriver(
         forecasts.AwaitsHistory = true;
         var redis = await ConnectAsync(stopping);
         await using var owned = redis;
-        var segments = history.SegmentCount;
-        var load = new DemoLoad(redis.GetDatabase(), new DemoKeys(segments), segments, options, clock, realTime) { Baskets = DemoBaskets.Of(fleet.State.Map) };
+        var (segments, initial) = (history.SegmentCount, fleet.State.Map);
+        var load = new DemoLoad(redis.GetDatabase(), new DemoKeys(initial), segments, options, clock, realTime) { Baskets = DemoBaskets.Of(initial) };
         await load.FillAsync(stopping);
 
         // The story begins here, however long the cluster took to come up.
         var origin = director.Begin();
-        var (workload, costs) = (new DemoWorkload(fleet.State.Map, DemoStory.WorkloadOrigin(origin), options), new RequestCosts());
+        var (workload, costs) = (new DemoWorkload(initial, DemoStory.WorkloadOrigin(origin), options), new RequestCosts());
         double[] Rates(DateTimeOffset at)
         {
             var map = fleet.State.Map;
@@ -66,7 +65,7 @@ internal sealed partial class DemoDriver(
     {
         await Task.Delay(TimeSpan.FromSeconds(options.MeasureSeconds), realTime, stopping);
         await SetLimitsAsync(stopping);
-        var micros = costs.Mean;
+        var micros = await WarmCostAsync(costs, stopping);
         await BackfillAsync(workload.InRequests(micros), (micros, micros, intake.Live?.Cost.Follow ?? OperationCost.DefaultFollow), stopping);
         Generated(log, options.Days);
 
@@ -84,19 +83,29 @@ internal sealed partial class DemoDriver(
         }
     }
 
-    // A copy rate that an operator chose stays.
+    // A cold node's requests cost several times as much. A history at that cost would have a fraction of the live request rate.
+    private async Task<double> WarmCostAsync(RequestCosts costs, CancellationToken stopping)
+    {
+        for (var round = 0; round < MaxWarmUpRounds; round++)
+        {
+            var before = costs.Mean;
+            await Task.Delay(TimeSpan.FromSeconds(2), realTime, stopping);
+            if (Math.Abs(costs.Mean - before) < 0.1 * before)
+            {
+                break;
+            }
+        }
+
+        return costs.Mean;
+    }
+
+    // The default rollback window would last a model day. One that an operator chose stays.
     private async Task SetLimitsAsync(CancellationToken stopping)
     {
         var limits = fleet.State.Limits;
-        if (fleet.Capabilities.RetainsCopies && limits.NodeBytesPerSecond == MigrationLimits.Default.NodeBytesPerSecond)
+        if (fleet.Capabilities.RetainsCopies && limits.RetainSeconds == MigrationLimits.Default.RetainSeconds)
         {
-            var wanted = limits with
-            {
-                NodeBytesPerSecond = CopyBytesPerSecond,
-                ClusterBytesPerSecond = 2 * CopyBytesPerSecond,
-                RetainSeconds = RollbackSeconds,
-            };
-            var answer = await fleet.SetLimitsAsync(wanted, stopping);
+            var answer = await fleet.SetLimitsAsync(limits with { RetainSeconds = RollbackSeconds }, stopping);
             if (!answer.Accepted)
             {
                 LimitsRefused(log, answer.Detail);
@@ -138,7 +147,9 @@ internal sealed partial class DemoDriver(
     {
         var now = clock.GetUtcNow();
         var to = new DateTimeOffset(now.UtcTicks - (now.UtcTicks % TimeSpan.TicksPerHour), TimeSpan.Zero).AddHours(1);
-        var from = to.AddDays(-options.Days);
+
+        // Pages that leave out the first and the current hour still count the full number of days.
+        var from = to.AddDays(-options.Days).AddHours(-2);
         var source = await SourceAsync(from, now, stopping);
 
         // The hour that runs is generated too, up to now.
@@ -171,7 +182,7 @@ internal sealed partial class DemoDriver(
     [LoggerMessage(Level = LogLevel.Information, Message = "Demo: the first forecast is ready. Open the console and follow the tour at the top of the page")]
     private static partial void Ready(ILogger logger);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Demo: the cluster refused the demo's copy rate and rollback window: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Demo: the cluster refused the demo's rollback window: {Reason}")]
     private static partial void LimitsRefused(ILogger logger, string? reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Demo: waiting for the nodes ({Reason})")]

@@ -4,31 +4,47 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
-/// <summary>Keys of which the segment is chosen: a hash tag is searched for each segment.</summary>
+/// <summary>
+/// The keys of a marketplace with one shop per segment, such as <c>cart:{tickets-316}:4</c>. Ticket shops cause the day's first peak, and
+/// pizza shops the second.
+/// </summary>
 internal sealed class DemoKeys
 {
-    private readonly string[] tags;
+    private static readonly string[] PeakTrades = ["tickets", "pizza"];
+    private static readonly string[] QuietTrades = ["books", "shoes", "toys", "garden", "tools", "bikes", "tea"];
+    private static readonly string[] Prefixes = ["cart", "product", "price", "session"];
 
-    /// <summary>Finds a tag for each segment.</summary>
-    public DemoKeys(int segments)
+    private readonly string[] shops;
+
+    public DemoKeys(ShardMap map)
     {
-        tags = new string[segments];
-        var missing = segments;
-        for (var number = 0; missing > 0; number++)
+        var trades = Enumerable.Range(0, map.SegmentCount).Select(segment => QuietTrades[segment % QuietTrades.Length]).ToArray();
+        foreach (var (hot, trade) in DemoWorkload.HotSegmentsOf(map).Zip(PeakTrades))
         {
-            var tag = string.Create(CultureInfo.InvariantCulture, $"d{number}");
-            ref var place = ref tags[SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(tag)), segments).Value];
-            if (place is null)
+            Array.ForEach(hot, segment => trades[segment] = trade);
+        }
+
+        // A shop gets the first number with which its name hashes to its segment.
+        shops = new string[trades.Length];
+        foreach (var (trade, count) in trades.CountBy(trade => trade))
+        {
+            for (int number = 1, missing = count; missing > 0; number++)
             {
-                place = tag;
-                missing--;
+                var shop = string.Create(CultureInfo.InvariantCulture, $"{trade}-{number}");
+                var segment = SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(shop)), shops.Length).Value;
+                if (trades[segment] == trade && shops[segment] is null)
+                {
+                    shops[segment] = shop;
+                    missing--;
+                }
             }
         }
     }
 
     /// <summary>The key of a segment's bitmap.</summary>
-    public string BitmapOf(int segment) => $"demo:{{{tags[segment]}}}:visitors";
+    public string BitmapOf(int segment) => $"visitors:{{{shops[segment]}}}";
 
     /// <summary>Key number <paramref name="number"/> of a segment.</summary>
-    public string Of(int segment, int number) => string.Create(CultureInfo.InvariantCulture, $"demo:{{{tags[segment]}}}:{number}");
+    public string Of(int segment, int number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Prefixes[number % Prefixes.Length]}:{{{shops[segment]}}}:{number}");
 }

@@ -6,12 +6,6 @@ internal sealed class DemoOptions
     /// <summary>Section of appsettings.json.</summary>
     public const string Section = "Demo";
 
-    /// <summary>Sharding threshold of a demonstration, mcore: a machine of two cores must be able to pass it with everything on it.</summary>
-    public const double DefaultThresholdMillicores = 25;
-
-    /// <summary>The same for Valkey, where each of the three primaries is one shard.</summary>
-    public const double ValkeyThresholdMillicores = 76;
-
     /// <summary>CPU capacity of a demo primary.</summary>
     public const int ValkeyNodeMillicores = 125;
 
@@ -20,12 +14,6 @@ internal sealed class DemoOptions
 
     /// <summary>Fewer segments than usual make the first forecast quick.</summary>
     public const int Segments = 256;
-
-    /// <summary>The planning horizon holds one of the two daily peaks, so that each gets its own plan.</summary>
-    public const int HorizonHours = 10;
-
-    /// <summary>A plan has to save more than the hour or two that noise can add to a shard just under its threshold.</summary>
-    public const int MinGainMinutes = 130;
 
     /// <summary>Random seed.</summary>
     public int Seed { get; set; } = 1;

@@ -16,7 +16,7 @@ internal sealed record DemoSale(DateTimeOffset PeakHour)
     /// <summary>How long after the sale the tour waits for a decision on the scale-in.</summary>
     private static readonly TimeSpan Epilogue = TimeSpan.FromHours(8);
 
-    public DateTimeOffset AnnouncedAt => PeakHour.AddHours(2.5);
+    public DateTimeOffset AnnouncedAt => PeakHour.AddHours(3.5);
 
     public EventInput Event => new(
         Name, string.Create(CultureInfo.InvariantCulture, $"once {From.UtcDateTime:yyyy-MM-dd HH:mm}"), Length.TotalMinutes, "UTC", "all",

@@ -9,8 +9,10 @@ internal static class DemoStory
     public const double SlowFactor = 4;
 
     private static readonly TimeSpan FirstPlanWithin = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan PeakLasts = TimeSpan.FromHours(1);
-    private static readonly TimeSpan ResultShown = TimeSpan.FromHours(1.5);
+
+    // From the start of the peak hour until the peak has fallen to a third of its height.
+    private static readonly TimeSpan PeakLasts = TimeSpan.FromHours(2);
+    private static readonly TimeSpan ResultShown = TimeSpan.FromHours(3);
     private static readonly TimeSpan Length = TimeSpan.FromHours(16);
 
     /// <summary>The start of the hour in which the load first peaks.</summary>
@@ -38,13 +40,16 @@ internal static class DemoStory
                 : new(DemoStage.Ended);
         }
 
-        var stage = first.State == PlanState.Scheduled ? DemoStage.Scheduled
-            : first.State is PlanState.Approved or PlanState.Running ? DemoStage.Migrating
-            : now < peak + PeakLasts ? DemoStage.AwaitingPeak
-            : own.Exists(p => p.MadeAt >= peak && (WasApproved(p) || p.State == PlanState.Rejected)) ? DemoStage.Ended
-            : waiting is null || now < peak + PeakLasts + ResultShown ? DemoStage.PeakPassed
-            : DemoStage.NextPlanWaiting;
-        return new(stage, first.Id, peak) { NextPlan = stage == DemoStage.NextPlanWaiting ? waiting?.Id : null };
+        var stage = first.State switch
+        {
+            PlanState.Scheduled => DemoStage.Scheduled,
+            PlanState.Approved or PlanState.Running => DemoStage.Migrating,
+            _ when now < peak => DemoStage.AwaitingPeak,
+            _ when now < peak + PeakLasts => DemoStage.AtPeak,
+            _ when now < peak + PeakLasts + ResultShown => DemoStage.PeakPassed,
+            _ => DemoStage.Comparing,
+        };
+        return new(stage, first.Id, peak);
     }
 
     /// <summary>The speed of the clock.</summary>

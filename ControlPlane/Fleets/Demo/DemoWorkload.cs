@@ -21,11 +21,19 @@ internal sealed class DemoWorkload
     public DemoWorkload(ShardMap map, DateTimeOffset origin, DemoOptions options)
     {
         (this.options, this.origin, segments) = (options, origin, map.SegmentCount);
-        var bySize = map.Shards.OrderByDescending(s => map.Owners.Count(o => o == s.Id)).ThenBy(s => s.Id).ToList();
-        var second = bySize.Find(s => s.PreferredLeader != bySize[0].PreferredLeader) ?? bySize[^1];
-        heat = [Heat(map, bySize[0].Id), Heat(map, second.Id)];
+        heat = Array.ConvertAll(HotSegmentsOf(map), Heat);
         background = Profile(options.BaseMillicores, 0);
         peaks = Profile(0, options.BandMillicores);
+    }
+
+    /// <summary>The segments of each daily peak: a shard's last ones, since its first ones form the co-access groups.</summary>
+    public static int[][] HotSegmentsOf(ShardMap map)
+    {
+        int[] Last(ShardInfo shard) =>
+            [.. Enumerable.Range(0, map.SegmentCount).Where(i => map.Owners[i] == shard.Id).TakeLast(HotSegments)];
+
+        var bySize = map.Shards.OrderByDescending(s => map.Owners.Count(o => o == s.Id)).ThenBy(s => s.Id).ToList();
+        return [Last(bySize[0]), Last(bySize.Find(s => s.PreferredLeader != bySize[0].PreferredLeader) ?? bySize[^1])];
     }
 
     /// <summary>The whole load as requests per second, if each costs <paramref name="micros"/>.</summary>
@@ -53,14 +61,9 @@ internal sealed class DemoWorkload
     private DemoProfile Profile(double baseLoad, double peakLoad) =>
         new(segments, origin, baseLoad, peakLoad, options.Seed, heat) { BandWidth = double.PositiveInfinity, BandOnWeekends = 1 };
 
-    // The shard's last segments, since its first ones form the co-access groups.
-    private double[] Heat(ShardMap map, ShardId shard)
-    {
-        var hot = Enumerable.Range(0, segments).Where(i => map.Owners[i] == shard).TakeLast(HotSegments).ToHashSet();
-        return
-        [
-            .. Enumerable.Range(0, segments).Select(i =>
-                hot.Contains(i) ? (1 - options.HeatElsewhere) / hot.Count : options.HeatElsewhere / (segments - hot.Count)),
-        ];
-    }
+    private double[] Heat(int[] hot) =>
+    [
+        .. Enumerable.Range(0, segments).Select(i =>
+            hot.Contains(i) ? (1 - options.HeatElsewhere) / hot.Length : options.HeatElsewhere / (segments - hot.Length)),
+    ];
 }

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Configuration;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Hosting;
 
 namespace ShardConsole.Unit.ControlPlane.Hosting;
@@ -16,6 +18,22 @@ public sealed class HostSettingsTests
         HostSettings.AddConfiguration(configuration, flags.Chunk(2).ToDictionary(f => f[0], f => (string?)f[1]));
 
         Assert.Equal(expected.Replace('/', Path.DirectorySeparatorChar), HostSettings.Read(configuration).ControlPlane.Data);
+    }
+
+    [Theory]
+    [InlineData]
+    [InlineData("Fleet:Kind", "redis")]
+    public void The_demo_plans_with_the_default_settings(params string[] flags)
+    {
+        using var configuration = new ConfigurationManager();
+        string[] all = [.. flags, "ControlPlane:Demo", "true"];
+        HostSettings.AddConfiguration(configuration, all.Chunk(2).ToDictionary(f => f[0], f => (string?)f[1]));
+
+        var settings = HostSettings.Read(configuration);
+
+        // How long a forecast is current follows from the clock's speed.
+        Assert.Equal(new ScoringOptions { ForecastMaxAgeMinutes = settings.Scoring.ForecastMaxAgeMinutes }, settings.Scoring);
+        Assert.Equal(new PlanningOptions(), settings.Planning);
     }
 
     [Fact]

@@ -77,15 +77,4 @@ public sealed class DemoProfileTests
         Assert.Equal(1, mean / expected, 0.05);
         Assert.Equal(1, counts.Average(c => (c - mean) * (c - mean)) / expected, 0.1);
     }
-
-    [Fact]
-    public void Every_segment_has_keys_of_its_own()
-    {
-        var keys = new DemoKeys(256);
-        for (var segment = 0; segment < 256; segment++)
-        {
-            var key = System.Text.Encoding.ASCII.GetBytes(keys.Of(segment, 7));
-            Assert.Equal(segment, SegmentId.OfSlot(Slot.Of(key), 256).Value);
-        }
-    }
 }

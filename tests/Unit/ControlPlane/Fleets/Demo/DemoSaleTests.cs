@@ -21,7 +21,7 @@ public sealed class DemoSaleTests
     public void The_stage_follows_the_latest_resize(string state, int to, int hour, string stage)
     {
         var plan = new PlanSummary(
-            "a", Enum.Parse<PlanState>(state), Peak.AddHours(3), "", 0, 0, 0, 0, 0, 0, 0, 1, null, null, "", 0, 0, null)
+            "a", Enum.Parse<PlanState>(state), Peak.AddHours(4), "", 0, 0, 0, 0, 0, 0, 0, 1, null, null, "", 0, 0, null)
         {
             Resize = new PlanResize(4, to, 0, []),
         };

@@ -10,7 +10,7 @@ public sealed class DemoStoryTests
     private static readonly DateTimeOffset Origin = TestClock.Start;
 
     [Fact]
-    public void The_story_follows_the_first_plan_through_its_peak_to_the_next_plan()
+    public void The_story_follows_the_first_plan_through_its_peak_to_the_comparison()
     {
         var done = Plan("a", PlanState.Done, 0.1);
 
@@ -18,12 +18,22 @@ public sealed class DemoStoryTests
         Assert.Equal(new(DemoStage.PlanWaiting, "a", Origin.AddHours(5)), At(0.2, Plan("a", PlanState.Proposed, 0.1)));
         Assert.Equal(DemoStage.Scheduled, At(0.3, Plan("a", PlanState.Scheduled, 0.1)).Stage);
         Assert.Equal(DemoStage.Migrating, At(0.3, Plan("a", PlanState.Running, 0.1)).Stage);
-        Assert.Equal(DemoStage.AwaitingPeak, At(5, done).Stage);
-        Assert.Equal(DemoStage.PeakPassed, At(6.5, done).Stage);
-        Assert.Equal(DemoStage.PeakPassed, At(6.5, done, Plan("b", PlanState.Proposed, 6)).Stage);
-        var next = At(8, done, Plan("b", PlanState.Proposed, 7.5));
-        Assert.Equal((DemoStage.NextPlanWaiting, "a", "b"), (next.Stage, next.Plan, next.NextPlan));
-        Assert.Equal(DemoStage.Ended, At(9, done, Plan("b", PlanState.Running, 7.5)).Stage);
+        Assert.Equal(DemoStage.AwaitingPeak, At(4.9, done).Stage);
+        Assert.Equal(DemoStage.AtPeak, At(5, done).Stage);
+        Assert.Equal(DemoStage.PeakPassed, At(7.5, done, Plan("b", PlanState.Proposed, 6)).Stage);
+        Assert.Equal(DemoStage.Comparing, At(10, done).Stage);
+        Assert.Equal(DemoStage.Ended, At(16, done).Stage);
+    }
+
+    [Fact]
+    public void The_peak_is_said_to_have_passed_only_once_its_load_has_halved()
+    {
+        var profile = new DemoProfile(16, DemoStory.WorkloadOrigin(Origin), 0, 100, seed: 1) { BandOnWeekends = 1 };
+        var hours = Enumerable.Range(0, 160).Select(tenths => tenths / 10.0);
+
+        var passed = hours.First(hour => At(hour, Plan("a", PlanState.Done, 0)).Stage == DemoStage.PeakPassed);
+
+        Assert.InRange(profile.Rates(Origin.AddHours(passed)).Sum(), 1, 50);
     }
 
     [Fact]
@@ -50,7 +60,7 @@ public sealed class DemoStoryTests
         Assert.Equal(1, DemoStory.Factor(DemoStage.PlanWaiting, copying: false, 1));
         Assert.Equal(4, DemoStory.Factor(DemoStage.Migrating, copying: true, 144));
         Assert.Equal(144, DemoStory.Factor(DemoStage.Migrating, copying: false, 144));
-        Assert.Equal(144, DemoStory.Factor(DemoStage.NextPlanWaiting, copying: false, 144));
+        Assert.Equal(144, DemoStory.Factor(DemoStage.Comparing, copying: false, 144));
     }
 
     [Theory]

@@ -1,3 +1,4 @@
+using System.Text;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.Shared.Cluster;
@@ -29,7 +30,7 @@ public sealed class DemoWorkloadTests
 
             Assert.Single(ByNode(peak), load => load > 1.15 * DemoOptions.NodeMillicores);
             Assert.All(ByNode(workload.Rates(origin, _ => 1000)), load => Assert.InRange(load, 1, comfort / 2));
-            Assert.InRange(peak.Max(), 1, 0.8 * DemoOptions.DefaultThresholdMillicores);
+            Assert.InRange(peak.Max(), 1, 0.8 * new DerivedThreshold(DemoOptions.NodeMillicores, 4).Millicores);
         }
     }
 
@@ -57,6 +58,20 @@ public sealed class DemoWorkloadTests
         var workload = new DemoWorkload(Map, TestClock.Start, new() { BaseOpsPerSecond = 10, MaxBandOpsPerSecond = 100 });
 
         Assert.InRange(workload.Rates(TestClock.Start + DemoProfile.FirstPeak, _ => 1).Sum(), 105, 115);
+    }
+
+    [Fact]
+    public void Every_segment_has_a_shop_and_the_ticket_shops_cause_the_first_peak()
+    {
+        static int SegmentOf(string key) => SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(key)), Map.SegmentCount).Value;
+        var (keys, all) = (new DemoKeys(Map), Enumerable.Range(0, Map.SegmentCount).ToList());
+        var peak = new DemoWorkload(Map, TestClock.Start, new()).Rates(TestClock.Start + DemoProfile.FirstPeak, _ => 1000);
+
+        Assert.Equal(all, all.Select(segment => SegmentOf(keys.Of(segment, 7))));
+        Assert.Equal(all, all.Select(segment => SegmentOf(keys.BitmapOf(segment))));
+        Assert.Equal(
+            all.OrderByDescending(segment => peak[segment]).Take(12).Order(),
+            all.Where(segment => keys.Of(segment, 0).StartsWith("cart:{tickets-", StringComparison.Ordinal)));
     }
 
     private static NodeId Node(int index) => new((ulong)index + 1);

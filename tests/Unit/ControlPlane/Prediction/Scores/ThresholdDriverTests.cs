@@ -42,9 +42,9 @@ public sealed class ThresholdDriverTests : IDisposable
     [InlineData(true, "Fleet:Kind", "simulated")]
     [InlineData(true, "Fleet:Kind", "redis", "Redis:Seeds", "127.0.0.1:1")]
     [InlineData(false, "Scoring:ThresholdMillicores", "250")]
-    [InlineData(false, "ControlPlane:Demo", "true")]
-    [InlineData(false, "ControlPlane:Demo", "true", "Fleet:Kind", "redis")]
-    public void It_is_derived_unless_the_configuration_or_the_demo_sets_it(bool derived, params string[] flags)
+    [InlineData(true, "ControlPlane:Demo", "true")]
+    [InlineData(true, "ControlPlane:Demo", "true", "Fleet:Kind", "redis")]
+    public void It_is_derived_unless_the_configuration_sets_it(bool derived, params string[] flags)
     {
         using var configuration = new ConfigurationManager();
         HostSettings.AddConfiguration(configuration, flags.Chunk(2).ToDictionary(f => f[0], f => (string?)f[1]));
