@@ -42,10 +42,15 @@ internal static class PatternWords
             return $"Detecting a daily cycle needs 2 days of data ({Show.Number(profile.Days)} so far).";
         }
 
-        var daily = profile.Daily switch { >= 0.6 => "Strong daily cycle", >= 0.25 => "Daily cycle", _ => "No daily cycle" };
+        var daily = profile.Daily switch
+        {
+            >= 0.6 => "Strong daily cycle",
+            >= 0.25 => "Daily cycle",
+            _ => "No daily cycle in the total request rate",
+        };
         var weekly = double.IsNaN(profile.Weekly) ? $"Detecting a weekly cycle needs 14 days of data ({Show.Number(profile.Days)} so far)"
-            : profile.Weekly >= 0.1 ? $"A weekly cycle explains another {Show.Percent(profile.Weekly)}" : "No weekly cycle";
-        return $"{daily} ({Show.Percent(profile.Daily)} of the variance). {weekly}. Busiest hour: {Place(profile.Peak)}. Quietest: {Place(profile.Trough)}.";
+            : profile.Weekly >= 0.1 ? $"A weekly cycle explains {Show.Percent(profile.Weekly)} of all variance" : "No weekly cycle";
+        return $"{daily} ({Show.Percent(profile.Daily)} of the variance within a day). {weekly}. Busiest hour: {Place(profile.Peak)}. Quietest: {Place(profile.Trough)}.";
     }
 
     /// <summary>"Monday 09:00".</summary>
