@@ -111,6 +111,11 @@ internal sealed record CapacityReport(
     /// <summary>The days that the report reaches, ascending.</summary>
     public IReadOnlyList<DateOnly> Covers { get; init; } = [];
 
+    /// <summary>False on ShardConsole's own nodes, where every number of primaries is one of nodes.</summary>
+    public bool HasPrimaries { get; init; } = true;
+
+    internal NodeNouns Nouns => NodeNouns.Of(HasPrimaries);
+
     /// <summary>The first hour with the highest need.</summary>
     internal CapacityHour Peak => Needed.MaxBy(NeedOf)!;
 

@@ -30,9 +30,9 @@ internal static class CapacityText
         var placed = report.Needed.Max(hour => hour.Primaries) is var byLoad && byLoad < most
             ? $" That is for slots split by count; placed by load, {byLoad} would do." : "";
         var hot = !report.Needed.Any(hour => hour.LimitedBy == CapacityLimit.HotSlot) ? ""
-            : " One slot is too hot for any primary, and more primaries do not relieve it. "
+            : $" One slot is too hot for any {report.Nouns.Primary}, and more {report.Nouns.Primaries} do not relieve it. "
                 + (report.HotTenant is { } tenant ? $"The cause is {tenant}." : "Open a MONITOR window to name its tenant.");
-        return $"The cluster has {Primaries(report.Present)} and needs {most} {when}, limited by {Of(peak.LimitedBy)}."
+        return $"The cluster has {report.Nouns.Size(report.Present)} and needs {most} {when}, limited by {Of(peak.LimitedBy)}."
             + placed + trough + hot;
     }
 
@@ -42,7 +42,7 @@ internal static class CapacityText
 
     public static string Of(PrimaryLoss loss, DateTimeOffset now) => loss.Outcome == LossOutcome.Unavailable
         ? $"No. If {loss.Primary} fails, its keys are unavailable, because no replica can take over."
-        : !double.IsFinite(loss.Utilisation) ? "Yes. Every primary has a replica that can take over."
+        : !double.IsFinite(loss.Utilisation) ? "Yes. Every shard has a replica that can take over."
         : $"{(loss.Outcome == LossOutcome.Survives ? "Yes" : "No")}. If {loss.Primary} fails, its successor reaches "
             + $"{Words.Percent(loss.Utilisation)} of its CPU at {Words.Time(loss.At, now)}.";
 
@@ -53,10 +53,10 @@ internal static class CapacityText
         : $"{(loss.Outcome == LossOutcome.Survives ? "Yes" : "No")}. If {kind} {loss.Name} fails, the busiest successor reaches "
             + $"{Words.Percent(loss.Utilisation)} of its CPU at {Words.Time(loss.At, now)}.";
 
-    public static string Of(CapacitySavings savings) =>
-        $"{Show.Of((long)Math.Round(savings.ServerHours), "server-hour")}{(savings.Money is { } money ? $" ({Show.Ratio(money)})" : "")} "
-        + $"in the last {Show.Of((savings.Hours + 12) / 24, "day")}: {Show.Number(savings.MeanPrimaries)} primaries on average instead of "
-        + $"{savings.FixedPrimaries}";
+    public static string Of(CapacitySavings savings, NodeNouns nouns) =>
+        Show.Of((long)Math.Round(savings.ServerHours), $"{nouns.Server}-hour")
+        + $"{(savings.Money is { } money ? $" ({Show.Ratio(money)})" : "")} in the last {Show.Of((savings.Hours + 12) / 24, "day")}: "
+        + $"{Show.Number(savings.MeanPrimaries)} {nouns.Primaries} on average instead of {savings.FixedPrimaries}";
 
     /// <summary>"2 more primaries", "1 primary fewer".</summary>
     public static string Of(PlanResize resize) => resize.Change > 0

@@ -38,6 +38,8 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 
     public bool HasPrimaries => Primaries is not null;
 
+    public NodeNouns Nouns => NodeNouns.Of(HasPrimaries);
+
     public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";
 
     public string LeaderHeading => Say("Leader");

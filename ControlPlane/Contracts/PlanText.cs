@@ -30,12 +30,14 @@ internal static class PlanText
 
     /// <summary>The result with its headline and reasons. The reasons are part of a plan's hash, so this precedes storing it.</summary>
     /// <param name="headline">Replaces the first sentence, for a plan that an operator has edited.</param>
-    public static PlanningResult Write(PlanningResult result, DateTimeOffset now, string? headline = null, ClusterTerms? terms = null)
+    /// <param name="countsOpenMoves">The planner took moves as done whose overload other pages still show.</param>
+    public static PlanningResult Write(
+        PlanningResult result, DateTimeOffset now, string? headline = null, ClusterTerms? terms = null, bool countsOpenMoves = false)
     {
         terms ??= ClusterTerms.OwnNodes;
         if (result.Plan is not { } plan)
         {
-            var (verdict, detail) = WithoutPlan(result, now, terms);
+            var (verdict, detail) = WithoutPlan(result, now, terms, countsOpenMoves);
             return result with { Headline = verdict, Reason = $"{verdict} {detail}".TrimEnd() };
         }
 
@@ -68,8 +70,14 @@ internal static class PlanText
             _ when main.FullAt is not null => $"the peak memory use of {main.Subject}",
             _ => subject,
         };
-        var others = result.Findings.Count(f => f != main && IsOverload(f) && f.Before > f.Limit && f.After <= f.Limit);
-        var also = others == 0 ? "" : $", and resolve{s} {others} other hot {(others == 1 ? "spot" : "spots")}";
+        var others = result.Findings.Where(f => f != main && IsOverload(f) && f.Before > f.Limit && f.After <= f.Limit)
+            .Select(f => FindingText.Subject(f, terms)).Except([FindingText.Subject(main, terms)]).ToList();
+        var also = others.Count switch
+        {
+            0 => "",
+            <= 2 => $", and also relieve{s} {string.Join(" and ", others)}",
+            _ => $", and also relieve{s} {others[0]} and {others.Count - 1} others",
+        };
         return $"{work} lower{s} {what} to {FindingText.Value(main, main.After, terms)}{also}{Remainder(result.Findings, main, terms)}.";
     }
 
@@ -88,9 +96,11 @@ internal static class PlanText
     }
 
     // The verdict has no figures, so that repeated results are recognisably the same.
-    private static (string Verdict, string Detail) WithoutPlan(PlanningResult result, DateTimeOffset now, ClusterTerms terms)
+    private static (string Verdict, string Detail) WithoutPlan(
+        PlanningResult result, DateTimeOffset now, ClusterTerms terms, bool countsOpenMoves)
     {
         var calm = result.Reactive is null ? "No overload is predicted." : "No limit is exceeded.";
+        calm = countsOpenMoves ? "No overload remains once the approved moves are done." : calm;
         if (result.Findings is not [var main, ..])
         {
             return (calm, "");
@@ -142,9 +152,18 @@ internal static class PlanText
     {
         var names = plan.Moves.OrderByDescending(move => move.PeakMillicores).Select(move => terms.NameOf(move.Segment.Value)).ToList();
         var named = names.OfType<string>().Distinct().Take(2).ToList();
-        return named.Count == 0 ? "" : names.TrueForAll(name => named.Contains(name!))
-            ? $" of {string.Join(" and ", named)}" : $" of {string.Join(", ", named)} and other keys";
+        if (named.Count == 0)
+        {
+            return "";
+        }
+
+        var quoted = named.Select(InSentence);
+        return names.TrueForAll(name => named.Contains(name!))
+            ? $" of {string.Join(" and ", quoted)}" : $" of {string.Join(", ", quoted)} and other keys";
     }
+
+    // A bare key would read as a number or a word of the sentence.
+    private static string InSentence(string name) => name.AsSpan().ContainsAny('{', ':', '*') ? name : $"key “{name}”";
 
     private static string KeysOf(Move move, ClusterTerms terms) =>
         terms.NameOf(move.Segment.Value) is null ? "" : $"{terms.Keys(move.Segment.Value)}: ";

@@ -42,6 +42,21 @@ public sealed class MigrationListTests : ConsoleContext
         Assert.Equal($"plans/{first.PlanId[..4]}", Assert.Single(Rows("finished")).QuerySelector("a")!.GetAttribute("href"));
     }
 
+    [Fact]
+    public void A_move_in_its_rollback_window_is_done_but_not_final()
+    {
+        Desks.StartMoves();
+        var first = Cluster.MigrationRows[0];
+        Cluster.MigrationRows.Clear();
+        Cluster.MigrationRows.Add(first with { Status = first.Status with { Phase = MigrationPhase.Retaining } });
+
+        var page = RenderAs<MigrationsPage>("viewer");
+
+        Assert.Equal("1", page.FindAll(".counters b")[2].TextContent);
+        Assert.EndsWith(", 0 final", page.Find(".counters .note").TextContent, StringComparison.Ordinal);
+        Assert.Equal(["Running or reversible 1", "Final 0"], page.FindAll(".segmented button").Take(2).Select(tab => tab.TextContent));
+    }
+
     private IReadOnlyList<IElement> Rows(string state)
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo($"/migrations?state={state}");

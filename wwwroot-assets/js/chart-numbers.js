@@ -31,6 +31,7 @@ export function quantity(v, unit) {
 const plain = { write: short, suffix: "", step: smallest, idle: 1 };
 const units = {
   percent: { ...plain, write: (v) => `${short(Math.round(v * 100))} %`, step: 0.01 },
+  times: { ...plain, write: (v) => `${short(v)}×`, step: 0.01 },
   bytes: { ...plain, write: (v) => quantity(v, "B/s").join(" "), step: 1, idle: 1000 },
   size: { ...plain, write: (v) => quantity(v, "B").join(" "), step: 1, idle: 1000 },
   rate: { ...plain, suffix: "/s" },

@@ -38,7 +38,7 @@ internal static class CapacityCommand
             ("Survives a loss", report.PrimaryLoss is { } loss ? CapacityText.Of(loss, report.At) : null),
             ("Survives a host's loss", report.HostLoss is { } host ? CapacityText.Of(host, "host", report.At) : null),
             ("Survives a zone's loss", report.ZoneLoss is { } zone ? CapacityText.Of(zone, "zone", report.At) : null),
-            ("Advice would have saved", report.Savings is { } savings ? CapacityText.Of(savings) : null),
+            ("Advice would have saved", report.Savings is { } savings ? CapacityText.Of(savings, report.Nouns) : null),
             ("No resize", report.NoResize),
         ]);
         print.Table(

@@ -28,6 +28,9 @@ internal sealed record HotSpot(
 
     public string LimitName { get; private init; } = Glossary.ComfortZone.Name;
 
+    /// <summary>Its loads are multiples of the sharding threshold. Per cent is kept for a node's capacity.</summary>
+    public bool IsOfThreshold { get; private init; }
+
     public bool IsOverNow => Now > Limit;
 
     public bool IsHot => IsOverNow || ExceedsAt is not null;
@@ -78,17 +81,21 @@ internal sealed record HotSpot(
             shard.CrossesAt)
         {
             Shard = shard.Id,
+            IsOfThreshold = !terms.HasPrimaries,
             LimitName = terms.Say(Glossary.ShardingThreshold.Name),
             PeakAfterPlan = shard.PeakAfterPlan / whole,
             StepsAfterPlan = [.. shard.PerStepAfterPlan.Select(load => load / whole)],
         };
     }
 
+    /// <summary>One of its loads: "130 %" or "5.46×".</summary>
+    public string Text(double load) => IsOfThreshold ? Show.Times(load) : Show.Percent(load);
+
     /// <summary>The sentence after the limit's name. Measured load takes precedence over the forecast.</summary>
     public string Ending(DateTimeOffset now, DisplayZone zone) =>
-        IsOverNow ? $" ({Show.Percent(Now)} now)"
+        IsOverNow ? $" ({Text(Now)} now)"
         : ExceedsAt > now ? $" at {zone.When(ExceedsAt, now)}"
-        : double.IsFinite(Now) ? $" shortly ({Show.Percent(Now)} now)" : " shortly";
+        : double.IsFinite(Now) ? $" shortly ({Text(Now)} now)" : " shortly";
 
     /// <summary>"s-07 is predicted to exceed its sharding threshold at 08:55". Only for one that <see cref="IsHot"/>.</summary>
     public string Describe(DateTimeOffset now, DisplayZone zone) => $"{Opening} {LimitName}{Ending(now, zone)}";

@@ -128,8 +128,10 @@ internal sealed class PlanMaker(
     // The reasons are part of a plan's hash, so the independent check follows the wording.
     private PlanDecision Worded(PlanDecision decision, PlanFacts facts)
     {
-        var result = PlanText.Write(Sizing.AddTo(decision.Result, decision.Planned ?? facts.Input), facts.Input.Now, terms: terms?.Current);
-        result = decision is PlanDecision.Propose ? PlanVerifier.WithoutBrokenPlan(decision.Planned ?? facts.Input, result, facts.Settings.Planning) : result;
+        var input = decision.Planned ?? facts.Input;
+        var countsOpenMoves = input.TransfersUnderWay.Count > 0 || input.UnderWay.Any(move => !move.HasArrived);
+        var result = PlanText.Write(Sizing.AddTo(decision.Result, input), input.Now, null, terms?.Current, countsOpenMoves);
+        result = decision is PlanDecision.Propose ? PlanVerifier.WithoutBrokenPlan(input, result, facts.Settings.Planning) : result;
         return decision is PlanDecision.Propose && result.Plan is null ? new PlanDecision.Rest(result) : decision with { Result = result };
     }
 

@@ -34,6 +34,7 @@ internal sealed class CapacityReporter(
                     hour with { Primaries = placed.Needed[i].Primaries, PrimariesEvenSplit = even.Needed[i].Primaries }),
             ],
             Days = [.. placed.Days.Zip(even.Days, (day, split) => day with { PrimariesEvenSplit = split.Primaries })],
+            HasPrimaries = basis.Board.Members.Any(member => member.IsPrimary is not null),
             SplitByCount = basis.IsSplitByCount,
             HotTenant = hot.Item is null ? null
                 : keysOf(Enumerable.Range(0, field.SegmentCount).MaxBy(segment => field.Means(LoadRole.Lead, segment)[hot.Index])),

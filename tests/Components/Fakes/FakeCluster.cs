@@ -172,7 +172,8 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
 
     public KeyGroupReport KeyGroups() => Groups;
 
-    public IReadOnlyList<ServerClients> Clients(TimeSpan span) => ServerClients;
+    public IReadOnlyList<ServerClients> Clients(TimeSpan span) =>
+        [.. ServerClients.Select(server => server with { Samples = [.. server.Samples.Where(sample => sample.To > Now - span)] })];
 
     public IReadOnlyList<MoveRate> MoveRates() => Rates;
 

@@ -113,7 +113,7 @@ internal static class EventFinder
             && (capacity.PeakNeed > before.NeededPrimaries || now >= before.NeededAt.AddDays(1)))
         {
             events.Add(new WebhookEvent(
-                WebhookKinds.CapacityShort, now, $"The cluster needs {CapacityText.Primaries(capacity.PeakNeed)}",
+                WebhookKinds.CapacityShort, now, $"The cluster needs {capacity.Nouns.Size(capacity.PeakNeed)}",
                 capacity.Summary, System,
                 $"{capacity.PeakNeed}", "", Urls.Capacity));
             before = before with { NeededPrimaries = capacity.PeakNeed, NeededAt = now };

@@ -41,7 +41,8 @@ internal static class LoadEvents
             yield return new WebhookEvent(
                 WebhookKinds.CapacityRunsOut, now,
                 FormattableString.Invariant($"The cluster runs out of {resource} on {end.At:yyyy-MM-dd}"),
-                $"Its {CapacityText.Primaries(sight.Capacity!.Present)} will then exceed the comfort zone. Add primaries before that day.",
+                $"Its {sight.Capacity!.Nouns.Size(sight.Capacity.Present)} will then exceed the comfort zone. "
+                    + $"Add {sight.Capacity.Nouns.Primaries} before that day.",
                 "system", Show.Word(end.Resource), "", Urls.Capacity)
             {
                 Severity = EventSeverity.Warning,

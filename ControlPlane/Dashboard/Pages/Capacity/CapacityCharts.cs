@@ -25,7 +25,7 @@ internal static class CapacityCharts
     public static ChartModel Days(CapacityReport report, Func<DateOnly, DateTimeOffset> midnight)
     {
         var (days, times) = (report.Days, Stairs(report.Days.Select(day => midnight(day.Day)), TimeSpan.FromDays(1)));
-        var words = $"The busiest of the next {days.Count} days needs {CapacityText.Primaries(days.Max(day => day.Primaries))}.";
+        var words = $"The busiest of the next {days.Count} days needs {report.Nouns.Size(days.Max(day => day.Primaries))}.";
         return Chart(report, "days", words, days.Max(day => Math.Max(day.High, day.PrimariesEvenSplit))) with
         {
             Bands = [new ChartBand("80 % interval", "forecast", times, Twice(days.Select(d => d.Low)), Twice(days.Select(d => d.High)))],
@@ -45,7 +45,7 @@ internal static class CapacityCharts
     private static ChartModel Chart(CapacityReport report, string name, string words, int highest) =>
         new($"{name} {report.At:O} {report.WhatIf}", words, "count")
         {
-            Limits = [new ChartLimit(report.Present, $"capacity: {CapacityText.Primaries(report.Present)}", "text2")],
+            Limits = [new ChartLimit(report.Present, $"capacity: {report.Nouns.Size(report.Present)}", "text2")],
             Max = Math.Max(highest, report.Present) + 1,
         };
 

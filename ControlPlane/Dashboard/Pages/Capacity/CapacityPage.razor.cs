@@ -44,13 +44,13 @@ public sealed partial class CapacityPage
 
     private string SavingsNote => report!.Savings is not { } savings ? "needs a day of history"
         : $"{(savings.Money is { } money ? $"worth {Show.Ratio(money)}, " : "")}in {Show.Of((savings.Hours + 12) / 24, "day")}, "
-            + $"against {savings.FixedPrimaries} fixed primaries";
+            + $"against {savings.FixedPrimaries} fixed {report.Nouns.Primaries}";
 
     private string? SplitNote => (report!.Needed.Max(hour => hour.Primaries), report.Needed.Max(hour => hour.PrimariesEvenSplit)) switch
     {
         var (placed, even) when even > placed =>
-            $"The peak needs {placed} primaries with slots placed by load, and {even} with slots split evenly by count. "
-            + $"Placing by load {(report.SplitByCount ? "would save" : "saves")} {CapacityText.Primaries(even - placed)}.",
+            $"The peak needs {report.Nouns.Size(placed)} with slots placed by load, and {even} with slots split evenly by count. "
+            + $"Placing by load {(report.SplitByCount ? "would save" : "saves")} {report.Nouns.Size(even - placed)}.",
         _ => null,
     };
 

@@ -29,13 +29,14 @@ internal static class HotSpotChart
         }
 
         var loads = string.Join(',', series.SelectMany(s => s.Values).Select(v => Show.WholePercent(v ?? double.NaN)));
-        var words = $"Load of {spot.Name}: {Show.Percent(spot.Now)} now, predicted peak {Show.Percent(spot.Peak)}, "
-            + $"limit {Show.Percent(spot.Limit)}.";
-        return new ChartModel($"{spot.Name}|{spot.Resource}|{spot.Limit}|{now.ToUnixTimeSeconds() / 300}|{loads}", words, "percent")
+        var words = $"Load of {spot.Name}: {spot.Text(spot.Now)} now, predicted peak {spot.Text(spot.Peak)}, "
+            + $"limit {spot.Text(spot.Limit)}.";
+        var unit = spot.IsOfThreshold ? "times" : "percent";
+        return new ChartModel($"{spot.Name}|{spot.Resource}|{spot.Limit}|{now.ToUnixTimeSeconds() / 300}|{loads}", words, unit)
         {
             Now = measured.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
             Series = series,
-            Limits = [new ChartLimit(spot.Limit, $"{spot.LimitName} {Show.Percent(spot.Limit)}", "warn")],
+            Limits = [new ChartLimit(spot.Limit, $"{spot.LimitName} {spot.Text(spot.Limit)}", "warn")],
         };
     }
 

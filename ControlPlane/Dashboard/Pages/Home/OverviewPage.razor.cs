@@ -65,6 +65,12 @@ public sealed partial class OverviewPage
     // The most urgent one, as in the list; a snoozed plan still waits.
     private NeedsYou? WaitingPlan => needs.Concat(overview?.Needs ?? []).FirstOrDefault(n => n.Kind == "plan");
 
+    private int WaitingCount => overview?.Needs.Count(n => n.Kind == "plan") ?? 0;
+
+    // The size of a primary's keys is estimated from samples, and can exceed the measured memory beside it.
+    private string KeysNote =>
+        $"{(Can.HasPrimaries ? "" : Show.Bytes(Shards.Sum(s => s.DataBytes)) + " ")}in {Show.Of(Shards.Count, "shard")}";
+
     private string? Headline => needs.Find(n => n.Kind is "outage" or "alert" or "node")?.Title.TrimEnd('.') ?? (ranked.Count(s => s.IsOverNow), HotCount) switch
     {
         (_, 0) => null,
@@ -117,6 +123,22 @@ public sealed partial class OverviewPage
         }
 
         strips = MakeStrips(overview.Strips, now);
+    }
+
+    private string WaitingWords(NeedsYou waiting)
+    {
+        // The peak with a plan is known for only one of several, which need not be the linked one.
+        if (WaitingCount > 1)
+        {
+            return $"{WaitingCount} plans are waiting. ";
+        }
+
+        if (ranked is [{ IsHot: true, OutlastsPlan: true }, ..])
+        {
+            return "The proposed plan does not resolve the next hot spot. ";
+        }
+
+        return waiting.IsAdvice ? "A plan is ready, as advice. " : "A plan is waiting for approval. ";
     }
 
     private void TakeNeeds()
@@ -184,7 +206,9 @@ public sealed partial class OverviewPage
             // A primary is its shard, so its row has the server's figure.
             var primary = Nodes.FirstOrDefault(n => n.IsPrimary && n.Leads.Contains(shard.Id));
             rows.Add(new StripRow(
-                Terms.Shard(shard.Id), primary is null ? NameOf(shard.Leader) : "", IndexOf(shard.Leader), Show.Percent(primary is null ? peak / shard.Threshold : Height(CpuOf(primary))), at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
+                Terms.Shard(shard.Id), primary is null ? NameOf(shard.Leader) : "", IndexOf(shard.Leader),
+                primary is null ? Show.Times(peak / shard.Threshold) : Show.Percent(Height(CpuOf(primary))),
+                at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
                 Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
 

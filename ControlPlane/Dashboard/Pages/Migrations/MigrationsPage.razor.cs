@@ -125,7 +125,16 @@ public sealed partial class MigrationsPage
         spoken = $"{Show.Of(s.MovesRunning, "migration")} running.";
     }
 
-    private string StateText(string state) => $"{(state == "running" ? "In progress" : Show.Sentence(state.Replace('-', ' ')))} {rows.Count(r => r.IsIn(state))}";
+    private string StateText(string state) => $"{TabName(state)} {rows.Count(r => r.IsIn(state))}";
+
+    // A move in its rollback window is done, but is listed with the running ones, where it can be rolled back.
+    private string TabName(string state) => (state, Can.RetainsCopies) switch
+    {
+        ("running", true) => "Running or reversible",
+        ("finished", true) => "Final",
+        ("finished", false) => "Done",
+        _ => Show.Sentence(state.Replace('-', ' ')),
+    };
 
     private void Go(string state) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("state", state == "running" ? null : state));
 

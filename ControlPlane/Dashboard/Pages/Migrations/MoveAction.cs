@@ -76,7 +76,7 @@ internal sealed record MoveAction(MoveChange Change, string Verb, string Done, s
         MoveChange.Resume when IsAtomic => "Pause it again while it is queued.",
         MoveChange.Resume => "Pause it again before its cut-over.",
         MoveChange.Finish => "This cannot be undone. Revert the plan to move the segment back.",
-        _ => "Move the segment with a new plan.",
+        _ => "Use “Move to…” on the Plans page.",
     };
 
     /// <summary>The call that does the same.</summary>

@@ -59,7 +59,10 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
         var (before, after) = (PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
         var until = plan.Summary.PlannedUntil is { } end ? $" until {zone.When(end, now)}" : "";
         var within = spot.After <= spot.Limit ? $", within its {PlanPhrases.Limit(spot).Name}" : "";
-        return $" {spot.Name} peaks at {after}{(before == after ? "" : $" instead of {before}")}{until}{within}.";
+
+        // The chart below follows the latest forecast. The figures of a plan that has started do not.
+        var asOf = plan.Summary.State == PlanState.Running ? " As proposed," : "";
+        return $"{asOf} {spot.Name} peaks at {after}{(before == after ? "" : $" instead of {before}")}{until}{within}.";
     }
 
     private static string Few<T>(IEnumerable<T> all, string one) =>

@@ -22,7 +22,8 @@ internal static class PlanReasons
         if (since.Count > 0)
         {
             rows.Add(Peaks("Measured peak", spot, since));
-            rows.Add(new PlanReasonRow("Time over limit", TimeOver(spot, since, p => p.Without), TimeOver(spot, since, p => p.With)));
+            rows.Add(new PlanReasonRow(
+                $"Time over {PlanPhrases.Limit(spot).Name}", TimeOver(spot, since, p => p.Without), TimeOver(spot, since, p => p.With)));
         }
 
         rows.AddRange(Predictions(plan, spot, since.Count == 0 ? ahead : []));

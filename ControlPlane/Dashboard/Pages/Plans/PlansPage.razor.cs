@@ -57,7 +57,8 @@ public sealed partial class PlansPage
         Labels.ShortId(p.Id), p.MadeAt, p.State.Label(), p.State.Tone(), WhyOf(p), p.ActionCount, MovesText(p), p.Bytes, p.BalanceBefore, p.BalanceAfter,
         p.PeakAfter, p.IsForLoad, PlanPhrases.Label(p), p.DecidedBy ?? Show.Nothing, p.Came)
     {
-        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.MadeAt)).TrimEnd('.'),
+        Headline = Show.Sentence(Zone.InText(p.Drift ?? p.Headline, p.MadeAt)).TrimEnd('.')
+            .Replace(" is predicted", " was predicted", StringComparison.Ordinal),
         ReplacedBy = p.ReplacedBy,
     })];
 
@@ -154,6 +155,18 @@ public sealed partial class PlansPage
     private string WhyOf(PlanSummary plan) => Show.Sentence(Zone.InText(plan.Drift ?? plan.Reason, plan.MadeAt));
 
     private string StateWords(PlanSummary plan) => plan.State == PlanState.Scheduled && plan.StartAt is { } at ? $"Scheduled {Zone.When(at, Queries.Summary().Now)}" : plan.State.Label();
+
+    // The advice of an older plan names a size that the cluster no longer has.
+    private bool IsResizedSince(DateTimeOffset time) => plans.Any(p => p.Resize is not null
+        && (p.State == PlanState.Running || (p.State == PlanState.Done && p.MadeAt >= time)));
+
+    private string Decision(PlanSummary plan) => plan.State switch
+    {
+        PlanState.Running => PlanState.Approved.Label(),
+        not PlanState.Proposed => plan.State.Label(),
+        _ when plan.PolicyVerdict.Length == 0 || !plan.IsForLoad || !ActivePolicies.Any() => "Needs approval",
+        _ => $"Needs approval: {Zone.InText(plan.PolicyVerdict, Queries.Summary().Now)}",
+    };
 
     private static bool IsCard(PlanSummary plan) => StateOf(plan) != "past";
 

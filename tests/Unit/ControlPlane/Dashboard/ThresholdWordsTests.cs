@@ -10,9 +10,9 @@ public sealed class ThresholdWordsTests
 
     [Theory]
     [InlineData(18, 45, "s-07 is predicted to exceed its sharding threshold at 03:55")]
-    [InlineData(18, -5, "s-07 is predicted to exceed its sharding threshold shortly (72 % now)")]
-    [InlineData(26.5, -5, "s-07 exceeds its sharding threshold (106 % now)")]
-    [InlineData(33.25, 45, "s-07 exceeds its sharding threshold (133 % now)")]
+    [InlineData(18, -5, "s-07 is predicted to exceed its sharding threshold shortly (0.72× now)")]
+    [InlineData(26.5, -5, "s-07 exceeds its sharding threshold (1.06× now)")]
+    [InlineData(33.25, 45, "s-07 exceeds its sharding threshold (1.33× now)")]
     [InlineData(double.NaN, -5, "s-07 is predicted to exceed its sharding threshold shortly")]
     public void Measured_load_takes_precedence_over_the_forecast(double measured, int minutesAhead, string expected)
     {
