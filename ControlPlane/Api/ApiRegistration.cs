@@ -82,6 +82,7 @@ internal static class ApiRegistration
         InstanceEndpoints.Map(api);
         PeerEndpoints.Map(api);
         LoadEndpoints.Map(api);
+        MapHistoryEndpoints.Map(api);
         CapacityEndpoints.Map(api);
         KeyGroupEndpoints.Map(api);
         ClientEndpoints.Map(api);

@@ -202,8 +202,15 @@ internal sealed record LoadSeries(
     }
 }
 
-/// <summary>Load per shard and time step, as a ratio of the threshold; NaN: no data.</summary>
-internal sealed record ShardStrips(IReadOnlyList<DateTimeOffset> Times, int FirstForecastColumn, IReadOnlyList<ShardId> Shards, IReadOnlyList<IReadOnlyList<double>> Rows);
+/// <summary>Load per shard and time step, as a ratio of the threshold; NaN: no data. The past is under the map of its time.</summary>
+internal sealed record ShardStrips(IReadOnlyList<DateTimeOffset> Times, int FirstForecastColumn, IReadOnlyList<ShardId> Shards, IReadOnlyList<IReadOnlyList<double>> Rows)
+{
+    /// <summary>For each measured column, whether it shows load for which the shard map was not recorded and is assumed.</summary>
+    public IReadOnlyList<bool> MapAssumed { get; init; } = [];
+
+    /// <summary>The name of each shard's leader at the time of the overview, or of its last one.</summary>
+    public IReadOnlyList<string> Leaders { get; init; } = [];
+}
 
 /// <summary>The data of the Overview page.</summary>
 /// <param name="Balance">Forecast imbalance: the peak load of any node ÷ the peak of the average load, within the planning horizon; NaN without a forecast.</param>

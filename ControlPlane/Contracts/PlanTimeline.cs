@@ -8,7 +8,11 @@ internal readonly record struct TimelinePoint(DateTimeOffset At, TimeSpan Span, 
 /// <param name="Forecast">The latest forecast, at the quantile that is planned for.</param>
 /// <param name="AppliedAt">When the plan's first action took effect; null if none has.</param>
 internal sealed record PlanTimeline(
-    IReadOnlyList<TimelinePoint> Measured, IReadOnlyList<TimelinePoint> Forecast, DateTimeOffset? AppliedAt);
+    IReadOnlyList<TimelinePoint> Measured, IReadOnlyList<TimelinePoint> Forecast, DateTimeOffset? AppliedAt)
+{
+    /// <summary>The shard map was not recorded for some of the measured load.</summary>
+    public bool MapAssumed { get; init; }
+}
 
 /// <summary>Reads the timelines of plans.</summary>
 internal interface IPlanTimelines

@@ -7,7 +7,8 @@ namespace ShardConsole.ControlPlane.Contracts;
 internal static class SegmentScope
 {
     /// <summary>What a scope may be, for descriptions.</summary>
-    public const string Words = "scope: a shard (s-07), a node name (for the shards that it leads) or a segment number; default: all segments.";
+    public const string Words = "scope: a shard (s-07) or a node name, for the segments that it owns or leads now, or a segment number; "
+        + "default: all segments.";
 
     /// <summary>What is said of a scope that names nothing.</summary>
     public static string Unknown(string? scope) => $"Unknown scope \"{scope}\". Use a shard (s-07), a node name or a segment number.";

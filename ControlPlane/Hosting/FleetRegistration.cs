@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Fleets.Agents;
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
 using ShardConsole.ControlPlane.Fleets.Redis;
@@ -49,6 +50,8 @@ internal static class FleetRegistration
         }
 
         services.AddSingleton<HealthMonitor>().AddHostedService(provider => provider.GetRequiredService<HealthMonitor>());
+        services.AddSingleton<MapRecorder>().AddSingleton<IMapHistory>(provider => provider.GetRequiredService<MapRecorder>())
+            .AddHostedService(provider => provider.GetRequiredService<MapRecorder>());
         return services.AddMembers().AddHostedService<ScoreRefresher>().AddHostedService<ClusterWatch>();
     }
 

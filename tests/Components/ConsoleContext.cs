@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Dashboard.Live;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Dashboard.Text;
@@ -65,7 +66,7 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton<IDoctor>(new Doctor(Servers, TimeProvider.System)).AddSingleton<IMonitorRunner>(p => new MonitorRunner(Servers, p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton(p => MoveGuard ??
             new ControlPlane.Sharding.Approval.MoveGuard(Servers, p.GetRequiredService<IPlanDesk>(), p.GetRequiredService<AuditTrail>()));
-        Services.AddSingleton<HeatmapSource>();
+        Services.AddSingleton<HeatmapSource>().AddSingleton<IMapHistory, FakeMaps>();
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();
         Services.AddScoped<Attention>();

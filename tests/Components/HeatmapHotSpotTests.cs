@@ -51,6 +51,6 @@ public sealed partial class HeatmapHotSpotTests : ConsoleContext
 
     private static JsonElement Json(object? value) => JsonSerializer.SerializeToElement(value);
 
-    [GeneratedRegex(@"peak (\d+)")]
+    [GeneratedRegex(@"peak ([\d.]+)")]
     private static partial Regex Peak();
 }

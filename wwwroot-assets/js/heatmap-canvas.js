@@ -44,6 +44,7 @@ export class HeatmapCanvas {
     this.cells = make("canvas", "hm-cells", this.map);
     this.furniture = make("canvas", "hm-layer", this.map);
     this.overlay = make("canvas", "hm-layer", this.map);
+    this.changes = make("div", "hm-changes", this.map);
     this.tip = make("div", "hm-tip", this.map);
     this.tip.hidden = true;
     this.bar = make("div", "hm-bar", this.map);
@@ -177,6 +178,7 @@ export class HeatmapCanvas {
     this.times = drawFurniture(this.furniture, frame, this.place, this.hotSpots());
     this.follow();
     this.placePins();
+    this.placeChanges();
     this.drawTop();
     this.map.setAttribute("aria-label", this.summary());
     this.element.dataset.sequence = frame.sequence;

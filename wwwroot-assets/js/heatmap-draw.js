@@ -2,11 +2,12 @@
 import { overlaps, placeLabels } from "./chart-labels.js";
 import { quantity } from "./chart-numbers.js";
 import { legend, legendLabels } from "./heatmap-legend.js";
-import { firstSlot, rowName, shownUnit } from "./heatmap-slots.js";
+import { firstSlot, limitName, rowName, shownUnit, timesLimit } from "./heatmap-slots.js";
 import { clock, ticks } from "./time-axis.js";
 import { fade, fit, hatch, isDark, nodeColour, ramp, sans, token } from "./tokens.js";
 import { colours, noData, word } from "./heatmap-frame.js";
-import { isByNode, labelPlaces, timeToX } from "./heatmap-layout.js";
+import { drawHistory } from "./heatmap-history.js";
+import { forecastArea, isByNode, labelPlaces, timeToX } from "./heatmap-layout.js";
 
 export function drawCells(canvas, frame, place, brightness) {
   const { plot, X, Y } = place;
@@ -63,7 +64,7 @@ export function drawFurniture(canvas, frame, place, spots) {
   tierRuler(context, frame, place);
   stripe(context, frame, place);
   rowLabels(context, frame, place);
-  rowSums(context, frame, place);
+  (frame.marks.limits.length > 0 ? rowPeaks : rowSums)(context, frame, place);
   columnSums(context, frame, place);
   if (frame.first < frame.columns) {
     const x = plot.x + X[frame.first];
@@ -74,18 +75,23 @@ export function drawFurniture(canvas, frame, place, spots) {
     context.restore();
   }
   const times = axis(context, frame, place, nowLine(context, frame, place));
-  const taken = captions(context, frame, place);
-  moved(context, frame, place, taken);
-  rowNames(context, frame, place, taken);
-  hotSpots(context, spots, place, taken);
+  captions(context, frame, place);
+  drawHistory(context, frame, place);
+  moved(context, frame, place);
+  rowNames(context, frame, place);
+  hotSpots(context, spots, place, forecastArea(frame, place));
   return times;
 }
 
-function rowNames(context, frame, { plot, hot, Y }, taken) {
-  const fill = isDark() ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)";
-  for (const r of hot) {
-    const name = rowName(frame, r);
-    if (name && pillWidth(context, name) < plot.w * 0.7) taken.push(pill(context, name, plot.x + 4, plot.y + Y[r], { fill, ink: token("text"), align: "left" }));
+// Beside the plot: the named rows are the hottest, so their cells matter most.
+function rowNames(context, frame, { plot, hot, Y, rowSumRoom }) {
+  context.font = `600 11px ${sans}`;
+  context.textAlign = "left";
+  context.fillStyle = token("text");
+  for (const r of rowSumRoom > 0 ? hot : []) {
+    let name = rowName(frame, r) ?? "";
+    while (name.length > 2 && context.measureText(name).width > rowSumRoom - 4) name = `${name.slice(0, -2)}…`;
+    context.fillText(name, plot.x + plot.w + 11, plot.y + (Y[r] + Y[r + 1]) / 2);
   }
 }
 
@@ -94,21 +100,32 @@ function pillWidth(context, text) {
   return context.measureText(text).width + 14;
 }
 
-// Names the measured and the forecast part. Returns the boxes that it has drawn.
-function captions(context, frame, { plot, phone, X }) {
-  const split = plot.x + X[Math.min(frame.first, frame.columns)];
-  const caption = (text, ink, from, to, atEnd) => {
-    const w = pillWidth(context, text);
-    return w + 12 > to - from ? [] : [{ text, ink, w, h: 18, places: [[atEnd ? to - w - 6 : from + 6, plot.y + plot.h - 24]] }];
-  };
-  const past = !frame.marks.estimatedUntil ? "Measured" : phone ? "History" : "Estimated from an import, or measured";
-  const wanted = frame.cells.every((code) => code === noData)
-    ? caption(frame.mode === 1 ? "No stored forecast covers this range yet" : "No data in this range yet", "text", plot.x, plot.x + plot.w)
-    : frame.mode === 1 ? caption(phone ? "Measured − forecast" : "Measured − forecast (blue: below forecast, amber: above)", "text2", plot.x, plot.x + plot.w)
-    // After a plan, the right edge is for the labels of the moves.
-    : [...caption(!phone && frame.cells.includes(noData) ? `${past} (hatched: no data)` : past, "text2", plot.x, split), ...caption(phone ? "Forecast" : "Forecast (median)", "forecast", split, plot.x + plot.w, frame.mode !== 2)];
-  const fill = isDark() ? "rgba(10,13,18,.82)" : "rgba(255,255,255,.88)";
-  return placeLabels(wanted, plot).map((box) => pill(context, box.text, box.x, box.y, { fill, ink: token(box.ink), align: "left", bold: false }));
+// The captions of the measured part, the longest first.
+function pastCaptions({ cells, mode, marks }) {
+  if (cells.every((code) => code === noData)) return [mode === 1 ? "No stored forecast covers this range yet" : "No data in this range yet"];
+  if (mode === 1) return ["Measured − forecast (blue: below forecast, amber: above)", "Measured − forecast"];
+  let source = "Measured";
+  if (marks.generatedUntil) source = "Generated, then measured";
+  if (marks.estimatedUntil) source = "Estimated from an import, or measured";
+  const parts = [
+    source,
+    marks.limits.some((row) => row.over.length > 0) && `outlined: above today's ${limitName(marks)}`,
+    marks.rows !== "Segments" && marks.changes.length > 0 && "load moved from ○ to ●",
+    cells.includes(noData) && "hatched: no data",
+  ].filter(Boolean);
+  return [...parts.map((_, i) => parts.slice(0, parts.length - i).join(" · ")), "History"];
+}
+
+function captions(context, frame, place) {
+  const { plot } = place;
+  const ahead = forecastArea(frame, place);
+  context.font = `500 11px ${sans}`;
+  context.textAlign = "left";
+  const parts = [[pastCaptions(frame), "text2", plot.x, plot.w - ahead.w], [["Forecast (median)", "Forecast"], "forecast", ahead.x, ahead.w]];
+  for (const [texts, ink, x, w] of parts) {
+    context.fillStyle = token(ink);
+    context.fillText(texts.find((text) => context.measureText(text).width + 6 < w) ?? "", x + 2, plot.y - 30);
+  }
 }
 
 const stepName = (seconds) => (seconds < 60 ? `${seconds} s` : seconds < 3600 ? `${seconds / 60} min` : `${seconds / 3600} h`);
@@ -134,7 +151,8 @@ function tierRuler(context, frame, { plot, phone, X }) {
   if (phone) return;
   context.fillStyle = token("text3");
   context.textAlign = "left";
-  context.fillText("Row mean", plot.x + plot.w + 8, plot.y - 13);
+  const heading = frame.marks.limits.length > 0 ? [`× ${limitName(frame.marks)}`, "Past peak"] : ["Row mean"];
+  heading.forEach((text, line) => context.fillText(text, plot.x + plot.w + 8, plot.y - 13 - 14 * line));
 }
 
 function stripe(context, frame, { plot, Y }) {
@@ -225,11 +243,27 @@ function niceStep(range, height) {
   return step;
 }
 
-function rowSums(context, frame, { plot, rowSumRoom, Y }) {
+function rowPeaks(context, frame, { plot, rowSumRoom, Y }) {
+  if (rowSumRoom === 0) return;
+  const known = frame.marks.limits.filter((mark) => mark.peak !== null);
+  const most = Math.max(1, ...known.map((mark) => mark.peak / mark.limit));
+  context.textAlign = "left";
+  for (const mark of known) {
+    const [x, y, h] = [plot.x + plot.w + 8, plot.y + Y[mark.row], Y[mark.row + 1] - Y[mark.row]];
+    const [w, bar] = [(mark.peak / mark.limit / most) * (rowSumRoom - 44), Math.max(1, Math.min(14, h - 1))];
+    context.fillStyle = token(mark.peak > mark.limit ? "warn" : "text3");
+    context.font = `${mark.peak > mark.limit ? 600 : 400} 11px ${sans}`;
+    context.fillRect(x, y + (h - bar) / 2, w, bar);
+    if (h >= 11) context.fillText(timesLimit(mark.peak, mark), x + w + 4, y + h / 2);
+  }
+}
+
+function rowSums(context, frame, { plot, hot, rowSumRoom, Y }) {
   if (rowSumRoom === 0) return;
   const most = Math.sqrt(Math.max(1e-9, ...frame.rowSum.map((v) => (Number.isFinite(v) ? Math.abs(v) : 0))));
-  context.fillStyle = fade(token("text2"), 0.62);
+  const [plain, behindName] = [fade(token("text2"), 0.62), fade(token("text2"), 0.25)];
   for (let r = 0; r < frame.rows; r++) {
+    context.fillStyle = hot.includes(r) && rowName(frame, r) ? behindName : plain;
     const v = Math.abs(frame.rowSum[r]);
     if (v > 0) context.fillRect(plot.x + plot.w + 8, plot.y + Y[r], (Math.sqrt(v) / most) * rowSumRoom, Math.max(1, Y[r + 1] - Y[r]));
   }
@@ -249,7 +283,7 @@ function columnSums(context, frame, { plot, X, sums }) {
   context.font = `11px ${sans}`;
   context.textAlign = "right";
   const [factor, unit] = shownUnit(frame.marks);
-  quantity(most * factor, unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 6 + 12 * i));
+  quantity(most * factor, unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 4 + 11 * i));
   context.fillText("Total", plot.x - 6, sums.y + sums.h - 6);
 }
 
@@ -285,7 +319,7 @@ function nowLine(context, frame, place) {
   return pill(context, `now ${clock(frame.now)}`, x, axisY - 1, { fill: isDark() ? "#F2F5F8" : token("text"), ink: isDark() ? "#0A0D12" : "#FFFFFF", right: place.width });
 }
 
-function hotSpots(context, hot, { plot, X, Y }, taken) {
+function hotSpots(context, hot, { plot, X, Y }, area) {
   const marks = hot.map((spot) => {
     const [x0, x1] = [plot.x + X[spot.column0], plot.x + X[spot.column1 + 1]];
     const [y0, y1] = [plot.y + Y[spot.row0], plot.y + Y[spot.row1 + 1]];
@@ -299,7 +333,7 @@ function hotSpots(context, hot, { plot, X, Y }, taken) {
     context.stroke();
   }
 
-  const placesOf = (texts) => labelPlaces(marks, texts.map((text) => pillWidth(context, text)), plot, taken);
+  const placesOf = (texts) => labelPlaces(marks, texts.map((text) => pillWidth(context, text)), area);
   const full = hot.map((spot) => spot.text);
   const texts = placesOf(full).includes(null) ? hot.map((spot) => spot.brief) : full;
   placesOf(texts).forEach((place, i) => {
@@ -310,7 +344,7 @@ function hotSpots(context, hot, { plot, X, Y }, taken) {
   });
 }
 
-function moved(context, frame, { plot, X, Y }, taken) {
+function moved(context, frame, { plot, X, Y }) {
   const x0 = plot.x + X[Math.min(frame.first, frame.columns)];
   const marks = [...frame.marks.moved].sort((a, b) => a.row0 - b.row0);
   for (const mark of marks) {
@@ -328,7 +362,7 @@ function moved(context, frame, { plot, X, Y }, taken) {
     const [w, y] = [pillWidth(context, text), Math.min(plot.y + Y[mark.row1 + 1] + 2, plot.y + plot.h - 20)];
     return { text, w, h: 19, places: [1, 2, 3].map((column) => [plot.x + plot.w - column * (w + 6), y]) };
   });
-  for (const { text, x, y } of placeLabels(labels, plot, taken)) pill(context, text, x, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "left" });
+  for (const { text, x, y } of placeLabels(labels, forecastArea(frame, { plot, X }))) pill(context, text, x, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "left" });
 }
 
 export function drawOverlay(canvas, frame, place, { cell, pins, brush, words, times }) {
@@ -365,7 +399,10 @@ export function drawOverlay(canvas, frame, place, { cell, pins, brush, words, ti
   if (v > 0) context.fillRect(plot.x + X[cell.c], sums.y + sums.h * (1 - v / most), Math.max(2, X[cell.c + 1] - X[cell.c] - 1), (sums.h * v) / most);
   const row = Math.abs(frame.rowSum[cell.r]);
   const widest = Math.sqrt(Math.max(1e-9, ...frame.rowSum.map((s) => (Number.isFinite(s) ? Math.abs(s) : 0))));
-  if (row > 0) context.fillRect(plot.x + plot.w + 8, plot.y + Y[cell.r] - 1, (Math.sqrt(row) / widest) * place.rowSumRoom, Math.max(3, Y[cell.r + 1] - Y[cell.r] + 2));
+  if (row > 0 && frame.marks.limits.length === 0 && !rowName(frame, cell.r)) {
+    const w = (Math.sqrt(row) / widest) * place.rowSumRoom;
+    context.fillRect(plot.x + plot.w + 8, plot.y + Y[cell.r] - 1, w, Math.max(3, Y[cell.r + 1] - Y[cell.r] + 2));
+  }
   // The cursor's time replaces the labels under it.
   const w = pillWidth(context, words.time);
   context.fillStyle = token("surface");

@@ -28,12 +28,8 @@ export function decode(buffer, before) {
     if (!before || before.id !== frame.base) return null;
     merge(frame, before);
   }
-  frame.rowOf = new Map();
   frame.firstOf = new Uint32Array(frame.rows + 1);
-  for (let r = 0; r < frame.rows; r++) {
-    frame.firstOf[r + 1] = frame.firstOf[r] + frame.count[r];
-    for (let i = frame.firstOf[r]; i < frame.firstOf[r + 1]; i++) frame.rowOf.set(frame.segments[i], r);
-  }
+  for (let r = 0; r < frame.rows; r++) frame.firstOf[r + 1] = frame.firstOf[r] + frame.count[r];
   return frame;
 }
 
@@ -68,6 +64,7 @@ const sections = {
     frame.span = each(size, 16, (i) => v.getUint32(i + 8, true));
     frame.tier = each(size, 16, (i) => v.getUint8(i + 12));
     frame.kind = each(size, 16, (i) => v.getUint8(i + 13));
+    frame.assumed = each(size, 16, (i) => v.getUint8(i + 14));
   },
   ROWS(frame, v, size) {
     frame.segment = each(size, 8, (i) => v.getUint16(i, true));

@@ -1,7 +1,12 @@
 // Integer pixel edges of columns and rows; time and segment go through them, so that every pixel belongs to one cell.
+import { rowName } from "./heatmap-slots.js";
 
-export const gutter = { left: 74, right: 92, top: 24, bottom: 78 };
-const sumsHeight = 44;
+export const gutter = { left: 74, right: 92, top: 40, bottom: 88 };
+const sumsHeight = 34;
+// For the marks of moves, between the plot and its sums.
+const laneHeight = 24;
+// The right gutter where it holds the names of hot rows, or peaks.
+const wideGutter = { names: 170, peaks: 124 };
 // For the peaks of nodes before and after a plan, beside their names.
 const peaksWidth = 46;
 
@@ -19,14 +24,28 @@ function hotRows(frame, height) {
 export function layout(frame, width, height, zoomed, clip) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
-  const right = phone ? 6 : gutter.right;
+  const h = Math.max(40, height - gutter.top - gutter.bottom);
+  const hot = hotRows(frame, h);
+  const right = phone ? 6 : rightGutter(frame, hot);
   const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && isByNode(frame.marks) && !phone ? peaksWidth : 0);
-  const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h: Math.max(40, height - gutter.top - gutter.bottom) };
+  const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h };
   const X = edges(columnWeights(frame, zoomed, clip), plot.w);
-  const hot = hotRows(frame, plot.h);
   const rest = (plot.h - hot.length * hotHeight) / Math.max(1, frame.rows - hot.length);
   const Y = edges(Array.from({ length: frame.rows }, (_, r) => (hot.includes(r) ? hotHeight : rest)), plot.h);
-  return { plot, hot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, sums: { y: plot.y + plot.h + 6, h: sumsHeight }, axisY: plot.y + plot.h + sumsHeight + 12, width, height };
+  const lane = { y: plot.y + plot.h, h: laneHeight };
+  const sums = { y: lane.y + lane.h + 2, h: sumsHeight };
+  return { plot, hot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, lane, sums, axisY: sums.y + sums.h + 6, width, height };
+}
+
+function rightGutter(frame, hot) {
+  if (hot.some((r) => rowName(frame, r))) return wideGutter.names;
+  return frame.marks.limits.length > 0 ? wideGutter.peaks : gutter.right;
+}
+
+// The only part of the plot that labels may cover.
+export function forecastArea(frame, { plot, X }) {
+  const past = X[Math.min(frame.first, frame.columns)];
+  return { ...plot, x: plot.x + past, w: plot.w - past };
 }
 
 export const isByNode = (marks) => marks.rows === "Nodes" || (marks.order === "Node" && marks.rows === "Segments");

@@ -1,5 +1,6 @@
 // Reading the heatmap: the cell under pointer or cursor, its facts, its words and the tip beside it.
-import { firstSlot, rowName, shownUnit, slotWords } from "./heatmap-slots.js";
+import { firstSlot, limitName, rowName, shownUnit, slotWords, sourceOf, timesLimit } from "./heatmap-slots.js";
+import { causeWords, changeWords } from "./heatmap-changes.js";
 import { clock, span } from "./time-axis.js";
 import { nodeColour, ramp, token } from "./tokens.js";
 import { colours, exactly, noData } from "./heatmap-frame.js";
@@ -99,6 +100,41 @@ export class HeatmapReading extends HeatmapCanvas {
 
   rowSegments(r) { return this.frame.segments.slice(this.frame.firstOf[r], this.frame.firstOf[r + 1]); }
 
+  // Who carried a cell from before the latest change of the map; null for other cells. The server knows, so the first answer is "…".
+  formerOwners({ c, r }) {
+    const { frame } = this;
+    const ms = frame.start[c] + frame.span[c] * 500;
+    if (frame.kind[c] || frame.marks.rows === "Nodes" || (ms >= frame.marks.mapChangedAt && frame.marks.changes.length === 0)) return null;
+    const question = [ms, frame.marks.rows === "Segments" ? this.rowSegments(r) : [], frame.shard[r]];
+    if (this.former?.key !== String(question)) this.askOwners(question);
+    return this.former.text;
+  }
+
+  async askOwners(question) {
+    const former = this.former = { key: String(question), text: "…" };
+    const names = await this.page.invokeMethodAsync("OwnersAt", ...question).catch(() => ["unknown"]);
+    former.text = (names.slice(0, 3).join(", ") || "none") + (names.length > 3 ? ` and ${names.length - 3} more` : "");
+    if (this.former !== former || !this.cell || this.tip.hidden) return;
+    this.showTip();
+    if (!this.pointer) this.speak(this.cell);
+  }
+
+  speak(cell) {
+    const { frame } = this;
+    const f = this.facts(cell);
+    const node = frame.marks.nodes[f.leader]?.name ?? "no node";
+    const owner = this.formerOwners(cell) ?? (frame.marks.hasPrimaries || !f.shard ? node : `${this.shardName(f.shard)} on ${node}`);
+    const segment = frame.marks.hasPrimaries ? `Slots ${slotWords(frame.marks, f.segment)}` : `Segment ${f.segment}`;
+    const parts = [
+      frame.marks.rows === "Segments" && segment,
+      owner + (frame.assumed[cell.c] ? " (assumed)" : ""),
+      span(columnStart(frame, cell.c), frame.span[cell.c]),
+      `${sourceOf(frame, cell.c)} ${f.code === noData ? "no data" : this.amount(f.v)}`,
+      f.band && `80 % interval ${this.interval(f.band)}`,
+    ];
+    this.spoken.textContent = `${parts.filter(Boolean).join(", ")}.`;
+  }
+
   showTip() {
     if (!this.cell || !this.frame) return;
     const { frame, tip } = this;
@@ -110,8 +146,7 @@ export class HeatmapReading extends HeatmapCanvas {
     make("i", "swatch", head).style.background = facts.code === noData ? token("bg") : `rgb(${red},${green},${blue})`;
     make("b", "", head).textContent = facts.code === noData ? "no data" : this.amount(facts.v);
     const kind = make("span", frame.kind[this.cell.c] ? "chip forecast" : "chip", head);
-    kind.textContent = frame.mode === 1 ? "forecast error" : frame.kind[this.cell.c] ? "forecast"
-      : frame.start[this.cell.c] < (frame.marks.estimatedUntil ?? 0) ? "estimated or measured" : "measured";
+    kind.textContent = sourceOf(frame, this.cell.c);
     const list = make("dl", "", tip);
     const row = (name, text, tone) => {
       make("dt", "", list).textContent = name;
@@ -125,12 +160,23 @@ export class HeatmapReading extends HeatmapCanvas {
     if (rowName(frame, this.cell.r)) row("Keys", rowName(frame, this.cell.r));
     if (frame.marks.hasPrimaries) {
       if (frame.marks.rows === "Segments") row("Slots", [...this.rowSegments(this.cell.r)].slice(0, 3).map((s) => slotWords(frame.marks, s)).join(", ") + (facts.count > 3 ? " …" : ""));
-    } else if (frame.marks.rows !== "Segments") row("Segments", String(facts.count));
+    } else if (frame.marks.rows !== "Segments") row("Segments now", String(facts.count));
     else if (facts.count === 1) row("Segment", `${facts.segment} · slots ${slotWords(frame.marks, facts.segment)}`);
     else row("Segments", `${this.listed(this.rowSegments(this.cell.r))} (maximum)`);
-    const owner = row(frame.marks.rows === "Nodes" ? "Node" : frame.marks.hasPrimaries ? "Primary" : "Shard, leader", frame.marks.rows === "Nodes" || frame.marks.hasPrimaries ? "" : `${this.shardName(facts.shard)} · `);
-    make("i", "dot", owner).style.background = nodeColour(facts.leader);
-    owner.append(node + (facts.move ? `, moved from ${facts.move.from}` : ""));
+    const ownerTitle = frame.marks.hasPrimaries ? "Primary" : "Shard, leader";
+    const former = this.formerOwners(this.cell);
+    if (former) row(`${ownerTitle} then`, former);
+    else {
+      const isNode = frame.marks.rows === "Nodes";
+      const owner = row(isNode ? "Node" : ownerTitle, isNode || frame.marks.hasPrimaries ? "" : `${this.shardName(facts.shard)} · `);
+      make("i", "dot", owner).style.background = nodeColour(facts.leader);
+      owner.append(node + (facts.move ? `, moved from ${facts.move.from}` : ""));
+    }
+    if (frame.assumed[this.cell.c]) row("Shard map", "assumed, not recorded", "warn");
+    const limit = frame.marks.limits.find((mark) => mark.row === this.cell.r);
+    if (limit && facts.v >= 0) row("Load", `${timesLimit(facts.v, limit)} ${limitName(frame.marks)}`, facts.v > limit.limit ? "warn" : "");
+    const change = frame.marks.changes.find((mark) => mark.column === this.cell.c);
+    if (change) row("At this time", `${changeWords(change, frame.marks.hasPrimaries)} (${causeWords(change)})`);
     if (facts.spot) row("Hot spot", facts.spot.brief, "warn");
     const carrier = frame.marks.nodes[facts.leader];
     if (frame.mode === 2 && carrier?.after != null) row(`Peak CPU of ${carrier.name}`, `${Math.round(carrier.before * 100)} → ${Math.round(carrier.after * 100)} %`, "after");

@@ -13,5 +13,21 @@ export function slotWords(marks, segment) {
 // With primaries, CPU is a percentage of one primary: what to multiply a frame's values by, and their unit.
 export const shownUnit = (marks) => (marks.capacity && marks.unit === "mcore" ? [100 / marks.capacity, "%"] : [1, marks.unit]);
 
+// The CPU of a shard as a multiple of its threshold, and of a node as a multiple of its comfort zone.
+export const timesLimit = (load, { limit }) => `${Number((load / limit).toFixed(2))}×`;
+
+export function limitName(marks) {
+  if (marks.rows === "Nodes") return "comfort zone";
+  return marks.hasPrimaries ? "load limit" : "threshold";
+}
+
+// Where the values of a column come from.
+export function sourceOf({ mode, kind, start, marks }, c) {
+  if (mode === 1) return "forecast error";
+  if (kind[c]) return "forecast";
+  if (start[c] < marks.estimatedUntil) return "estimated or measured";
+  return start[c] < marks.generatedUntil ? "generated" : "measured";
+}
+
 // "{tenant-3}, slot 4128" for a row whose one segment is dominated by those keys.
 export const rowName = (frame, r) => (frame.marks.rows === "Segments" && frame.count[r] === 1 ? frame.marks.names?.[frame.segment[r]] : undefined);

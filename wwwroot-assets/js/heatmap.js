@@ -1,17 +1,79 @@
 // The heatmap as a page uses it: pins, brush, zoom and keys over what can be read and drawn. One instance per element.
-import { duration, span } from "./time-axis.js";
+import { dayAndClock, duration, span } from "./time-axis.js";
 import { noData } from "./heatmap-frame.js";
-import { columnEnd, columnStart, find } from "./heatmap-layout.js";
+import { columnEnd, columnStart, find, timeToX } from "./heatmap-layout.js";
 import { short } from "./chart-numbers.js";
 import { slotWords } from "./heatmap-slots.js";
+import { causeWords, changeWords, groupChanges, planName } from "./heatmap-changes.js";
 import { make } from "./heatmap-canvas.js";
 import { HeatmapReading } from "./heatmap-reading.js";
+
+const markWidth = 24;
+const mostPlanLinks = 4;
+const planUrl = (plan) => `plans/${encodeURIComponent(plan)}`;
 
 export function create(element, page, options) { return new Heatmap(element, page, options); }
 
 class Heatmap extends HeatmapReading {
+  // Marks are elements, so that they work as links and by keyboard. They are reused, or a refresh would take the focus away.
+  placeChanges() {
+    const { frame, place } = this;
+    const groups = groupChanges(frame.marks.changes, (mark) => timeToX(frame, place, mark.at), markWidth);
+    const unused = new Map([...this.changes.children].map((item) => [item.dataset.key, item]));
+    for (const group of groups) {
+      const tag = group.plans.length === 1 ? "a" : "button";
+      const key = `${tag}${group.at}`;
+      const item = unused.get(key) ?? make(tag, "hm-change", this.changes);
+      unused.delete(key);
+      item.dataset.key = key;
+      item.classList.toggle("moved", group.segments > 0 || group.plans.length > 0);
+      item.title = item.ariaLabel = `${dayAndClock(group.at)}: ${changeWords(group, frame.marks.hasPrimaries)} (${causeWords(group)})`;
+      Object.assign(item.style, { left: `${place.plot.x + group.x - markWidth / 2}px`, top: `${place.lane.y}px` });
+      if (tag === "a") item.href = planUrl(group.plans[0]);
+      else item.onclick = () => this.showChanges(group, item.title);
+    }
+    for (const item of unused.values()) item.remove();
+  }
+
+  showChanges(group, title) {
+    const [t0, t1] = [columnStart(this.frame, group.column), columnEnd(this.frame, group.lastColumn)];
+    this.unselect();
+    this.bar.replaceChildren();
+    make("b", "", this.bar).textContent = title;
+    for (const plan of group.plans.slice(0, mostPlanLinks)) {
+      Object.assign(make("a", "btn", this.bar), { href: planUrl(plan), textContent: planName(plan) });
+    }
+    this.barButton("Zoom", () => this.zoomTo(2 * t0 - t1, 2 * t1 - t0, this.range().s0, this.range().s1));
+    this.barButton("Close", () => {});
+    this.bar.hidden = false;
+    this.bar.querySelector(".btn").focus();
+  }
+
+  barButton(text, action, name = "btn") {
+    const item = make("button", name, this.bar);
+    item.type = "button";
+    item.textContent = text;
+    item.onclick = () => { this.unselect(); action(); };
+  }
+
+  // A pin names a segment. A shard's or node's row has a negative number instead, since its segments change.
+  pinKey(r) {
+    const { marks, segment, shard, leader } = this.frame;
+    return { Segments: segment[r], Shards: -shard[r], Nodes: -1 - leader[r] }[marks.rows];
+  }
+
+  // A segment that has moved can be in several rows. The one with load at that time is meant.
+  pinnedCell({ segment, ms }) {
+    const { frame } = this;
+    const c = this.columnOf(ms);
+    const all = [...frame.segment.keys()];
+    const named = all.filter((r) => this.pinKey(r) === segment);
+    const rows = named.length > 0 ? named : all.filter((r) => this.rowSegments(r).includes(segment));
+    return { c, r: rows.find((r) => frame.cells[c * frame.rows + r] > 0) ?? rows[0] ?? -1 };
+  }
+
   placePins() {
-    this.pinned = this.pins.map(({ segment, ms }) => ({ r: this.frame.rowOf.get(segment) ?? -1, c: this.columnOf(ms) })).filter((p) => p.r >= 0 && p.c >= 0);
+    this.pinned = this.pins.map((pin) => this.pinnedCell(pin)).filter((p) => p.r >= 0 && p.c >= 0);
     // Pins of a link are told once, when there is something to read at them.
     const names = this.pins.map((p) => `${p.segment}@${p.ms}`).join(",");
     clearTimeout(this.telling);
@@ -31,7 +93,7 @@ class Heatmap extends HeatmapReading {
   }
 
   pin(cell) {
-    const segment = this.frame.segment[cell.r];
+    const segment = this.pinKey(cell.r);
     const ms = columnStart(this.frame, cell.c);
     const already = this.pins.findIndex((p) => p.segment === segment && p.ms === ms);
     if (already >= 0) this.pins.splice(already, 1);
@@ -114,7 +176,7 @@ class Heatmap extends HeatmapReading {
 
   // One plan at a time, however often the key is pressed or how long it is held.
   async planFor(segments) {
-    if (!this.view.canPlan || this.planning) return;
+    if (!this.view.canPlan || this.planning || segments.length === 0) return;
     this.planning = true;
     try {
       await this.page.invokeMethodAsync("PlanFor", [...segments]);
@@ -141,8 +203,10 @@ class Heatmap extends HeatmapReading {
 
   brushed() {
     const { c0, c1, r0, r1 } = this.brush;
-    const segments = this.frame.segments.slice(this.frame.firstOf[r0], this.frame.firstOf[r1 + 1]);
-    return { segments, t0: columnStart(this.frame, c0), t1: columnEnd(this.frame, c1), s0: Math.min(...segments), s1: Math.max(...segments) };
+    const segments = [...new Set(this.frame.segments.slice(this.frame.firstOf[r0], this.frame.firstOf[r1 + 1]))];
+    // A range of today's segments would cut a part out of a shard's past.
+    const range = this.frame.marks.rows === "Segments" ? { s0: Math.min(...segments), s1: Math.max(...segments) } : this.range();
+    return { segments, t0: columnStart(this.frame, c0), t1: columnEnd(this.frame, c1), ...range };
   }
 
   showBar() {
@@ -150,15 +214,13 @@ class Heatmap extends HeatmapReading {
     const chosen = this.brushed();
     this.bar.replaceChildren();
     make("b", "", this.bar).textContent = `${chosen.segments.length} ${this.frame.marks.hasPrimaries ? "slot range" : "segment"}${chosen.segments.length === 1 ? "" : "s"} · ${duration((chosen.t1 - chosen.t0) / 1000)}`;
-    const button = (text, action, name = "btn") => {
-      const item = make("button", name, this.bar);
-      item.type = "button";
-      item.textContent = text;
-      item.onclick = () => { this.unselect(); action(); };
-    };
+    const button = this.barButton.bind(this);
     button("Zoom", () => this.zoomTo(chosen.t0, chosen.t1, chosen.s0, chosen.s1), "btn filled");
     button("Details", () => this.page.invokeMethodAsync("OpenAll", chosen.segments));
-    if (this.view.canPlan) button("Create plan", () => this.planFor(chosen.segments));
+    if (this.view.canPlan && chosen.segments.length > 0) {
+      button("Create plan", () => this.planFor(chosen.segments));
+      button("Move to…", () => this.page.invokeMethodAsync("MoveTo", chosen.segments));
+    }
     button("Copy IDs", () => navigator.clipboard?.writeText(chosen.segments.join(" ")));
     button("Cancel", () => {});
     this.bar.hidden = false;
@@ -217,7 +279,7 @@ class Heatmap extends HeatmapReading {
       ArrowUp: () => go(cell.c, cell.r - by), ArrowDown: () => go(cell.c, cell.r + by),
       Home: () => go(0, cell.r), End: () => go(frame.columns - 1, cell.r),
       n: () => go(frame.first, cell.r), h: () => this.nextHotSpot(), " ": () => (this.view.brushing ? this.corner(cell) : this.pin(cell)),
-      Enter: () => (this.brush ? this.showBar() : this.page.invokeMethodAsync("Open", frame.segment[cell.r])),
+      Enter: () => (this.brush ? this.showBar() : frame.count[cell.r] > 0 && this.page.invokeMethodAsync("Open", frame.segment[cell.r])),
       p: () => this.planFor(this.brush ? this.brushed().segments : this.rowSegments(cell.r)),
       "+": () => this.keyZoom(cell, 0.5), "-": () => this.keyZoom(cell, 2), 0: () => this.page.invokeMethodAsync("ResetZoom"),
       b: () => this.selecting(!this.view.brushing),
@@ -235,11 +297,7 @@ class Heatmap extends HeatmapReading {
     this.setCell(cell);
     if (this.corner0 && this.brush) this.brushTo(this.corner0, cell);
     this.showTip();
-    const { frame } = this;
-    const f = this.facts(cell);
-    const node = frame.marks.nodes[f.leader]?.name ?? "no node";
-    const band = f.band ? `, 80 % interval ${this.interval(f.band)}` : "";
-    this.spoken.textContent = `${frame.marks.hasPrimaries ? `Slots ${slotWords(frame.marks, f.segment)}` : `Segment ${f.segment}, ${this.shardName(f.shard)}`} on ${node}, ${span(columnStart(frame, cell.c), frame.span[cell.c])}, ${frame.kind[cell.c] ? "forecast" : "measured"} ${f.code === noData ? "no data" : this.amount(f.v)}${band}.`;
+    this.speak(cell);
   }
 
   nextHotSpot() {

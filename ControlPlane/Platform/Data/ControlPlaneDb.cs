@@ -16,6 +16,8 @@ internal class ControlPlaneDb(DbContextOptions options) : DbContext(options)
 
     public DbSet<ForecastRow> Forecasts => Set<ForecastRow>();
 
+    public DbSet<MapHistoryRow> MapHistory => Set<MapHistoryRow>();
+
     public DbSet<PlanRow> Plans => Set<PlanRow>();
 
     public DbSet<PlanLogRow> PlanLog => Set<PlanLogRow>();
@@ -72,6 +74,7 @@ internal class ControlPlaneDb(DbContextOptions options) : DbContext(options)
         });
         modelBuilder.Entity<IntakeRow>().ToTable("intakes").HasKey(i => new { i.Node, i.Boot });
         modelBuilder.Entity<ForecastRow>().ToTable("forecasts").HasKey(f => new { f.Lead, f.Metric, f.Target });
+        modelBuilder.Entity<MapHistoryRow>().ToTable("map_history").HasKey(m => m.At);
         modelBuilder.Entity<PlanRow>(e =>
         {
             e.ToTable("plans").HasKey(p => p.Hash);

@@ -50,3 +50,15 @@ internal sealed class ForecastRow
 
     public byte[] Data { get; set; } = [];
 }
+
+/// <summary>A version of the shard map. Times are model time.</summary>
+internal sealed class MapHistoryRow
+{
+    public DateTimeOffset At { get; set; }
+
+    /// <summary>The latest observation. Only the newest row's is kept up to date.</summary>
+    public DateTimeOffset SeenUntil { get; set; }
+
+    /// <summary>JSON, written by MapStore.</summary>
+    public string Body { get; set; } = "";
+}

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -9,9 +10,9 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
-/// <summary>Builds a plan's timeline from the load history, the latest forecast and the stored plans. It stores nothing.</summary>
-internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReader history, ScoreKeeper scores, ModelClock clock)
-    : IPlanTimelines
+/// <summary>Builds a plan's timeline from the histories of load and map, the latest forecast and the stored plans.</summary>
+internal sealed class PlanTimelines(
+    PlanStore plans, IFleet fleet, IHistoryReader history, IMapHistory maps, ScoreKeeper scores, ModelClock clock) : IPlanTimelines
 {
     private static readonly TimeSpan LeadIn = TimeSpan.FromHours(2);
     private static readonly TimeSpan LeadOut = TimeSpan.FromHours(3);
@@ -32,7 +33,7 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
         var changes = all.SelectMany(p => Changes(p, state.Map, now)).OrderBy(c => c.At).ToList();
         var own = changes.FindAll(c => c.Plan.Hash == plan.Id);
         var (from, end) = Window(plan, own.FirstOrDefault()?.At ?? (plan.State.IsEnded() ? plan.Plan.MadeAt : now));
-        if (LoadOf(hotSpot, state, board, isCurrent: end > now) is not { } load)
+        if (LoadOf(hotSpot, state, board, isCurrent: false) is not { } load)
         {
             return null;
         }
@@ -46,8 +47,12 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
         var done = own.Select(c => c.Number);
         var pending = plan.Moves.Where(m => m.Outcome is null).Select(m => m.Number);
         var forecast = end > now && board?.Field.SegmentCount == state.Map.SegmentCount
-            ? load.Forecast(plan.Plan, state.Map, done, pending, board.Field, now, end) : [];
-        return new PlanTimeline(load.Measured(plan.Plan, state.Map, changes, lead, follow, now), forecast, own.FirstOrDefault()?.At);
+            ? LoadOf(hotSpot, state, board, isCurrent: true)!.Forecast(plan.Plan, state.Map, done, pending, board.Field, now, end) : [];
+        var timeline = maps.Timeline;
+        return new PlanTimeline(load.Measured(plan.Plan, timeline, changes, lead, follow, now), forecast, own.FirstOrDefault()?.At)
+        {
+            MapAssumed = Enumerable.Range(0, lead.Starts.Count).Any(column => timeline.IsAssumed(lead, column)),
+        };
     }
 
     // It stops moving when the plan has run, so that the outcome stays on the page.
@@ -73,7 +78,7 @@ internal sealed class PlanTimelines(PlanStore plans, IFleet fleet, IHistoryReade
             return null;
         }
 
-        // Who is down now says nothing about the leaders of a window that has passed.
+        // In a map of the past, the preferred leader is the node that led.
         var up = state.Nodes.Where(n => n.IsServing).Select(n => n.Id).ToHashSet();
         return new HotSpotLoad(
             s => (isCurrent ? Placement.LeaderOf(s, up) : s.PreferredLeader) == node.Id ? LoadRole.Lead

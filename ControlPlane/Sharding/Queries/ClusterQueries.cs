@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Load.Clients;
@@ -25,7 +26,8 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
     ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null,
+    TermsSource terms, ClientHistory clients, IMapHistory maps,
+    EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null,
     CurrentFindings? current = null, WeekSimulator? simulator = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
@@ -120,7 +122,7 @@ internal sealed class ClusterQueries(
         async Task<double> RateAsync(LoadMetric metric) =>
             (await history.ReadAsync(metric, at - step, at, step, cancellation)).Values.Select(OverviewBuilder.Known).LastOrDefault(double.NaN);
         return PastOverview.Of(
-            PastOverview.MapAt(fleet.State, at, clock), at, scores.Options.ThresholdMillicores,
+            maps.Timeline, at, scores.Options.ThresholdMillicores,
             await history.ReadAsync(LoadMetric.Cpu, at - PastOverview.Side, end < now ? end : now, step, cancellation),
             await forecasts.ForecastOfThePastAsync(LoadMetric.Cpu, TimeSpan.FromHours(24), at, end, cancellation),
             (await RateAsync(LoadMetric.Reads), await RateAsync(LoadMetric.Writes), await RateAsync(LoadMetric.BytesOut)));
@@ -149,7 +151,8 @@ internal sealed class ClusterQueries(
         var now = clock.GetUtcNow();
         var past = await history.ReadAsync(LoadMetric.Cpu, now.AddDays(-1), now, TimeSpan.FromMinutes(5), cancellation);
         var built = OverviewBuilder.Build(
-            fleet.State, intake.Live, scores.Newest, scores.AfterPlan, (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation))
+            fleet.State, maps.Timeline, intake.Live, scores.Newest, scores.AfterPlan,
+            (await horizons.HorizonsAsync(LoadMetric.Cpu, null, cancellation))?.Skill, past, await NeedsAsync(cancellation))
             with { SimulatedWeek = simulator?.Read() };
 
         if (await YoungPastAsync(now, cancellation) is { } fine)

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -16,7 +17,8 @@ internal static class OverviewBuilder
     /// <summary>The overview.</summary>
     /// <param name="past">The leader's CPU of the last day, columns of 5 min.</param>
     public static Overview Build(
-        FleetState state, LiveLoad? live, ScoreBoard? board, ScoreBoard? after, double? skill, SegmentMatrix past, IReadOnlyList<NeedsYou> needs)
+        FleetState state, MapTimeline maps, LiveLoad? live, ScoreBoard? board, ScoreBoard? after, double? skill, SegmentMatrix past,
+        IReadOnlyList<NeedsYou> needs)
     {
         var reads = Total(live, LoadMetric.Reads);
         var writes = Total(live, LoadMetric.Writes);
@@ -26,7 +28,8 @@ internal static class OverviewBuilder
         return new Overview(
             Balance(predicted), Balance(predicted is null ? null : after), busiest?.Name ?? "",
             peak?.Peak ?? double.NaN, peak?.PeakAt, reads + writes, reads + writes > 0 ? reads / (reads + writes) : double.NaN,
-            Total(live, LoadMetric.BytesOut), live?.ClientP99Ms ?? double.NaN, skill ?? double.NaN, Fleet(predicted, past), Strips(state, board, predicted, past), needs);
+            Total(live, LoadMetric.BytesOut), live?.ClientP99Ms ?? double.NaN, skill ?? double.NaN, Fleet(predicted, past),
+            Strips(maps, board, predicted, past), needs);
     }
 
     /// <summary>Highest load of a node ÷ highest mean load of all nodes.</summary>
@@ -61,52 +64,40 @@ internal static class OverviewBuilder
             steps.ConvertAll(sum.Mean), steps.ConvertAll(k => sum.Mean(k) + (LoadSum.Quantile90 * sum.Sd(k))));
     }
 
-    private static ShardStrips Strips(FleetState state, ScoreBoard? board, ScoreBoard? predicted, SegmentMatrix past)
+    private static ShardStrips Strips(MapTimeline maps, ScoreBoard? board, ScoreBoard? predicted, SegmentMatrix past)
     {
         var scores = (predicted?.Shards ?? []).ToDictionary(s => s.Shard, s => s.PerStep);
         IReadOnlyList<DateTimeOffset> starts = predicted?.Field.Starts ?? [];
         return Strips(
-            state.Map, board?.ThresholdMillicores ?? double.NaN, past, starts,
-            (shard, shards) => scores.TryGetValue(shards[shard], out var steps) ? steps : Enumerable.Repeat(double.NaN, starts.Count));
+            maps, maps.Latest, board?.ThresholdMillicores ?? double.NaN, past, starts,
+            shard => scores.TryGetValue(shard, out var steps) ? steps : Enumerable.Repeat(double.NaN, starts.Count));
     }
 
-    /// <summary>Shards over time: the past half day by the owners of the map, then what was forecast.</summary>
-    /// <param name="ahead">Forecast load of the shard at a place of the list, mcore, one value for each of <paramref name="starts"/>.</param>
+    /// <summary>Shards over time: the past half day under the maps of that time, then what was forecast.</summary>
+    /// <param name="current">The map at the time of the overview.</param>
+    /// <param name="ahead">A shard's forecast load in millicores, with one value for each of <paramref name="starts"/>.</param>
     internal static ShardStrips Strips(
-        ShardMap map, double threshold, SegmentMatrix past, IReadOnlyList<DateTimeOffset> starts, Func<int, List<ShardId>, IEnumerable<double>> ahead)
+        MapTimeline maps, MapSnapshot current, double threshold, SegmentMatrix past, IReadOnlyList<DateTimeOffset> starts,
+        Func<ShardId, IEnumerable<double>> ahead)
     {
-        var shards = map.Shards.Select(s => s.Id).ToList();
-        var from = past.Starts.Count == 0 ? default : past.Starts[^1] - StripPast;
-        var columns = past.Starts.Select((start, c) => (Start: start, Column: c)).Where(x => x.Start > from).GroupBy(x => x.Start.UtcTicks / StripStep.Ticks).ToList();
-        var measured = columns.ConvertAll(column => ByShard(map, shards, column.Select(x => past.Values[x.Column])));
-        var rows = shards.Select((_, i) => (IReadOnlyList<double>)[.. measured.Select(m => m[i] / threshold), .. ahead(i, shards).Select(v => v / threshold)]);
-        return new ShardStrips([.. columns.Select(c => c.First().Start), .. starts], columns.Count, shards, [.. rows]);
-    }
-
-    /// <summary>Mean load of each shard over some columns of segments; NaN where nothing was measured.</summary>
-    internal static double[] ByShard(ShardMap map, List<ShardId> shards, IEnumerable<float[]> columns)
-    {
-        var places = shards.Select((shard, i) => (shard, i)).ToDictionary(x => x.shard, x => x.i);
-        var (sums, known) = (new double[shards.Count], new int[shards.Count]);
-        foreach (var column in columns)
+        var older = past.Starts.Count(start => start <= past.Starts[^1] - StripPast);
+        var shown = new SegmentMatrix([.. past.Starts.Skip(older)], [.. past.Spans.Skip(older)], [.. past.Values.Skip(older)]);
+        var period = MapPeriod.Covering(maps, shown);
+        var shards = current.Shards.Concat(period.Placements.Reverse()).DistinctBy(shard => shard.Id).OrderBy(shard => shard.Id).ToList();
+        var rowOf = shards.Index().ToDictionary(row => row.Item.Id, row => row.Index);
+        var sums = OwnedLoad.Sum(period, shown, shards.Count, shard => rowOf[shard.Id], ..);
+        var steps = Enumerable.Range(0, sums.Length).GroupBy(c => shown.Starts[c].UtcTicks / StripStep.Ticks).ToList();
+        var rows = shards.Select((shard, row) => steps.Select(step => Mean(step, row)).Concat(ahead(shard.Id)));
+        return new ShardStrips(
+            [.. steps.Select(step => shown.Starts[step.First()]), .. starts], steps.Count, shards.ConvertAll(shard => shard.Id),
+            [.. rows.Select(row => row.Select(load => load / threshold).ToList())])
         {
-            var seen = new bool[shards.Count];
-            for (var segment = 0; segment < Math.Min(column.Length, map.SegmentCount); segment++)
-            {
-                if (!float.IsNaN(column[segment]) && places.TryGetValue(map.Owners[segment], out var place))
-                {
-                    sums[place] += column[segment];
-                    seen[place] = true;
-                }
-            }
+            MapAssumed = steps.ConvertAll(step => step.Any(c => maps.IsAssumed(shown, c))),
+            Leaders = shards.ConvertAll(shard => shard.LeaderName),
+        };
 
-            for (var place = 0; place < seen.Length; place++)
-            {
-                known[place] += seen[place] ? 1 : 0;
-            }
-        }
-
-        return [.. sums.Select((sum, place) => known[place] > 0 ? sum / known[place] : double.NaN)];
+        double Mean(IEnumerable<int> columns, int row) =>
+            columns.Select(c => (double)sums[c][row]).Where(double.IsFinite).DefaultIfEmpty(double.NaN).Average();
     }
 
     /// <summary>Sum of what is known; NaN where nothing is.</summary>

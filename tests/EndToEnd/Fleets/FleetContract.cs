@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.EndToEnd.Harness;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -83,15 +85,23 @@ public abstract class FleetContract(FleetHost host)
     [Fact]
     public async Task A_rollback_returns_the_segment_to_its_source()
     {
-        var move = NewMove();
+        var (move, maps) = (NewMove(), host.Services.GetRequiredService<IMapHistory>());
+        Task RecordedAsync(ShardId owner) => Eventually.TrueAsync(
+            "the owner is recorded", () => Task.FromResult(maps.Timeline is { Start: not null } timeline
+                && timeline.Latest.Owners[move.Segment.Value] == owner));
+        await RecordedAsync(move.From);
         var started = await StartAsync(move);
         await MovedAsync(started.Id);
+        await RecordedAsync(move.To);
 
         var rollback = await ChangeAsync(started.Id, MoveChange.Rollback);
 
         Assert.Null(rollback.Refusal);
         Assert.NotEqual(started.Id, rollback.Id);
         await host.UntilAsync("the source owns the segment again", state => state.Map.OwnerOf(move.Segment) == move.From);
+        await RecordedAsync(move.From);
+        var recorded = maps.Timeline.Versions.SelectMany(version => version.Changes).Where(c => c.Segments.Contains(move.Segment));
+        Assert.Equal([(move.To, move.PlanHash), (move.From, move.PlanHash)], recorded.Select(c => (c.To, c.Plan ?? "")));
     }
 
     [Fact]

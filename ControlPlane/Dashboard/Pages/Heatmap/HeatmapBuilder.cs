@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Cluster;
@@ -16,27 +17,26 @@ internal static class HeatmapBuilder
     public static HeatmapFrame Build(HeatmapInput input) => Build(input, out _);
 
     /// <summary>The frame of this input, and the rows that a later frame of the same view keeps.</summary>
-    public static HeatmapFrame Build(HeatmapInput input, out IReadOnlyList<int[]> rows)
+    public static HeatmapFrame Build(HeatmapInput input, out HeatmapFold? fold)
     {
         var owners = new HeatmapOwners(input);
-        var shown = Shown(input, owners);
-        rows = input.Fold ?? RowsOf(input, owners, shown);
-        var values = RowValues(input, owners, rows);
+        IHeatmapGrid grid = input.View.Rows == HeatmapRows.Segments ? new SegmentGrid(input, owners) : new SummedGrid(input.View, owners);
+        fold = (grid as SegmentGrid)?.Fold;
+        var (rows, values) = (grid.Rows, RowValues(input, owners, grid));
         var scale = input.Scale ?? HeatmapScale.For(values).OrKeep(input.LastScale);
         var error = input.View.Mode == HeatmapMode.Error;
         var cells = Cells(values, rows.Count, error ? scale.ErrorCode : scale.Code);
-        var (lowest, highest) = (Aggregate(input, owners, rows, input.Low, owners.AtForecast), Aggregate(input, owners, rows, input.High, owners.AtForecast));
+        var (lowest, highest) = (grid.Ahead(input.Low), grid.Ahead(input.High));
         var (low, high) = (Cells(lowest, rows.Count, scale.Code), Cells(highest, rows.Count, scale.Code));
-        var rowInfo = new HeatmapRow[rows.Count];
-        for (var r = 0; r < rows.Count; r++)
-        {
-            rowInfo[r] = owners.RowOf(rows[r], input.View);
-        }
-
+        var columns = input.Columns.Select((column, c) =>
+            column with { IsMapAssumed = c < input.FirstForecastColumn && owners.Timeline.IsAssumed(owners.Measured, c) });
         return new HeatmapFrame(
             input.View.Mode, input.View.Metric, input.Sequence, (uint)input.Map.Epoch, input.Now, input.ForecastMadeAt, scale, input.FirstForecastColumn,
-            input.Columns, rowInfo, [.. rows.SelectMany(r => r).Select(s => (ushort)s)], cells, low, high,
-            ColumnSums(input, [.. shown]), RowSums(input, values, rows.Count), Marks(input, owners, rows)) { Peaks = PeaksOf(values, lowest, highest, scale.Top) };
+            [.. columns], rows, Array.ConvertAll(grid.Segments.SelectMany(r => r).ToArray(), s => (ushort)s), cells, low, high,
+            ColumnSums(input, owners), RowSums(input, values, rows.Count), Marks(input, owners, grid, values))
+        {
+            Peaks = PeaksOf(values, lowest, highest, scale.Top),
+        };
     }
 
     // A forecast column is as far from the end of the values as of the quantiles.
@@ -59,108 +59,24 @@ internal static class HeatmapBuilder
         return peaks.Count <= HeatmapFrame.MostPeaks ? peaks : [.. peaks.OrderByDescending(p => Math.Abs(p.Value)).ThenBy(p => p.Cell).Take(HeatmapFrame.MostPeaks)];
     }
 
-    private static List<int> Shown(HeatmapInput input, HeatmapOwners owners)
+    private static float[][] RowValues(HeatmapInput input, HeatmapOwners owners, IHeatmapGrid grid)
     {
-        var view = input.View;
-        var last = view.LastSegment < 0 ? input.Map.SegmentCount - 1 : Math.Min(view.LastSegment, input.Map.SegmentCount - 1);
-        var node = view.Node is null ? -1 : owners.NodeIndex(view.Node);
-        var shown = new List<int>();
-        for (var s = view.FirstSegment; s <= last; s++)
-        {
-            var shard = owners.Shown[s];
-            if ((view.Shard == 0 || shard == view.Shard) && (view.Node is null || owners.LeaderOf(shard) == node))
-            {
-                shown.Add(s);
-            }
-        }
-
-        return shown;
-    }
-
-    private static IReadOnlyList<int[]> RowsOf(HeatmapInput input, HeatmapOwners owners, List<int> shown)
-    {
-        var peak = Peaks(input.Values, input.Map.SegmentCount);
-        switch (input.View.Rows)
-        {
-            case HeatmapRows.Shards:
-                return [.. shown.GroupBy(s => owners.Shown[s]).OrderBy(g => input.View.Order == HeatmapOrder.Node ? owners.LeaderOf(g.Key) : 0).ThenBy(g => g.Key).Select(g => g.ToArray())];
-            case HeatmapRows.Nodes:
-                return [.. shown.GroupBy(s => owners.LeaderOf(owners.Shown[s])).OrderBy(g => g.Key).Select(g => g.ToArray())];
-            default:
-                var ahead = Peaks(input.Values.Skip(input.FirstForecastColumn), input.Map.SegmentCount);
-                IEnumerable<int> order = input.View.Order switch
-                {
-                    HeatmapOrder.Shard => shown.OrderBy(s => owners.Shown[s]).ThenBy(s => owners.IsMoved(s) ? 0 : 1).ThenBy(s => s),
-                    HeatmapOrder.Node => shown.OrderBy(s => owners.LeaderOf(owners.Shown[s])).ThenBy(s => owners.Shown[s]).ThenBy(s => owners.IsMoved(s) ? 0 : 1).ThenBy(s => s),
-                    HeatmapOrder.HottestAhead => shown.OrderByDescending(s => ahead[s]).ThenByDescending(s => peak[s]).ThenBy(s => s),
-                    _ => shown,
-                };
-                return RowFold.Fold([.. order], owners.Shown, peak, owners.Moved, input.MaxRows);
-        }
-    }
-
-    private static double[] Peaks(IEnumerable<float[]> columns, int segments)
-    {
-        var peak = new float[segments];
-        foreach (var column in columns)
-        {
-            HeatmapLoops.Raise(peak, column);
-        }
-
-        return Array.ConvertAll(peak, value => (double)value);
-    }
-
-    private static float[][] RowValues(HeatmapInput input, HeatmapOwners owners, IReadOnlyList<int[]> rows)
-    {
+        float[][] values = [.. grid.Past(owners.Measured.Values), .. grid.Ahead([.. input.Values.Skip(input.FirstForecastColumn)])];
         if (input.View.Mode != HeatmapMode.Error)
         {
-            var measured = Aggregate(input, owners, rows, [.. input.Values.Take(input.FirstForecastColumn)], owners.Now);
-            return [.. measured, .. Aggregate(input, owners, rows, [.. input.Values.Skip(input.FirstForecastColumn)], owners.AtForecast)];
+            return values;
         }
 
-        var came = Aggregate(input, owners, rows, input.Values, owners.Now);
-        var expected = Aggregate(input, owners, rows, input.Forecasted ?? [], owners.Now);
-        for (var c = 0; c < came.Length; c++)
+        var expected = grid.Past(input.Forecasted ?? []);
+        for (var c = 0; c < values.Length; c++)
         {
-            for (var r = 0; r < rows.Count; r++)
+            for (var r = 0; r < values[c].Length; r++)
             {
-                came[c][r] = c < expected.Length && c < input.FirstForecastColumn ? came[c][r] - expected[c][r] : float.NaN;
+                values[c][r] = c < expected.Length ? values[c][r] - expected[c][r] : float.NaN;
             }
         }
 
-        return came;
-    }
-
-    /// <summary>Values per row: the maximum of its segments, or, where rows are shards or nodes, the sum of what <paramref name="ownerOf"/> gives them.</summary>
-    private static float[][] Aggregate(HeatmapInput input, HeatmapOwners owners, IReadOnlyList<int[]> rows, IReadOnlyList<float[]> columns, int[] ownerOf)
-    {
-        var result = new float[columns.Count][];
-        var sums = input.View.Rows != HeatmapRows.Segments;
-        var rowOf = sums ? owners.RowOfSegment(rows, input.View, ownerOf) : [];
-        for (var c = 0; c < columns.Count; c++)
-        {
-            var (column, target) = (columns[c], result[c] = new float[rows.Count]);
-            Array.Fill(target, float.NaN);
-            if (sums)
-            {
-                for (var s = 0; s < rowOf.Length; s++)
-                {
-                    if (rowOf[s] >= 0 && !float.IsNaN(column[s]))
-                    {
-                        target[rowOf[s]] = float.IsNaN(target[rowOf[s]]) ? column[s] : target[rowOf[s]] + column[s];
-                    }
-                }
-
-                continue;
-            }
-
-            for (var r = 0; r < target.Length; r++)
-            {
-                target[r] = HeatmapLoops.Max(column, rows[r]);
-            }
-        }
-
-        return result;
+        return values;
     }
 
     private static byte[] Cells(float[][] values, int rows, Func<double, byte> code)
@@ -177,8 +93,17 @@ internal static class HeatmapBuilder
         return cells;
     }
 
-    private static float[] ColumnSums(HeatmapInput input, int[] shown) =>
-        [.. input.Values.Select(column => HeatmapLoops.Sum(column, shown))];
+    private static float[] ColumnSums(HeatmapInput input, HeatmapOwners owners)
+    {
+        if (!input.View.IsFiltered)
+        {
+            return [.. input.Values.Select(column => HeatmapLoops.Sum(column, owners.Segments))];
+        }
+
+        int RowOf(ShardPlacement shard) => owners.Includes(shard) ? 0 : -1;
+        var ahead = owners.SumAhead([.. input.Values.Skip(input.FirstForecastColumn)], 1, RowOf);
+        return [.. owners.SumPast(owners.Measured.Values, 1, RowOf).Concat(ahead).Select(column => column[0])];
+    }
 
     private static float[] RowSums(HeatmapInput input, float[][] values, int rows)
     {
@@ -201,7 +126,7 @@ internal static class HeatmapBuilder
         return means;
     }
 
-    private static HeatmapMarks Marks(HeatmapInput input, HeatmapOwners owners, IReadOnlyList<int[]> rows)
+    private static HeatmapMarks Marks(HeatmapInput input, HeatmapOwners owners, IHeatmapGrid grid, float[][] values)
     {
         static double? Known(double value) => double.IsFinite(value) ? value : null;
         var view = input.View;
@@ -210,13 +135,18 @@ internal static class HeatmapBuilder
             var effect = input.Plan?.Nodes.FirstOrDefault(e => e.Node == n.Id);
             return new NodeMark(n.Name, Known(effect?.Before ?? n.Dimensions.FirstOrDefault(d => d.Name == "cpu")?.Peak ?? double.NaN), Known(effect?.After ?? double.NaN));
         });
-        var segmentRows = view.Rows == HeatmapRows.Segments;
+        nodes = nodes.Concat(owners.NodeNames.Skip(input.Nodes.Count).Select(name => new NodeMark(name, null, null)));
+        var rows = (grid as SegmentGrid)?.Current;
         return new HeatmapMarks(
             input.Map.SegmentCount, input.Map.SlotsPerSegment, view.Metric.Label(input.Capabilities), view.Metric.Unit(), view.Order.ToString(), view.Rows.ToString(), [.. nodes],
-            view.Mode == HeatmapMode.ActualAndForecast && segmentRows && view.Metric == LoadMetric.Cpu ? HeatmapHotSpots.Find(input, rows) : [],
-            view.Mode == HeatmapMode.AfterPlan && segmentRows ? owners.MovedMarks(rows) : [],
+            view.Mode == HeatmapMode.ActualAndForecast && rows is not null && view.Metric == LoadMetric.Cpu
+                ? HeatmapHotSpots.Find(input, rows) : [],
+            view.Mode == HeatmapMode.AfterPlan && rows is not null ? owners.MovedMarks(rows) : [],
             input.Plan is null ? null : Labels.ShortId(input.Plan.Summary.Id))
         {
+            Changes = ChangeMarks.Of(input, owners, grid),
+            Limits = LimitMarks.Of(input, grid.Rows, values),
+            MapChangedAt = owners.Timeline.ChangedAt?.ToUnixTimeMilliseconds(),
             Slots = input.Layout is { } layout ? [.. Enumerable.Range(0, layout.SegmentCount).Select(s => layout.SlotsOf(new SegmentId((ushort)s)).Brief())] : null,
             HasPrimaries = input.Capabilities.HasPrimaries,
             Capacity = double.IsFinite(input.Terms.Capacity) ? input.Terms.Capacity : 0,

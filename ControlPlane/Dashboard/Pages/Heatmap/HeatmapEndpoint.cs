@@ -13,30 +13,22 @@ internal static class HeatmapEndpoint
 
     private const int DefaultRows = 512;
 
-    private const string Example = """
-        {
-          "sequence": 2952790, "epoch": 412, "now": "2026-11-19T02:10:00+00:00", "forecastMadeAt": "2026-11-19T02:05:00+00:00", "mode": "ActualAndForecast", "metric": "Cpu", "unit": "mcore", "firstForecastColumn": 1,
-          "columns": [
-            {"start": "2026-11-19T02:00:00+00:00", "seconds": 300, "tier": 1, "kind": "measured", "sum": 179, "values": [137, 42]},
-            {"start": "2026-11-19T02:05:00+00:00", "seconds": 300, "tier": 1, "kind": "forecast", "sum": 190, "values": [148, null]}
-          ],
-          "rows": [
-            {"firstSegment": 427, "count": 1, "shard": 7, "leader": "n3", "mean": 142},
-            {"firstSegment": 428, "count": 1, "shard": 7, "leader": "n3", "mean": 42}
-          ],
-          "marks": {"segments": 1024, "slotsPerSegment": 16, "metric": "cpu", "unit": "mcore", "order": "shard", "rows": "seg", "nodes": [{"name": "n3"}], "hot": [], "moved": [], "plan": null}
-        }
-        """;
+    private static readonly QueryParameter[] Parameters =
+    [
+        .. HeatmapView.Parameters,
+        new("height", typeof(int), $"The most rows of segments, 1 to {HeatmapInput.MaxHeight}; default: {DefaultRows}."),
+        new("after", typeof(string), "The id of a binary frame that the client has: header bytes 52 to 59, as 16 hexadecimal digits. "
+            + "The response may then be a delta (kind 3) with only the changed columns."),
+    ];
 
     /// <summary>Adds the endpoint. Callers need the policy "viewer".</summary>
     public static void Map(IEndpointRouteBuilder routes) =>
         routes.MapGet(Path, GetAsync).RequireAuthorization("viewer").WithName("GetHeatmap").WithTags("load")
             .WithSummary("Get the measured and forecast load of all segments over time")
-            .WithDescription("Takes the query parameters of the console's heatmap page: range, ahead, metric, mode, lead, rows, order, node, shard, t0, t1, s0, s1 and plan. height limits the number of rows. "
-                + "after is the id of a binary frame that the client already has (header bytes 52 to 59, as 16 hexadecimal digits); the response may then be a delta (kind 3) with only the changed columns.")
-            .Produces(StatusCodes.Status200OK, contentType: "application/json", additionalContentTypes: HeatmapFrameWriter.MediaType)
+            .WithDescription("With rows=shard or rows=node, this is the load history of shards or nodes, under the shard map of each time.")
+            .Produces<HeatmapResponse>(StatusCodes.Status200OK, "application/json", HeatmapFrameWriter.MediaType)
             .Produces(StatusCodes.Status304NotModified).ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound).ProducesProblem(StatusCodes.Status503ServiceUnavailable)
-            .WithMetadata(new AnswerExample("application/json", Example));
+            .WithMetadata([.. Parameters]);
 
     private static async Task<IResult> GetAsync(HttpContext context, HeatmapSource source, CancellationToken cancellation)
     {

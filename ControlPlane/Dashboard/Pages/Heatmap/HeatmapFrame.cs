@@ -4,7 +4,7 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 /// <summary>A column. Kind 0 is measured, 1 forecast. Tier counts from 0 at the oldest.</summary>
-internal readonly record struct HeatmapColumn(DateTimeOffset Start, TimeSpan Span, byte Tier, byte Kind);
+internal readonly record struct HeatmapColumn(DateTimeOffset Start, TimeSpan Span, byte Tier, byte Kind, bool IsMapAssumed = false);
 
 /// <summary>A row: its lowest segment, number of segments, the shard and the leader's index in <see cref="HeatmapMarks.Nodes"/> (65535: none).</summary>
 internal readonly record struct HeatmapRow(ushort FirstSegment, ushort Count, ushort Shard, ushort Leader);
@@ -25,6 +25,19 @@ internal sealed record HeatmapMarks(
     int Segments, int SlotsPerSegment, string Metric, string Unit, string Order, string Rows, IReadOnlyList<NodeMark> Nodes,
     IReadOnlyList<HotSpotMark> Hot, IReadOnlyList<MovedMark> Moved, string? Plan)
 {
+    /// <summary>The moves and leader changes in the measured columns.</summary>
+    public IReadOnlyList<ChangeMark> Changes { get; init; } = [];
+
+    /// <summary>For the CPU of shards or nodes, each row against its limit.</summary>
+    public IReadOnlyList<LimitMark> Limits { get; init; } = [];
+
+    /// <summary>Since when the shard map is unchanged, in Unix milliseconds; null if it is not recorded yet.</summary>
+    public long? MapChangedAt { get; init; }
+
+    /// <summary>The end of the generated history of a demo or simulation, in Unix milliseconds. Left out if the view has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public long GeneratedUntil { get; init; }
+
     /// <summary>The slots of each segment, abridged; left out where segments are equal runs of <see cref="SlotsPerSegment"/> slots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Slots { get; init; }

@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
 using System.Text.Json;
+using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Api.Answers;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
@@ -26,7 +28,8 @@ internal static class HeatmapFrameWriter
 
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
-        NumberHandling = System.Text.Json.Serialization.JsonNumberHandling.AllowNamedFloatingPointLiterals,
+        NumberHandling = JsonNumberHandling.Strict,
+        Converters = { new ApiJson.DoubleOrNullConverter() },
     };
 
     /// <summary>The whole frame as bytes.</summary>
@@ -79,22 +82,15 @@ internal static class HeatmapFrameWriter
         double?[] Column(int column) =>
             [.. Enumerable.Range(column * rows, rows).Select(cell => peaks.TryGetValue(cell, out var exact) ? Finite(exact) : Decode(frame.Cells[cell]))];
 
-        return JsonSerializer.SerializeToUtf8Bytes(
-            new
-            {
-                frame.Sequence,
-                frame.Epoch,
-                frame.Now,
-                forecastMadeAt = frame.ForecastMadeAt,
-                mode = frame.Mode.ToString(),
-                metric = frame.Metric.ToString(),
-                frame.Marks.Unit,
-                frame.FirstForecastColumn,
-                columns = frame.Columns.Select((c, i) => new { c.Start, seconds = c.Span.TotalSeconds, c.Tier, kind = c.Kind == 0 ? "measured" : "forecast", sum = Finite(frame.ColumnSums[i]), values = Column(i) }),
-                rows = frame.Rows.Select((r, i) => new { r.FirstSegment, r.Count, r.Shard, leader = r.Leader < frame.Marks.Nodes.Count ? frame.Marks.Nodes[r.Leader].Name : null, mean = Finite(frame.RowSums[i]) }),
-                frame.Marks,
-            },
-            Json);
+        var columns = frame.Columns.Select((c, i) => new HeatmapResponseColumn(
+            c.Start, (int)c.Span.TotalSeconds, c.Tier, c.Kind == 0 ? "measured" : "forecast", Finite(frame.ColumnSums[i]), Column(i),
+            c.IsMapAssumed));
+        var described = frame.Rows.Select((r, i) => new HeatmapResponseRow(
+            r.FirstSegment, r.Count, r.Shard, frame.Marks.Nodes.ElementAtOrDefault(r.Leader)?.Name, Finite(frame.RowSums[i])));
+        var response = new HeatmapResponse(
+            frame.Sequence, frame.Epoch, frame.Now, frame.ForecastMadeAt, frame.Mode, frame.Metric, frame.Marks.Unit,
+            frame.FirstForecastColumn, [.. columns], [.. described], frame.Marks);
+        return JsonSerializer.SerializeToUtf8Bytes(response, Json);
     }
 
     private static double? PlainValue(HeatmapScale scale, byte code) => code == HeatmapScale.NoData ? null : scale.Value(code);
@@ -159,6 +155,7 @@ internal static class HeatmapFrameWriter
             BinaryPrimitives.WriteUInt32LittleEndian(at[8..], (uint)column.Span.TotalSeconds);
             at[12] = column.Tier;
             at[13] = column.Kind;
+            at[14] = Convert.ToByte(column.IsMapAssumed);
         }
 
         return body;

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
@@ -15,10 +16,13 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 internal sealed record HeatmapInput(
     HeatmapView View, int MaxRows, DateTimeOffset Now, uint Sequence, ShardMap Map, IReadOnlyList<NodeRow> Nodes, IReadOnlyList<ShardRow> Shards,
     IReadOnlyList<HeatmapColumn> Columns, int FirstForecastColumn, IReadOnlyList<float[]> Values, IReadOnlyList<float[]> Low, IReadOnlyList<float[]> High,
-    DateTimeOffset? ForecastMadeAt, IReadOnlyList<float[]>? Forecasted, HeatmapScale? Scale, IReadOnlyList<int[]>? Fold, PlanDetail? Plan)
+    DateTimeOffset? ForecastMadeAt, IReadOnlyList<float[]>? Forecasted, HeatmapScale? Scale, HeatmapFold? Fold, PlanDetail? Plan)
 {
     /// <summary>Scale of the last frame of this view: it stays in force while the values have not outgrown it by much, so that colours stand still and columns that did not change need not be sent again.</summary>
     public HeatmapScale? LastScale { get; init; }
+
+    /// <summary>The history of the shard map; null assumes the current map for all columns.</summary>
+    public MapTimeline? Maps { get; init; }
 
     /// <summary>The cluster's own grouping of slots; null where segments are equal runs.</summary>
     public SlotLayout? Layout { get; init; }

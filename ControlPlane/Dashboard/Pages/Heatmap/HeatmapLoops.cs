@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
@@ -28,7 +29,7 @@ internal static class HeatmapLoops
 
     /// <summary>The largest value of some segments; NaN if all are gaps.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public static float Max(float[] column, int[] segments)
+    public static float Max(float[] column, ReadOnlySpan<int> segments)
     {
         var most = float.NegativeInfinity;
         foreach (var s in segments)
@@ -41,6 +42,27 @@ internal static class HeatmapLoops
         }
 
         return float.IsNegativeInfinity(most) ? float.NaN : most;
+    }
+
+    /// <summary>The largest value of each row. A row without segments carries no load, unless the whole column is a gap.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static float[] Maxima(float[] column, List<int>[] rows)
+    {
+        var maxima = new float[rows.Length];
+        float? vacant = null;
+        for (var r = 0; r < rows.Length; r++)
+        {
+            if (rows[r].Count > 0)
+            {
+                maxima[r] = Max(column, CollectionsMarshal.AsSpan(rows[r]));
+                continue;
+            }
+
+            vacant ??= Array.Exists(column, float.IsFinite) ? 0 : float.NaN;
+            maxima[r] = vacant.Value;
+        }
+
+        return maxima;
     }
 
     /// <summary>Raises each segment's peak to its value in the column.</summary>

@@ -1,76 +1,93 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
-/// <summary>Who owns each segment now, and who will after the plan that the view is about.</summary>
+/// <summary>Who carried each segment in the past of a view, who carries it in the forecast, and which of them the view includes.</summary>
 internal sealed class HeatmapOwners
 {
-    private readonly Dictionary<int, int> leaderOfShard;
-    private readonly Dictionary<string, int> nodeByName;
+    private readonly HeatmapView view;
+    private readonly SegmentMatrix forecast;
+    private readonly Range range;
     private readonly IReadOnlyList<Move> moves;
+    private readonly Dictionary<NodeId, int> nodeById = [];
+    private readonly Dictionary<string, int> nodeByName = new(StringComparer.Ordinal);
+    private readonly Dictionary<int, int> lastLeaders = [];
+    private readonly List<string> nodeNames = [];
 
-    /// <summary>Reads the map, the leaders and, in the After-plan mode, the plan's moves.</summary>
     public HeatmapOwners(HeatmapInput input)
     {
-        var nodeById = input.Nodes.Select((n, i) => (n.Id, i)).ToDictionary(x => x.Id, x => x.i);
-        nodeByName = input.Nodes.Select((n, i) => (n.Name, i)).ToDictionary(x => x.Name, x => x.i, StringComparer.Ordinal);
-        leaderOfShard = input.Map.Shards.ToDictionary(s => (int)s.Id.Value, s => nodeById.GetValueOrDefault(s.PreferredLeader, HeatmapBuilder.NoLeader));
-        foreach (var shard in input.Shards)
-        {
-            if (nodeById.TryGetValue(shard.Leader, out var index))
-            {
-                leaderOfShard[shard.Id.Value] = index;
-            }
-        }
+        view = input.View;
+        var end = view.LastSegment < 0 ? input.Map.SegmentCount : Math.Min(view.LastSegment + 1, input.Map.SegmentCount);
+        range = Math.Min(view.FirstSegment, end)..end;
+        Segments = [.. Enumerable.Range(range.Start.Value, end - range.Start.Value)];
+        (Measured, forecast) = (MatrixOf(input, ..input.FirstForecastColumn), MatrixOf(input, input.FirstForecastColumn..));
 
-        Now = [.. input.Map.Owners.Select(o => (int)o.Value)];
-        var after = (int[])Now.Clone();
-        moves = input.View.Mode == HeatmapMode.AfterPlan && input.Plan is { } plan ? [.. plan.Plan.Moves.Where(m => m.Segment.Value < Now.Length)] : [];
+        var current = CurrentMap(input);
+        Timeline = input.Maps?.Latest.Owners.Length == current.Owners.Length ? input.Maps : MapTimeline.Assuming(current);
+        Past = MapPeriod.Covering(Timeline, Measured);
+
+        var planned = view.Mode == HeatmapMode.AfterPlan ? input.Plan?.Plan.Moves : null;
+        moves = [.. (planned ?? []).Where(m => m.Segment.Value < input.Map.SegmentCount && input.Map.Find(m.To) is not null)];
+        Moved = moves.Select(m => (int)m.Segment.Value).ToHashSet();
+        var after = current.Owners.ToBuilder();
         foreach (var move in moves)
         {
-            after[move.Segment.Value] = move.To.Value;
+            after[move.Segment.Value] = move.To;
         }
 
-        Moved = moves.Select(m => (int)m.Segment.Value).ToHashSet();
-        AtForecast = after;
+        Ahead = MapPeriod.Constant(current with { Owners = after.ToImmutable() });
+        IndexNodes(input.Nodes);
     }
 
-    /// <summary>Shard of each segment now.</summary>
-    public int[] Now { get; }
+    public MapTimeline Timeline { get; }
 
-    /// <summary>Shard of each segment in the forecast: after the plan, where there is one.</summary>
-    public int[] AtForecast { get; }
+    /// <summary>The measured columns.</summary>
+    public SegmentMatrix Measured { get; }
 
-    /// <summary>The shard under which a segment stands in the picture.</summary>
-    public int[] Shown => AtForecast;
+    /// <summary>The maps of the measured columns.</summary>
+    public MapPeriod Past { get; }
+
+    /// <summary>The map of the forecast: the current one, or that after the view's plan.</summary>
+    public MapPeriod Ahead { get; }
+
+    /// <summary>The segments in the view's range, whoever owns them.</summary>
+    public int[] Segments { get; }
 
     /// <summary>Segments that the plan moves.</summary>
     public IReadOnlySet<int> Moved { get; }
 
-    /// <summary>Whether the plan moves this segment.</summary>
-    public bool IsMoved(int segment) => Moved.Contains(segment);
+    /// <summary>The members, followed by past leaders that have left.</summary>
+    public IReadOnlyList<string> NodeNames => nodeNames;
 
-    /// <summary>Index of the shard's leader, or <see cref="HeatmapBuilder.NoLeader"/>.</summary>
-    public int LeaderOf(int shard) => leaderOfShard.GetValueOrDefault(shard, HeatmapBuilder.NoLeader);
+    /// <summary>The index of the leader, or <see cref="HeatmapBuilder.NoLeader"/>.</summary>
+    public int NodeOf(ShardPlacement shard) => nodeById.GetValueOrDefault(shard.Leader, HeatmapBuilder.NoLeader);
 
-    /// <summary>Index of a node, -1 for an unknown one.</summary>
-    public int NodeIndex(string name) => nodeByName.GetValueOrDefault(name, -1);
+    /// <summary>The index of a node by a current or former name; -1 for an unknown one.</summary>
+    public int NodeOf(string name) => nodeByName.GetValueOrDefault(name, -1);
 
-    /// <summary>What is said of a row. A folded row is named after its lowest segment and carries the shard of most of its segments.</summary>
-    public HeatmapRow RowOf(int[] segments, HeatmapView view)
-    {
-        var shard = segments.GroupBy(s => Shown[s]).OrderByDescending(g => g.Count()).ThenBy(g => g.Key).First().Key;
-        return new HeatmapRow((ushort)segments.Min(), (ushort)segments.Length, (ushort)(view.Rows == HeatmapRows.Nodes ? 0 : shard), (ushort)LeaderOf(shard));
-    }
+    public int LastLeaderOf(int shard) => lastLeaders.GetValueOrDefault(shard, HeatmapBuilder.NoLeader);
 
-    /// <summary>For rows that are shards or nodes: the row that each segment is counted in when <paramref name="ownerOf"/> owns it; -1 for none.</summary>
-    public int[] RowOfSegment(IReadOnlyList<int[]> rows, HeatmapView view, int[] ownerOf)
-    {
-        int KeyOf(int shard) => view.Rows == HeatmapRows.Nodes ? LeaderOf(shard) : shard;
-        var rowByKey = rows.Select((r, i) => (Key: KeyOf(Shown[r[0]]), i)).ToDictionary(x => x.Key, x => x.i);
-        var shown = rows.SelectMany(r => r).ToHashSet();
-        return [.. ownerOf.Select((shard, s) => shown.Contains(s) ? rowByKey.GetValueOrDefault(KeyOf(shard), -1) : -1)];
-    }
+    public bool Includes(SegmentId segment) => segment.Value >= range.Start.Value && segment.Value < range.End.Value;
+
+    public bool Includes(ShardPlacement shard) => Includes(shard.Id, shard.LeaderName);
+
+    public bool Includes(ShardId shard, string leader) =>
+        (view.Shard == 0 || view.Shard == shard.Value) && (view.Node is null || NodeOf(view.Node) == NodeOf(leader));
+
+    public bool Includes(MapChange change) =>
+        (Includes(change.From, change.FromNode) || Includes(change.To, change.ToNode))
+        && (!view.HasSegmentRange || change.Kind == MapChangeKind.Leader || change.Segments.Any(Includes));
+
+    /// <inheritdoc cref="OwnedLoad.Sum"/>
+    public float[][] SumPast(IReadOnlyList<float[]> columns, int rows, Func<ShardPlacement, int> rowOf) =>
+        OwnedLoad.Sum(Past, Measured with { Values = columns }, rows, rowOf, range);
+
+    /// <inheritdoc cref="OwnedLoad.Sum"/>
+    public float[][] SumAhead(IReadOnlyList<float[]> columns, int rows, Func<ShardPlacement, int> rowOf) =>
+        OwnedLoad.Sum(Ahead, forecast with { Values = columns }, rows, rowOf, range);
 
     /// <summary>Where the moved segments stand: one mark for each run of rows; only the first of a pair of shards carries the count.</summary>
     public IReadOnlyList<MovedMark> MovedMarks(IReadOnlyList<int[]> rows)
@@ -97,5 +114,39 @@ internal sealed class HeatmapOwners
         }
 
         return marks;
+    }
+
+    private static SegmentMatrix MatrixOf(HeatmapInput input, Range columns) => new(
+        [.. input.Columns.Take(columns).Select(c => c.Start)], [.. input.Columns.Take(columns).Select(c => c.Span)],
+        [.. input.Values.Take(columns)]);
+
+    private static MapSnapshot CurrentMap(HeatmapInput input)
+    {
+        var names = input.Nodes.ToDictionary(node => node.Id, node => node.Name);
+        var leaders = input.Shards.Where(shard => names.ContainsKey(shard.Leader)).ToDictionary(shard => shard.Id, shard => shard.Leader);
+        var shards = input.Map.Shards.Select(s => s with { PreferredLeader = leaders.GetValueOrDefault(s.Id, s.PreferredLeader) });
+        return MapSnapshot.Of(input.Map with { Shards = [.. shards] }, node => names.GetValueOrDefault(node) ?? node.ToString());
+    }
+
+    // A server keeps its row when its address changes, and a replacement under the same name takes the row over.
+    private void IndexNodes(IReadOnlyList<NodeRow> members)
+    {
+        foreach (var member in members)
+        {
+            nodeById[member.Id] = nodeByName[member.Name] = nodeNames.Count;
+            nodeNames.Add(member.Name);
+        }
+
+        foreach (var shard in Past.Placements.Concat(Ahead.Placements).Where(shard => !shard.Leader.IsNone))
+        {
+            if (!nodeById.TryGetValue(shard.Leader, out var index) && !nodeByName.TryGetValue(shard.LeaderName, out index))
+            {
+                index = nodeNames.Count;
+                nodeNames.Add(shard.LeaderName);
+            }
+
+            nodeById[shard.Leader] = lastLeaders[shard.Id.Value] = index;
+            nodeByName.TryAdd(shard.LeaderName, index);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.JSInterop;
+using ShardConsole.ControlPlane.Dashboard.Dialogs;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
@@ -27,6 +28,18 @@ public sealed partial class HeatmapPage
         asTable = false;
         await ToggleTable();
     }
+
+    /// <summary>Opens the dialog that moves the selected segments by hand.</summary>
+    [JSInvokable]
+    public Task MoveTo(int[] segments) => CanOperate ? MoveDialog.OpenAsync(Dialogs, segments, UserName) : Task.CompletedTask;
+
+    /// <summary>Names who carried a past cell. A frame does not hold that, since it would grow with every move.</summary>
+    [JSInvokable]
+    public string[] OwnersAt(long unixMs, int[] segments, ushort shard) =>
+    [
+        .. Source.OwnersAt(DateTimeOffset.FromUnixTimeMilliseconds(unixMs), segments, new ShardId(shard))
+            .Select(owner => Terms.Place(owner.Id, owner.LeaderName)),
+    ];
 
     // A name that neither has is left to the map's answer, which says so.
     private void ShowPart(string? name)

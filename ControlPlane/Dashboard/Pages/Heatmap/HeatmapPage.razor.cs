@@ -58,6 +58,9 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     private HeatmapSource Source { get; set; } = null!;
 
     [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
     private HeatmapView View { get; set; } = HeatmapView.Default;

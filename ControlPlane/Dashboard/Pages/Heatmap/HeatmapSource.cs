@@ -1,12 +1,15 @@
 using System.Collections.Concurrent;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 /// <summary>Reads what a view needs and keeps, per view, the scale and the rows, so that neither jumps from one frame to the next. Safe for concurrent use.</summary>
-internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader history, IForecastReader forecasts, IPlanDesk plans, IImportDesk? imports = null)
+internal sealed class HeatmapSource(
+    IClusterQueries queries, IHistoryReader history, IMapHistory maps, IForecastReader forecasts, IPlanDesk plans,
+    IImportDesk? imports = null)
 {
     private const int KeptViews = 64;
 
@@ -18,7 +21,7 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
 
     private readonly ConcurrentDictionary<string, HeatmapScale> scales = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, IReadOnlyList<HeatmapPattern>> patterns = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, IReadOnlyList<int[]>> folds = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, HeatmapFold?> folds = new(StringComparer.Ordinal);
     private readonly Lock gate = new();
     private readonly Dictionary<ulong, HeatmapFrame> sent = [];
     private readonly Queue<ulong> oldest = new();
@@ -47,7 +50,11 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
 
         // Scores follow a new forecast a moment later, and they decide where hot spots are marked.
         var hot = string.Join(',', queries.Shards().Where(s => s.CrossesAt is not null).Select(s => $"{s.Id}@{s.PeakAt?.UtcTicks}"));
-        return $"{SequenceOf(view, queries.Summary().Now, queries.Summary().ClockFactor)}-{queries.Map().Epoch}-{made}-{maxRows}-{StringComparer.Ordinal.GetHashCode(view.ToQuery() + hot):x8}";
+
+        // A failover changes no epoch.
+        var map = $"{queries.Map().Epoch}.{maps.Timeline.ChangedAt?.ToUnixTimeMilliseconds()}";
+        return $"{SequenceOf(view, queries.Summary().Now, queries.Summary().ClockFactor)}-{map}-{made}-{maxRows}-"
+            + $"{StringComparer.Ordinal.GetHashCode(view.ToQuery() + hot):x8}";
     }
 
     /// <summary>Keeps a frame that is sent, so that the reader's next one can build on it.</summary>
@@ -91,12 +98,12 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
             return (null, new Outcome("unavailable", "The cluster has no shard map yet. Retry once it has been bootstrapped."));
         }
 
-        if (view.Node is not null && queries.Nodes().All(n => n.Name != view.Node))
+        if (view.Node is not null && queries.Nodes().All(n => n.Name != view.Node) && !OnceHad(s => s.LeaderName == view.Node))
         {
             return (null, new Outcome("not-found", $"Node {view.Node} was not found. Use node= for a node name and shard= for a shard number."));
         }
 
-        if (view.Shard > 0 && queries.Map().Find(new ShardId((ushort)view.Shard)) is null)
+        if (view.Shard > 0 && queries.Map().Find(new ShardId((ushort)view.Shard)) is null && !OnceHad(s => s.Id.Value == view.Shard))
         {
             return (null, new Outcome("not-found", $"Shard {new ShardId((ushort)view.Shard)} was not found."));
         }
@@ -128,9 +135,10 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         var foldKey = $"{(view with { Brightness = 0, Pin = null }).ToQuery()}|{maxRows}|{input.Map.Epoch}|{input.ForecastMadeAt?.ToUnixTimeSeconds()}";
         input = input with { Fold = folds.GetValueOrDefault(foldKey) };
         var frame = HeatmapBuilder.Build(input, out var rows);
-        frame = frame with { Marks = frame.Marks with { EstimatedUntil = EstimatedUntil(frame) } };
+        var (estimated, generated) = (ImportedUntil(frame, isGenerated: false), ImportedUntil(frame, isGenerated: true));
+        frame = frame with { Marks = frame.Marks with { EstimatedUntil = estimated, GeneratedUntil = generated } };
         Keep(folds, foldKey, rows);
-        if (!view.IsZoomed && view.Node is null && view.Shard == 0)
+        if (!view.IsZoomed && !view.IsFiltered)
         {
             Keep(scales, scaleKey.ToQuery(), frame.Scale);
         }
@@ -138,8 +146,20 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         return (frame, new Outcome(null, ""));
     }
 
-    private long EstimatedUntil(HeatmapFrame frame) => frame.FirstForecastColumn == 0 ? 0 : imports?.List()
-        .Where(row => row is { State: "done", IsGenerated: false } && row.To > frame.Columns[0].Start && row.From <= frame.Columns[frame.FirstForecastColumn - 1].Start)
+    /// <summary>The shards that owned some segments at a time, with their leaders. Without segments, it is the one shard.</summary>
+    public IReadOnlyList<ShardPlacement> OwnersAt(DateTimeOffset time, IReadOnlyList<int> segments, ShardId shard)
+    {
+        var map = maps.Timeline.At(time);
+        var wanted = segments.Select(segment => map.Owners.ElementAtOrDefault(segment)).DefaultIfEmpty(shard).ToHashSet();
+        return [.. map.Shards.Where(placement => wanted.Contains(placement.Id))];
+    }
+
+    private bool OnceHad(Func<ShardPlacement, bool> isMeant) =>
+        new MapPeriod(maps.Timeline, DateTimeOffset.MinValue, DateTimeOffset.MaxValue).Placements.Any(isMeant);
+
+    private long ImportedUntil(HeatmapFrame frame, bool isGenerated) => frame.FirstForecastColumn == 0 ? 0 : imports?.List()
+        .Where(row => row.State == "done" && row.IsGenerated == isGenerated)
+        .Where(row => row.To > frame.Columns[0].Start && row.From <= frame.Columns[frame.FirstForecastColumn - 1].Start)
         .Max(row => row.To)?.ToUnixTimeMilliseconds() ?? 0;
 
     private async Task<HeatmapInput> GatherAsync(HeatmapView view, int maxRows, PlanDetail? plan, CancellationToken cancellation)
@@ -183,7 +203,13 @@ internal sealed class HeatmapSource(IClusterQueries queries, IHistoryReader hist
         return new HeatmapInput(
             view, Math.Clamp(maxRows, 1, HeatmapInput.MaxHeight), summary.Now, SequenceOf(view, summary.Now, summary.ClockFactor), queries.Map(),
             [.. queries.Nodes().OrderBy(n => n.Name, StringComparer.Ordinal)], queries.Shards(), columns, first, values, low, high,
-            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan) { Layout = queries.OwnLayout(), Capabilities = summary.Capabilities, Terms = summary.Terms };
+            newest?.MadeAt, view.Mode == HeatmapMode.Error ? forecasted : null, null, null, plan)
+        {
+            Maps = maps.Timeline,
+            Layout = queries.OwnLayout(),
+            Capabilities = summary.Capabilities,
+            Terms = summary.Terms,
+        };
     }
 
     // About a day at a time: weeks of forecasts an hour ahead are thousands of columns of all segments.

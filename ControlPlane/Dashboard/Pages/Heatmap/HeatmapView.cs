@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.Tables;
 
@@ -77,8 +78,32 @@ internal sealed record HeatmapView(
     private static readonly (string Word, HeatmapOrder Value)[] OrderWords =
         [("key", HeatmapOrder.Keyspace), ("shard", HeatmapOrder.Shard), ("node", HeatmapOrder.Node), ("hot", HeatmapOrder.HottestAhead)];
 
+    /// <summary>The parameters that decide a frame, for the OpenAPI document.</summary>
+    public static IReadOnlyList<QueryParameter> Parameters =>
+    [
+        Choice("range", RangeWords, "How much history to show; default: 48h."),
+        Choice("ahead", AheadWords, "How much of the forecast to show; default: 24h."),
+        Choice("metric", MetricWords, "What to show; default: cpu."),
+        Choice("mode", ModeWords, "af: measured and forecast load (default). err: forecast error. ap: the load after a plan."),
+        Choice("lead", LeadWords, "With mode=err, the lead time of the forecast; default: 1h."),
+        Choice("rows", RowWords, "Rows of segments (default), or one row per shard or node."),
+        Choice("order", OrderWords, "The order of the rows; default: key. By shard or node, a moved segment is listed under each owner."),
+        new("node", typeof(string), "Only the load that this node led at each time."),
+        new("shard", typeof(int), "Only the load that the shard of this number owned at each time."),
+        new("t0", typeof(string), "The start of a custom range, as ISO 8601 or Unix milliseconds. Requires t1."),
+        new("t1", typeof(string), "The end of a custom range."),
+        new("s0", typeof(int), "The first segment; default: 0."),
+        new("s1", typeof(int), "The last segment; default: the cluster's last one."),
+        new("plan", typeof(string), "With mode=ap, the plan's id or at least its first four characters."),
+    ];
+
     /// <summary>True when only a part of the time or of the keyspace is shown.</summary>
-    public bool IsZoomed => From is not null || FirstSegment > 0 || LastSegment >= 0;
+    public bool IsZoomed => From is not null || HasSegmentRange;
+
+    public bool HasSegmentRange => FirstSegment > 0 || LastSegment >= 0;
+
+    /// <summary>True when only the load of one node or shard is shown.</summary>
+    public bool IsFiltered => Node is not null || Shard != 0;
 
     /// <summary>Word of the range in the URL: "48h".</summary>
     public string RangeWord => Word(RangeWords, Range);
@@ -214,6 +239,9 @@ internal sealed record HeatmapView(
         Add("pin", Pin, Pin is not null);
         return text.ToString();
     }
+
+    private static QueryParameter Choice<T>(string name, (string Word, T Value)[] words, string description) =>
+        new(name, typeof(string), description, [.. words.Select(w => w.Word)]);
 
     private static string Word<T>((string Word, T Value)[] words, T value) =>
         words.First(w => EqualityComparer<T>.Default.Equals(w.Value, value)).Word;

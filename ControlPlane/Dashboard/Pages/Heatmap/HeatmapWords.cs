@@ -36,7 +36,7 @@ public sealed partial class HeatmapPage
 
             if (!any && Shards.Any(s => double.IsFinite(s.Peak)))
             {
-                yield return ("No hot spots", Can.HasPrimaries ? "all primaries stay below their limit" : "all shards stay below the threshold", "ok", Urls.Fleet);
+                yield return ("No hot shards", $"none is predicted to exceed its {Terms.Limit}", "ok", Urls.Fleet);
             }
 
             foreach (var chip in patterns.Select(PatternChip))

@@ -15,10 +15,10 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
     /// <summary>Whether the measured load exceeds the threshold.</summary>
     public bool IsCurrent => Shard.Now > Shard.Threshold;
 
-    /// <summary>"s-07 exceeds its threshold: 133 % now".</summary>
+    /// <summary>"s-07 exceeds its threshold: 1.3× now".</summary>
     public string Sentence => $"{Terms.Shard(Shard.Id)} {Before} {Terms.Limit}{After}";
 
-    /// <summary>"s-07: 133 % now".</summary>
+    /// <summary>"s-07: 1.3× threshold now".</summary>
     public string Brief => $"{Terms.Shard(Shard.Id)}: {Figure}";
 
     private ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
@@ -34,7 +34,8 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
 
     private static HotSpotText Of(ShardRow shard, DateTimeOffset now, DisplayZone zone, ClusterTerms terms)
     {
-        string Load(double load) => terms.HasPrimaries ? $"{terms.Load(load)} CPU" : Show.Percent(load / shard.Threshold);
+        string Load(double load) => terms.HasPrimaries ? $"{terms.Load(load)} CPU from slots" : Show.Times(load / shard.Threshold);
+        var unit = terms.HasPrimaries ? "" : " threshold";
         var (measured, peak) = (Load(shard.Now), Load(shard.Peak));
 
         // A peak in the forecast step that has begun has no time of its own: "now" would read as measured.
@@ -42,10 +43,10 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
         if (shard.Now > shard.Threshold)
         {
             var rising = shard.Peak > shard.Now && peak != measured ? $", predicted peak {peak}{at}" : "";
-            return new HotSpotText(shard, "exceeds its", $": {measured} now{rising}", $"{measured} now");
+            return new HotSpotText(shard, "exceeds its", $": {measured} now{rising}", $"{measured}{unit} now");
         }
 
-        var figure = $"peak {peak}{at}";
+        var figure = $"peak {peak}{unit}{at}";
         if (shard.CrossesAt > now)
         {
             var when = $" at {zone.When(shard.CrossesAt, now)}";
@@ -54,7 +55,7 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
 
         return terms.HasPrimaries ? new HotSpotText(shard, "is predicted to exceed its", $" shortly, {figure}", figure)
             : double.IsFinite(shard.Now)
-            ? new HotSpotText(shard, $"is at {measured} of its", $" now, predicted peak {peak}{at}", figure)
-            : new HotSpotText(shard, $"is predicted to reach {peak} of its", at, figure);
+            ? new HotSpotText(shard, $"is at {measured} its", $" now, predicted peak {peak}{at}", figure)
+            : new HotSpotText(shard, $"is predicted to reach {peak} its", at, figure);
     }
 }

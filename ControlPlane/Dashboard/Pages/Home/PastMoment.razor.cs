@@ -40,8 +40,8 @@ public sealed partial class PastMoment
 
     private double PeakTold => overview!.Fleet.Q50.Where(double.IsFinite).DefaultIfEmpty(double.NaN).Max();
 
-    private string Words => strips?.Rows is { Count: > 0 } rows && rows.MaxBy(r => r.Values.Max() ?? 0) is { } hot && hot.Values.Max() > 0
-        ? $"{hot.Name} was the hottest shard: {hot.Peak} of its threshold at {hot.At}." : "";
+    private string Words => strips?.Rows.MaxBy(MeasuredPeak) is { } hot && MeasuredPeak(hot) > 0
+        ? $"{(Can.HasPrimaries ? hot.Node : hot.Name)} was the hottest shard: {hot.Peak} its {Terms.Limit} at {hot.At}." : "";
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -74,18 +74,24 @@ public sealed partial class PastMoment
 
     private StripModel StripsOf(ShardStrips source, string key)
     {
-        var rows = source.Shards.Select((shard, i) => (Shard: shard, Values: source.Rows[i]))
-            .Select(r => (r.Shard, r.Values, Peak: Enumerable.Range(0, r.Values.Count).Where(c => double.IsFinite(r.Values[c])).OrderByDescending(c => r.Values[c]).FirstOrDefault(-1)))
+        var rows = source.Shards.Select((shard, i) => (Shard: shard, Values: source.Rows[i], Peak: PeakColumn(source.Rows[i]),
+                Leader: source.Leaders.ElementAtOrDefault(i) ?? ""))
             .OrderByDescending(r => r.Peak < 0 ? 0 : r.Values[r.Peak]).Take(Most).OrderBy(r => r.Shard);
         return new StripModel(
             key, $"Load of the hottest shards around {Zone.Full(At)}.", ChartModels.Millis(source.Times), source.FirstForecastColumn, At.ToUnixTimeMilliseconds(),
             [
                 .. rows.Select(r => new StripRow(
-                    r.Shard.ToString(), NameOf(LeaderOf(r.Shard)), IndexOf(LeaderOf(r.Shard)), r.Peak < 0 ? Show.Nothing : Show.Percent(r.Values[r.Peak]), r.Peak < 0 ? "" : Zone.Clock(source.Times[r.Peak]),
+                    r.Shard.ToString(), r.Leader, IndexOf(Nodes.FirstOrDefault(node => node.Name == r.Leader)?.Id ?? default),
+                    r.Peak < 0 ? Show.Nothing : Show.Times(r.Values[r.Peak]), r.Peak < 0 ? "" : Zone.Clock(source.Times[r.Peak]),
                     r.Peak >= 0 && r.Values[r.Peak] > 1, Urls.HeatmapOf(r.Shard), [.. r.Values.Select(ChartModels.Known)])),
             ])
         { NowText = Zone.Clock(At) };
+
+        int PeakColumn(IReadOnlyList<double> values) => Enumerable.Range(0, source.FirstForecastColumn)
+            .Where(c => double.IsFinite(values[c])).OrderByDescending(c => values[c]).FirstOrDefault(-1);
     }
+
+    private double MeasuredPeak(StripRow row) => row.Values.Take(strips!.FirstForecast).Max() ?? 0;
 
     private IEnumerable<double> Measured(Func<DateTimeOffset, bool> when) =>
         overview!.Fleet.Times.Zip(overview.Fleet.Measured).Where(m => when(m.First) && double.IsFinite(m.Second)).Select(m => m.Second);

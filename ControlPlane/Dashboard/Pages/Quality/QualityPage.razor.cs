@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Dashboard.Calls;
@@ -35,6 +36,7 @@ public sealed partial class QualityPage
     private string? keptOf;
     private IReadOnlyList<int> asked = [];
     private bool running;
+    private bool isMapAssumed;
 
     // Whoever reads what was learnt waits for the forecast that is being made.
     private bool isForecasting;
@@ -54,6 +56,9 @@ public sealed partial class QualityPage
 
     [Inject]
     private IForecastReader Forecasts { get; set; } = null!;
+
+    [Inject]
+    private IMapHistory Maps { get; set; } = null!;
 
     [Inject]
     private IHistoryReader Measured { get; set; } = null!;
@@ -97,6 +102,8 @@ public sealed partial class QualityPage
     private int? Segment => int.TryParse(Scope, out var number) && number >= 0 && number < Queries.Map().SegmentCount ? number : null;
 
     private string[] Scopes => [WholeCluster, .. Nodes.Select(n => n.Name), .. Shards.Select(s => s.Id.ToString())];
+
+    private bool IsShardOrNode => !string.IsNullOrWhiteSpace(Scope) && Segment is null;
 
     private bool IsKnown => SegmentScope.Of(Scope, Queries) is not null;
 
@@ -196,7 +203,11 @@ public sealed partial class QualityPage
         var day = await Forecasts.ForecastOfThePastAsync(Metric, TimeSpan.FromHours(24), from, to, cancellation);
         var words = $"{ScopeWord}, {Metric.Label()}: measured load, its day-ahead forecast, and the forecast for the next 24 hours.";
         var key = $"{Scope}|{RangeWord}|{Metric}|{now.ToUnixTimeSeconds() / 60}|{frame!.MadeAt.ToUnixTimeSeconds()}";
-        fan = QualityFan.Of(Metric, PastLoad.Of(history, day, asked), frame, Forecasts.LatestResult(Metric), asked, now, key, words) with { Spans = QualityFan.Events(await Calendar.ListAsync(now, cancellation), now) };
+        var maps = Maps.Timeline;
+        var segments = IsShardOrNode ? PastLoad.SegmentsOf(Scope!, maps, history) : [.. history.Starts.Select(_ => asked)];
+        isMapAssumed = IsShardOrNode && Enumerable.Range(0, history.Starts.Count).Any(column => maps.IsAssumed(history, column));
+        fan = QualityFan.Of(Metric, PastLoad.Of(history, day, segments), frame, Forecasts.LatestResult(Metric), asked, now, key, words)
+            with { Spans = QualityFan.Events(await Calendar.ListAsync(now, cancellation), now) };
 
         // Only a new forecast brings something new to compare.
         var compared = $"{Query}|{Days}|{frame.MadeAt.ToUnixTimeSeconds()}";

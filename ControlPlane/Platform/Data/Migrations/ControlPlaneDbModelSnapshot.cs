@@ -355,6 +355,23 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations
                     b.ToTable("intakes", (string)null);
                 });
 
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.MapHistoryRow", b =>
+                {
+                    b.Property<long>("At")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.Property<long>("SeenUntil")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("At");
+
+                    b.ToTable("map_history", (string)null);
+                });
+
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.PasswordResetRow", b =>
                 {
                     b.Property<string>("Hash")

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -12,36 +13,26 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 internal sealed record HotSpotLoad(Func<ShardInfo, LoadRole?> RoleOf, double BaseMillicores, double Unit)
 {
     /// <summary>The past. Both sums are of the same measured load, so they differ only by the plan.</summary>
-    /// <param name="map">The current map.</param>
     /// <param name="changes">What all plans have changed since the first column, in the order of time.</param>
     public IReadOnlyList<TimelinePoint> Measured(
-        Plan plan, ShardMap map, IReadOnlyList<PlacementChange> changes, SegmentMatrix lead, SegmentMatrix follow, DateTimeOffset now)
+        Plan plan, MapTimeline maps, IReadOnlyList<PlacementChange> changes, SegmentMatrix lead, SegmentMatrix follow, DateTimeOffset now)
     {
-        var (actual, without) = (new PlacementHistory(map), new PlacementHistory(map));
-        var own = changes.Where(c => c.Plan.Hash == plan.Hash).ToList();
         var points = new TimelinePoint[lead.Starts.Count];
-        var next = changes.Count - 1;
-        (List<(int, LoadRole)> With, List<(int, LoadRole)> Without)? carried = null;
-        for (var column = points.Length - 1; column >= 0; column--)
+        var reached = (Versions: -1, Changes: -1);
+        (List<(int, LoadRole)> With, List<(int, LoadRole)> Without) carried = ([], []);
+        for (var column = 0; column < points.Length; column++)
         {
             var span = now - lead.Starts[column] is var elapsed && elapsed < lead.Spans[column] ? elapsed : lead.Spans[column];
             var at = lead.Starts[column] + (span / 2);
-            for (; next >= 0 && changes[next].At > at; next--)
+            var position = (maps.CountUntil(at), changes.Count(c => c.At <= at));
+            if (position != reached)
             {
-                actual.Undo(changes[next]);
-                without.Undo(changes[next]);
-                carried = null;
-            }
-
-            if (carried is null)
-            {
-                own.Where(c => c.At <= at).ToList().ForEach(c => without.Set(plan, c.Number, isDone: false));
-                carried = (actual.Carried(RoleOf), without.Carried(RoleOf));
+                (reached, carried) = (position, CarriedAt(at, plan, maps, changes));
             }
 
             var (led, followed) = (lead.Values[column], follow.Values.ElementAtOrDefault(column) ?? []);
             points[column] = Array.Exists(led, float.IsFinite)
-                ? new TimelinePoint(at, span, Sum(carried.Value.With, led, followed), Sum(carried.Value.Without, led, followed))
+                ? new TimelinePoint(at, span, Sum(carried.With, led, followed), Sum(carried.Without, led, followed))
                 : new TimelinePoint(at, span, double.NaN, double.NaN);
         }
 
@@ -75,6 +66,17 @@ internal sealed record HotSpotLoad(Func<ShardInfo, LoadRole?> RoleOf, double Bas
             placement.Carried(RoleOf).ForEach(c => sum.Add(c.Role, c.Segment));
             return sum.Scores();
         }
+    }
+
+    private (List<(int, LoadRole)> With, List<(int, LoadRole)> Without) CarriedAt(
+        DateTimeOffset at, Plan plan, MapTimeline maps, IReadOnlyList<PlacementChange> changes)
+    {
+        // Before the record begins, the stored plans are the best evidence of the map.
+        var (placement, recordStart) = (new PlacementHistory(maps.At(at).ToMap()), maps.Start ?? DateTimeOffset.MaxValue);
+        changes.Where(c => c.At > at && c.At <= recordStart).Reverse().ToList().ForEach(placement.Undo);
+        var actual = placement.Carried(RoleOf);
+        changes.Where(c => c.At <= at && c.Plan.Hash == plan.Hash).ToList().ForEach(placement.Undo);
+        return (actual, placement.Carried(RoleOf));
     }
 
     // A sum of which no part was measured is a gap, not an idle shard.

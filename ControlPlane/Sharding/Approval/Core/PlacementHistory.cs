@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 /// <param name="Number">The action's number in the plan.</param>
 internal sealed record PlacementChange(DateTimeOffset At, Plan Plan, int Number);
 
-/// <summary>A mutable copy of the shard map, which is stepped back through past changes. The map itself has no history.</summary>
+/// <summary>A mutable copy of the shard map, in which the actions of plans are done or undone.</summary>
 internal sealed class PlacementHistory(ShardMap map)
 {
     private readonly ShardId[] owners = [.. map.Owners];

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
@@ -63,6 +64,7 @@ public sealed class HeatmapEndpointTests : IDisposable
         builder.Services.AddAuthentication();
         builder.Services.AddAuthorizationBuilder().AddPolicy("viewer", p => p.RequireAssertion(_ => true));
         builder.Services.AddSingleton<IClusterQueries>(cluster).AddSingleton<IHistoryReader>(cluster).AddSingleton<IForecastReader>(cluster).AddSingleton<IPlanDesk>(world.Desk).AddSingleton<IImportDesk>(imports).AddSingleton<HeatmapSource>();
+        builder.Services.AddSingleton<IMapHistory, FakeMaps>();
         await using var app = builder.Build();
         app.UseAuthorization();
         HeatmapEndpoint.Map(app);

@@ -11,14 +11,14 @@ public sealed class HotSpotTextTests
     private static readonly DateTimeOffset Now = new(2026, 12, 23, 10, 40, 0, TimeSpan.Zero);
 
     [Theory]
-    [InlineData(70, 143, 1, 2, "is predicted to exceed its threshold at 11:40, peak 143 % at 12:40")]
-    [InlineData(70, 143, 1, 1, "is predicted to exceed its threshold at 11:40, peak 143 %")]
-    [InlineData(70, 143, 22, 23, "is predicted to exceed its threshold at Thu 08:40, peak 143 % at Thu 09:40")]
-    [InlineData(73, 133, -1, -1, "is at 73 % of its threshold now, predicted peak 133 %")]
-    [InlineData(double.NaN, 133, -1, 1, "is predicted to reach 133 % of its threshold at 11:40")]
-    [InlineData(133, 120, 1, 2, "exceeds its threshold: 133 % now")]
-    [InlineData(133, 133.2, -1, -1, "exceeds its threshold: 133 % now")]
-    [InlineData(133, 150, -1, 1, "exceeds its threshold: 133 % now, predicted peak 150 % at 11:40")]
+    [InlineData(70, 143, 1, 2, "is predicted to exceed its threshold at 11:40, peak 1.43× at 12:40")]
+    [InlineData(70, 143, 1, 1, "is predicted to exceed its threshold at 11:40, peak 1.43×")]
+    [InlineData(70, 143, 22, 23, "is predicted to exceed its threshold at Thu 08:40, peak 1.43× at Thu 09:40")]
+    [InlineData(73, 133, -1, -1, "is at 0.73× its threshold now, predicted peak 1.33×")]
+    [InlineData(double.NaN, 133, -1, 1, "is predicted to reach 1.33× its threshold at 11:40")]
+    [InlineData(133, 120, 1, 2, "exceeds its threshold: 1.33× now")]
+    [InlineData(133, 133.2, -1, -1, "exceeds its threshold: 1.33× now")]
+    [InlineData(133, 150, -1, 1, "exceeds its threshold: 1.33× now, predicted peak 1.5× at 11:40")]
     public void Only_measured_load_is_called_now_and_only_the_future_is_predicted(
         double load, double peak, int crosses, int peaks, string expected)
     {
@@ -33,7 +33,7 @@ public sealed class HotSpotTextTests
         ShardRow[] shards = [Shard(1, 50, 90), Shard(2, 50, 120, 1, 1), Shard(3, 50, 180, 2, 2), Shard(4, 110, double.NaN)];
 
         Assert.Equal(
-            ["s-04: 110 % now", "s-03: peak 180 % at 12:40", "s-02: peak 120 % at 11:40"],
+            ["s-04: 1.1× threshold now", "s-03: peak 1.8× threshold at 12:40", "s-02: peak 1.2× threshold at 11:40"],
             HotSpotText.Of(shards, Now, new DisplayZone()).Select(text => text.Brief.Replace('\u00A0', ' ')));
     }
 

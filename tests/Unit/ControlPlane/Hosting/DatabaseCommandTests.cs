@@ -5,9 +5,12 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Backup;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Hosting;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
 using ShardConsole.ControlPlane.Platform.Runtime.Documents;
+using ShardConsole.Unit.ControlPlane.Load.History;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.Support;
 
@@ -127,6 +130,8 @@ public sealed class DatabaseCommandTests : IDisposable
         Assert.Null(world.Database.Folder.Bind("c-1", 64));
         world.Database.Folder.Documents.WriteText("keys/key-1.xml", "<key/>");
         await world.ProposeAsync(PlanWorld.Of("hot", 0, 2));
+        var maps = Timelines.Of((0, Reports.State()), (1, Reports.State().Move(0, Reports.S2)));
+        await new MapStore(world.Database).SaveAsync(maps, default);
         await world.Audit.AddAsync("a\0b", "sign-in-failed", "", "", default);
         await using var db = world.Database.CreateDbContext();
         var user = db.Users.Add(new UserRow { Name = "ann", Role = Roles.Administrator }).Entity;
@@ -143,6 +148,8 @@ public sealed class DatabaseCommandTests : IDisposable
         using var audit = new AuditTrail(database, TimeProvider.System);
         Assert.Equal((1001, 2, sessions), (await db.Frames.CountAsync(), await db.PlanMoves.CountAsync(), await db.Sessions.CountAsync()));
         Assert.Equal("<key/>", database.Folder.Documents.ReadText("keys/key-1.xml"));
+        var maps = (await new MapStore(database).LoadAsync(default))!;
+        Assert.Equal((Reports.S1, Reports.S2), (maps.At(TestClock.Start).Owners[0], maps.Latest.Owners[0]));
         var session = db.Sessions.Add(new SessionRow { UserId = (await db.Users.SingleAsync()).Id }).Entity;
         await audit.SaveWithAsync(db, [new AuditEntry("ann", "signed-in", "", "")], default);
         Assert.Equal((4L, true), (session.Id, (await audit.VerifyAsync(default)).Intact));

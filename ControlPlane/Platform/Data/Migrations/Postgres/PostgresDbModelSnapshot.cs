@@ -402,6 +402,24 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations.Postgres
                     b.ToTable("intakes", (string)null);
                 });
 
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.MapHistoryRow", b =>
+                {
+                    b.Property<long>("At")
+                        .HasColumnType("bigint");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .UseCollation("C");
+
+                    b.Property<long>("SeenUntil")
+                        .HasColumnType("bigint");
+
+                    b.HasKey("At");
+
+                    b.ToTable("map_history", (string)null);
+                });
+
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.PasswordResetRow", b =>
                 {
                     b.Property<string>("Hash")

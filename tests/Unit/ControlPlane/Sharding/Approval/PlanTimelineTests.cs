@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
@@ -6,6 +7,8 @@ using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.ControlPlane.Api;
+using ShardConsole.Unit.ControlPlane.Load.History;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
 
@@ -14,6 +17,8 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Approval;
 public sealed class PlanTimelineTests : HotShardCase
 {
     private static readonly TimeSpan Step = TimeSpan.FromMinutes(5);
+
+    private FakeMaps Maps => new(new FakeCluster(World.Fleet));
 
     [Fact]
     public async Task A_waiting_plan_has_the_forecast_of_its_hot_spots_with_and_without_it()
@@ -79,15 +84,23 @@ public sealed class PlanTimelineTests : HotShardCase
             new([At(0), At(1), At(2), At(3)], [Step, Step, Step, Step], [values, values, values, values]);
         PlacementChange[] changes = [new(At(1), plan, 2), new(At(2), plan, 1), new(At(3), revert, 1)];
         var map = Reports.Map.Apply(new ReplicasChanged(Reports.S1, [Reports.N1, Reports.N2], Reports.N2));
+        var maps = MapTimeline.Assuming(MapSnapshot.Of(map, _ => ""));
         (double, double)[] Of(HotSpotLoad load) =>
-            [.. load.Measured(plan, map, changes, Matrix(100, 40), Matrix(10, 4), At(4)).Select(p => (p.With, p.Without))];
+            [.. load.Measured(plan, maps, changes, Matrix(100, 40), Matrix(10, 4), At(4)).Select(p => (p.With, p.Without))];
 
         var n1 = new HotSpotLoad(s => s.PreferredLeader == Reports.N1 ? LoadRole.Lead : LoadRole.Follow, 1, 1);
         Assert.Equal([(105, 105), (15, 105), (15, 105), (15, 105)], Of(n1));
         var s1 = new HotSpotLoad(s => s.Id == Reports.S1 ? LoadRole.Lead : null, 0, 1);
         Assert.Equal([(100, 100), (100, 100), (140, 100), (100, 100)], Of(s1));
+
+        // The record also has what no plan did: s-02 fails over to n1, and later another tool moves segment 0 to it.
+        var transferred = Reports.State().Elect(Reports.S1, Reports.N2).Elect(Reports.S2, Reports.N1);
+        maps = Timelines.Of(
+            (0, Reports.State()), (5, transferred), (10, transferred.Move(1, Reports.S1)), (15, transferred.Move(0, Reports.S2)));
+        Assert.Equal([(105, 105), (51, 141), (15, 141), (141, 141)], Of(n1));
     }
 
     private async Task<PlanTimeline> TimelineAsync(StoredPlan plan, PlanHotSpot spot) =>
-        (await new PlanTimelines(World.Plans, World.Fleet, World.History, World.Scores, World.Clock).OfAsync(plan.Id, spot, default))!;
+        (await new PlanTimelines(World.Plans, World.Fleet, World.History, Maps, World.Scores, World.Clock)
+            .OfAsync(plan.Id, spot, default))!;
 }

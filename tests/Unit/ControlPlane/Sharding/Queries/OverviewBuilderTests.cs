@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.ControlPlane.Core.Planning;
+using ShardConsole.Unit.ControlPlane.Load.History;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 
 namespace ShardConsole.Unit.ControlPlane.Sharding.Queries;
@@ -14,7 +15,9 @@ public sealed class OverviewBuilderTests
     public void The_balance_after_a_plan_is_told_only_where_there_is_one()
     {
         var board = new ClusterCase().With(1, 60).With(2, 20).Board();
-        Overview Of(ScoreBoard? after) => OverviewBuilder.Build(Reports.State() with { Map = board.Map }, null, board, after, null, new SegmentMatrix([], [], []), []);
+        Overview Of(ScoreBoard? after) => OverviewBuilder.Build(
+            Reports.State() with { Map = board.Map }, Timelines.Of((0, Reports.State())),
+            null, board, after, null, new SegmentMatrix([], [], []), []);
 
         Assert.Equal(1.5, Of(null).Balance, 6);
         Assert.Equal(double.NaN, Of(null).BalanceAfterPlan);
@@ -41,7 +44,7 @@ public sealed class OverviewBuilderTests
         var (board, state) = Case(use: 100);
 
         var cpu = NodeRows.Of(state, board, null, 0.7)[0].Dimensions[0];
-        var overview = OverviewBuilder.Build(state, null, board, null, null, new SegmentMatrix([], [], []), []);
+        var overview = OverviewBuilder.Build(state, Timelines.Of((0, state)), null, board, null, null, new SegmentMatrix([], [], []), []);
 
         Assert.Equal((0.2, 0.2, board.MadeAt), (cpu.Now, cpu.Peak, cpu.PeakAt));
         Assert.Equal((0.2, board.MadeAt), (overview.PeakRatio, overview.PeakAt));

@@ -1,10 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Load.Intake;
-using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Queries;
-using ShardConsole.Shared.Cluster;
-using ShardConsole.Shared.Contracts;
-using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.ControlPlane.Load.History;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
 
@@ -13,20 +10,18 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Queries;
 /// <summary>What the cluster looked like at a past moment, and how moves did in the last minutes.</summary>
 public sealed class PastOverviewTests
 {
-    private static readonly ModelClock Clock = TestClock.Model(TestClock.Real());
-
     [Fact]
-    public void A_segment_that_has_moved_since_was_with_the_shard_that_it_came_from()
+    public void Each_column_has_the_owners_of_its_time_and_later_changes_do_not_count()
     {
-        var state = Reports.State();
-        var moved = new MigrationStatus(
-            1, "h", 1, new SegmentId(0), Reports.S2, Reports.S1, MigrationPhase.Done, false, 0, 0, 0, 0, 0, 0, 0,
-            [new PhaseEntry(MigrationPhase.Preparing, Ms(-30), "", 1, ""), new PhaseEntry(MigrationPhase.Retaining, Ms(-20), "", 2, ""), new PhaseEntry(MigrationPhase.Done, Ms(-10), "", 3, "")]);
-        state = state with { Migrations = [moved] };
+        var (at, moved) = (TestClock.Start, Reports.State().Move(0, Reports.S2).Elect(Reports.S1, Reports.N2));
+        var maps = Timelines.Of((-40, Reports.State()), (-20, moved), (10, moved.Move(2, Reports.S2).Elect(Reports.S1, Reports.N1)));
+        var (cpu, told) = (Matrix(at.AddHours(-1), TimeSpan.FromMinutes(5), 24, 1), Matrix(at, TimeSpan.FromHours(1), 1, 1));
 
-        Assert.Equal(Reports.S2, PastOverview.MapAt(state, TestClock.Start.AddMinutes(-25), Clock).OwnerOf(new SegmentId(0)));
-        Assert.Equal(Reports.S1, PastOverview.MapAt(state, TestClock.Start.AddMinutes(-15), Clock).OwnerOf(new SegmentId(0)));
-        Assert.Equal(Reports.S2, PastOverview.MapAt(state, TestClock.Start.AddMinutes(-25), Clock).OwnerOf(new SegmentId(1)));
+        var strips = PastOverview.Of(maps, at, 1, cpu, told, default).Strips;
+
+        Assert.Equal([32, 32, 31, 31], strips.Rows[0]);
+        Assert.Equal([true, false, false], strips.MapAssumed);
+        Assert.Equal(["n2", "n2"], strips.Leaders);
     }
 
     [Fact]
@@ -36,7 +31,7 @@ public sealed class PastOverviewTests
         var cpu = Matrix(at.AddHours(-1), TimeSpan.FromMinutes(5), 24, 10);
         var told = Matrix(at, TimeSpan.FromHours(1), 2, 20);
 
-        var overview = PastOverview.Of(Reports.Map, at, 640, cpu, told, (30, 10, 5));
+        var overview = PastOverview.Of(Timelines.Of((0, Reports.State())), at, 640, cpu, told, (30, 10, 5));
 
         Assert.Equal((24, 2), (overview.Fleet.Measured.Count, overview.Fleet.Q50.Count));
         Assert.Equal((640.0, 1280.0), (overview.Fleet.Measured[0], overview.Fleet.Q50[0]));
@@ -57,8 +52,6 @@ public sealed class PastOverviewTests
 
         Assert.Equal((RecentRates.Most, 5.0, RecentRates.Most + 4.0), (rates.All.Count, rates.All[0].CopyBytesPerSecond, rates.All[^1].CopyBytesPerSecond));
     }
-
-    private static long Ms(int minutes) => TestClock.Start.AddMinutes(minutes).ToUnixTimeMilliseconds();
 
     private static SegmentMatrix Matrix(DateTimeOffset from, TimeSpan step, int columns, float load) => new(
         [.. Enumerable.Range(0, columns).Select(c => from + (c * step))], [.. Enumerable.Repeat(step, columns)], [.. Enumerable.Range(0, columns).Select(_ => Enumerable.Repeat(load, 64).ToArray())]);
