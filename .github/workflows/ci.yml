@@ -36,3 +36,20 @@ jobs:
         with:
           name: test-results
           path: artifacts/test-results/*.*
+
+  smoke:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [windows-2025, macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: dotnet test
+      - name: Run the demo, with a migration and a restart
+        if: ${{ !cancelled() }}
+        run: dotnet test tests/EndToEnd --no-build --filter DemoSmokeTests

@@ -11,15 +11,15 @@ jobs:
   test:
     uses: ./.github/workflows/ci.yml
 
-  # Each archive is built on its own architecture, so that it has the native node, and on the oldest glibc that is supported.
+  # The native node is linked on its own architecture, and against glibc 2.34, the oldest that is supported.
   archive:
     strategy:
       matrix:
-        include:
-          - { platform: linux-x64, runner: ubuntu-22.04 }
-          - { platform: linux-arm64, runner: ubuntu-22.04-arm }
-    runs-on: ${{ matrix.runner }}
+        platform: [linux-x64, linux-arm64, osx-x64, osx-arm64, win-x64, win-arm64]
+    runs-on: ${{ matrix.platform == 'linux-arm64' && 'ubuntu-24.04-arm' || 'ubuntu-24.04' }}
+    container: almalinux:9
     steps:
+      - run: dnf install -y -q findutils gcc git gzip libicu tar zip zlib-devel
       - uses: actions/checkout@v5
       - uses: actions/setup-dotnet@v5
         with:
@@ -30,10 +30,74 @@ jobs:
       - uses: actions/upload-artifact@v4
         with:
           name: release-${{ matrix.platform }}
-          path: artifacts/release/*.tar.gz
+          path: artifacts/release/shardconsole-*
+          if-no-files-found: error
+
+  start-archive:
+    needs: archive
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { platform: linux-x64, runner: ubuntu-24.04 }
+          - { platform: linux-arm64, runner: ubuntu-24.04-arm }
+          - { platform: osx-x64, runner: macos-15-intel }
+          - { platform: osx-arm64, runner: macos-15 }
+          - { platform: win-x64, runner: windows-2025 }
+          - { platform: win-arm64, runner: windows-11-arm }
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - uses: actions/download-artifact@v4
+        with:
+          name: release-${{ matrix.platform }}
+          path: artifacts/archive
+      - name: Unpack the archive
+        shell: bash
+        working-directory: artifacts/archive
+        run: |
+          if [ "$RUNNER_OS" = Windows ]; then unzip -q ./*.zip; else tar -xzf ./*.tar.gz; fi
+          mv shardconsole-*/ unpacked
+          # Without its own runtime, it would find the runner's.
+          test -f unpacked/System.Private.CoreLib.dll
+      - name: Run its demo, with a migration and a restart
+        env:
+          SHARDCONSOLE_TEST_PROGRAM: ${{ github.workspace }}/artifacts/archive/unpacked/shardconsole${{ runner.os == 'Windows' && '.exe' || '' }}
+        run: dotnet test tests/EndToEnd --filter DemoSmokeTests
+
+  image:
+    needs: [test, start-archive]
+    strategy:
+      matrix:
+        include:
+          - { architecture: amd64, runner: ubuntu-24.04 }
+          - { architecture: arm64, runner: ubuntu-24.04-arm }
+    runs-on: ${{ matrix.runner }}
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@v5
+      - run: docker build -f deploy/Dockerfile -t shardconsole .
+      - run: docker run --rm shardconsole --version
+      - name: Push the image, if the repository variable REGISTRY names a registry
+        if: vars.REGISTRY != ''
+        env:
+          REGISTRY: ${{ vars.REGISTRY }}
+          REGISTRY_USER: ${{ vars.REGISTRY_USER || github.actor }}
+          REGISTRY_TOKEN: ${{ secrets.REGISTRY_TOKEN || github.token }}
+        run: |
+          image="$REGISTRY/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
+          docker login "$REGISTRY" -u "$REGISTRY_USER" --password-stdin <<< "$REGISTRY_TOKEN"
+          docker tag shardconsole "$image-${{ matrix.architecture }}"
+          docker push "$image-${{ matrix.architecture }}"
 
   publish:
-    needs: [test, archive]
+    needs: image
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -56,11 +120,7 @@ jobs:
           helm package deploy/helm/shardconsole -d artifacts/assets
           cp deploy/config.schema.json artifacts/assets
           (cd artifacts/assets && sha256sum -- * > ../SHA256SUMS && mv ../SHA256SUMS .)
-      - name: Build the image
-        run: |
-          docker build -f deploy/Dockerfile -t "shardconsole:${GITHUB_REF_NAME#v}" .
-          docker run --rm "shardconsole:${GITHUB_REF_NAME#v}" --version
-      - name: Push the image, if the repository variable REGISTRY names a registry
+      - name: Join both images under one tag
         if: vars.REGISTRY != ''
         env:
           REGISTRY: ${{ vars.REGISTRY }}
@@ -69,8 +129,7 @@ jobs:
         run: |
           image="$REGISTRY/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}"
           docker login "$REGISTRY" -u "$REGISTRY_USER" --password-stdin <<< "$REGISTRY_TOKEN"
-          docker tag "shardconsole:${GITHUB_REF_NAME#v}" "$image"
-          docker push "$image"
+          docker buildx imagetools create -t "$image" "$image-amd64" "$image-arm64"
       - name: Create the release
         run: |
           awk -v version="${GITHUB_REF_NAME#v}" '/^## / { found = $2 == version; next } found' CHANGELOG.md > artifacts/notes.md
