@@ -1,7 +1,5 @@
 using System.Net.Security;
 using Microsoft.AspNetCore.Diagnostics;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Administration.Settings;
@@ -98,6 +96,7 @@ internal static class ControlPlaneHost
         WebApplicationBuilder builder, ControlPlaneOptions options, TlsCertificates certificates)
     {
         AddLogging(builder.Logging.UseConsoleLog(options.LogFormat, builder.Configuration));
+        StartSummary.MaybeQuietLog(builder, options);
         builder.Services.AddSingleton(certificates);
         var tls = options.HasTls ? certificates.LoadServer(options.TlsCertificate, options.TlsKey) : null;
         builder.WebHost.UseUrls(options.ListenUrls.Split(';', StringSplitOptions.RemoveEmptyEntries));
@@ -149,7 +148,7 @@ internal static class ControlPlaneHost
             async () =>
             {
                 await HostStart.ListenAsync(app, settings.ControlPlane, cancellation);
-                await SayWhereAsync(app, settings.ControlPlane, settings.Security, cancellation);
+                await StartSummary.PrintAsync(app, settings, cancellation);
             },
             cancellation);
         if (started && !await HostStop.WaitAsync(app, cancellation))
@@ -262,23 +261,5 @@ internal static class ControlPlaneHost
 
         // SignInFlow logs each failed single sign-on in one line. The handler would add the same with a stack trace.
         logging.AddFilter(typeof(OptionalUserInfoHandler).FullName, LogLevel.None);
-    }
-
-    /// <summary>Prints the console's address, and while there is no administrator the link that creates one.</summary>
-    private static async Task SayWhereAsync(WebApplication app, ControlPlaneOptions options, SecurityOptions security, CancellationToken cancellation)
-    {
-        // These lines are no log entries, and would break a stream of JSON.
-        var output = options.LogFormat == ConsoleLog.Json ? Console.Error : Console.Out;
-        var addresses = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses
-            .Select(address => address + options.PathBase.TrimEnd('/')).ToList();
-        foreach (var address in addresses)
-        {
-            output.WriteLine($"Console at {address}");
-        }
-
-        if (await SecurityRegistration.SetupLinkAsync(app.Services, addresses.FirstOrDefault() ?? "", cancellation) is { } link)
-        {
-            output.WriteLine($"First sign-in (works once, for {security.SetupLinkMinutes} min): {link}");
-        }
     }
 }

@@ -4,7 +4,7 @@ using ShardConsole.Shared.Startup;
 namespace ShardConsole.ControlPlane.Fleets.LocalCluster;
 
 /// <summary>A line of a node's console: "TIMESTAMP info: Category[7] text", or anything else, such as what the runtime writes before it dies.</summary>
-/// <param name="Level">Level that the node gave it; information where it gave none.</param>
+/// <param name="Level">Level that the node gave it; a warning where it gave none, as for a crash or a refusal to start.</param>
 /// <param name="Text">The text alone: the log names the node.</param>
 internal readonly record struct NodeLine(LogLevel Level, string Text)
 {
@@ -22,7 +22,7 @@ internal readonly record struct NodeLine(LogLevel Level, string Text)
         var level = line.Length > WordLength && line[WordLength] == ':' ? LevelOf(line[..WordLength]) : null;
         if (level is null)
         {
-            return new NodeLine(LogLevel.Information, line);
+            return new NodeLine(LogLevel.Warning, line);
         }
 
         // The category has no space, and its event id stands in brackets.
