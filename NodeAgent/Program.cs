@@ -87,7 +87,7 @@ try
         (sockets.UnsafePreferInlineScheduling, sockets.WaitForDataBeforeAllocatingBuffer) = (true, false);
         sockets.CreateBoundListenSocket = endpoint => KeepAlive.On(SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint));
     });
-    var hasOwnTransport = OperatingSystem.IsLinux() && tls is null;
+    var hasOwnTransport = HostSystem.IsLinux && tls is null;
     if (hasOwnTransport)
     {
         builder.Services.AddSingleton<IConnectionListenerFactory, ClientSocketTransport>();

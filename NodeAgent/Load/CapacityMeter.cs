@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Load;
 
@@ -39,7 +40,8 @@ internal sealed class CapacityMeter(Func<(long Count, double Seconds)> commits, 
         }
     }
 
-    private Reading Read() => new(time.GetTimestamp(), OperatingSystemUse.Read(0), commits(), threads.Read());
+    private Reading Read() =>
+        new(time.GetTimestamp(), OperatingSystemUse.Read(0), commits(), HostSystem.IsLinux ? threads.Read() : []);
 
     private void Add(Reading before, Reading after)
     {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Load;
 
@@ -50,7 +51,7 @@ internal static class OperatingSystemUse
     {
         try
         {
-            return File.Exists(IoPath) ? ParseDisk(File.ReadAllText(IoPath)) : 0;
+            return HostSystem.IsLinux && File.Exists(IoPath) ? ParseDisk(File.ReadAllText(IoPath)) : 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime;
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Load;
 
@@ -31,7 +32,7 @@ internal static partial class ProcessorTime
 
     private static long Read(long ticks)
     {
-        if (!OperatingSystem.IsLinux() || GetTime(ThreadClock, out var time) != 0)
+        if (!HostSystem.IsLinux || GetTime(ThreadClock, out var time) != 0)
         {
             return ticks;
         }

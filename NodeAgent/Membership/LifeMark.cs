@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Membership;
 
@@ -72,7 +73,7 @@ internal sealed class LifeMark
         {
             using var file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Write);
             RandomAccess.Write(file, record, 0);
-            if (OperatingSystem.IsLinux())
+            if (HostSystem.IsLinux)
             {
                 // The runtime's own flush says nothing of an error there.
                 return WalSync.TrySyncData((int)file.DangerousGetHandle());

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using Microsoft.Win32.SafeHandles;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Store;
 
@@ -53,7 +54,7 @@ internal sealed class CommitMark : IDisposable
     {
         (oldSalts, noted, frames) = (noted == 0 ? oldSalts : noted, 0, 0);
         Write(0, 0);
-        if (!OperatingSystem.IsLinux())
+        if (!HostSystem.IsLinux)
         {
             RandomAccess.FlushToDisk(file);
         }

@@ -14,6 +14,9 @@ internal sealed partial class NodeStore
     internal const string LockName = "node.lock";
 
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
+    private const int LinuxWouldBlock = 11;
+    private const int MacWouldBlock = 35;
+    private const int WindowsSharingViolation = unchecked((int)0x80070020);
 
     /// <summary>Opens the store of a folder, or makes it with an id drawn by <paramref name="newId"/> (called only then; never 0).</summary>
     public static StoreOpening Open(StoreOptions options, Func<ulong> newId)
@@ -288,9 +291,10 @@ internal sealed partial class NodeStore
         lockFile.Flush();
     }
 
-    private static string BootId() => File.Exists(BootIdPath) ? File.ReadAllText(BootIdPath).Trim() : "";
+    private static string BootId() => HostSystem.IsLinux && File.Exists(BootIdPath) ? File.ReadAllText(BootIdPath).Trim() : "";
 
-    private static bool IsSharing(Exception e) => e is IOException { HResult: 11 or unchecked((int)0x80070020) };
+    private static bool IsSharing(Exception e) => e is IOException
+        && (OperatingSystem.IsMacOS() ? e.HResult == MacWouldBlock : e.HResult is LinuxWouldBlock or WindowsSharingViolation);
 
     private static StoreOpenError ErrorOf(StoreDatabaseException e) => e.PrimaryCode switch
     {

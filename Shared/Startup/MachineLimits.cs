@@ -9,7 +9,9 @@ namespace ShardConsole.Shared.Startup;
 public sealed record MachineLimits(int CpuMillicores, long MemoryBytes)
 {
     /// <summary>The limits of this process, read once.</summary>
-    public static MachineLimits Current { get; } = Read("/", Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    public static MachineLimits Current { get; } = HostSystem.IsLinux
+        ? Read("/", Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes)
+        : new MachineLimits(1000 * Environment.ProcessorCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
 
     /// <summary>Reads the limits. A file that is missing or malformed sets no limit.</summary>
     /// <param name="root">The folder that holds proc and sys.</param>

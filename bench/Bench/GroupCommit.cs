@@ -5,6 +5,7 @@ using Microsoft.Win32.SafeHandles;
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Bench;
 
@@ -31,7 +32,7 @@ internal static partial class GroupCommit
     private static int Run(string? given, int seconds)
     {
         var folder = given is null ? Directory.CreateTempSubdirectory("group-commit-").FullName : Directory.CreateDirectory(given).FullName;
-        if (!OperatingSystem.IsLinux())
+        if (!HostSystem.IsLinux)
         {
             Console.WriteLine("group-commit needs Linux (fdatasync).");
             return 2;

@@ -4,6 +4,7 @@ using System.Text;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Bench;
 
@@ -56,7 +57,7 @@ internal static class ReshardBench
             return 1;
         }
 
-        if (OperatingSystem.IsLinux() && Environment.ProcessorCount > 1)
+        if (HostSystem.IsLinux && Environment.ProcessorCount > 1)
         {
             // The nodes have the first core for themselves, and the clients the others.
             using var self = System.Diagnostics.Process.GetCurrentProcess();

@@ -11,6 +11,8 @@ internal static class AgentProgram
     private const string Name = "ShardConsole.NodeAgent";
     private const string NativeName = "shardconsole-node";
 
+    private static readonly string ExecutableSuffix = OperatingSystem.IsWindows() ? ".exe" : "";
+
     /// <summary>Its path: the native build if installed, else the self-contained executable or a .dll. The file may be missing.</summary>
     public static string Path
     {
@@ -24,7 +26,7 @@ internal static class AgentProgram
 
             if (here == TrimEndingDirectorySeparator(RuntimeEnvironment.GetRuntimeDirectory()))
             {
-                return Combine(here, Name);
+                return Combine(here, Name + ExecutableSuffix);
             }
 
             // In a checkout each project has its own output folder: artifacts/bin/<project>/<configuration>.
@@ -45,10 +47,7 @@ internal static class AgentProgram
     /// <exception cref="StartupException">One is missing.</exception>
     public static void Check(string program)
     {
-        string[] files = IsLibrary(program) ? [program, ChangeExtension(program, ".runtimeconfig.json")]
-            : GetFileName(program) == Name ? [program, $"{program}.dll", $"{program}.runtimeconfig.json"]
-            : [program];
-        if (files.FirstOrDefault(file => !File.Exists(file)) is { } missing)
+        if (FilesOf(program).FirstOrDefault(file => !File.Exists(file)) is { } missing)
         {
             var remedy = program == Path ? "Reinstall ShardConsole, or rebuild the checkout." : "Correct or remove LocalCluster:AgentPath.";
             throw new StartupException($"The node program is missing: there is no file {missing}. {remedy}");
@@ -58,12 +57,23 @@ internal static class AgentProgram
     /// <summary>The executable and the leading arguments that start a node program.</summary>
     public static string[] Command(string program) => IsLibrary(program) ? [DotnetHost(), program] : [program];
 
+    private static string[] FilesOf(string program)
+    {
+        if (IsLibrary(program))
+        {
+            return [program, ChangeExtension(program, ".runtimeconfig.json")];
+        }
+
+        var isLauncher = GetFileName(program) is Name or $"{Name}.exe";
+        return isLauncher ? [program, .. FilesOf(Join(GetDirectoryName(program), $"{Name}.dll"))] : [program];
+    }
+
     private static bool IsLibrary(string program) => program.EndsWith(".dll", StringComparison.Ordinal);
 
     // The host of the running runtime (<root>/shared/Microsoft.NETCore.App/<version>), because a service may have none on its PATH.
     private static string DotnetHost()
     {
-        var host = GetFullPath(Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
+        var host = GetFullPath(Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", "dotnet" + ExecutableSuffix));
         return File.Exists(host) ? host : "dotnet";
     }
 }

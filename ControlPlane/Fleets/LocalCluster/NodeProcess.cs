@@ -54,7 +54,7 @@ internal sealed class NodeProcess : IDisposable
     public static NodeProcess Of(Process process) => new(process, adopted: false);
 
     /// <summary>The node that runs on <paramref name="folder"/> by its pid file, or null. The command line is compared, since a process id can come back.</summary>
-    public static NodeProcess? Find(string pidFile, string folder) => Find(pidFile, folder, OperatingSystem.IsLinux());
+    public static NodeProcess? Find(string pidFile, string folder) => Find(pidFile, folder, HostSystem.IsLinux);
 
     /// <summary>Without /proc the start time is compared: a process that has reused the id is younger than the pid file.</summary>
     internal static NodeProcess? Find(string pidFile, string folder, bool hasProcFs)

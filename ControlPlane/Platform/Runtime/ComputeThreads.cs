@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Platform.Runtime;
 
@@ -49,7 +50,7 @@ internal sealed partial class ComputeThreads : TaskScheduler
 
     private void Run()
     {
-        if (OperatingSystem.IsLinux())
+        if (HostSystem.IsLinux)
         {
             // Of the calling thread, which begins with the niceness that the operator gave the process: a fixed one could put it before the others. Refused: it computes at the usual
             // priority, which is right too.

@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Security;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Peers;
 
@@ -60,7 +61,7 @@ internal sealed class PeerDialer(
     {
         try
         {
-            if (OperatingSystem.IsLinux())
+            if (HostSystem.IsLinux)
             {
                 socket.SetRawSocketOption(Tcp, UserTimeout, BitConverter.GetBytes(options.SilentMs));
             }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Primitives;
 
@@ -21,7 +22,7 @@ internal sealed class CompilerThreads(TimeProvider time) : BackgroundService
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        if (!RuntimeFeature.IsDynamicCodeCompiled || !Directory.Exists(Threads))
+        if (!RuntimeFeature.IsDynamicCodeCompiled || !HostSystem.IsLinux || !Directory.Exists(Threads))
         {
             return;
         }

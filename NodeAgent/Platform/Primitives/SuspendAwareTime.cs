@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Primitives;
 
@@ -12,23 +14,18 @@ internal sealed partial class SuspendAwareTime : TimeProvider
     private const int MacMonotonicRaw = 4;
     private const long NanosPerSecond = 1_000_000_000;
 
-    private static readonly int ClockId = OperatingSystem.IsLinux() ? LinuxBootTime : MacMonotonicRaw;
-    private static readonly bool IsNative = (OperatingSystem.IsLinux() || OperatingSystem.IsMacOS()) && GetTime(ClockId, out _) == 0;
+    private static readonly int ClockId = HostSystem.IsLinux ? LinuxBootTime : MacMonotonicRaw;
+    private static readonly bool IsNative = (HostSystem.IsLinux || OperatingSystem.IsMacOS()) && ReadNative() > 0;
 
     /// <inheritdoc/>
     public override long TimestampFrequency => IsNative ? NanosPerSecond : base.TimestampFrequency;
 
     /// <inheritdoc/>
-    public override long GetTimestamp()
-    {
-        if (!IsNative)
-        {
-            return base.GetTimestamp();
-        }
+    public override long GetTimestamp() => IsNative ? ReadNative() : base.GetTimestamp();
 
-        _ = GetTime(ClockId, out var time);
-        return (time.Seconds * NanosPerSecond) + time.Nanoseconds;
-    }
+    // The JIT binds a call without a GC transition when it compiles the caller, even in a branch that never runs. Windows has no libc.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static long ReadNative() => GetTime(ClockId, out var time) == 0 ? (time.Seconds * NanosPerSecond) + time.Nanoseconds : 0;
 
     // Every read checks its lease with this call, which never blocks.
     [SuppressGCTransition]

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Primitives;
 
@@ -24,7 +25,7 @@ internal static partial class ThreadScheduling
     /// <returns>False where the system has no such policy or refuses it: then the default stays, which is right too.</returns>
     public static bool PreferBatches()
     {
-        if (!OperatingSystem.IsLinux())
+        if (!HostSystem.IsLinux)
         {
             return false;
         }

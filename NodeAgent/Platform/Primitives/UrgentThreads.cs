@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Platform.Primitives;
 
@@ -22,7 +23,7 @@ internal sealed class UrgentThreads
     /// <summary>Makes them urgent, or like all others. Call it after they were started.</summary>
     public void Set(bool urgent)
     {
-        if (urgent == AreUrgent || !OperatingSystem.IsLinux())
+        if (urgent == AreUrgent || !HostSystem.IsLinux)
         {
             return;
         }

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using ShardConsole.NodeAgent.Redis.ClientSockets;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Redis.Clients;
 
@@ -25,7 +26,7 @@ internal sealed unsafe partial class DirectSending
 
     /// <summary>Of a connection; null where its bytes are encrypted on their way, where it has no socket, and where the system is not Linux.</summary>
     public static DirectSending? Of(ConnectionContext connection) =>
-        OperatingSystem.IsLinux() && connection.Features.Get<ITlsHandshakeFeature>() is null && connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket
+        HostSystem.IsLinux && connection.Features.Get<ITlsHandshakeFeature>() is null && connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket
             ? new DirectSending(socket.SafeHandle, canGoOn: connection is SocketConnection)
             : null;
 

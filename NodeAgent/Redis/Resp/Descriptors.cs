@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Redis.Resp;
 
@@ -12,7 +13,7 @@ internal static class Descriptors
     private const int Own = 512;
 
     /// <summary>The limits of this process as Linux tells them; empty elsewhere.</summary>
-    public static string ReadLimits() => File.Exists(LimitsPath) ? File.ReadAllText(LimitsPath) : "";
+    public static string ReadLimits() => HostSystem.IsLinux && File.Exists(LimitsPath) ? File.ReadAllText(LimitsPath) : "";
 
     /// <summary>How many clients fit: as many as wanted, or fewer, as in Redis.</summary>
     /// <param name="wanted">By the options.</param>

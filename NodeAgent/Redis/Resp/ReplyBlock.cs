@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Redis.Resp;
 
@@ -24,7 +25,7 @@ internal sealed unsafe partial class ReplyBlock : MemoryManager<byte>
     {
         memory.Hold(bytes, anyway);
         (this.memory, Length) = (memory, bytes);
-        isMapped = bytes >= MappedBytes && OperatingSystem.IsLinux();
+        isMapped = bytes >= MappedBytes && HostSystem.IsLinux;
         start = isMapped ? mmap(null, (nuint)bytes, ReadWrite, PrivateAndPresent, -1, 0) : (byte*)NativeMemory.Alloc((nuint)bytes);
         if ((nint)start == -1)
         {

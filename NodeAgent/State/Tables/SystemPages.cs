@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.State.Tables;
 
@@ -12,7 +13,7 @@ internal static unsafe partial class SystemPages
     {
         var mask = (nint)Environment.SystemPageSize - 1;
         var (first, end) = (((nint)start + mask) & ~mask, (nint)(start + length) & ~mask);
-        return OperatingSystem.IsLinux() && first < end && Advise(first, (nuint)(end - first), DontNeed) == 0 ? end - first : 0;
+        return HostSystem.IsLinux && first < end && Advise(first, (nuint)(end - first), DontNeed) == 0 ? end - first : 0;
     }
 
     [LibraryImport("libc", EntryPoint = "madvise")]

@@ -1,4 +1,4 @@
-using System.Runtime.InteropServices;
+using System.Diagnostics;
 
 namespace ShardConsole.NodeAgent.Store.Failpoints;
 
@@ -7,7 +7,6 @@ namespace ShardConsole.NodeAgent.Store.Failpoints;
 /// </summary>
 internal static class Failpoint
 {
-    private const int SigKill = 9;
     private static volatile Armed? armed;
 
     /// <summary>True where rules are set.</summary>
@@ -67,13 +66,9 @@ internal static class Failpoint
 
     private static void Kill()
     {
-        _ = kill(Environment.ProcessId, SigKill);
+        using var self = Process.GetCurrentProcess();
+        self.Kill();
     }
-
-#pragma warning disable SYSLIB1054, CA5392 // one call without marshalling does not need generated code
-    [DllImport("libc")]
-    private static extern int kill(int pid, int signal);
-#pragma warning restore SYSLIB1054, CA5392
 
     private sealed class Armed(IReadOnlyList<FailpointRule> rules)
     {

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Store.Failpoints;
 
@@ -241,7 +242,8 @@ internal static unsafe class FaultyFiles
             }
 
             // After a power failure the machine has another boot id than the one that the lock file names: a new file names none.
-            if (path.Length > 0)
+            // Only Linux has a boot id, and Windows could not delete the open file.
+            if (HostSystem.IsLinux && path.Length > 0)
             {
                 File.Delete(System.IO.Path.Combine(System.IO.Path.GetDirectoryName(path)!, NodeStore.LockName));
             }

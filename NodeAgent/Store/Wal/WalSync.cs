@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.NodeAgent.Store.Wal;
 
@@ -29,7 +30,7 @@ internal static unsafe partial class WalSync
     {
         lock (Gate)
         {
-            if (OperatingSystem.IsLinux() && below == 0)
+            if (HostSystem.IsLinux && below == 0)
             {
                 below = SqliteFiles.AddLayer("wal-data-sync", &Open);
             }

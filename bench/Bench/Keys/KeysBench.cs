@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Bench;
 
@@ -28,7 +29,7 @@ internal static class KeysBench
             return 1;
         }
 
-        if (OperatingSystem.IsLinux() && Environment.ProcessorCount > 1)
+        if (HostSystem.IsLinux && Environment.ProcessorCount > 1)
         {
             // The servers have the first core.
             using var self = System.Diagnostics.Process.GetCurrentProcess();

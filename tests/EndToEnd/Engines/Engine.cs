@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.EndToEnd.Engines;
 
@@ -16,12 +17,13 @@ internal static partial class EnginePrograms
 {
     private static readonly ConcurrentDictionary<Engine, string?> Found = new();
 
-    public static string? Find(Engine engine) => Found.GetOrAdd(engine, Search);
+    /// <summary>Null if it is missing, and outside Linux: <see cref="EngineServer"/> reads /proc.</summary>
+    public static string? Find(Engine engine) => HostSystem.IsLinux ? Found.GetOrAdd(engine, Search) : null;
 
     /// <summary>The server program. Skips the test if it is missing.</summary>
     public static string Require(Engine engine)
     {
-        Assert.SkipWhen(Find(engine) is null, $"This test needs a {engine} server. See docs/design/testing.md.");
+        Assert.SkipWhen(Find(engine) is null, $"This test needs Linux and a {engine} server. See docs/design/testing.md.");
         return Find(engine)!;
     }
 

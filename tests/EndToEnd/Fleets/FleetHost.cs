@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -68,7 +69,8 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
         }
 
         folder?.Dispose();
-        directory.Delete(recursive: true);
+        SqliteConnection.ClearAllPools();
+        await Teardown.DeleteAsync(directory.FullName);
         GC.SuppressFinalize(this);
     }
 
@@ -107,7 +109,7 @@ public sealed class ValkeyFleetHost() : FleetHost("Fleet:Kind=redis", "Redis:All
     private EngineCluster? cluster;
 
     public override string? Missing =>
-        EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Valkey 9. See docs/design/testing.md." : null;
+        EnginePrograms.Find(Engine.Valkey) is null ? "This suite needs Linux and Valkey 9. See docs/design/testing.md." : null;
 
     public override async ValueTask DisposeAsync()
     {

@@ -75,6 +75,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     /// <summary>Keeps it from running for a time, as a machine without spare CPU would.</summary>
     public async Task PauseAsync(int seconds)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGSTOP.");
         using var pause = System.Diagnostics.Process.Start("sh", ["-c", $"kill -STOP {process.Id}; sleep {seconds}; kill -CONT {process.Id}"]);
         await pause.WaitForExitAsync();
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.EndToEnd.Harness;
 
@@ -20,7 +21,7 @@ internal sealed class FakeSystemClock
     }
 
     /// <summary>Path of Debian's libfaketime; null if it is not installed.</summary>
-    public static string? Library => !OperatingSystem.IsLinux() ? null
+    public static string? Library => !HostSystem.IsLinux ? null
         : Directory.EnumerateDirectories("/usr/lib")
             .Select(d => Path.Combine(d, "faketime", "libfaketimeMT.so.1")).FirstOrDefault(File.Exists);
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.EndToEnd.Harness;
 
@@ -27,7 +28,7 @@ internal sealed class NetworkCut : IDisposable
     }
 
     /// <summary>Whether this machine lets the test cut its network.</summary>
-    public static bool IsPossible => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && Has("nft") && Has("setpriv") && Run("list", "tables");
+    public static bool IsPossible => HostSystem.IsLinux && Environment.IsPrivilegedProcess && Has("nft") && Has("setpriv") && Run("list", "tables");
 
     public void Dispose() => Run("delete", "table", "inet", table);
 

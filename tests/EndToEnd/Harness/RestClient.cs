@@ -22,6 +22,13 @@ internal sealed class RestClient : IDisposable
         http = new HttpClient(handler) { BaseAddress = address, Timeout = TimeSpan.FromMinutes(5) };
     }
 
+    public static RestClient WithKey(Uri address, string key)
+    {
+        var client = new RestClient(address);
+        client.http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key);
+        return client;
+    }
+
     /// <summary>Creates the administrator by the one-time link, and a key.</summary>
     public static async Task<RestClient> SignInAsync(ConsoleProcess console)
     {

@@ -2,13 +2,14 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.EndToEnd.Harness;
 
 /// <summary>
 /// A process that runs a node or a control plane. Most of a short run's CPU time is JIT compilation, so a process that its test leaves
 /// running is stopped by SIGTERM and runs the program again for a later test (see <see cref="StartupHook"/>).
-/// A process that a test kills or terminates really ends.
+/// A process that a test kills or terminates really ends, and so does every process on Windows, which has no SIGTERM.
 /// </summary>
 internal sealed class ReusableProcess : IDisposable
 {
@@ -61,7 +62,11 @@ internal sealed class ReusableProcess : IDisposable
         return taken;
     }
 
-    public void Signal(int signal) => Assert.Equal(0, kill(process.Id, signal));
+    public void Signal(int signal)
+    {
+        Assert.SkipUnless(HostSystem.IsLinux, "This test sends signals by Linux's numbers.");
+        Assert.Equal(0, kill(process.Id, signal));
+    }
 
     public void Kill(bool entireProcessTree = false) => process.Kill(entireProcessTree);
 
@@ -71,7 +76,7 @@ internal sealed class ReusableProcess : IDisposable
     public async Task ReleaseAsync(TimeSpan patience)
     {
         var stopped = release = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!process.HasExited && kill(process.Id, SigTerm) == 0
+        if (!OperatingSystem.IsWindows() && !process.HasExited && kill(process.Id, SigTerm) == 0
             && await Task.WhenAny(stopped.Task, process.WaitForExitAsync(), Task.Delay(patience)) == stopped.Task && await stopped.Task)
         {
             IdleOf(pool!).Push(this);

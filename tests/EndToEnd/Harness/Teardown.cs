@@ -13,11 +13,22 @@ public sealed class Teardown : IAsyncDisposable
     /// <summary>Deletes the folder once its processes have stopped.</summary>
     internal static void DeleteAfter(Task stopped, string folder) => Pending.Enqueue(DeleteAsync(stopped, folder));
 
+    /// <summary>Retries, because Windows cannot delete open files, and killing a process tree waits for no child.</summary>
+    internal static Task DeleteAsync(string folder) => Eventually.TrueAsync($"{folder} can be deleted", () =>
+    {
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+
+        return Task.FromResult(true);
+    });
+
     public async ValueTask DisposeAsync() => await Task.WhenAll(Pending);
 
     private static async Task DeleteAsync(Task stopped, string folder)
     {
         await stopped;
-        Directory.Delete(folder, recursive: true);
+        await DeleteAsync(folder);
     }
 }

@@ -52,7 +52,7 @@ internal sealed class RunningProgram : IDisposable
     public static void SkipWithout(string tool) => Assert.SkipUnless(IsOnPath(tool), $"{tool} is not installed.");
 
     public static bool IsOnPath(string tool) =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, tool)));
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(folder => File.Exists(Path.Combine(folder, tool)));
 
     /// <summary>Waits for a condition, and fails at once if the process exits first.</summary>
     public Task UntilAsync(string what, Func<Task<bool>> condition) => Eventually.TrueAsync(
@@ -71,6 +71,7 @@ internal sealed class RunningProgram : IDisposable
     /// <summary>Sends SIGTERM and returns the exit code.</summary>
     public Task<int> StopAsync()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGTERM.");
         Assert.Equal(0, kill(process.Id, SigTerm));
         return WaitForExitAsync();
     }

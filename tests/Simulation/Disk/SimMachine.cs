@@ -49,7 +49,7 @@ internal sealed class SimMachine : IDisposable
     /// <summary>The mark is never synced while a log lasts: power may leave any of those since it was last taken back. Called whenever the store was used.</summary>
     public void NoteMark()
     {
-        var mark = File.ReadAllBytes(Path.Combine(folder, CommitMark.FileName));
+        var mark = OpenFile.Read(Path.Combine(folder, CommitMark.FileName));
         if (mark.Length == 0 || BinaryPrimitives.ReadInt64LittleEndian(mark.AsSpan(12)) == 0)
         {
             marks.Clear();

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using Npgsql;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.Support;
 
@@ -119,6 +120,7 @@ internal sealed class PostgresServer : IDisposable
 
     private static PostgresServer Require(Func<PostgresServer> server)
     {
+        Assert.SkipUnless(HostSystem.IsLinux, "The test server is managed with Linux's tools.");
         Assert.SkipWhen(Programs is null, "PostgreSQL is not installed: there is no initdb in /usr/lib/postgresql or on the PATH.");
         return server();
     }

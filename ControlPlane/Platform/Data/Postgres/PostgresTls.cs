@@ -12,8 +12,9 @@ internal static class PostgresTls
         NpgsqlConnectionStringBuilder settings, IReadOnlyDictionary<string, string> url, Func<string, string?> environment)
     {
         string? Variable(string name) => environment(name) is { Length: > 0 } value ? value : null;
-        string? InHome(string file) =>
-            Variable("HOME") is { } home && Path.Combine(home, ".postgresql", file) is var path && File.Exists(path) ? path : null;
+        string? InHome(string file) => Below("HOME", ".postgresql", file) ?? Below("APPDATA", "postgresql", file);
+        string? Below(string variable, string folder, string file) =>
+            Variable(variable) is { } home && Path.Combine(home, folder, file) is var path && File.Exists(path) ? path : null;
 
         if (Variable("PGSERVICE") is not null)
         {

@@ -48,7 +48,16 @@ internal sealed class FolderDocuments(string path) : IDocumentStore
             file.Flush();
             PrivateFile.Sync(file);
             file.Dispose();
-            File.Move(file.Name, path, overwrite: true);
+            try
+            {
+                File.Move(file.Name, path, overwrite: true);
+            }
+            catch (UnauthorizedAccessException) when (OperatingSystem.IsWindows() && File.Exists(path))
+            {
+                // Windows cannot rename over a file that is being read, by a backup for example. Replace can, in two steps.
+                File.Replace(file.Name, path, destinationBackupFileName: null);
+            }
+
             PrivateFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
         }
 

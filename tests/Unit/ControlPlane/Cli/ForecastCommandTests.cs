@@ -2,6 +2,8 @@ using System.Globalization;
 using System.IO.Pipes;
 using System.Text;
 using ShardConsole.ControlPlane.Hosting;
+using ShardConsole.Shared.Startup;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Cli;
 
@@ -182,7 +184,7 @@ public sealed class ForecastCommandTests : IDisposable
     public async Task Seasons_follow_the_clock_of_the_zone_over_a_change_of_it()
     {
         // Ten times the load at eight o'clock in Berlin, until the day before clocks go forward on March 29, 2026.
-        var berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+        var berlin = TestZone.Of("Europe/Berlin");
         var start = new DateTimeOffset(2026, 3, 8, 0, 0, 0, TimeSpan.Zero);
         var rows = string.Concat(Enumerable.Range(0, 21 * 24).Select(h => start.AddHours(h)).Select(at => $"a,{at:yyyy-MM-ddTHH:mm:ssZ},{(TimeZoneInfo.ConvertTime(at, berlin).Hour == 8 ? 1000 : 100)}\n"));
         async Task<int> BusiestAsync(params string[] zone)
@@ -202,6 +204,7 @@ public sealed class ForecastCommandTests : IDisposable
     [Fact]
     public async Task Pipes_are_read_and_written_and_never_replaced()
     {
+        Assert.SkipUnless(HostSystem.IsLinux, "The pipes are named through /proc.");
         using var rows = new AnonymousPipeServerStream(PipeDirection.Out);
         using var forecast = new AnonymousPipeServerStream(PipeDirection.In);
         string Place(AnonymousPipeServerStream pipe) => $"/proc/self/fd/{pipe.GetClientHandleAsString()}";

@@ -1,6 +1,7 @@
 using System.Text;
 using ShardConsole.ControlPlane.Cli.Series;
 using ShardConsole.ControlPlane.Platform.Tables;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Cli;
 
@@ -9,7 +10,7 @@ public sealed class SeriesFileTests
 {
     private const string Header = "series_id,timestamp,value\n";
 
-    private static readonly ReadOptions Berlin = new() { Zone = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin") };
+    private static readonly ReadOptions Berlin = new() { Zone = TestZone.Of("Europe/Berlin") };
 
     [Theory]
     [InlineData(Header + "a,@9,1250\na,@8,1200\n")]

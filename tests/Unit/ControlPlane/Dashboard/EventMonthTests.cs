@@ -1,11 +1,12 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Pages.Events;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Dashboard;
 
 public sealed class EventMonthTests
 {
-    private static readonly TimeZoneInfo Berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+    private static readonly TimeZoneInfo Berlin = TestZone.Of("Europe/Berlin");
 
     [Fact]
     public void A_month_begins_on_a_Monday_and_holds_six_weeks()

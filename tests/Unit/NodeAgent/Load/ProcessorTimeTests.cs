@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using ShardConsole.NodeAgent.Load;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.NodeAgent.Load;
 
@@ -8,7 +9,7 @@ public sealed class ProcessorTimeTests
     [Fact]
     public void A_long_stretch_counts_as_what_the_thread_worked()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux tells what a thread worked.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux tells what a thread worked.");
         var (brief, hour) = (Stopwatch.Frequency / 100_000, 3600 * Stopwatch.Frequency);
 
         OnNewThread(() =>

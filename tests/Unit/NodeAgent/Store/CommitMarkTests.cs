@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.Simulation.Disk;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -62,7 +63,7 @@ public sealed class CommitMarkTests : IDisposable
     {
         var store = folder.Open();
         Append(store, 1, 2);
-        var behind = File.ReadAllBytes(folder.Mark);
+        var behind = OpenFile.Read(folder.Mark);
         var wal = folder.WalEnd;
         Append(store, 3, 4);
 
@@ -84,7 +85,7 @@ public sealed class CommitMarkTests : IDisposable
         Append(store, 1, 2);
         Assert.True(store.CheckpointWal().Succeeded);
         Assert.True(store.CollectGarbage(8, out _).Succeeded);
-        var behind = File.ReadAllBytes(folder.Mark);
+        var behind = OpenFile.Read(folder.Mark);
         Append(store, 3, 4);
 
         using var crash = folder.Crash(sameBoot: false);
@@ -97,7 +98,7 @@ public sealed class CommitMarkTests : IDisposable
     {
         var store = folder.Open();
         Append(store, 1, 2);
-        foreach (var rubbish in new byte[][] { [], [1, 2, 3], new byte[24], [.. File.ReadAllBytes(folder.Mark).Select((b, i) => i == 9 ? (byte)(b ^ 8) : b)] })
+        foreach (var rubbish in new byte[][] { [], [1, 2, 3], new byte[24], [.. OpenFile.Read(folder.Mark).Select((b, i) => i == 9 ? (byte)(b ^ 8) : b)] })
         {
             using var crash = folder.Crash();
             File.WriteAllBytes(crash.Mark, rubbish);

@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
+using ShardConsole.Shared.Startup;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -11,7 +12,7 @@ public sealed class EarlyCheckpointTests
     [Fact]
     public void Pages_are_moved_before_the_log_and_are_not_written_again_with_it()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         using var folder = new StoreFolder();
         var store = folder.Open(folder.Options with { WalPagesMovedAtOnce = 8 });
         Fill(store);
@@ -27,7 +28,7 @@ public sealed class EarlyCheckpointTests
     [Fact]
     public void What_was_moved_is_not_even_read_again()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         using var folder = new StoreFolder();
         var store = folder.Open();
         Fill(store);

@@ -1,6 +1,7 @@
 using ShardConsole.NodeAgent.Raft;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Simulation.Disk;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -28,7 +29,7 @@ public sealed class StoreFuzzTests : IDisposable
         using var copy = original.Crash();
         var truth = Read(copy, out var untouched);
         Assert.False(untouched, truth);
-        var bytes = inLog ? File.ReadAllBytes(original.Wal)[..original.WalEnd] : File.ReadAllBytes(original.Database);
+        var bytes = inLog ? OpenFile.Read(original.Wal)[..original.WalEnd] : OpenFile.Read(original.Database);
         var random = new Random(Seed);
         var (detected, harmless) = (0, 0);
         for (var i = 0; i < times; i++)
@@ -67,7 +68,7 @@ public sealed class StoreFuzzTests : IDisposable
         using var copy = original.Crash();
         var truth = Read(copy, out var untouched);
         Assert.False(untouched, truth);
-        var bytes = File.ReadAllBytes(original.Database);
+        var bytes = OpenFile.Read(original.Database);
         var random = new Random(Seed);
         var (pageBytes, detected) = (original.Options.PageSizeBytes, 0);
         for (var page = 0; page < bytes.Length; page += pageBytes)

@@ -1,5 +1,6 @@
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -78,6 +79,7 @@ public sealed class WalInspectorTests : IDisposable
     [Fact]
     public void A_bad_page_in_the_last_commit_is_damage_unless_power_may_have_failed_before_it_was_synced()
     {
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux has the boot id that rules out a power failure.");
         var (damaged, torn) = (Copy(sameBoot: true), Copy(sameBoot: false));
         var lastButOne = folder.WalEnd - (2 * FrameBytes) + 100;
         Flip(damaged, lastButOne);

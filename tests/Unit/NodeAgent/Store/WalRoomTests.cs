@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using ShardConsole.NodeAgent.Store;
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -19,7 +20,7 @@ public sealed unsafe class WalRoomTests
     [Fact]
     public void A_store_lets_its_log_grow_once_for_many_commits_and_what_is_ahead_of_them_is_its_end()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         using var folder = new StoreFolder();
         var store = folder.Open();
         var lengths = new HashSet<long>();

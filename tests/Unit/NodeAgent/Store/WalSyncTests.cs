@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.Store.Wal;
+using ShardConsole.Shared.Startup;
 using static ShardConsole.Unit.NodeAgent.Store.StoreFolder;
 
 namespace ShardConsole.Unit.NodeAgent.Store;
@@ -8,7 +9,7 @@ public sealed class WalSyncTests
     [Fact]
     public void Each_commit_but_the_first_syncs_the_data_of_the_log_once()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         using var folder = new StoreFolder();
         var store = folder.Open();
         MustCommit(store, b => b.Append(Group, Entries(1, 1, 1)));
@@ -23,7 +24,7 @@ public sealed class WalSyncTests
     [Fact]
     public void A_descriptor_goes_with_its_store()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         using var folder = new StoreFolder();
         int Descriptors() => new DirectoryInfo("/proc/self/fd").EnumerateFileSystemInfos().Count(f => f.LinkTarget?.StartsWith(folder.Path, StringComparison.Ordinal) == true);
         for (var i = 0; i < 3; i++)
@@ -40,7 +41,7 @@ public sealed class WalSyncTests
     [Fact]
     public void A_sync_that_fails_is_told()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "The layer is Linux's only.");
+        Assert.SkipUnless(HostSystem.IsLinux, "The layer is Linux's only.");
         Assert.False(WalSync.TrySyncData(-1));
     }
 }

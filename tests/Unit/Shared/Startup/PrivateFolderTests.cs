@@ -13,6 +13,7 @@ public sealed class PrivateFolderTests : IDisposable
     [Fact]
     public void New_and_empty_folders_become_private_and_a_folder_in_use_keeps_its_mode()
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no Unix file modes.");
         foreach (var name in new[] { "empty", "used" })
         {
             root.CreateSubdirectory(name).UnixFileMode = (UnixFileMode)Convert.ToInt32("755", 8);

@@ -84,7 +84,7 @@ public sealed class ConfigurationTextTests
     public void The_published_schema_is_current()
     {
         var options = new JsonSerializerOptions { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-        var generated = ConfigurationShape.Schema().ToJsonString(options) + "\n";
+        var generated = ConfigurationShape.Schema().ToJsonString(options).ReplaceLineEndings("\n") + "\n";
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {
             File.WriteAllText(SchemaFile, generated);

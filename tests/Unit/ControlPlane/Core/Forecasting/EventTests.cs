@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
 
@@ -59,7 +60,7 @@ public sealed class EventTests
     [Fact]
     public void Local_time_follows_the_changes_of_clocks()
     {
-        var berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+        var berlin = TestZone.Of("Europe/Berlin");
         Assert.True(EventRule.TryParse("daily 02:30", out var rule));
 
         // Spring 2026: 02:30 of March 29 does not exist; it is taken as it would have been without the change.

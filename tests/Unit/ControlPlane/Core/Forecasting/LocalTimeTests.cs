@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
 
@@ -9,7 +10,7 @@ public sealed class LocalTimeTests
 {
     private const int Day = Histories.Day;
 
-    private static readonly TimeZoneInfo Berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+    private static readonly TimeZoneInfo Berlin = TestZone.Of("Europe/Berlin");
     private static readonly TimeSpan Step = ForecastInput.Bucket;
     private static readonly DateTimeOffset Spring = new(2026, 3, 29, 1, 0, 0, TimeSpan.Zero);
     private static readonly DateTimeOffset Autumn = new(2026, 10, 25, 1, 0, 0, TimeSpan.Zero);

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Patterns;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Patterns;
 
@@ -59,6 +60,6 @@ public sealed class SeasonalityTests
     private static SeasonProfile Of(int days, Func<DateTimeOffset, double> rate, string zone = "UTC")
     {
         var starts = Enumerable.Range(0, 24 * days).Select(h => Monday.AddHours(h)).ToList();
-        return Seasonality.Of(starts, starts.ConvertAll(s => rate(s)), TimeZoneInfo.FindSystemTimeZoneById(zone));
+        return Seasonality.Of(starts, starts.ConvertAll(s => rate(s)), TestZone.Of(zone));
     }
 }

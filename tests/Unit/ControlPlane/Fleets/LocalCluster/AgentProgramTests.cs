@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.LocalCluster;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.LocalCluster;
 
@@ -18,5 +19,19 @@ public sealed class AgentProgramTests
 
         folder.Delete(recursive: true);
         Assert.Equal(expected, Path.GetFileName(chosen));
+    }
+
+    [Theory]
+    [InlineData("ShardConsole.NodeAgent")]
+    [InlineData("ShardConsole.NodeAgent.exe")]
+    public void A_launcher_needs_its_library(string launcher)
+    {
+        var folder = Directory.CreateTempSubdirectory("shardconsole-launcher-").FullName;
+        File.WriteAllText(Path.Combine(folder, launcher), "");
+
+        var refusal = Record.Exception(() => AgentProgram.Check(Path.Combine(folder, launcher)));
+
+        Directory.Delete(folder, recursive: true);
+        Assert.Contains(Path.Combine(folder, "ShardConsole.NodeAgent.dll"), Assert.IsType<StartupException>(refusal).Message);
     }
 }

@@ -50,8 +50,10 @@ public sealed class CommandProvisionerTests : IDisposable
     [Fact]
     public async Task A_failed_stop_names_the_last_line_of_its_errors()
     {
+        var provisioner = Create("echo first >&2; echo \"cannot $*\" >&2; exit 4");
+
         var failure = await Assert.ThrowsAsync<ProvisionException>(() =>
-            Create("echo first >&2; echo \"cannot $*\" >&2; exit 4").StopAsync(["a:1", "b:2"], TestContext.Current.CancellationToken));
+            provisioner.StopAsync(["a:1", "b:2"], TestContext.Current.CancellationToken));
 
         Assert.EndsWith("stop exited with code 4: cannot stop a:1 b:2.", failure.Message, StringComparison.Ordinal);
     }
@@ -68,6 +70,7 @@ public sealed class CommandProvisionerTests : IDisposable
     // Another process writes the file. If this one did, a parallel test's fork could hold it open, and running it would fail.
     private CommandProvisioner Create(string script)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "The command is a bash script.");
         var path = Path.Combine(folder.FullName, "provision");
         using var writer = System.Diagnostics.Process.Start(
             "sh", ["-c", """printf '#!/usr/bin/env bash\n%s\n' "$1" > "$0" && chmod +x "$0" """, path, script]);

@@ -13,6 +13,7 @@ using ShardConsole.ControlPlane.Hosting.Standby;
 using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Election.Core;
 using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Startup;
 using ShardConsole.Unit.ControlPlane.Platform.Election;
 
 namespace ShardConsole.Unit.ControlPlane.Hosting.Standby;
@@ -44,7 +45,7 @@ public sealed class RequestRouterTests : IAsyncLifetime
     [Fact]
     public async Task A_forwarded_request_keeps_its_host_its_target_and_its_peer()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has a second loopback address.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux has a second loopback address.");
         using var other = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = FromSecondAddressAsync });
         other.DefaultRequestHeaders.Add("X-Forwarded-For", "203.0.113.7");
         other.DefaultRequestHeaders.Add("X-Forwarded-Proto", "https");
@@ -142,8 +143,11 @@ public sealed class RequestRouterTests : IAsyncLifetime
     public async Task Over_TLS_a_standby_accepts_only_the_published_certificate_and_the_callers_scheme_survives()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=console.example", key, HashAlgorithmName.SHA256)
+        using var ephemeral = new CertificateRequest("CN=console.example", key, HashAlgorithmName.SHA256)
             .CreateSelfSigned(time.GetUtcNow(), time.GetUtcNow().AddYears(100));
+
+        // Windows cannot serve TLS with an ephemeral key.
+        using var certificate = X509CertificateLoader.LoadPkcs12(ephemeral.Export(X509ContentType.Pkcs12), null);
         await using var secured = await TestInstance.StartAsync(certificate);
         await secured.ActivateAsync(term, Application);
 

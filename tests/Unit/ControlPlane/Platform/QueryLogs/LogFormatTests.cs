@@ -1,13 +1,14 @@
 using System.Text;
 using ShardConsole.ControlPlane.Platform.QueryLogs;
 using ShardConsole.ControlPlane.Platform.Tables;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Platform.QueryLogs;
 
 /// <summary>Logs as people and programs save them.</summary>
 public sealed class LogFormatTests
 {
-    private static readonly TimeZoneInfo Berlin = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+    private static readonly TimeZoneInfo Berlin = TestZone.Of("Europe/Berlin");
 
     [Theory]
     [InlineData("timestamp, key, op\n2026-03-14T06:00:00Z, /a, GET\n2026-03-14T12:00:00Z, \"/b\", SET\n")]

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.ControlPlane.Platform.Runtime;
 
@@ -11,7 +12,7 @@ public sealed class ComputeThreadsTests
     [Fact]
     public async Task They_are_nicer_than_who_starts_them_however_nice_that_is()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has a niceness for each thread.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux has a niceness for each thread.");
         var usual = Niceness();
         var (first, second) = await On(new ComputeThreads(1), () => (Niceness(), new ComputeThreads(1)));
 

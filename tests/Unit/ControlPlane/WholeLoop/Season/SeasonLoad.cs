@@ -1,3 +1,5 @@
+using ShardConsole.Unit.Support;
+
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Season;
 
 /// <summary>Berlin's working days: a daily wave, four tenants with an evening peak, a level for each day, and noise.</summary>
@@ -10,7 +12,7 @@ internal sealed class SeasonLoad(int seed)
     /// <summary>A Monday. The clocks change at the end of the eighth week.</summary>
     public static readonly DateTimeOffset Start = new(2026, 2, 2, 0, 0, 0, TimeSpan.Zero);
 
-    private static readonly TimeZoneInfo Local = TimeZoneInfo.FindSystemTimeZoneById(Zone);
+    private static readonly TimeZoneInfo Local = TestZone.Of(Zone);
 
     private readonly double[] weights = new Random(seed).GetItems([0.4, 0.7, 1, 1.3, 1.6], Segments);
 

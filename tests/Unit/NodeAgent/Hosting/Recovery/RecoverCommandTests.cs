@@ -78,7 +78,7 @@ public sealed class RecoverCommandTests : IDisposable
 
     private static (int? ExitCode, string Output) Run(params string[] arguments)
     {
-        using var output = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
         return (RecoverCommand.TryRun(["recover", .. arguments], output, output), output.ToString());
     }
 
@@ -91,7 +91,7 @@ public sealed class RecoverCommandTests : IDisposable
 
     private List<string> KeysIn(string name)
     {
-        using var dump = new StringWriter();
+        using var dump = new StringWriter { NewLine = "\n" };
         Assert.Equal(0, InspectionCommands.TryRun(["dump", Path.Combine(Target, name)], dump, dump));
         return [.. dump.ToString().Split('\n').Select(line => line.Split(' ')).Where(words => words[0] == "key").Select(words => words[2])];
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.NodeAgent.Platform.Primitives;
 
@@ -9,7 +10,7 @@ public sealed class SuspendAwareTimeTests
     [Fact]
     public void Timestamps_equal_the_kernels_uptime_which_counts_suspension()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs /proc/uptime.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Needs /proc/uptime.");
         var time = new SuspendAwareTime();
 
         var before = time.GetElapsedTime(0).TotalSeconds;

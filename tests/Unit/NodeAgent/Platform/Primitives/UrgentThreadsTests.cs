@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.NodeAgent.Platform.Primitives;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.NodeAgent.Platform.Primitives;
 
@@ -15,7 +16,7 @@ public sealed class UrgentThreadsTests
     [Fact]
     public void Threads_that_commit_take_the_core_at_once_while_it_is_urgent_and_only_then()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has such policies.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux has such policies.");
         using var end = new ManualResetEventSlim();
         var (writer, other) = (Start("store writer", end), Start("clients 0", end));
         Assert.True(ThreadScheduling.PutBehind(writer, Environment.ProcessId));
@@ -33,7 +34,7 @@ public sealed class UrgentThreadsTests
     [Fact]
     public void A_thread_that_is_put_behind_another_is_nicer_than_that_one_whatever_it_has()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has a priority for each thread.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux has a priority for each thread.");
         using var end = new ManualResetEventSlim();
         var (first, second) = (Start("first", end), Start("second", end));
         var own = Read(Environment.ProcessId, Nice);

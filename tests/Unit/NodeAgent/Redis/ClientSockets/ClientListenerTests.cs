@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
 using ShardConsole.NodeAgent.Redis.ClientSockets;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.NodeAgent.Redis.ClientSockets;
 
@@ -15,7 +16,7 @@ public sealed class ClientListenerTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "epoll is Linux's");
+        Assert.SkipUnless(HostSystem.IsLinux, "epoll is Linux's");
         listener = await transport.BindAsync(new ClientEndPoint(IPAddress.Loopback, 0), TestContext.Current.CancellationToken);
     }
 

@@ -4,6 +4,7 @@ using System.Text;
 using ShardConsole.NodeAgent.Redis.Clients;
 using ShardConsole.NodeAgent.Redis.ClientSockets;
 using ShardConsole.NodeAgent.Redis.Resp;
+using ShardConsole.Shared.Startup;
 using ShardConsole.Unit.NodeAgent.Redis.Clients;
 using ShardConsole.Unit.NodeAgent.Redis.Routing;
 
@@ -14,7 +15,7 @@ public sealed class ClientRepliesTests
     [Fact]
     public async Task A_client_that_reads_late_gets_small_copied_and_lent_replies_in_order()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "epoll is Linux's");
+        Assert.SkipUnless(HostSystem.IsLinux, "epoll is Linux's");
         var clock = TestClient.NewClock();
         var view = new FakeNodeView(nodes: 1, segmentCount: 64);
         view.Add(new FakeReplica(view.Map.Shards[0].Id, 64, clock) { Leader = view.Self }.Own(Enumerable.Range(0, 64)));

@@ -27,7 +27,8 @@ internal sealed class ReferenceServer : IDisposable
     /// <summary>Skips the test if there is no such server.</summary>
     public static async Task<ReferenceServer> StartAsync()
     {
-        var program = Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(path => Path.Combine(path, "redis-server"))
+        var program = Environment.GetEnvironmentVariable("PATH")!.Split(Path.PathSeparator)
+            .Select(path => Path.Combine(path, "redis-server"))
             .FirstOrDefault(path => File.Exists(path) && VersionOf(path).StartsWith("Redis server v=7.0.", StringComparison.Ordinal));
         Assert.SkipWhen(program is null, "This test needs redis-server 7.0 on the PATH.");
         var server = new ReferenceServer(program!);

@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.Unit.NodeAgent.State.Tables;
 
@@ -55,7 +56,7 @@ public sealed unsafe class NativeArenaTests
     public void Room_that_stays_free_for_a_whole_period_is_released_once_and_can_be_rented_again()
     {
         const int Size = 256 << 10;
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux releases the pages of a slab.");
+        Assert.SkipUnless(HostSystem.IsLinux, "Only Linux releases the pages of a slab.");
         var arena = new NativeArena(poison: true);
         var blocks = Enumerable.Range(0, 4).Select(_ => (nint)arena.Rent(Size, out var _)).ToArray();
         arena.Return((byte*)blocks[0], Size);

@@ -38,6 +38,14 @@ public sealed class PostgresTlsTests : IDisposable
         Assert.Contains(problem, Assert.Throws<StartupException>(() => Parse(query, variable)).Message);
 
     [Fact]
+    public void The_default_CA_file_of_Windows_counts_too()
+    {
+        File.WriteAllText(Path.Combine(home.CreateSubdirectory("postgresql").FullName, "root.crt"), "");
+
+        Assert.Equal(SslMode.VerifyCA, Parse("sslmode=require", "APPDATA=$HOME").SslMode);
+    }
+
+    [Fact]
     public void The_application_name_and_keepalives_apply()
     {
         var read = Parse("application_name=ops&fallback_application_name=x&keepalives=1&keepalives_idle=30&keepalives_interval=5", "");
