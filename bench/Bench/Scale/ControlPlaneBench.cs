@@ -13,6 +13,7 @@ internal static class ControlPlaneBench
 
     private static readonly string[] Ranges = ["24h", "7d"];
     private static readonly string[] Metrics = ["reads", "writes", "in", "out", "follower"];
+    private static readonly string[] Views = [.. Ranges.SelectMany(range => Metrics.Select(metric => $"range={range}&metric={metric}"))];
 
     /// <summary>The command.</summary>
     public static Command Create()
@@ -22,17 +23,20 @@ internal static class ControlPlaneBench
         var days = Given.Whole("--days", 2, "Days of history of the large cluster");
         var clock = Given.Whole("--clock", 1, "Speed of its clock; at 60, one forecast follows the other");
         var seconds = Given.Whole("--seconds", 20, "Seconds that it runs once all segments are trained");
+        var moves = Given.Whole("--moves", 10_000, "Recorded moves to compare its heatmaps with; 0 skips that", least: 0);
         var program = ProgramOption();
         var command = new Command("control-plane", "Memory, CPU, heatmaps and forecast state of a control plane.")
         {
-            only, segments, days, clock, seconds, program,
+            only, segments, days, clock, seconds, moves, program,
         };
         command.SetAction(async (given, _) =>
         {
             var path = given.GetValue(program)!;
             var empty = given.GetValue(only) is null or "empty" ? await EmptyAsync(path) : "";
             var large = given.GetValue(only) is null or "large"
-                ? await LargeAsync(path, given.GetValue(segments), given.GetValue(days), given.GetValue(clock), given.GetValue(seconds))
+                ? await LargeAsync(
+                    path, given.GetValue(segments), given.GetValue(days), given.GetValue(clock), given.GetValue(seconds),
+                    given.GetValue(moves))
                 : "";
             Console.WriteLine($"RESULT control-plane{empty}{large}");
         });
@@ -74,10 +78,20 @@ internal static class ControlPlaneBench
             + Invariant($" empty_peak_mb={memory:0} empty_state_mb={state:0.0}");
     }
 
-    private static async Task<string> LargeAsync(string program, int segments, int days, int clock, int seconds)
+    private static async Task<string> LargeAsync(string program, int segments, int days, int clock, int seconds, int moves)
     {
         string[] arguments = ["--fleet", "simulated", "--nodes", "100", "--segments", $"{segments}", "--clock", $"{clock}x"];
-        using var plane = new MeasuredPlane(program, Path.Combine(Peer.Folder, "large"), arguments, $"SHARDCONSOLE_Simulated__Days={days}");
+        MeasuredPlane Start(string data) => new(program, data, arguments, $"SHARDCONSOLE_Simulated__Days={days}");
+
+        Console.WriteLine($"100 simulated nodes, {segments} segments with load, {days} days of history, clock {clock}x");
+        var folder = Path.Combine(Peer.Folder, "large");
+        var costs = await CostsAsync(() => Start(folder), segments, seconds);
+        return moves == 0 ? costs : costs + await MovesComparison.RunAsync(folder, moves, Start, Views);
+    }
+
+    private static async Task<string> CostsAsync(Func<MeasuredPlane> start, int segments, int seconds)
+    {
+        using var plane = start();
         await plane.ForecastAsync();
         var first = plane.Age;
         await plane.TrainedAsync();
@@ -87,14 +101,13 @@ internal static class ControlPlaneBench
         // This one pays for compiling the code. The others are each the first request of their view, so nothing of them is cached.
         var compiling = await plane.HeatmapAsync("");
         var (cold, warm) = (new List<double>(), new List<double>());
-        foreach (var view in Ranges.SelectMany(range => Metrics.Select(metric => $"range={range}&metric={metric}")))
+        foreach (var view in Views)
         {
             cold.Add(await plane.HeatmapAsync(view));
             warm.Add(await plane.HeatmapAsync(view));
         }
 
         var (memory, peak) = plane.Process.Megabytes();
-        Console.WriteLine($"100 simulated nodes, {segments} segments with load, {days} days of history, clock {clock}x");
         Row("first forecast after", first, "s");
         Row("all segments trained after", trained, "s");
         Row($"CPU in the next {seconds} s", cores, "cores");

@@ -63,6 +63,13 @@ internal sealed class MeasuredPlane : IDisposable
         return Age - before;
     }
 
+    /// <summary>The moves that the heatmap of the last day marks.</summary>
+    public async Task<int> MarkedMovesAsync()
+    {
+        var frame = await http.GetFromJsonAsync<JsonElement>("heatmap?range=24h&rows=node");
+        return frame.GetProperty("marks").GetProperty("changes").EnumerateArray().Sum(mark => mark.GetProperty("segments").GetInt32());
+    }
+
     public void Dispose()
     {
         Process.Dispose();
