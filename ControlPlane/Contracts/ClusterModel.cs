@@ -203,7 +203,8 @@ internal sealed record LoadSeries(
 }
 
 /// <summary>Load per shard and time step, as a ratio of the threshold; NaN: no data. The past is under the map of its time.</summary>
-internal sealed record ShardStrips(IReadOnlyList<DateTimeOffset> Times, int FirstForecastColumn, IReadOnlyList<ShardId> Shards, IReadOnlyList<IReadOnlyList<double>> Rows)
+internal sealed record ShardStrips(
+    IReadOnlyList<DateTimeOffset> Times, int FirstForecastColumn, IReadOnlyList<ShardId> Shards, IReadOnlyList<IReadOnlyList<double>> Rows)
 {
     /// <summary>For each measured column, whether it shows load for which the shard map was not recorded and is assumed.</summary>
     public IReadOnlyList<bool> MapAssumed { get; init; } = [];

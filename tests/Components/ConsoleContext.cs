@@ -18,6 +18,7 @@ using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.Support;
@@ -67,6 +68,11 @@ public abstract class ConsoleContext : BunitContext
         Services.AddSingleton(p => MoveGuard ??
             new ControlPlane.Sharding.Approval.MoveGuard(Servers, p.GetRequiredService<IPlanDesk>(), p.GetRequiredService<AuditTrail>()));
         Services.AddSingleton<HeatmapSource>().AddSingleton<IMapHistory, FakeMaps>();
+        Services.AddSingleton(provider =>
+        {
+            var (real, summary) = (provider.GetRequiredService<TimeProvider>(), Cluster.Summary());
+            return new ModelClock(real, ModelClockAnchor.Fresh(real.GetUtcNow(), summary.ClockFactor) with { Model = summary.Now });
+        });
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();
         Services.AddScoped<Attention>();

@@ -284,7 +284,7 @@ function columnSums(context, frame, { plot, X, sums }) {
   context.textAlign = "right";
   const [factor, unit] = shownUnit(frame.marks);
   quantity(most * factor, unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 4 + 11 * i));
-  context.fillText("Total", plot.x - 6, sums.y + sums.h - 6);
+  context.fillText("Total", plot.x - 6, sums.y + sums.h - 4);
 }
 
 // `now` is the box of the label "now", if there is one.

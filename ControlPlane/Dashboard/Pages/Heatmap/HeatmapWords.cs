@@ -1,4 +1,3 @@
-using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Text;
@@ -12,9 +11,6 @@ public sealed partial class HeatmapPage
     private IReadOnlyList<HotSpotText> hotSpots = [];
 
     private ShardRow? Busiest => Shards.Where(s => double.IsFinite(s.Peak)).MaxBy(s => s.Peak / s.Threshold);
-
-    private static string Growth(HotSpotText hot) => !hot.IsCurrent && hot.Shard.Peak / hot.Shard.Now is >= 1.1 and < 1000 and var times
-        ? string.Create(CultureInfo.InvariantCulture, $" ({times:0.#}x current load)") : "";
 
     private IEnumerable<(string Title, string Text, string Tone, string Link)> Chips
     {
@@ -36,7 +32,7 @@ public sealed partial class HeatmapPage
 
             if (!any && Shards.Any(s => double.IsFinite(s.Peak)))
             {
-                yield return ("No hot shards", $"none is predicted to exceed its {Terms.Limit}", "ok", Urls.Fleet);
+                yield return ("No hot shards", "within the planning horizon", "ok", Urls.Fleet);
             }
 
             foreach (var chip in patterns.Select(PatternChip))

@@ -38,8 +38,11 @@ internal sealed class SummedGrid : IHeatmapGrid
 
     public float[][] Ahead(IReadOnlyList<float[]> columns) => owners.SumAhead(columns, Rows.Count, RowOf);
 
-    public IEnumerable<(int From, int To)> RowsOf(MapChange change) =>
-        [(RowOf(change.From, change.FromNode), RowOf(change.To, change.ToNode))];
+    public IEnumerable<(int From, int To)> RowsOf(MapChange change)
+    {
+        var (from, to) = (RowOf(change.From, change.FromNode), RowOf(change.To, change.ToNode));
+        return from == to ? [] : [(from, to)];
+    }
 
     private int KeyOf(ShardPlacement shard) => isByNode ? owners.NodeOf(shard) : shard.Id.Value;
 

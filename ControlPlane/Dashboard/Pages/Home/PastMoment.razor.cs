@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Home;
 
@@ -27,6 +28,9 @@ public sealed partial class PastMoment
 
     [Inject]
     private IHistoryReader Past { get; set; } = null!;
+
+    [Inject]
+    private ModelClock Clock { get; set; } = null!;
 
     [Inject]
     private AuditTrail Trail { get; set; } = null!;
@@ -98,6 +102,4 @@ public sealed partial class PastMoment
 
     // The audit is written in real time.
     private DateTimeOffset RealOf(DateTimeOffset model) => Queries.Summary() is var s ? Time.GetUtcNow() + ((model - s.Now) / s.ClockFactor) : default;
-
-    private DateTimeOffset ModelOf(DateTimeOffset real) => Queries.Summary() is var s ? s.Now + (s.ClockFactor * (real - Time.GetUtcNow())) : default;
 }

@@ -108,16 +108,19 @@ internal sealed record MapObservation(FleetState State, DateTimeOffset At, TimeS
     }
 
     // The map can show a new owner before the migration shows its commit, so running migrations count too.
-    private Dictionary<(SegmentId Segment, ShardId To), string> PlansOfMigrations(DateTimeOffset since)
+    private Dictionary<(SegmentId Segment, ShardId To), string?> PlansOfMigrations(DateTimeOffset since)
     {
-        var plans = new Dictionary<(SegmentId, ShardId), string>();
-        foreach (var migration in State.Migrations.Where(m => m.PlanHash.Length > 0))
+        var plans = new Dictionary<(SegmentId, ShardId), string?>();
+        var planOfMigration = new Dictionary<ulong, string?>();
+        foreach (var migration in State.Migrations)
         {
+            // A rollback has no plan of its own, and counts for the one whose move it undoes.
+            planOfMigration[migration.Id] = migration.Base == 0 ? migration.PlanHash : planOfMigration.GetValueOrDefault(migration.Base);
             var isJustDone = migration is { Phase: MigrationPhase.Done, Log: [.., var end] }
                 && ToModel(DateTimeOffset.FromUnixTimeMilliseconds(end.UnixMs)) >= since;
             if (isJustDone || !migration.Phase.IsEnded())
             {
-                plans[(migration.Segment, migration.To)] = migration.PlanHash;
+                plans[(migration.Segment, migration.To)] = planOfMigration[migration.Id];
             }
         }
 

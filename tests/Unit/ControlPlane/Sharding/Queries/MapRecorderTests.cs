@@ -115,6 +115,20 @@ public abstract class MapRecorderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_rollback_names_the_plan_whose_move_it_undoes()
+    {
+        var plan = PlanWorld.Of("hot", 0);
+        world.Fleet.Show(plan, 1, MigrationPhase.RollingBack);
+        var move = State.Migrations[0];
+        var back = move with { Id = move.Id + 1, Base = move.Id, PlanHash = $"rollback:{move.Id}", From = move.To, To = move.From };
+        await SeeAsync(0, State.Move(0, move.To));
+
+        await SeeAsync(1, State.Move(0, move.From) with { Migrations = [move, back with { Phase = MigrationPhase.CuttingOver }] });
+
+        Assert.Equal(plan.Hash, Assert.Single(Changes).Plan);
+    }
+
+    [Fact]
     public async Task A_slot_that_joins_a_segment_of_another_shard_is_a_move_and_follows_the_advice_that_names_it()
     {
         await SeeAsync(0, State);
