@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>What an event is to be.</summary>
@@ -35,7 +37,9 @@ internal sealed record EventOccurrence(DateTimeOffset At, double? Expected, doub
 /// <param name="Seen">Occurrences seen.</param>
 /// <param name="Due">Occurrences that the rule predicts for the same period.</param>
 /// <param name="State">"open", "accepted" or "dismissed".</param>
-internal sealed record EventProposalView(long Id, string Rule, double Minutes, string Scope, double Factor, int Seen, int Due, string State, DateTimeOffset FoundAt, string Zone = "UTC");
+internal sealed record EventProposalView(
+    long Id, string Rule, double Minutes, string Scope, double Factor, int Seen, int Due,
+    [property: AllowedValues("open", "accepted", "dismissed")] string State, DateTimeOffset FoundAt, string Zone = "UTC");
 
 /// <summary>The result of importing a file of events.</summary>
 /// <param name="Events">Events that were read, including those that the calendar already had.</param>

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>The keys with one hash tag or one prefix. A key can be in one group of each kind.</summary>
@@ -6,7 +8,9 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Millicores">Its current CPU load.</param>
 /// <param name="ShareOfLoad">Its share of the whole cluster's load, 0..1.</param>
 /// <param name="Bytes">Its memory.</param>
-internal sealed record KeyGroup(string Kind, string Name, double Millicores, double ShareOfLoad, long Keys, long Bytes)
+internal sealed record KeyGroup(
+    [property: AllowedValues(KeyGroup.Tag, KeyGroup.Prefix)] string Kind,
+    string Name, double Millicores, double ShareOfLoad, long Keys, long Bytes)
 {
     public const string Tag = "tag", Prefix = "prefix";
 

@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>A webhook, without its secret and its URL's path.</summary>
@@ -7,7 +9,8 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Waiting">Queued deliveries.</param>
 /// <param name="Last">The latest attempted delivery; null before the first.</param>
 internal sealed record WebhookView(
-    long Id, string Name, string Target, string Form, IReadOnlyList<string> Events, bool Enabled, string CreatedBy, DateTimeOffset CreatedAt, int Waiting, DeliveryView? Last);
+    long Id, string Name, string Target, [property: AllowedValues("json", "slack", "alertmanager", "pagerduty")] string Form,
+    IReadOnlyList<string> Events, bool Enabled, string CreatedBy, DateTimeOffset CreatedAt, int Waiting, DeliveryView? Last);
 
 /// <summary>One delivery. Times are real time.</summary>
 /// <param name="State">"waiting", "delivered" or "failed".</param>
@@ -15,7 +18,8 @@ internal sealed record WebhookView(
 /// <param name="Error">Why the last attempt failed; otherwise empty.</param>
 /// <param name="NextAt">Time of the next attempt; null if there is none.</param>
 internal sealed record DeliveryView(
-    long Id, string Event, string Title, string State, int Attempts, int Status, string Error, DateTimeOffset CreatedAt, DateTimeOffset? TriedAt, DateTimeOffset? NextAt);
+    long Id, string Event, string Title, [property: AllowedValues("waiting", "delivered", "failed")] string State,
+    int Attempts, int Status, string Error, DateTimeOffset CreatedAt, DateTimeOffset? TriedAt, DateTimeOffset? NextAt);
 
 /// <summary>Creates or updates a webhook. In an update, null fields are unchanged.</summary>
 /// <param name="RoutingKey">The integration key, for the form pagerduty. It is never returned.</param>

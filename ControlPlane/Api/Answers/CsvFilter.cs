@@ -10,6 +10,9 @@ internal sealed class CsvFilter(IOptions<JsonOptions> json) : IEndpointFilter
     /// <summary>Whether the caller asks for it.</summary>
     public static bool IsAskedFor(HttpRequest request) => HttpMethods.IsGet(request.Method) && string.Equals(request.Query["format"], "csv", StringComparison.OrdinalIgnoreCase);
 
+    /// <summary>Whether a response of this type can be written as CSV.</summary>
+    public static bool HasRows(Type response) => response.IsAssignableTo(typeof(IPage)) || ElementOf(response) is not null;
+
     /// <inheritdoc/>
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)
     {

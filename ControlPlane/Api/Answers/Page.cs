@@ -7,6 +7,7 @@ namespace ShardConsole.ControlPlane.Api.Answers;
 /// <param name="Total">Rows in the whole list; null if not counted.</param>
 /// <param name="Cursor">Pass it as ?cursor= to get the next page; null on the last page. It stays valid while rows are added.</param>
 internal sealed record Page<T>(IReadOnlyList<T> Items, long? Next, int? Total, string? Cursor = null) : IPage
+    where T : notnull
 {
     /// <summary>Why the cluster cannot provide this list; omitted if it can.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -65,6 +65,9 @@ internal static class UnknownFields
             }
         });
 
+    /// <summary>Whether a rule makes this field null on any kind of cluster.</summary>
+    public static bool CanBeNull(Type owner, string field) => Rules[owner].Any(rule => rule.Fields.Contains(field));
+
     private static void Replace(JsonTypeInfo type, string name, Func<object?, bool>? isUnknown)
     {
         var old = type.Properties.Single(p => p.Name == name);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Text;
 using System.Text.Json;
 using ShardConsole.ControlPlane.Administration.Audit;
@@ -63,7 +64,9 @@ internal static class AuditEndpoints
         return Results.Ok(new Page<AuditRow>([.. rows.Take(paging.Limit)], last, null, next));
     }
 
-    private static IResult Export(string? format, string? who, string? what, string? plan, string? from, string? to, string? text, bool? automatic, AuditTrail audit, CancellationToken cancellation)
+    private static IResult Export(
+        [AllowedValues("ndjson", "csv")] string? format, string? who, string? what, string? plan, string? from, string? to, string? text,
+        bool? automatic, AuditTrail audit, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var csv = string.Equals(format, "csv", StringComparison.OrdinalIgnoreCase);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Operations;
@@ -26,7 +27,9 @@ internal static class BacktestEndpoints
         backtest.MapDelete("", Cancel).RequireAuthorization(Roles.Operator).WithName("CancelBacktest").WithSummary("Cancel the running backtest").Produces<Outcome>().ProducesProblem(409);
     }
 
-    private static IResult Start(string? metric, int? days, int? every, HttpContext http, IBacktestDesk desk)
+    private static IResult Start(
+        [EnumDataType(typeof(LoadMetric)), DeniedValues("keys", "dataBytes", "followerCpu")] string? metric, int? days, int? every,
+        HttpContext http, IBacktestDesk desk)
     {
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
@@ -108,7 +109,7 @@ internal static class ClusterEndpoints
             : Refusals.NotFound($"Segment {number} has no load score: it does not exist or has not been measured yet.");
     }
 
-    private static async Task<IResult> SearchAsync(string? q, IClusterQueries queries, CancellationToken cancellation)
+    private static async Task<IResult> SearchAsync([Required] string? q, IClusterQueries queries, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var text = check.Text("q", q, 1, MaxSearch);

@@ -15,8 +15,10 @@ internal static class ConstraintEndpoints
     {
         var constraints = api.MapGroup("/constraints").WithTags("constraints");
         constraints.MapGet("", List).WithName("ListConstraints")
-            .WithSummary("List constraints in creation order").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<ConstraintRule>>();
-        constraints.MapGet("/{name}", Get).WithName("GetConstraint").WithSummary("Get a constraint").WithDescription(SettingsChange.TagNote).Produces<ConstraintRule>().ProducesProblem(404);
+            .WithSummary("List constraints in creation order").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<ConstraintRule>>()
+            .Produces(StatusCodes.Status304NotModified);
+        constraints.MapGet("/{name}", Get).WithName("GetConstraint").WithSummary("Get a constraint").WithDescription(SettingsChange.TagNote).Produces<ConstraintRule>().ProducesProblem(404)
+            .Produces(StatusCodes.Status304NotModified);
         constraints.MapPut("/{name}", PutAsync).RequireAuthorization(Roles.Operator).WithName("SaveConstraint")
             .WithSummary("Create or replace a constraint: pin segments, exclude nodes, or keep segments apart or together")
             .WithDescription("Applies immediately to new plans and what-if replays. A pending plan that violates it becomes stale. Running migrations continue. " + SettingsChange.MatchNote)

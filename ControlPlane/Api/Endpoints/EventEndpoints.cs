@@ -1,6 +1,7 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
+using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Platform.Tables;
@@ -28,7 +29,7 @@ internal static class EventEndpoints
         events.MapPost("/import", ImportAsync).RequireAuthorization(Roles.Operator).WithName("ImportEvents").WithSummary("Import the events of a file, all or none")
             .WithDescription("iCalendar, or CSV with name,scope,rule,minutes,factor,zone, as a multipart file or as the whole body. zone and factor apply to events that name none. "
                 + $"Events that the calendar already has are skipped. Recurrences that no rule expresses are added as single events for {EventImport.ExpandedDays} days.")
-            .Produces<EventImportView>().ProducesValidationProblem().ProducesProblem(409);
+            .Produces<EventImportView>().ProducesValidationProblem().ProducesProblem(409).WithMetadata(new FileUpload());
         events.MapPut("/{id:long}", ChangeAsync).RequireAuthorization(Roles.Operator).WithName("ChangeEvent").WithSummary("Replaces an event").WithDescription(Words)
             .Produces<Outcome>().ProducesValidationProblem().ProducesProblem(404);
         events.MapDelete("/{id:long}", async (long id, HttpContext http, IEventDesk desk, CancellationToken cancellation) => Answer(await desk.RemoveAsync(id, Caller.Of(http), cancellation)))

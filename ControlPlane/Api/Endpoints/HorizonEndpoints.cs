@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
@@ -18,7 +19,9 @@ internal static class HorizonEndpoints
                 + "seasons seen, rejected values (negative or infinite) and gaps, and lists detected cycles other than the day and the week. Null means not known yet.")
             .Produces<HorizonReport>().ProducesValidationProblem().ProducesProblem(StatusCodes.Status404NotFound);
 
-    private static async Task<IResult> HorizonsAsync(string? metric, string? scope, int? segment, IHorizonQueries horizons, IClusterQueries queries, CancellationToken cancellation)
+    private static async Task<IResult> HorizonsAsync(
+        [EnumDataType(typeof(LoadMetric))] string? metric, string? scope, int? segment, IHorizonQueries horizons,
+        IClusterQueries queries, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);

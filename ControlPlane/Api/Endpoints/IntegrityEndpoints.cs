@@ -18,9 +18,11 @@ internal static class IntegrityEndpoints
         var read = api.MapGroup("/integrity").WithTags("integrity");
         var change = api.MapGroup("/integrity").WithTags("integrity");
         read.MapGet("", (IIntegrityQueries queries) => queries.Integrity()).WithName("GetIntegrity")
-            .WithSummary("Get each shard's last and next consistency check, differences, repairs, orphans and map mismatches");
+            .WithSummary("Get each shard's last and next consistency check, differences, repairs, orphans and map mismatches")
+            .Produces<IntegrityView>().ProducesProblem(409);
         read.MapGet("/comparisons", List).WithName("ListComparisons").WithSummary("List finished consistency checks, newest first")
-            .WithDescription("shard: filter by shard. Returns up to 500 checks that this control plane has seen. " + Paging.Words).Produces<Page<ComparisonRow>>().ProducesValidationProblem();
+            .WithDescription("shard: filter by shard. Returns up to 500 checks that this control plane has seen. " + Paging.Words).Produces<Page<ComparisonRow>>().ProducesValidationProblem()
+            .ProducesProblem(409);
         change.MapPost("/comparisons", CompareAsync).RequireAuthorization(Roles.Operator).WithName("CompareReplicas").WithSummary("Start a consistency check of one shard or of all shards")
             .WithDescription("Data is read only where digests differ. The response's id lists the shards; GET /integrity shows when they have finished.")
             .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(404).ProducesProblem(503);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
@@ -25,7 +26,9 @@ internal static class KeyGroupEndpoints
             .WithDescription(Common).Produces<Page<HotSlot>>().ProducesValidationProblem();
     }
 
-    private static IResult ListGroups(string? kind, string? order, int? limit, string? cursor, HttpContext http, IClusterQueries queries)
+    private static IResult ListGroups(
+        [AllowedValues(KeyGroup.Tag, KeyGroup.Prefix)] string? kind, [EnumDataType(typeof(Order))] string? order, int? limit,
+        string? cursor, HttpContext http, IClusterQueries queries)
     {
         var check = new RequestCheck();
         if (kind is not (null or KeyGroup.Tag or KeyGroup.Prefix))
@@ -37,12 +40,14 @@ internal static class KeyGroupEndpoints
             report.Groups.Where(group => kind is null || group.Kind == kind).OrderByDescending(group => byMemory ? group.Bytes : 0));
     }
 
-    private static IResult ListSlots(string? order, int? limit, string? cursor, HttpContext http, IClusterQueries queries) =>
+    private static IResult ListSlots(
+        [EnumDataType(typeof(Order))] string? order, int? limit, string? cursor, HttpContext http, IClusterQueries queries) =>
         Paged(new RequestCheck(), order, limit, cursor, http, queries, (report, byMemory) => byMemory ? report.Largest : report.HotSlots);
 
     private static IResult Paged<T>(
         RequestCheck check, string? order, int? limit, string? cursor, HttpContext http, IClusterQueries queries,
         Func<KeyGroupReport, bool, IEnumerable<T>> rows)
+        where T : notnull
     {
         var byMemory = check.Word("order", order, Order.Load) == Order.Memory;
         var (paging, report) = (Paging.ReadByPlace(check, limit, cursor, null, DefaultRows, MaxRows), queries.KeyGroups());

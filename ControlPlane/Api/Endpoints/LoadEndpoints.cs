@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Answers;
@@ -53,8 +54,8 @@ internal static class LoadEndpoints
     internal sealed record ForecastMade(DateTimeOffset? MadeAt, long MergedTurns);
 
     private static async Task<IResult> LoadAsync(
-        string? metric, string? from, string? to, int? step, string? segments, IHistoryReader history, IClusterQueries queries, ApiOptions options,
-        CancellationToken cancellation)
+        [EnumDataType(typeof(LoadMetric))] string? metric, string? from, string? to, int? step, string? segments, IHistoryReader history,
+        IClusterQueries queries, ApiOptions options, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);
@@ -92,7 +93,8 @@ internal static class LoadEndpoints
             segments is null ? matrix.Values : [.. matrix.Values.Select(column => wanted.Select(s => column[s]).ToArray())]));
     }
 
-    private static IResult Forecast(string? metric, int? segment, IForecastReader forecasts)
+    private static IResult Forecast(
+        [EnumDataType(typeof(LoadMetric)), DeniedValues("keys", "dataBytes")] string? metric, int? segment, IForecastReader forecasts)
     {
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);
@@ -138,7 +140,9 @@ internal static class LoadEndpoints
     }
 
     private static async Task<IResult> QualityAsync(
-        string? metric, int? days, string? scope, int? limit, string? cursor, HttpContext http, IQualityReader quality, IClusterQueries queries, ApiOptions options, CancellationToken cancellation)
+        [EnumDataType(typeof(LoadMetric)), DeniedValues("keys", "dataBytes")] string? metric, int? days, string? scope, int? limit,
+        string? cursor, HttpContext http, IQualityReader quality, IClusterQueries queries, ApiOptions options,
+        CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var what = check.Word("metric", metric, LoadMetric.Cpu);

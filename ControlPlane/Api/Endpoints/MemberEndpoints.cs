@@ -22,11 +22,13 @@ internal static class MemberEndpoints
         var change = api.MapGroup("/members").WithTags("members").RequireAuthorization(Roles.Operator);
         read.MapGet("", List).WithName("ListMembers").WithSummary("List members with their state, gossip status, round-trip times and drain or fill progress")
             .WithDescription("Nodes that are known only through gossip come last, with the stage joining or left. " + Paging.Words).Produces<Page<MemberRow>>().ProducesValidationProblem();
-        read.MapGet("/join", (IMemberQueries queries) => queries.Join()).WithName("GetJoinHelp").WithSummary("Get the command that adds a node, and whether the control plane can start one itself");
+        read.MapGet("/join", (IMemberQueries queries) => queries.Join()).WithName("GetJoinHelp").WithSummary("Get the command that adds a node, and whether the control plane can start one itself")
+            .Produces<JoinHelp>().ProducesProblem(409);
         read.MapGet("/{id}", (string id, IMemberQueries queries) => queries.Member(id) is { } member ? Results.Ok(member) : NoMember(id)).WithName("GetMember")
             .WithSummary("Get a member by name or id").Produces<MemberRow>().ProducesProblem(404);
         read.MapGet("/{id}/fill", (string id, IMemberQueries queries) => queries.Member(id) is { } member ? Results.Ok(queries.FillPlan(member.Id)) : NoMember(id)).WithName("GetFillPlan")
-            .WithSummary("Preview the replicas and leaders that would fill a member to its fair share").Produces<MembershipPlan>().ProducesProblem(404);
+            .WithSummary("Preview the replicas and leaders that would fill a member to its fair share").Produces<MembershipPlan>().ProducesProblem(404)
+            .ProducesProblem(409);
         change.MapPost("", AddAsync).WithName("AddMember").WithSummary("Start another node in a local cluster")
             .WithDescription("The node joins automatically. Refused for remote clusters: use the command from GET /members/join.").Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409);
         change.MapPost("/{id}/drain", DrainAsync).WithName("DrainMember").WithSummary("Drain a member: move its replicas and leaders to other nodes, a few groups at a time")

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Mvc;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
@@ -27,7 +28,8 @@ internal static class MigrationEndpoints
         Action(MoveChange.Resume, "ResumeMigration", "resume", "Resume a paused migration");
         Action(MoveChange.Rollback, "RollBackMigration", "rollback", "Roll back a migration within its rollback window, keeping all writes; returns the id of the reverse migration");
         Action(MoveChange.Finish, "FinishMigration", "finish", "End the rollback window now and delete the source's copy");
-        read.MapGet("/limits", Limits).WithName("GetLimits").WithSummary("Get the cluster-wide migration limits").WithDescription("The response has an ETag.").Produces<MigrationLimits>();
+        read.MapGet("/limits", Limits).WithName("GetLimits").WithSummary("Get the cluster-wide migration limits").WithDescription("The response has an ETag.").Produces<MigrationLimits>()
+            .Produces(StatusCodes.Status304NotModified);
         change.MapPatch("/limits", SetLimitsAsync).WithName("SetLimits").WithSummary("Update migration limits; omitted fields are unchanged")
             .WithDescription("With If-Match, the request fails with 412 if the limits have changed.").Produces<MigrationLimits>().ProducesValidationProblem().ProducesProblem(503);
         read.MapGet("/halt", (IClusterQueries queries) => Now(queries.Summary())).WithName("GetHalt").WithSummary("Get whether rebalancing is paused, and by whom");
@@ -53,7 +55,9 @@ internal static class MigrationEndpoints
 
     private static HaltState Now(ClusterSummary summary) => new(summary.Halted, summary.HaltedBy);
 
-    private static IResult List(string? state, string? plan, string? find, int? offset, int? limit, string? cursor, HttpContext http, IClusterQueries queries, ApiOptions options)
+    private static IResult List(
+        [AllowedValues("running", "finished", "cancelled", "rolled-back", "failed", "all")] string? state, string? plan, string? find,
+        int? offset, int? limit, string? cursor, HttpContext http, IClusterQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, "migrations", limit, cursor, offset, options.PageRows, options.MaxPageRows);

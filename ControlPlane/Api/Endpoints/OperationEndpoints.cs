@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
 using ShardConsole.ControlPlane.Api.Operations;
@@ -25,7 +26,9 @@ internal static class OperationEndpoints
         change.MapPost("/{id}/cancel", CancelAsync).WithName("CancelOperation").WithSummary("Cancel a queued or running operation (for clients that cannot send DELETE)").Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
 
-    private static IResult List(string? kind, int? limit, string? cursor, HttpContext http, OperationDesk desk, ApiOptions options)
+    private static IResult List(
+        [AllowedValues("forecast", "plan", "what-if", "import", "drain", "replicas", "backtest")] string? kind, int? limit,
+        string? cursor, HttpContext http, OperationDesk desk, ApiOptions options)
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, Name, limit, cursor, null, options.PageRows, options.MaxPageRows);

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
@@ -37,7 +38,7 @@ internal static class PatternEndpoints
     /// <param name="Zone">The time zone.</param>
     /// <param name="Days">Days that were measured.</param>
     /// <param name="HourOfWeek">Mean requests per second, 168 values from Monday 00:00; null without data.</param>
-    /// <param name="Daily">Share of the variance that the hour of the day explains, 0..1; null with less than two days.</param>
+    /// <param name="Daily">Share of the variance within a day that the hour explains, 0..1; null with less than two days.</param>
     /// <param name="Weekly">Share that the day of the week explains beyond that; null with less than two weeks.</param>
     internal sealed record SeasonView(string Zone, double Days, IReadOnlyList<double> HourOfWeek, double Daily, double Weekly);
 
@@ -52,7 +53,9 @@ internal static class PatternEndpoints
         return Results.Ok(new SeasonView(found.Id, profile.Days, profile.HourOfWeek, profile.Daily, profile.Weekly));
     }
 
-    private static IResult Transitions(int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries, IHistoryReader history)
+    private static IResult Transitions(
+        [Required] int? segment, int? offset, int? limit, string? cursor, HttpContext http, IPatternQueries queries,
+        IHistoryReader history)
     {
         var check = new RequestCheck();
         if (segment is null)
@@ -64,6 +67,7 @@ internal static class PatternEndpoints
     }
 
     private static IResult Paged<T>(int? segment, int? offset, int? limit, string? cursor, HttpContext http, IHistoryReader history, Func<int?, IReadOnlyList<T>> read, string? unknown = null)
+        where T : notnull
     {
         var check = new RequestCheck();
         check.Number("segment", segment, 0, 0, Math.Max(0, history.SegmentCount - 1));

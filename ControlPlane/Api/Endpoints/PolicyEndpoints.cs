@@ -13,8 +13,10 @@ internal static class PolicyEndpoints
     public static void Map(RouteGroupBuilder api)
     {
         var policies = api.MapGroup("/policies").WithTags("policies");
-        policies.MapGet("", List).WithName("ListPolicies").WithSummary("List policies by name").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<AutoApplyPolicy>>();
-        policies.MapGet("/{name}", Get).WithName("GetPolicy").WithSummary("Get a policy").WithDescription(SettingsChange.TagNote).Produces<AutoApplyPolicy>().ProducesProblem(404);
+        policies.MapGet("", List).WithName("ListPolicies").WithSummary("List policies by name").WithDescription(SettingsChange.TagNote).Produces<IReadOnlyList<AutoApplyPolicy>>()
+            .Produces(StatusCodes.Status304NotModified);
+        policies.MapGet("/{name}", Get).WithName("GetPolicy").WithSummary("Get a policy").WithDescription(SettingsChange.TagNote).Produces<AutoApplyPolicy>().ProducesProblem(404)
+            .Produces(StatusCodes.Status304NotModified);
         policies.MapPut("/{name}", PutAsync).RequireAuthorization(Roles.Administrator).WithName("SavePolicy").WithSummary("Create or replace a policy")
             .WithDescription(SettingsChange.MatchNote).Produces<AutoApplyPolicy>().ProducesValidationProblem().ProducesProblem(409);
         policies.MapDelete("/{name}", DeleteAsync).RequireAuthorization(Roles.Administrator).WithName("RemovePolicy").WithSummary("Delete a policy")

@@ -1,6 +1,8 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
+using ShardConsole.ControlPlane.Api.OpenApi;
 using ShardConsole.ControlPlane.Api.Operations;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
@@ -28,7 +30,8 @@ internal static class QueryLogEndpoints
                 + "shift: auto (by whole weeks, if the log is outside the retained history), none or endNow. amplify, writeShare, spread (seconds): as for a replay. "
                 + "columns: in order, such as timestamp,-,key,op, or by name, such as timestamp=when,key=url. zone: IANA zone of timestamps without an offset (default UTC). "
                 + "timeFormat: auto, dayFirst, monthFirst, unix or spreadsheet. overMeasured: overwrite measured history.")
-            .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(413);
+            .Produces<Outcome>(StatusCodes.Status202Accepted).ProducesValidationProblem().ProducesProblem(409).ProducesProblem(413)
+            .WithMetadata(new FileUpload());
         logs.MapDelete("/{id:long}", CancelAsync).RequireAuthorization(Roles.Operator).WithName("CancelQueryLog").WithSummary("Cancel an import, or delete a completed import's history")
             .Produces<Outcome>().ProducesProblem(404).ProducesProblem(409);
     }
@@ -44,8 +47,9 @@ internal static class QueryLogEndpoints
         desk.List().FirstOrDefault(i => i.Id == id) is { } row ? Results.Ok(row) : Refusals.NotFound(string.Create(CultureInfo.InvariantCulture, $"There is no import {id}."));
 
     private static async Task<IResult> UploadAsync(
-        string? fileName, string? shift, int? amplify, double? writeShare, double? spread, bool? overMeasured, string? columns, string? zone, string? timeFormat,
-        HttpContext http, IImportDesk desk, CancellationToken cancellation)
+        string? fileName, [EnumDataType(typeof(ImportShift))] string? shift, int? amplify, double? writeShare, double? spread,
+        bool? overMeasured, string? columns, string? zone, [EnumDataType(typeof(TimeFormat))] string? timeFormat, HttpContext http,
+        IImportDesk desk, CancellationToken cancellation)
     {
         var check = new RequestCheck();
         var settings = new ImportSettings(check.Word("shift", shift, ImportShift.Auto), check.Number("amplify", amplify, 1, 1, 100_000), writeShare ?? 0, spread ?? 0, overMeasured ?? false, columns ?? "",

@@ -1,3 +1,4 @@
+using System.ComponentModel.DataAnnotations;
 using System.Globalization;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Callers;
@@ -101,7 +102,9 @@ internal static class ReplicaEndpoints
         return outcome.Done ? Results.Ok(outcome) : Refusals.Of(outcome);
     }
 
-    private static IResult List(string? state, string? node, int? offset, int? limit, string? cursor, HttpContext http, IMemberQueries queries, ApiOptions options)
+    private static IResult List(
+        [AllowedValues("running", "ended", "all")] string? state, string? node, int? offset, int? limit, string? cursor,
+        HttpContext http, IMemberQueries queries, ApiOptions options)
     {
         var check = new RequestCheck();
         var paging = Paging.Read(check, "replicas", limit, cursor, offset, options.PageRows, options.MaxPageRows);

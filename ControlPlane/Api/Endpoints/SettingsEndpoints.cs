@@ -18,7 +18,8 @@ internal static class SettingsEndpoints
         var settings = api.MapGroup("/settings").WithTags("settings");
         var change = settings.MapGroup("").RequireAuthorization(Roles.Administrator);
         settings.MapGet("", Get).WithName("GetSettings").WithSummary("Get the current settings with their ranges, defaults and descriptions")
-            .WithDescription("Includes windows and policies. The response has an ETag.").Produces<SettingsView>();
+            .WithDescription("Includes windows and policies. The response has an ETag.").Produces<SettingsView>()
+            .Produces(StatusCodes.Status304NotModified);
         settings.MapGet("/versions", async (int? limit, string? cursor, HttpContext http, ISettingsDesk desk, CancellationToken cancellation) =>
                 Paging.Rows("versions", await desk.VersionsAsync(cancellation), v => v.Version, _ => "", limit, cursor, http)).WithName("ListSettingsVersions")
             .WithSummary("List settings versions with their changes, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<SettingsVersion>>().ProducesValidationProblem();

@@ -17,7 +17,7 @@ internal sealed class BodyExamples : IDocumentFilter
         ["key"] = "cart:{eu-4471}:items", ["state"] = "proposed", ["url"] = "https://example.org/hook", ["address"] = "https://example.org/hook", ["detail"] = "12 moves, 2.1 GB", ["kind"] = "load", ["when"] = "trough",
         ["cursor"] = "MXxwbGFuc3w2Mzg", ["model"] = "combination", ["window"] = "night", ["title"] = "Segment 427", ["link"] = "/plans/7c1e", ["nodes"] = "n3", ["without"] = "n6", ["scopes"] = "plans", ["action"] = "Review plan 7c1e",
         ["kinds"] = "load", ["actions"] = "move", ["form"] = "json", ["events"] = "plan-proposed", ["forecastModel"] = "auto", ["plan"] = "7c1e94d0",
-        ["tags"] = "{tenant-3}", ["selector"] = "{job=\"valkey\"}", ["user"] = "ops-1", ["ca"] = "-----BEGIN CERTIFICATE-----…", ["headers"] = "X-Scope-OrgID: team-a",
+        ["keys"] = "cart:{eu-4471}:items", ["tags"] = "{tenant-3}", ["selector"] = "{job=\"valkey\"}", ["user"] = "ops-1", ["ca"] = "-----BEGIN CERTIFICATE-----…", ["headers"] = "X-Scope-OrgID: team-a",
         ["routingKey"] = "0123456789abcdef0123456789abcdef", ["file"] = "settings:\n  comfortZone: 0.7\n",
         ["token"] = "scj_6941c2d07c1e94d0…", ["command"] = "SHARDCONSOLE_JOIN_TOKEN=scj_6941c2d07c1e94d0… shardconsole node --name node-1 --bind ADDRESS --seed 10.0.0.1:7201",
     };
@@ -32,7 +32,7 @@ internal sealed class BodyExamples : IDocumentFilter
     /// <inheritdoc/>
     public void Apply(OpenApiDocument swaggerDoc, DocumentFilterContext context)
     {
-        var known = context.SchemaRepository.Schemas;
+        var known = swaggerDoc.Components!.Schemas!;
         foreach (var operation in swaggerDoc.Paths.Values.SelectMany(p => p.Operations?.Values ?? Enumerable.Empty<OpenApiOperation>()))
         {
             Fill(operation.RequestBody?.Content, known);
@@ -43,7 +43,7 @@ internal sealed class BodyExamples : IDocumentFilter
         }
     }
 
-    private static void Fill(IDictionary<string, IOpenApiMediaType>? content, Dictionary<string, IOpenApiSchema> known)
+    private static void Fill(IDictionary<string, IOpenApiMediaType>? content, IDictionary<string, IOpenApiSchema> known)
     {
         foreach (var media in (content ?? new Dictionary<string, IOpenApiMediaType>()).Where(c => c.Key.Contains("json", StringComparison.Ordinal)).Select(c => c.Value).OfType<OpenApiMediaType>())
         {
@@ -51,7 +51,7 @@ internal sealed class BodyExamples : IDocumentFilter
         }
     }
 
-    private static JsonNode? Of(string name, IOpenApiSchema schema, Dictionary<string, IOpenApiSchema> known, int depth)
+    private static JsonNode? Of(string name, IOpenApiSchema schema, IDictionary<string, IOpenApiSchema> known, int depth)
     {
         // A reference finds its schema by itself only when the document is done.
         schema = schema is OpenApiSchemaReference { Reference.Id: { } id } && known.TryGetValue(id, out var named) ? named : schema;
@@ -86,7 +86,7 @@ internal sealed class BodyExamples : IDocumentFilter
     {
         "date-time" => "2026-11-19T04:05:00Z",
         "date" => "2026-11-19",
-        "time" => "04:00:00",
+        "time-local" => "04:00:00",
         "date-span" or "duration" => "00:04:00",
         _ => Texts.GetValueOrDefault(name, "text"),
     };

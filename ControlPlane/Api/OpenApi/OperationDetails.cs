@@ -29,14 +29,22 @@ internal sealed class OperationDetails : IOperationFilter
         else
         {
             Add(operation, StatusCodes.Status401Unauthorized);
-            Add(operation, StatusCodes.Status403Forbidden);
         }
 
         Add(operation, StatusCodes.Status400BadRequest);
+        Add(operation, StatusCodes.Status403Forbidden);
         Add(operation, StatusCodes.Status429TooManyRequests);
+        Add(operation, StatusCodes.Status500InternalServerError);
+        Add(operation, StatusCodes.Status503ServiceUnavailable);
+        if (!HttpMethods.IsGet(context.ApiDescription.HttpMethod ?? ""))
+        {
+            // Any change can be refused, and a standby instance can lose the response to one that it forwarded.
+            Add(operation, StatusCodes.Status409Conflict);
+            Add(operation, StatusCodes.Status502BadGateway);
+        }
+
         if (HttpMethods.IsPost(context.ApiDescription.HttpMethod ?? "") && metadata.OfType<IdempotentAttribute>().Any())
         {
-            Add(operation, StatusCodes.Status409Conflict);
             Add(operation, StatusCodes.Status422UnprocessableEntity);
         }
 
@@ -48,14 +56,9 @@ internal sealed class OperationDetails : IOperationFilter
 
         foreach (var example in metadata.OfType<AnswerExample>())
         {
-            if (operation.Responses["200"] is OpenApiResponse answer)
-            {
-                var isJson = example.MediaType == "application/json";
-                (answer.Content ??= new Dictionary<string, IOpenApiMediaType>())[example.MediaType] = new OpenApiMediaType
-                {
-                    Schema = new OpenApiSchema { Type = isJson ? JsonSchemaType.Object : JsonSchemaType.String }, Example = isJson ? JsonNode.Parse(example.Text) : example.Text,
-                };
-            }
+            var answer = (OpenApiResponse)operation.Responses["200"];
+            answer.Content ??= new Dictionary<string, IOpenApiMediaType>();
+            answer.Content[example.MediaType] = new OpenApiMediaType { Example = example.Text };
         }
 
         if (operation.Parameters?.Any(p => p.Name == MatchCheck.Header) == true)
@@ -73,7 +76,11 @@ internal sealed class OperationDetails : IOperationFilter
             if (int.TryParse(status, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= 400 && response is OpenApiResponse problem)
             {
                 problem.Description = Refusals.TitleOf(number);
-                problem.Content = new Dictionary<string, IOpenApiMediaType> { ["application/problem+json"] = new OpenApiMediaType { Example = ExampleOf(number) } };
+                var schema = context.SchemaGenerator.GenerateSchema(typeof(Problem), context.SchemaRepository);
+                problem.Content = new Dictionary<string, IOpenApiMediaType>
+                {
+                    ["application/problem+json"] = new OpenApiMediaType { Schema = schema, Example = ExampleOf(number) },
+                };
             }
         }
 
@@ -95,7 +102,7 @@ internal sealed class OperationDetails : IOperationFilter
         var code = status switch
         {
             400 => "invalid", 401 => "no-key", 403 => "forbidden", 404 => "not-found", 409 => "conflict", 412 => "changed", 413 => "too-large", 415 => "media-type", 422 => "key-reused", 429 => "rate",
-            503 => "unavailable", _ => "refused",
+            500 => "internal", 502 => "unknown", 503 => "unavailable", _ => "refused",
         };
         return new JsonObject
         {

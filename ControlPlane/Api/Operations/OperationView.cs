@@ -1,3 +1,5 @@
+using System.ComponentModel.DataAnnotations;
+
 namespace ShardConsole.ControlPlane.Api.Operations;
 
 /// <summary>The state of an operation.</summary>
@@ -29,7 +31,8 @@ internal enum OperationState
 /// <param name="Result">Path of the result; null until it is available.</param>
 /// <param name="At">When it was requested: model time for replays and backtests, otherwise real time.</param>
 internal sealed record OperationView(
-    string Id, string Kind, string Title, OperationState State, double? Progress, string? Code, string Detail, string? Result, string By, DateTimeOffset At)
+    string Id, [property: AllowedValues("forecast", "plan", "what-if", "import", "drain", "replicas", "backtest")] string Kind,
+    string Title, OperationState State, double? Progress, string? Code, string Detail, string? Result, string By, DateTimeOffset At)
 {
     /// <summary>Whether it has ended.</summary>
     public bool Ended => State > OperationState.Running;

@@ -47,6 +47,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
 
     /// <summary>The page of a list that is at hand, in its own order, for what <see cref="ReadByPlace"/> has read.</summary>
     public Page<T> ByPlace<T>(IReadOnlyList<T> all, HttpContext http)
+        where T : notnull
     {
         var items = all.Skip(Offset).Take(IsWhole(http) ? all.Count : Limit).ToList();
         var (next, more) = (Offset + items.Count, Offset + items.Count < all.Count && items.Count > 0);
@@ -57,6 +58,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
 
     /// <summary>The page of a list that is at hand, the largest order first.</summary>
     public Page<T> Of<T>(string list, IEnumerable<T> all, Func<T, long> order, Func<T, string> key, HttpContext http)
+        where T : notnull
     {
         var sorted = all.OrderByDescending(order).ThenBy(key, StringComparer.Ordinal).ToList();
         var first = After is { } after ? sorted.TakeWhile(r => order(r) > after.Order || (order(r) == after.Order && string.CompareOrdinal(key(r), after.Key) <= 0)).Count() : Offset;
@@ -69,6 +71,7 @@ internal readonly record struct Paging(int Limit, int Offset, PagePlace? After)
 
     /// <summary>The same for lists whose answers have been plain arrays: all rows where neither limit nor cursor is given, else the rows of a page, and its cursor in the headers.</summary>
     public static IResult Rows<T>(string list, IEnumerable<T> all, Func<T, long> order, Func<T, string> key, int? limit, string? cursor, HttpContext http)
+        where T : notnull
     {
         if (limit is null && cursor is null)
         {

@@ -33,18 +33,18 @@ internal static class SessionEndpoints
         routes.MapPost("/session/end", SignOutFormAsync).ExcludeFromDescription().DisableAntiforgery();
         routes.MapPost("/password-reset", ResetFormAsync).AllowAnonymous().ExcludeFromDescription().DisableAntiforgery();
         var api = routes.MapGroup("/api/v1").WithTags("session");
-        api.MapPost("/password-reset", ResetAsync).AllowAnonymous().WithSummary("Set a new password with a reset code; ends the user's sessions")
+        api.MapPost("/password-reset", ResetAsync).AllowAnonymous().WithName("ResetPassword").WithSummary("Set a new password with a reset code; ends the user's sessions")
             .Produces(StatusCodes.Status204NoContent).ProducesValidationProblem().ProducesProblem(403);
-        api.MapPost("/setup", SetupAsync).AllowAnonymous().WithSummary("Create the first administrator with the setup code, and sign in")
+        api.MapPost("/setup", SetupAsync).AllowAnonymous().WithName("SetUp").WithSummary("Create the first administrator with the setup code, and sign in")
             .Produces<SessionView>().ProducesValidationProblem().ProducesProblem(403).ProducesProblem(409);
-        api.MapPost("/session", SignInAsync).AllowAnonymous().WithSummary("Sign in; the response sets the session cookie")
+        api.MapPost("/session", SignInAsync).AllowAnonymous().WithName("SignIn").WithSummary("Sign in; the response sets the session cookie")
             .Produces<SessionView>().ProducesValidationProblem().ProducesProblem(401).ProducesProblem(403);
-        api.MapDelete("/session", (Delegate)SignOutAsync).AllowAnonymous().WithSummary("Sign out").Produces(StatusCodes.Status204NoContent);
+        api.MapDelete("/session", (Delegate)SignOutAsync).AllowAnonymous().WithName("SignOut").WithSummary("Sign out").Produces(StatusCodes.Status204NoContent);
         var all = routes.MapGroup("/api/v1/sessions").WithTags("sessions").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilterFactory(QueryFilter.Of);
         all.MapGet("", async (int? limit, string? cursor, HttpContext http, SessionStore sessions, CancellationToken cancellation) =>
                 Paging.Rows("sessions", await sessions.ListAsync(cancellation), s => s.Id, _ => "", limit, cursor, http))
-            .WithSummary("List active sessions, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<OpenSession>>().ProducesValidationProblem();
-        all.MapDelete("/{id:long}", EndAsync).WithSummary("End a session; its open pages close within ten seconds").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
+            .WithName("ListSessions").WithSummary("List active sessions, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<OpenSession>>().ProducesValidationProblem();
+        all.MapDelete("/{id:long}", EndAsync).WithName("EndSession").WithSummary("End a session; its open pages close within ten seconds").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
     }
 
     private static async Task<IResult> SetupFormAsync(HttpContext http, IAntiforgery antiforgery, Enrolment enrolment)

@@ -29,9 +29,9 @@ internal static class TokenEndpoints
         var api = routes.MapGroup("/api/v1/tokens").WithTags("tokens").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilterFactory(QueryFilter.Of).AddEndpointFilter<RouteGroupBuilder, BodyFilter>().WithMetadata(new IdempotentAttribute());
         api.MapGet("", async (int? limit, string? cursor, HttpContext http, ApiKeyStore keys, CancellationToken cancellation) =>
                 Paging.Rows("tokens", await keys.ListAsync(cancellation), k => k.Id, _ => "", limit, cursor, http))
-            .WithSummary("List API keys without their secrets, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<ApiKey>>().ProducesValidationProblem();
-        api.MapPost("", CreateAsync).WithSummary("Create an API key; its secret is returned only once").WithDescription("A key that is created with another key expires no later than that key.").Produces<MadeKey>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
-        api.MapDelete("/{id:long}", RevokeAsync).WithSummary("Revoke an API key immediately").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
+            .WithName("ListTokens").WithSummary("List API keys without their secrets, newest first").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<ApiKey>>().ProducesValidationProblem();
+        api.MapPost("", CreateAsync).WithName("CreateToken").WithSummary("Create an API key; its secret is returned only once").WithDescription("A key that is created with another key expires no later than that key.").Produces<MadeKey>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
+        api.MapDelete("/{id:long}", RevokeAsync).WithName("RevokeToken").WithSummary("Revoke an API key immediately").Produces(StatusCodes.Status204NoContent).ProducesProblem(404);
     }
 
     private static async Task<IResult> CreateAsync(

@@ -40,13 +40,13 @@ internal static class UserEndpoints
         var api = routes.MapGroup("/api/v1/users").WithTags("users").RequireAuthorization(Roles.Administrator).AddEndpointFilter<RouteGroupBuilder, CsvFilter>().AddEndpointFilter<RouteGroupBuilder, IdempotencyFilter>().AddEndpointFilterFactory(QueryFilter.Of).WithMetadata(new IdempotentAttribute());
         api.MapGet("", async (int? limit, string? cursor, HttpContext http, UserStore users, CancellationToken cancellation) =>
                 Paging.Rows("users", (await users.ListAsync(cancellation)).Select(View), u => -u.Id, _ => "", limit, cursor, http))
-            .WithSummary("List users").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<UserView>>().ProducesValidationProblem();
-        api.MapPost("", AddAsync).WithSummary("Create a user").Produces<UserView>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
-        api.MapPatch("/{id:long}", ChangeAsync).WithSummary("Change a user's role, password or disabled state; ends the user's sessions")
+            .WithName("ListUsers").WithSummary("List users").WithDescription(Paging.ArrayWords).Produces<IReadOnlyList<UserView>>().ProducesValidationProblem();
+        api.MapPost("", AddAsync).WithName("AddUser").WithSummary("Create a user").Produces<UserView>(StatusCodes.Status201Created).ProducesValidationProblem().ProducesProblem(409);
+        api.MapPatch("/{id:long}", ChangeAsync).WithName("ChangeUser").WithSummary("Change a user's role, password or disabled state; ends the user's sessions")
             .Produces<UserView>().ProducesValidationProblem().ProducesProblem(404).ProducesProblem(409);
-        api.MapPost("/{id:long}/password-reset", MakeResetAsync).WithSummary("Create a one-time password reset link; it is returned only once")
+        api.MapPost("/{id:long}/password-reset", MakeResetAsync).WithName("CreatePasswordReset").WithSummary("Create a one-time password reset link; it is returned only once")
             .Produces<ResetLink>(StatusCodes.Status201Created).ProducesProblem(404).ProducesProblem(409).WithMetadata(new SecretAnswerAttribute());
-        api.MapDelete("/{id:long}", RemoveAsync).WithSummary("Delete a user with their API keys and sessions").Produces(StatusCodes.Status204NoContent).ProducesProblem(404).ProducesProblem(409);
+        api.MapDelete("/{id:long}", RemoveAsync).WithName("RemoveUser").WithSummary("Delete a user with their API keys and sessions").Produces(StatusCodes.Status204NoContent).ProducesProblem(404).ProducesProblem(409);
     }
 
     private static UserView View(User user) =>

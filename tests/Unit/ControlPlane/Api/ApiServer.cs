@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 using ShardConsole.ControlPlane.Fleets.Agents;
@@ -28,9 +29,12 @@ using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 
 namespace ShardConsole.Unit.ControlPlane.Api;
 
-/// <summary>REST as the host puts it together, without a socket, with a key for each role.</summary>
+/// <summary>REST as the host puts it together, without a socket, with a key for each role. Every response is checked against the OpenAPI document.</summary>
 public sealed class ApiServer : IAsyncLifetime
 {
+    private static ApiContract? contract;
+    private static object? contractLock;
+
     private readonly Dictionary<string, string> secrets = [];
     private WebApplication? app;
     private int made;
@@ -99,7 +103,7 @@ public sealed class ApiServer : IAsyncLifetime
         });
         builder.Services.AddSingleton<IClusterDirectory, FakeDirectory>().AddSingleton(p => Configuration.ConfigApplierTests.DeskOf(
             World, new WebhookVault(p.GetRequiredService<Microsoft.AspNetCore.DataProtection.IDataProtectionProvider>())));
-        builder.Services.AddSingleton<HeatmapSource>().AddSingleton(World.Database.Folder);
+        builder.Services.AddSingleton<HeatmapSource>().AddSingleton<IMapHistory, FakeMaps>().AddSingleton(World.Database.Folder);
         builder.Services.AddApi(Options);
         app = builder.Build();
         PathBase.Use(app, Prefix);
@@ -134,14 +138,18 @@ public sealed class ApiServer : IAsyncLifetime
         World.Dispose();
     }
 
+    /// <summary>The OpenAPI document is the same for all servers, so it is generated once.</summary>
+    internal ApiContract Contract => LazyInitializer.EnsureInitialized(ref contract, ref contractLock, () => new ApiContract(app!.Services));
+
     /// <summary>All endpoints that are mapped.</summary>
     internal IReadOnlyList<Microsoft.AspNetCore.Http.Endpoint> Endpoints => app!.Services.GetRequiredService<Microsoft.AspNetCore.Routing.EndpointDataSource>().Endpoints;
 
     /// <summary>The server's handler, for clients of other kinds.</summary>
-    internal HttpMessageHandler Handler => app!.GetTestServer().CreateHandler();
+    internal HttpMessageHandler Handler => Contract.Checking(app!.GetTestServer().CreateHandler(), Prefix);
 
     /// <summary>The same for clients at another address.</summary>
-    internal HttpMessageHandler HandlerFrom(System.Net.IPAddress address) => app!.GetTestServer().CreateHandler(http => http.Connection.RemoteIpAddress = address);
+    internal HttpMessageHandler HandlerFrom(System.Net.IPAddress address) =>
+        Contract.Checking(app!.GetTestServer().CreateHandler(http => http.Connection.RemoteIpAddress = address), Prefix);
 
     /// <summary>Sends a request that no client of this process would send.</summary>
     internal Task<Microsoft.AspNetCore.Http.HttpContext> SendAsync(Action<Microsoft.AspNetCore.Http.HttpContext> request) => app!.GetTestServer().SendAsync(request);
@@ -176,7 +184,7 @@ public sealed class ApiServer : IAsyncLifetime
     /// <summary>An answer that is no JSON, as a viewer gets it.</summary>
     internal async Task<(string? MediaType, string Text)> SendTextAsync(string path)
     {
-        using var client = app!.GetTestClient();
+        using var client = new HttpClient(Handler) { BaseAddress = app!.GetTestServer().BaseAddress };
         client.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", secrets[Roles.Viewer]);
         using var response = await client.GetAsync(new Uri(path, UriKind.Relative));
         return (response.Content.Headers.ContentType?.MediaType, await response.Content.ReadAsStringAsync());
@@ -194,7 +202,7 @@ public sealed class ApiServer : IAsyncLifetime
             request.Headers.TryAddWithoutValidation(name, value);
         }
 
-        using var client = app!.GetTestClient();
+        using var client = new HttpClient(Handler) { BaseAddress = app!.GetTestServer().BaseAddress };
         using var response = await client.SendAsync(request);
         var text = await response.Content.ReadAsStringAsync();
         return new Answer(

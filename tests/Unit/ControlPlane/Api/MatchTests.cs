@@ -32,7 +32,7 @@ public sealed partial class MatchTests(ApiServer server) : IClassFixture<ApiServ
     [Fact]
     public async Task Each_change_takes_If_Match_and_documents_it_or_refuses_it()
     {
-        var document = (await server.SendAsync("GET", "/swagger/v1/swagger.json", Roles.Viewer)).Body;
+        var document = server.Contract.Document;
         var taking = new List<string>();
         foreach (var path in document.GetProperty("paths").EnumerateObject())
         {

@@ -93,7 +93,7 @@ public sealed class PagingTests(ApiServer server) : IClassFixture<ApiServer>
     public async Task Each_list_that_answers_a_cursor_takes_it()
     {
         await FillAsync();
-        var document = (await server.SendAsync("GET", "/swagger/v1/swagger.json", Roles.Viewer)).Body;
+        var document = server.Contract.Document;
         var schemas = document.GetProperty("components").GetProperty("schemas");
         var lists = document.GetProperty("paths").EnumerateObject().Where(p => p.Value.TryGetProperty("get", out var get) && get.GetProperty("responses").GetProperty("200").TryGetProperty("content", out var content)
             && content.TryGetProperty("application/json", out var json) && json.GetProperty("schema").TryGetProperty("$ref", out var name)
