@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.AspNetCore.SignalR;
 using Microsoft.Extensions.Options;
 using ShardConsole.ControlPlane.Contracts;
@@ -24,7 +25,7 @@ internal sealed partial class ClusterFeed(
 
     // Due from the beginning: what has changed before anybody listened here is in the first push.
     private readonly SemaphoreSlim due = new(1, 1);
-    private readonly ChangeTracker<ClusterSummary> seenSummary = new(json.Value.PayloadSerializerOptions, WithoutClock);
+    private readonly ChangeTracker<ClusterSummary> seenSummary = new(json.Value.PayloadSerializerOptions, WithoutNoise);
     private readonly ChangeTracker<MigrationRow> seenMigrations = new(json.Value.PayloadSerializerOptions, WithoutClock);
     private readonly ChangeTracker<PlanSummary> seenPlans = new(json.Value.PayloadSerializerOptions, WithoutEstimates);
     private long sequence;
@@ -107,13 +108,18 @@ internal sealed partial class ClusterFeed(
         }
     }
 
-    private static ClusterSummary WithoutClock(ClusterSummary summary) => summary with { Now = default };
+    // The last digits of the latency differ with every report.
+    private static ClusterSummary WithoutNoise(ClusterSummary summary) => summary with
+    {
+        Now = default,
+        ClientP99Ms = double.Parse(summary.ClientP99Ms.ToString("G2", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture),
+    };
 
     // A migration without a log reports the present as its start.
     private static MigrationRow WithoutClock(MigrationRow row) =>
         row with { StartedAt = default, GossipAgeSeconds = row.GossipAgeSeconds is null ? null : 0 };
 
-    // These are recomputed from the latest load every two seconds, while the plan itself stays the same.
+    // These are recomputed from the latest load all the time, while the plan itself stays the same.
     private static PlanSummary WithoutEstimates(PlanSummary plan) => plan with
     {
         ReassessedAt = null,
@@ -123,6 +129,7 @@ internal sealed partial class ClusterFeed(
         MinutesOverAfter = 0,
         PeakAfter = null,
         HotSpots = [],
+        Came = null,
     };
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Pushing an update to the hub failed; the next update will include it")]

@@ -46,10 +46,15 @@ public sealed class ClusterFeedTests : IDisposable
     }
 
     [Fact]
-    public async Task A_summary_is_sent_for_a_changed_alert_but_not_for_the_time()
+    public async Task A_summary_is_sent_for_a_changed_alert_but_not_for_the_time_or_noise()
     {
         var (seconds, alert) = (0, "Disk full");
-        shape = summary => summary with { Now = summary.Now.AddSeconds(++seconds), Alerts = [new FleetAlert(alert, "")] };
+        shape = summary => summary with
+        {
+            Now = summary.Now.AddSeconds(++seconds),
+            ClientP99Ms = 3.2 + (seconds * 0.011),
+            Alerts = [new FleetAlert(alert, "")],
+        };
 
         Assert.Equal(["changed 1", "summary"], await PushAsync());
         Assert.Equal(["changed 2"], await PushAsync());
@@ -57,6 +62,8 @@ public sealed class ClusterFeedTests : IDisposable
         Assert.Equal(["changed 3", "summary"], await PushAsync());
         alert = "Disk full";
         Assert.Equal(["changed 4", "summary"], await PushAsync());
+        seconds = 20;
+        Assert.Equal(["changed 5", "summary"], await PushAsync());
     }
 
     [Fact]
