@@ -59,6 +59,24 @@ public sealed class OpenApiSchemaTests(ApiServer server) : IClassFixture<ApiServ
         Assert.Empty(schemas.SelectMany(schema => List(schema, "required")));
     }
 
+    [Theory]
+    [InlineData("constraints", "ConstraintRuleInput", """{"name":"a","kind":"Pin","segments":[1]}""")]
+    [InlineData("windows", "WindowRuleInput", """{"name":"a","from":"01:00:00","to":"02:00:00"}""")]
+    [InlineData("policies", "AutoApplyPolicyInput", """{"name":"a","maxMoves":1,"maxBytes":1000000}""")]
+    [InlineData("servers", "ServerRuleInput", """{"name":"a:1","cpuMillicores":500}""")]
+    public async Task A_null_in_a_rule_of_the_settings_is_accepted_or_refused(string list, string type, string valid)
+    {
+        foreach (var field in Contract.Component(type).GetProperty("properties").EnumerateObject())
+        {
+            var rule = JsonNode.Parse(valid)!;
+            rule[field.Name] = null;
+
+            var answer = await server.SendAsync("PUT", "/api/v1/settings", Roles.Administrator, $$"""{"{{list}}":[{{rule}}]}""");
+
+            Assert.True(answer.Status is 200 or 400, $"{rule}: {answer.Status}");
+        }
+    }
+
     [Fact]
     public void A_type_with_its_own_converter_is_not_described_by_its_properties()
     {
