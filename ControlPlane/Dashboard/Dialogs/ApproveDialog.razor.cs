@@ -112,7 +112,7 @@ public sealed partial class ApproveDialog : IDisposable
             }
 
             var outcome = await Plans.ApproveAsync(plan!.Summary.Id, plan.Etag, at, By, comment.Trim(), CancellationToken.None);
-            changed = outcome.Code is "changed" or "conflict" or "stale" && !(isRetiming && outcome.Code == "conflict");
+            changed = outcome.Code is "changed" or "stale" || (outcome.Code == "conflict" && !isRetiming);
             return outcome.Done ? null : outcome.Detail;
         });
         if (done)

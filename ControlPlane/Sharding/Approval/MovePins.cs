@@ -17,7 +17,8 @@ internal sealed class MovePins(PlanStore plans, SettingsStore settings)
     public static SettingsValues With(SettingsValues values, string plan, IReadOnlyList<Move> moved)
     {
         var others = values.Constraints.Where(rule => rule.Name != NameOf(plan));
-        var pin = new ConstraintRule(NameOf(plan), ConstraintKind.Pin, true, [.. moved.Select(m => (int)m.Segment.Value)], [], "manual move");
+        var pin = new ConstraintRule(
+            NameOf(plan), ConstraintKind.Pin, true, [.. moved.Select(m => (int)m.Segment.Value)], [], "manual move");
         return values with { Constraints = moved.Count == 0 ? [.. others] : [.. others, pin] };
     }
 
@@ -35,11 +36,11 @@ internal sealed class MovePins(PlanStore plans, SettingsStore settings)
             var moved = plan.Moves.Where(row => MoveOutcome.HasMoved(row.Outcome)).Select(row => plan.Plan.Moves[row.Number - 1]).ToList();
             if (moved.Count > 0)
             {
-                var by = plan.Log[0].By;
+                var (by, reason) = (plan.Log[0].By, $"pins what plan {plan.Id[..4]} moved");
                 var saved = await settings.ChangeAsync(
-                    current => (With(current.Values, plan.Id, moved), null), by, $"pins what plan {plan.Id[..4]} moved", null, cancellation);
-                var note = saved.Done ? $"pinned by the constraint “{NameOf(plan.Id)}”" : $"could not be pinned: {saved.Detail}";
-                await plans.NoteAsync(plan.Id, now, by, $"what has moved {(saved.Done ? "is " : "")}{note}", cancellation, "plan-pin");
+                    current => (With(current.Values, plan.Id, moved), null), by, reason, null, cancellation);
+                var note = saved.Done ? $"is pinned by the constraint “{NameOf(plan.Id)}”" : $"could not be pinned: {saved.Detail}";
+                await plans.NoteAsync(plan.Id, now, by, $"what has moved {note}", cancellation, "plan-pin");
             }
 
             await plans.UpdateFindingsAsync(plan.Id, findings => findings with { IsPinPending = false }, null, cancellation);

@@ -59,7 +59,8 @@ internal sealed class PlanCheck(
         var reserved = plan.Plan.Kind is PlanKinds.Manual or PlanKinds.Membership ? [] : await inputs.ReservationsAsync(cancellation);
         List<string> failures =
         [
-            .. PlanPreconditionCheck.Failures(plan.Plan, state.Map, alive, peaks, underWay, begun, [.. inputs.ConstraintsOf(null), .. reserved])
+            .. PlanPreconditionCheck.Failures(
+                    plan.Plan, state.Map, alive, peaks, underWay, begun, [.. inputs.ConstraintsOf(null), .. reserved])
                 .Select(f => Named(f, state)),
             .. board is not null && plan.Plan.Kind is not (PlanKinds.Membership or PlanKinds.Manual)
                 ? PlanPreconditionCheck.WithoutRoom(plan.Plan, board, begun) : [],

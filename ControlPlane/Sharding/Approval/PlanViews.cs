@@ -39,7 +39,7 @@ internal static class PlanViews
             Held = plan.Held ?? (wait is { IsHold: true } ? wait.Detail : null),
             Wait = wait,
             MovesCancelled = plan.Moves.Count(plan.IsCancelled),
-            DecidedBy = plan.Log.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
+            DecidedBy = plan.Decisions.LastOrDefault(l => l.State is PlanState.Proposed or PlanState.Approved or PlanState.Scheduled or PlanState.Rejected) is { State: not PlanState.Proposed } decided ? decided.By : null,
             RequestedBy = plan.RequestedBy,
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,

@@ -14,13 +14,22 @@ internal sealed record StoredPlan(
     /// <summary>Begins the name under which a policy approves plans.</summary>
     public const string PolicyPrefix = "policy ";
 
+    /// <summary>The name under which the rollout writes to a plan's history.</summary>
+    public const string RolloutActor = "rollout";
+
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
     public bool IsManual => Plan.Kind == PlanKinds.Manual;
 
+    /// <summary>Its history without the rollout's entries. A hold repeats the plan's state, but decides nothing.</summary>
+    public IEnumerable<PlanLogEntry> Decisions => Log.Where(entry => entry.By != RolloutActor);
+
+    /// <summary>The entry that last set its start; null if it was never approved.</summary>
+    public PlanLogEntry? Approval => Decisions.LastOrDefault(entry => entry.State is PlanState.Approved or PlanState.Scheduled);
+
     /// <summary>The user who approved or scheduled it; null if a policy or a resize did, or if it was not approved.</summary>
     public string? ApprovedByPerson =>
-        Findings.PartOf is null && Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By is { } by
+        Findings.PartOf is null && Approval?.By is { } by
         && !by.StartsWith(PolicyPrefix, StringComparison.Ordinal) ? by : null;
 
     /// <summary>What policies decide by.</summary>
@@ -84,8 +93,7 @@ internal sealed record StoredPlan(
             return planned;
         }
 
-        var decision = Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled);
-        if (decision is not { State: PlanState.Scheduled } scheduled)
+        if (Approval is not { State: PlanState.Scheduled } scheduled)
         {
             return null;
         }

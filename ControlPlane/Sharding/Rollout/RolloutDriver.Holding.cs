@@ -44,9 +44,16 @@ internal sealed partial class RolloutDriver
         }
 
         // Before it begins a lost node makes the plan stale, which the preconditions see; once it runs, it waits for the node. One that has left is not waited for: others have its part.
-        if (plan.State == PlanState.Running && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
+        // A manual plan waits before its start too, since no planner would replace it.
+        if ((plan.State == PlanState.Running || plan.IsManual)
+            && plan.Plan.Preconditions.MembersUsed.Select(state.Find).FirstOrDefault(n => n is { IsServing: false }) is { } lost)
         {
             return new(PlanWaitKind.NodeDown, $"node {lost.Member.Name} is down");
+        }
+
+        if (check.AwaitsMeasurement(plan))
+        {
+            return new(PlanWaitKind.NotMeasured, "the size of its data or the target's free memory has not been reported yet");
         }
 
         // Steering copies nothing, and is what helps slow clients soonest.

@@ -23,7 +23,7 @@ internal sealed partial class RolloutDriver(
     LeaseTerm? term = null) : BackgroundService
 {
     /// <summary>Name under which the rollout acts.</summary>
-    public const string By = "rollout";
+    public const string By = StoredPlan.RolloutActor;
 
     private readonly AdviceTracker advice = new(plans);
     private readonly RollbackTracker rollbacks = new(plans);
@@ -200,7 +200,7 @@ internal sealed partial class RolloutDriver(
         }
     }
 
-    private static string ApproverOf(StoredPlan plan) => plan.Log.LastOrDefault(l => l.State is PlanState.Approved or PlanState.Scheduled)?.By ?? By;
+    private static string ApproverOf(StoredPlan plan) => plan.Approval?.By ?? By;
 
     /// <summary>Notes the phase; true while the move is under way.</summary>
     private async Task<bool> FollowAsync(StoredPlan plan, PlanMoveRow row, MigrationStatus migration, CancellationToken cancellation)
@@ -354,7 +354,7 @@ internal sealed partial class RolloutDriver(
         var tally = ended.Tally();
         var reason = bad.Count > 0 ? $"{tally}: move {bad[0].Number} {bad[0].Outcome}{why}"
             : spared.Count > 0 ? $"{tally}: move {spared[0].Number} {spared[0].Outcome}"
-            : ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
+            : ended.Moves.Count > 1 && ended.Plan.Transfers.IsEmpty && ended.Plan.Replacements.IsEmpty ? $"all {ended.Moves.Count} moves done" : $"{Words.Actions(ended.Plan)} done";
         await plans.ChangeAsync(ended, ended.FinalState(), clock.GetUtcNow(), By, reason, null, cancellation);
     }
 

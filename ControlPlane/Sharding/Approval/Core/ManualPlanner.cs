@@ -70,7 +70,8 @@ internal sealed class ManualPlanner(ManualFacts facts, MoveSelection selection, 
         var others = map.Shards.Select(shard => shard.Id).Except(selected.Select(map.OwnerOf)).ToList();
         if (others.Count == 0)
         {
-            return (null, new Outcome("no-target", "Every shard holds a part of the selection. Name a target, select less, or add a node."));
+            return (null, new Outcome(
+                "no-target", "Every shard holds a part of the selection. Name a target, select less, or add a node."));
         }
 
         return To(others, [.. selected]);

@@ -79,7 +79,7 @@ internal sealed class ManualRules(ManualFacts facts)
 
         if (facts.Input.LeadersStay && PlanSlots.LastSlots(plan, cluster).FirstOrDefault() is { } last)
         {
-            return new Outcome("unsafe", $"The move is refused: {last}.");
+            return new Outcome("unsafe", $"{Show.Sentence(last)}.");
         }
 
         var risk = plan.Moves.Select(move => move.From).Distinct()

@@ -32,8 +32,8 @@ internal sealed class CommandRun(ApiServer server)
 
     public async Task<CommandResult> RunAsync(params string[] arguments)
     {
-        using var output = new StringWriter();
-        using var error = new StringWriter();
+        using var output = new StringWriter { NewLine = "\n" };
+        using var error = new StringWriter { NewLine = "\n" };
         var variables = new Dictionary<string, string?> { ["SHARDCONSOLE_KEY"] = Key, ["SHARDCONSOLE_URL"] = Url };
         var host = new CommandHost(output, error, variables.GetValueOrDefault, new SkippingTime(new(BetweenPolls)))
         {

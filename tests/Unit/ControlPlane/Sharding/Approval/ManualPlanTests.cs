@@ -17,14 +17,14 @@ public sealed class ManualPlanTests : HotShardCase
     {
         await World.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", true, 100, long.MaxValue, 0, 0)] });
         await MeasureAsync(World);
-        await ForecastAsync(_ => peak);
-        var (one, other) = (await MoveAsync(0), await MoveAsync(6));
+        await ForecastAsync(step => step == 12 ? peak : 10);
+        var (one, other) = (await MoveAsync(0), await MoveAsync(2));
 
         await World.Job().TurnAsync(default);
 
         var open = await World.Plans.InAsync(PlanStates.Open, default);
         Assert.Equal([PlanState.Proposed, PlanState.Proposed], [(await FindAsync(one.Id)).State, (await FindAsync(other.Id)).State]);
-        Assert.Equal(peak > 10 ? [2, 4] : [], open.Where(p => !p.IsManual).SelectMany(p => p.Plan.Moves).Select(m => (int)m.Segment.Value));
+        Assert.Equal(peak > 10 ? [4, 6] : [], open.Where(p => !p.IsManual).SelectMany(p => p.Plan.Moves).Select(m => (int)m.Segment.Value));
         Assert.Equal("no policy approves a manual plan", AutoApply.Decide(World.Settings.Now.Values, one.Facts, Now).Verdict);
     }
 
@@ -65,16 +65,33 @@ public sealed class ManualPlanTests : HotShardCase
     public async Task After_a_restart_it_waits_for_the_sizes_and_starts_only_if_the_data_still_fits(long keys, bool fits)
     {
         await MeasureAsync(World);
-        var plan = await ScheduleAsync(TimeSpan.FromMinutes(1), 0);
-        using var restarted = new PlanWorld(database: World.Database);
+        var plan = await MoveAsync(0);
+        using var restarted = new PlanWorld();
+        await restarted.Plans.ProposeAsync(plan.Plan, plan.Findings, "ann", default);
+        await restarted.Plans.ChangeAsync(plan, PlanState.Scheduled, Now, "ann", "", Now.AddMinutes(1), default);
         restarted.Real.Advance(TimeSpan.FromMinutes(1));
         await RollOutAsync(restarted);
-        Assert.Contains("not been reported", (await FindAsync(plan.Id)).Held, StringComparison.Ordinal);
+        Assert.Contains("not been reported", (await restarted.FindAsync(plan.Plan)).Held, StringComparison.Ordinal);
 
         await MeasureAsync(restarted, keys);
         await RollOutAsync(restarted);
 
-        Assert.Equal(fits ? (PlanState.Running, 1) : (PlanState.Stale, 0), ((await FindAsync(plan.Id)).State, restarted.Fleet.Started.Count));
+        var state = (await restarted.FindAsync(plan.Plan)).State;
+        Assert.Equal(fits ? (PlanState.Running, 1) : (PlanState.Stale, 0), (state, restarted.Fleet.Started.Count));
+    }
+
+    [Fact]
+    public async Task It_waits_for_a_node_that_is_down_and_keeps_its_approver()
+    {
+        await MeasureAsync(World);
+        var (plan, healthy) = (await ScheduleAsync(TimeSpan.Zero, 0), World.Fleet.State);
+        World.Fleet.State = healthy with { Nodes = [healthy.Nodes[0], healthy.Nodes[1] with { Health = NodeHealth.Dead }] };
+        await RollOutAsync(World);
+
+        World.Fleet.State = healthy;
+        await RollOutAsync(World);
+
+        Assert.Equal(("ann", "ann"), (Assert.Single(World.Fleet.Started).By, (await DetailAsync(plan.Id)).Summary.DecidedBy));
     }
 
     [Fact]
@@ -108,7 +125,8 @@ public sealed class ManualPlanTests : HotShardCase
     {
         await MeasureAsync(World);
         var whole = (await World.Desk.MoveAsync(new() { Segments = [0, 2], Pin = true, Reason = "noisy" }, "ann", default)).Outcome.Id!;
-        Assert.EndsWith("(noisy)", (await World.Audit.ListAsync(new AuditFilter(What: "plan-proposed"), 0, 9, default)).Single().Detail);
+        var audit = await World.Audit.ListAsync(new AuditFilter(What: "plan-proposed"), 0, 9, default);
+        Assert.EndsWith("(noisy)", audit.Single().Detail, StringComparison.Ordinal);
         var part = await FindAsync((await World.Desk.EditAsync(whole, null, [1], [], "ann", "", default)).Id!);
         await World.Job().PollAsync(default);
         Assert.Empty(World.Settings.Now.Values.Constraints);
