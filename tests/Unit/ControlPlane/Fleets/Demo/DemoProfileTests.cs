@@ -33,8 +33,8 @@ public sealed class DemoProfileTests
             return Enumerable.Range(0, 1024).GroupBy(i => owners[i]).Max(g => g.Sum(i => rates[i])) * cost;
         }
 
-        Assert.True(Hottest(TestClock.Start.AddHours(5)) > DemoOptions.DefaultThresholdMillicores);
-        Assert.True(Hottest(TestClock.Start) < DemoOptions.DefaultThresholdMillicores / 2);
+        Assert.True(Hottest(TestClock.Start.AddHours(5)) > 25);
+        Assert.True(Hottest(TestClock.Start) < 25 / 2);
     }
 
     [Fact]
