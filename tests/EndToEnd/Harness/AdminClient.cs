@@ -68,8 +68,8 @@ internal sealed class AdminClient : IDisposable
         return newest;
     }
 
-    public Task<MetaAnswer> StartAsync(string plan, int move, SegmentId segment, ShardId from, ShardId to) => ChangeAsync(
-        HttpMethod.Post, AdminRoutes.Migrations, new StartMigration(plan, move, segment, from, to, "test", "end-to-end test"));
+    public Task<MetaAnswer> StartAsync(string plan, int move, SegmentId segment, ShardId from, ShardId to, TargetLimits? limits = null) => ChangeAsync(
+        HttpMethod.Post, AdminRoutes.Migrations, new StartMigration(plan, move, segment, from, to, "test", "end-to-end test") { Limits = limits });
 
     public Task<MetaAnswer> ChangeAsync(ulong migration, string verb) =>
         ChangeAsync(HttpMethod.Post, AdminRoutes.Change(migration, verb), Once());
