@@ -14,6 +14,7 @@ public sealed class PlantedBugTests
     public static TheoryData<string> Bugs => [.. PlantedBug.All.Select(b => b.Bug.ToString())];
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Bugs))]
     public void A_planted_bug_is_found_within_a_thousand_seeds_by_the_promise_that_it_breaks(string name)
     {

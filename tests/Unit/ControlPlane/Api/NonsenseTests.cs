@@ -13,6 +13,7 @@ public sealed class NonsenseTests
     private static readonly string[] Bodies = ["\"nonsense\"", "[]", "{", "null", "[[[[[]]]]]", UnknownField];
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Nonsense_is_refused_by_a_documented_problem_that_names_the_field()
     {
         await using var server = new ApiServer { Options = new ApiOptions { AnonymousBurst = 100_000, RequestBurst = 100_000 } };

@@ -6,18 +6,19 @@ using ShardConsole.Unit.ControlPlane.Sharding.Approval;
 namespace ShardConsole.Unit.ControlPlane.Api;
 
 /// <summary>REST for a cluster with the capabilities of Valkey and Redis.</summary>
-public sealed class ServerClusterTests : IAsyncLifetime
+public sealed class ServerClusterTests : IClassFixture<ServerClusterTests.Host>
 {
     private const string Reason = """{"reason":"test"}""";
 
-    private readonly FakeServers servers = new();
+    private readonly FakeServers servers;
     private readonly ApiServer server;
 
-    public ServerClusterTests() => server = new ApiServer { Servers = servers };
-
-    public ValueTask InitializeAsync() => server.InitializeAsync();
-
-    public ValueTask DisposeAsync() => server.DisposeAsync();
+    public ServerClusterTests(Host host)
+    {
+        (server, servers) = (host.Server, host.Server.Servers!);
+        (servers.State, servers.Captured) = (FleetState.Unknown, new FakeServers().Captured);
+        servers.Windows.Clear();
+    }
 
     [Fact]
     public async Task The_cluster_reports_its_capabilities_limits_and_alerts()
@@ -147,4 +148,13 @@ public sealed class ServerClusterTests : IAsyncLifetime
     private async Task<JsonElement> GetAsync(string path) => (await server.SendAsync("GET", "/api/v1" + path, Roles.Viewer)).Body;
 
     private Task<Answer> MonitorAsync(string json) => server.SendAsync("POST", "/api/v1/patterns/monitor", json: json);
+
+    public sealed class Host : IAsyncLifetime
+    {
+        public ApiServer Server { get; } = new() { Servers = new() };
+
+        public ValueTask InitializeAsync() => Server.InitializeAsync();
+
+        public ValueTask DisposeAsync() => Server.DisposeAsync();
+    }
 }

@@ -20,6 +20,7 @@ public sealed class ReplayCommandTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Where_no_node_answers_its_address_is_told_and_nothing_for_programmers()
     {
         var log = Path.GetTempFileName();

@@ -15,7 +15,7 @@ public sealed class IrregularHistoryTests
 
     [Theory]
     [InlineData(10)]
-    [InlineData(21)]
+    [InlineData(21, Traits = ["Tier", "Slow"])]
     public async Task The_load_score_has_a_daily_peak_whatever_disturbed_its_history(int days)
     {
         var outcomes = await IrregularRun.RunAsync(
@@ -26,6 +26,7 @@ public sealed class IrregularHistoryTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(8, 7)]
     [InlineData(15, 7)]
     [InlineData(15, 1)]
@@ -43,6 +44,7 @@ public sealed class IrregularHistoryTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_days_ahead_have_the_level_that_the_next_hours_have()
     {
         var report = await ReportAsync(21, at => Evening(at) * (at >= Noon.AddDays(-4) ? 1 : 0.5));
@@ -53,6 +55,7 @@ public sealed class IrregularHistoryTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Tomorrow_needs_at_least_what_its_hours_need()
     {
         // A morning peak that began three days ago, of which the same weekdays know nothing.
@@ -83,6 +86,7 @@ public sealed class IrregularHistoryTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_break_that_is_declared_afterwards_is_unlearnt_and_learnt_again_when_it_is_removed()
     {
         await using var loop = await StartAsync(21, at => at >= Noon.AddDays(-9) ? 900 : Evening(at));

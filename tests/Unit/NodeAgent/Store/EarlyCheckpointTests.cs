@@ -72,6 +72,7 @@ public sealed class EarlyCheckpointTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(8, 2000)]
     [InlineData(128, 100_000)]
     public void A_crash_in_the_middle_loses_nothing_and_neither_does_one_after_the_log_was_moved(int pagesAtOnce, int entryBytes)

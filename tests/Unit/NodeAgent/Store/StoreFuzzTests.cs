@@ -19,6 +19,7 @@ public sealed class StoreFuzzTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(false, false, 150)]
     [InlineData(true, false, 150)]
     [InlineData(false, true, 20)]

@@ -37,6 +37,7 @@ public sealed class PlacementRingTests
 
     /// <summary>For any cluster of 2 to 64 shards: the n-th shard takes at most 1/n + 5 % of the segments, and no shard is above 1.1 times the mean.</summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Whatever_the_shards_the_nth_moves_at_most_its_share_and_a_twentieth_and_none_is_over_its_bound()
     {
         var random = new Random(20_260);

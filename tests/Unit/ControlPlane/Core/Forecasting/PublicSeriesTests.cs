@@ -13,6 +13,7 @@ public sealed class PublicSeriesTests
     private static readonly (string Set, int Series)[] Sample = [("web5m", 3), ("kpi5m", 3), ("pool5m", 4), ("calls5m", 1)];
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void The_combination_is_better_than_repeating_yesterday_in_the_next_hour()
     {
         var missing = Sample.Select(s => s.Set + ".csv.gz").Where(f => !File.Exists(Path.Combine(Data, f))).ToArray();

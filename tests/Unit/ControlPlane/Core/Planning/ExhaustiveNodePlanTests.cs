@@ -16,6 +16,7 @@ public sealed class ExhaustiveNodePlanTests
     private const double FollowerRatio = 0.3;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Nearly_every_overload_that_some_placement_ends_is_ended()
     {
         var worse = new List<string>();

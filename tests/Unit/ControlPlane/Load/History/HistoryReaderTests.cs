@@ -76,6 +76,7 @@ public sealed class HistoryReaderTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Columns_finer_than_what_is_kept_take_the_load_of_the_frame_around_them()
     {
         await store.StartAsync(64, 300, default);

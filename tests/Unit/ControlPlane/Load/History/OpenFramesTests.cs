@@ -7,6 +7,7 @@ namespace ShardConsole.Unit.ControlPlane.Load.History;
 public sealed class OpenFramesTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public void What_cannot_be_written_for_long_is_given_up_from_the_finest_and_oldest_on()
     {
         var frames = new OpenFrames(1, HistoryTier.TenSeconds);

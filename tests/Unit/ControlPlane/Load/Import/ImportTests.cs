@@ -141,6 +141,7 @@ public sealed class ImportTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Of_a_sparse_log_only_as_much_is_written_as_is_kept()
     {
         var outcome = await ImportAsync(

@@ -116,6 +116,7 @@ public sealed class EventForecastTests : IDisposable
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(0, "all")]
     [InlineData(5000, "segments 0")]
     public async Task What_came_on_one_date_of_three_months_is_proposed_for_the_fleet_or_where_that_does_not_show_it_for_the_segment(double besideIt, string scope)

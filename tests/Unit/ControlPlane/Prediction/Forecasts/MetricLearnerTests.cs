@@ -109,6 +109,7 @@ public sealed class MetricLearnerTests : IDisposable
         LoadMetric.Cpu, history, new ForecastOptions(), streams, new ForecastStateFile(folder.Folder, NullLogger<ForecastStateFile>.Instance), time ?? real, TimeSpan.Zero);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_daily_peak_that_saturates_its_node_is_learned_as_its_demand()
     {
         await history.StartAsync(Segments, reportSeconds: 300, default);

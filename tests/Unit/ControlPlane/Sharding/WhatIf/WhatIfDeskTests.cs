@@ -17,6 +17,7 @@ public sealed class WhatIfDeskTests : IDisposable
     public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3, ForecastMinutes = 240, MaxSeries = 32 });
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_replay_compares_its_policies_on_the_same_history()
     {
         var run = await DoneAsync(new WhatIfChange { Days = 1, Foresight = true, Traffic = 0.5 });
@@ -32,6 +33,7 @@ public sealed class WhatIfDeskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Twice_the_traffic_is_twice_the_demand()
     {
         var once = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.1 });
@@ -50,6 +52,7 @@ public sealed class WhatIfDeskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Nothing_moves_in_a_freeze_or_to_a_node_that_is_being_emptied()
     {
         // Shard 1 owns all but eight segments, and carries more than the threshold.

@@ -40,6 +40,7 @@ internal sealed class ScalingLoop : IAsyncDisposable
     private readonly FakeTimeProvider time;
     private readonly HostSettings settings;
     private readonly DataFolder folder;
+    private List<FrameRow> untrained = [];
     private long sequence;
 
     private ScalingLoop(ScalingSetup setup)
@@ -88,8 +89,8 @@ internal sealed class ScalingLoop : IAsyncDisposable
         var loop = new ScalingLoop(setup);
         _ = loop.folder.Bind(loop.Fleet.Genesis.ClusterId, loop.Fleet.Genesis.SegmentCount);
         await loop.OpenAsync();
-        await loop.Plane.Get<HistoryStore>().WriteSourceAsync(
-            SimulatedHistory.Of(setup.Rates, setup.Start.AddDays(-setup.HistoryDays), setup.Start, hasFollowers: false), default);
+        loop.untrained = SimulatedHistory.Of(setup.Rates, setup.Start.AddDays(-setup.HistoryDays), setup.Start, hasFollowers: false);
+        await loop.Plane.Get<HistoryStore>().WriteSourceAsync(loop.untrained, default);
         AutoApplyPolicy all = new("all", Enabled: true, MaxMoves: 1024, MaxBytes: long.MaxValue, MinConfidence: 0, MinGainMinutes: 0);
         await loop.ChangeAsync(values => values with { Policies = [all] });
         return loop;
@@ -110,6 +111,8 @@ internal sealed class ScalingLoop : IAsyncDisposable
     /// <param name="isDone">Ends the run early. It is asked once a minute.</param>
     public async Task RunAsync(TimeSpan length, Func<bool>? isDone = null)
     {
+        await TrainedModels.InstallAsync(untrained, Plane.Get<HistoryStore>(), settings.Forecasting, folder, Now);
+        untrained = [];
         for (var end = Now + length; Now < end && isDone?.Invoke() != true;)
         {
             var (start, rates) = (Now, setup.Rates(Now.AddSeconds(ReportSeconds / 2)));

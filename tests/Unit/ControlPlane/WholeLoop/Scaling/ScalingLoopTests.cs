@@ -13,6 +13,7 @@ public sealed class ScalingLoopTests
     private static readonly DateTimeOffset Midnight = new(2026, 3, 4, 0, 0, 0, TimeSpan.Zero);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Primaries_carry_load_before_a_daily_peak_and_are_stopped_after_it()
     {
         await using var loop = await StartAsync(11, 3, Noon);
@@ -27,6 +28,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_restart_after_every_step_leaves_no_second_server_and_no_orphan()
     {
         await using var loop = await StartAsync(11, 0, _ => 900);
@@ -43,6 +45,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_surprise_adds_primaries_and_nothing_is_removed_without_a_forecast()
     {
         await using var loop = await StartAsync(11, 0, at => at >= Midnight.AddHours(11.1) && at < Midnight.AddHours(11.75) ? 2800 : 900);
@@ -56,6 +59,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Noise_around_the_limit_of_a_size_resizes_nothing()
     {
         await using var loop = await StartAsync(
@@ -67,6 +71,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_unreliable_forecast_allows_only_a_scale_in_with_much_headroom()
     {
         // The last 14 hours swing far outside the intervals of the quiet days before them.
@@ -84,6 +89,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_surge_cancels_a_drain()
     {
         var surgeAt = DateTimeOffset.MaxValue;
@@ -114,6 +120,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Memory_keeps_an_idle_cluster_at_its_size()
     {
         await using var loop = await ScalingLoop.StartAsync(new(Midnight, 2, 5, _ => Spread(300)) { Gigabytes = 50 });
@@ -135,6 +142,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_maximum_stops_growth_and_the_report_says_so()
     {
         await using var loop = await StartAsync(11.5, 3, Noon);
@@ -159,6 +167,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Without_a_policy_a_scale_out_waits_for_a_person_and_then_for_its_start()
     {
         await using var loop = await StartAsync(11, 3, Noon);
@@ -180,6 +189,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_halt_holds_a_resize()
     {
         await using var loop = await StartAsync(11, 0, _ => 900);
@@ -210,6 +220,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_report_covers_the_next_day_and_as_many_days_as_the_history()
     {
         double Growing(DateTimeOffset at) => Noon(at) * 0.4 * Math.Exp(0.02 * (at - Midnight).TotalDays);
@@ -235,6 +246,7 @@ public sealed class ScalingLoopTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(7.25)]
     [InlineData(17)]
     public async Task Fourteen_days_that_end_at_any_hour_give_a_trend(double hour)
@@ -248,6 +260,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_report_prices_what_the_advice_would_have_saved()
     {
         await using var loop = await StartAsync(0, 8, Noon, 6);

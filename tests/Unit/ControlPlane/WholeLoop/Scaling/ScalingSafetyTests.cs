@@ -14,6 +14,7 @@ public sealed class ScalingSafetyTests
     private static readonly double[] Noise = new Random(65).GetItems([0.99, 0.995, 1, 1.005, 1.01], 1009);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_outage_of_the_clients_is_an_alert_and_no_reason_to_shrink()
     {
         await using var loop = await StartAsync(8, 5, at => at < Start.AddMinutes(10) ? 2900 : 10);
@@ -28,6 +29,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_load_that_would_barely_fit_fewer_primaries_keeps_its_size()
     {
         await using var loop = await StartAsync(3, 4, _ => 1880);
@@ -39,6 +41,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_scale_in_waits_until_no_burst_was_seen_for_ten_minutes()
     {
         await using var loop = await StartAsync(3, 4, at => at >= Start && at < Start.AddMinutes(25) && at.Minute % 8 == 7 ? 2500 : 900);
@@ -50,6 +53,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(5, 900, "Proposed")]
     [InlineData(3, 2800, "Running")]
     public async Task On_estimated_history_a_policy_approves_only_what_measured_load_calls_for(int primaries, double load, string state)
@@ -66,6 +70,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(0.9999, 1)]
     [InlineData(0.5, 0)]
     public async Task A_person_is_asked_early_if_the_policy_would_not_approve_the_real_plan(double minConfidence, int proposed)
@@ -135,6 +140,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Failed_scale_outs_are_retried_soon_and_then_wait_for_a_person()
     {
         await using var loop = await StartAsync(0, 3, _ => 2400);
@@ -158,6 +164,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task The_lead_time_of_a_large_scale_out_follows_the_copy_limit_of_the_cluster()
     {
         await using var loop = await ScalingLoop.StartAsync(

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.WrongForecasts;
 
@@ -17,7 +18,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
             new() { Nodes = 8, Quiet = 0.17, Height = 4.63, Minutes = 29, Told = 1.43, LateMinutes = -18, WrongTenants = true },
     };
 
-    public static TheoryData<string> Names => [.. Fixed.Keys];
+    public static TheoryData<string> Names => Tiers.Rows(Fixed.Keys, "twice too high");
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 3)];
 
@@ -31,6 +32,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task A_drawn_case_holds(int seed)
     {
