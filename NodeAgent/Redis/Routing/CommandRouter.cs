@@ -102,10 +102,18 @@ internal sealed class CommandRouter(INodeView view)
         }
 
         // No leader is known, it is dead, or it is this node, which has not applied an entry of its own term yet. An election will settle it.
-        return holdEnded ? CommandRoute.Answer(segment, Replies.NoLeader)
-            : leader == view.Self && view.Replica(owner)?.Leader == leader ? CommandRoute.AwaitOwner(segment)
-            : CommandRoute.Hold(segment);
+        if (holdEnded)
+        {
+            return CommandRoute.Answer(segment, Replies.NoLeader);
+        }
+
+        // Gossip and the map still name a leader that has just stepped down. The election of its successor outlasts the short hold.
+        var isDecidedSoon = leader == view.Self && view.Replica(owner) is { } here && (here.Leader == leader || HasLiveQuorum(owner));
+        return isDecidedSoon ? CommandRoute.AwaitOwner(segment) : CommandRoute.Hold(segment);
     }
+
+    private bool HasLiveQuorum(ShardId shard) =>
+        view.Map.Find(shard) is { Replicas: { Length: > 1 } replicas } && 2 * replicas.Count(view.IsAlive) > replicas.Length;
 
     private static (bool IsServed, bool IsReady) StandingOf(IShardReplica replica, SegmentId segment)
     {

@@ -129,6 +129,22 @@ public sealed class CommandRouterTests
         Assert.False(router.TryLocate(0, out _));
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void A_leader_that_stepped_down_awaits_the_election_while_a_quorum_is_up(int down, bool awaits)
+    {
+        (owner.ServingTerm, owner.Leader) = (0, default);
+        foreach (var node in view.Members.Keys.Where(node => node != view.Self).Take(down))
+        {
+            view.Dead.Add(node);
+        }
+
+        Assert.Equal(awaits ? CommandRoute.AwaitOwner(Segment) : CommandRoute.Hold(Segment), Resolve());
+        Assert.Equal(CommandRoute.Answer(Segment, Replies.NoLeader), Resolve(holdEnded: true));
+    }
+
     [Fact]
     public void A_follower_redirects_to_the_leader()
     {
