@@ -31,7 +31,7 @@ internal static class CommandKinds
         ["XREAD" or "XREADGROUP", ..] => words.IndexOf("STREAMS") is > 0 and var streams ? streams + 1 : -1,
         ["BLMPOP" or "BZMPOP", ..] => 3,
         ["BITOP" or "LMPOP" or "ZMPOP" or "SINTERCARD" or "ZDIFF" or "ZINTER" or "ZINTERCARD" or "ZUNION", ..] => 2,
-        ["OBJECT" or "XGROUP" or "XINFO", ..] => 2,
+        ["MSETEX" or "OBJECT" or "XGROUP" or "XINFO", ..] => 2,
         ["EVAL" or "EVALSHA" or "EVAL_RO" or "EVALSHA_RO" or "FCALL" or "FCALL_RO", ..] => -1,
         [var command, ..] when !IsKeyless(command) => 1,
         _ => -1,

@@ -9,11 +9,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <param name="Key">Null if it has none.</param>
 internal sealed record LoggedCommand(long Id, long Amount, string Command, byte[]? Key)
 {
-    /// <summary>The server replaces the rest of a longer argument with a note.</summary>
-    private const int MostArgumentBytes = 128;
-
-    /// <summary>The server has cut the key, so its slot and size are unknown.</summary>
-    public bool IsCut => Key?.Length > MostArgumentBytes;
+    /// <summary>The server has cut the key, so its slot and size are unknown. The length is configurable, so only its note tells.</summary>
+    public bool IsCut => Key.AsSpan().EndsWith(" more bytes)"u8);
 
     /// <param name="commands">Those that the server has run. No other text becomes a command's name.</param>
     public static LoggedCommand Of(long id, long amount, IReadOnlyList<byte[]> arguments, IEnumerable<string> commands)
@@ -22,7 +19,10 @@ internal sealed record LoggedCommand(long Id, long Amount, string Command, byte[
         var name = commands.FirstOrDefault(known => known.Split('|').SequenceEqual(
             words.Take(known.Contains('|', StringComparison.Ordinal) ? 2 : 1), StringComparer.OrdinalIgnoreCase));
         var position = name is null ? -1 : CommandKinds.KeyPosition(words);
-        return new LoggedCommand(id, Math.Max(0, amount), name ?? "", position < 0 ? null : arguments[position]);
+
+        // A note replaces the arguments beyond a configurable number.
+        var hasKey = position >= 0 && !arguments[position].AsSpan().EndsWith(" more arguments)"u8);
+        return new LoggedCommand(id, Math.Max(0, amount), name ?? "", hasKey ? arguments[position] : null);
     }
 }
 

@@ -18,4 +18,22 @@ public sealed class AclUsersTests
     [InlineData("user app on #aa ~shop:* -@all +get +set", "Rights")]
     public void A_user_has_to_be_able_to_do_as_much_on_the_target(string target, string loss) => Assert.Equal(
         loss, string.Concat(new AclUsers([App, "user former off #cc ~* +@all"]).LostOn(new([target])).Select(lost => lost.Loss)));
+
+    [Theory]
+    [InlineData("+@all -@write +set", "+@all +set -@write", true)]
+    [InlineData("+@all -@write +set", "+@all -@write", true)]
+    [InlineData("+@all +set -@write", "+@all -@write +set", false)]
+    [InlineData("+@all -keys -@write +set +del", "+@all -@write -keys +del +set", false)]
+    public void A_later_denial_overrides_a_grant(string source, string target, bool isLost) =>
+        Assert.Equal(isLost, new AclUsers([$"user app on {source}"]).LostOn(new([$"user app on {target}"])).Any());
+
+    [Theory]
+    [InlineData("role shop ~* +@read +@write", false)]
+    [InlineData("role shop ~* +@read", true)]
+    public void A_user_has_the_rights_of_its_roles(string role, bool isLost)
+    {
+        const string Member = "user app on nopass -@all role=shop";
+
+        Assert.Equal(isLost, new AclUsers(["role shop ~* +@read +@write", "role unused +get", Member]).LostOn(new([role, Member])).Any());
+    }
 }

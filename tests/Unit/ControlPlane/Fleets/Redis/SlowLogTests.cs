@@ -6,10 +6,11 @@ namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
 public sealed class SlowLogTests
 {
-    private static readonly string[] Known = ["set", "eval", "auth", "cluster|nodes", "xinfo|stream"];
+    private static readonly string[] Known = ["set", "msetex", "eval", "auth", "cluster|nodes", "xinfo|stream"];
 
     [Theory]
     [InlineData("SET cart secret", "set", "cart")]
+    [InlineData("MSETEX 1 cart secret EX 5", "msetex", "cart")]
     [InlineData("EVAL script 1 cart secret", "eval", "cart")]
     [InlineData("EVAL script 0 secret", "eval", null)]
     [InlineData("EVAL script", "eval", null)]
@@ -27,12 +28,23 @@ public sealed class SlowLogTests
     }
 
     [Fact]
+    public void Only_the_servers_note_marks_a_key_as_cut_or_missing()
+    {
+        static LoggedCommand Set(string key) => LoggedCommand.Of(1, 5, ["SET"u8.ToArray(), Encoding.UTF8.GetBytes(key)], Known);
+
+        Assert.True(Set("abcdefgh... (8 more bytes)").IsCut);
+        Assert.False(Set(new string('k', 300)).IsCut);
+        Assert.Null(Set("... (2 more arguments)").Key);
+    }
+
+    [Fact]
     public void Hostile_keys_stay_short_text_and_their_number_is_bounded()
     {
         var log = new SlowLog();
+        byte[] hostile = [0x1b, 0xff, .. new byte[500], .. "... (9 more bytes)"u8];
 
         log.Add(
-            Enumerable.Range(0, 100).Select(n => (new LoggedCommand(n, 20_000, "set", [(byte)n, 0x1b, 0xff, .. new byte[500]]), 1.0))
+            Enumerable.Range(0, 100).Select(n => (new LoggedCommand(n, 20_000, "set", [(byte)n, .. hostile]), 1.0))
                 .SelectMany(entry => Enumerable.Repeat(entry, 3)),
             [], 1000, 1, default);
 
