@@ -107,6 +107,9 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
     /// <summary>The most memory that it has held since its start.</summary>
     public long PeakBytes { get; init; }
 
+    /// <summary>Null if it or its limit is unknown.</summary>
+    public ResidentMemory? Resident { get; init; }
+
     /// <summary>Commands without a key take much of its capacity. On an idle server they are all there is, and do not matter.</summary>
     public bool HasKeylessLoad(NodeCapacity capacity) => LastingKeyless >= 0.3 * capacity.CpuMillicores;
 

@@ -16,6 +16,12 @@ internal sealed class ScalingOptions
     /// <summary>The program that has the cluster's owner add or remove servers and move the slots. It runs without a shell.</summary>
     public string ResizeCommand { get; set; } = "";
 
+    /// <summary>
+    /// The resize command spreads a departing shard evenly over the others. If false, a scale-in needs memory for a whole shard on
+    /// every server.
+    /// </summary>
+    public bool OwnerSpreadsSlots { get; set; }
+
     /// <summary>The Kubernetes StatefulSet of the servers, as NAMESPACE/NAME.</summary>
     public string StatefulSet { get; set; } = "";
 

@@ -29,13 +29,15 @@ internal static class NodeScoring
         return new NodeScore(
             node, member.BaseMillicores, member.Use?.CpuMillicores ?? Attributed(input, hosted), scores, scores[peak],
             capacity.CpuMillicores > 0 ? scores[peak] / capacity.CpuMillicores : double.NaN, field.Starts[peak], crosses, minutes, comfort - scores[peak],
-            member.MayEvictBytes > 0
-                ? EvictionMargin * (member.MayEvictBytes + Math.Max(0, capacity.MemoryBytes - member.Use?.MemoryBytes ?? 0))
-                : Headroom(options, capacity.MemoryBytes, member.Use?.MemoryBytes),
+            double.MinNumber(UsedMemoryHeadroom(options, member), member.Resident?.RoomForKeys ?? double.NaN),
             Headroom(options, capacity.DiskBytesPerSecond, member.Use?.DiskBytesPerSecond),
             Headroom(options, capacity.NetworkBytesPerSecond, member.Use?.NetworkBytesPerSecond),
             Scorer.Confidence(sum, peak, load > 0 ? trustedLoad / load : 1));
     }
+
+    private static double UsedMemoryHeadroom(ScoringOptions options, MemberLoad member) => member.MayEvictBytes > 0
+        ? EvictionMargin * (member.MayEvictBytes + Math.Max(0, member.Member.Capacity.MemoryBytes - member.Use?.MemoryBytes ?? 0))
+        : Headroom(options, member.Member.Capacity.MemoryBytes, member.Use?.MemoryBytes);
 
     private static double Headroom(ScoringOptions options, double capacity, double? use) =>
         capacity > 0 && use is not null ? (options.ComfortZone * capacity) - use.Value : double.NaN;

@@ -28,6 +28,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>The bytes that one plan may make it evict; 0 if the operator has not allowed that.</summary>
     public long MayEvictBytes { get; init; }
 
+    /// <summary>Null for our nodes, and where it or its limit is unknown.</summary>
+    public ResidentMemory? Resident { get; init; }
+
     public LoadSplit Split { get; init; }
 
     /// <summary>Most of its CPU belongs to no key.</summary>

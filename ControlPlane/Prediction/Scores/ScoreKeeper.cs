@@ -195,6 +195,7 @@ internal sealed class ScoreKeeper(
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
             MayEvictBytes = n.MayEvictBytes,
+            Resident = n.Account?.Resident,
             Split = n.Account?.Split ?? LoadSplit.Counters,
             IsMostlyKeyless = n.Account?.IsMostlyKeyless(n.Member.Capacity) == true,
             IsThrottled = n.Account?.Limits.Cpu == LimitSource.Measured,

@@ -20,6 +20,12 @@ internal sealed class OwnerSteps(IFleet fleet, IClusterOwner owner, ScalingJourn
         var (state, now, wanted) = (fleet.State, realTime.GetUtcNow(), plan.Plan.Resize!);
         if (resize.Step == ResizeStep.Calling && !plan.State.IsEnded())
         {
+            // The data may have grown since the proposal, and the owner cannot be stopped.
+            if (OwnerScaleIn.WhyNot(state, wanted.To, options.OwnerSpreadsSlots) is { } obstacle)
+            {
+                return new(resize.Fail(obstacle)) { IsLast = true };
+            }
+
             var next = resize.Enter(ResizeStep.Watching, now);
             await journal.SaveAsync(journal.Record with { Active = next });
             watch = new Watch(state.Map.Epoch, now);

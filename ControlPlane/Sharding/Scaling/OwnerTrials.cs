@@ -1,12 +1,14 @@
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Scaling;
 
 /// <summary>Estimates a resize by the cluster's owner, which chooses the servers and splits the slots evenly.</summary>
-internal sealed class OwnerTrials : IResizeTrials
+internal sealed class OwnerTrials(ScalingOptions options) : IResizeTrials
 {
     public string Caveat => "The owner starts the servers, so ShardConsole cannot compare them with the members.";
 
@@ -16,7 +18,7 @@ internal sealed class OwnerTrials : IResizeTrials
         {
             AdviceOnly = null,
             IsOwnerBusy = situation.Basis.State.IsResharding,
-            Removable = situation.Facts.Size.Present,
+            Removable = Removable(situation),
         },
     });
 
@@ -30,6 +32,11 @@ internal sealed class OwnerTrials : IResizeTrials
                 (null, $"No primary is removed: an even split over {CapacityText.Primaries(change.To)} would probably overload one."));
         }
 
+        if (WhyNoMemory(situation, change.To) is { } obstacle)
+        {
+            return Task.FromResult<(ResizeTrial?, string?)>((null, obstacle));
+        }
+
         var moved = Math.Abs(change.To - change.From) / (double)Math.Max(change.From, change.To);
         var confidence = board.Shards.Sum(shard => shard.Confidence * (shard.Peak + 1e-9)) / board.Shards.Sum(shard => shard.Peak + 1e-9);
         var resize = new PlanResize(change.From, change.To, situation.Basis.Replicas, [], (int)Math.Ceiling(moved * board.Map.SegmentCount))
@@ -39,4 +46,19 @@ internal sealed class OwnerTrials : IResizeTrials
         var findings = new PlanFindings((long)(moved * facts.DataBytes), null, null, 0, 0, confidence, null, null, [], [], "");
         return Task.FromResult<(ResizeTrial?, string?)>((new ResizeTrial(resize, findings with { PlannedUntil = change.Until }), null));
     }
+
+    // At least one, so that the trial of a scale-in gives the reason against it.
+    private int Removable(ResizeSituation situation)
+    {
+        var (present, count) = (situation.Facts.Size.Present, 1);
+        while (count + 1 < present && WhyNoMemory(situation, present - count - 1) is null)
+        {
+            count++;
+        }
+
+        return count;
+    }
+
+    private string? WhyNoMemory(ResizeSituation situation, int primaries) =>
+        OwnerScaleIn.WhyNot(situation.Basis.State, primaries, options.OwnerSpreadsSlots);
 }

@@ -26,6 +26,24 @@ public sealed class LimitTests
     }
 
     [Fact]
+    public async Task A_fragmented_server_takes_no_slots_that_its_container_has_no_room_for()
+    {
+        const string Fragment = "for i = 1, 60000 do redis.call('SET', KEYS[1] .. i, string.rep('x', 900)) end "
+            + "for i = 1, 60000 do if i % 4 > 0 then redis.call('DEL', KEYS[1] .. i) end end";
+        await using var scene = await Scene.StartAsync(Engine.Valkey, ["maxmemory 0"], async cluster =>
+        {
+            await cluster.FillAsync([2], 100, 100_000);
+            await cluster.B.TryAsync(["EVAL", Fragment, "1", "{c}"]);
+        });
+        var (steering, target) = (scene.Steering, scene.Cluster.B);
+        steering.Settings = steering.Settings with { Servers = [new(target.Name) { MemoryBytes = 75_000_000 }] };
+        await steering.UntilAsync(
+            "the gaps are measured", state => state.Nodes.Any(n => n.Account?.Resident is { Bytes: > 60_000_000, Limit: 75_000_000 }));
+
+        Assert.Contains("Turn on activedefrag", await steering.AbortedAsync(await steering.MoveAsync(0, target)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_a_memory_limit_no_policy_fills_a_server_further_and_there_is_no_scale_in()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, ["maxmemory 0"]);

@@ -30,7 +30,7 @@ internal sealed class PlacementRules
         bundles = Bundles.Of(input.Constraints, PlaceOf)
             .SelectMany(bundle => bundle.Segments.Select(segment => (segment, bundle))).ToDictionary();
         zones = Placement.Zones(model.Map, model.Members);
-        closedTargets = [.. Enumerable.Range(0, model.ShardCount).Select(WhyClosed)];
+        closedTargets = [.. Enumerable.Range(0, model.ShardCount).Select(shard => WhyClosed(shard) ?? WhyBusy(shard))];
     }
 
     /// <summary>
@@ -60,6 +60,10 @@ internal sealed class PlacementRules
 
         return null;
     }
+
+    /// <summary>Whether a shard takes no segments because its leader exceeds its comfort zone for disk I/O.</summary>
+    public bool IsClosedByDisk(int shard) =>
+        closedTargets[shard] is not null && WhyClosed(shard) is null && input.Scores.Nodes[model.Leaders[shard]].DiskHeadroom < 0;
 
     /// <summary>Why a follower cannot take over a shard's leadership.</summary>
     public string? WhyNotLead(Evaluation placement, int shard, int node)
@@ -142,8 +146,14 @@ internal sealed class PlacementRules
             return $"{throttled.Member.Name} is throttled at about {throttled.Member.Capacity.CpuMillicores} millicores";
         }
 
-        return model.Leaders[index] is not (>= 0 and var leader) ? $"the leader of {shard.Id} is not a cluster member"
-            : input.Scores.Nodes[leader] is var score && (score.DiskHeadroom < 0 || score.NetworkHeadroom < 0)
+        return model.Leaders[index] < 0 ? $"the leader of {shard.Id} is not a cluster member" : null;
+    }
+
+    private string? WhyBusy(int index)
+    {
+        var (shard, leader) = (model.Map.Shards[index], model.Leaders[index]);
+        var score = input.Scores.Nodes[leader];
+        return score.DiskHeadroom < 0 || score.NetworkHeadroom < 0
             ? $"{model.Members[leader].Member.Name}, which leads {shard.Id}, exceeds its comfort zone for "
                 + Words.Of(score.DiskHeadroom < 0 ? NodeResource.Disk : NodeResource.Network)
             : null;
@@ -197,6 +207,12 @@ internal sealed class PlacementRules
             foreach (var move in moves)
             {
                 needed += Copies(node, move) ? input.SegmentBytes[move.Item] : 0;
+            }
+
+            if (model.Members[node].Resident is { } resident && Incoming(placement)[node] + needed > resident.RoomForKeys)
+            {
+                return $"{model.Members[node].Member.Name} has no room for {Words.Bytes(Incoming(placement)[node] + needed)}: its "
+                    + $"resident memory is {Words.Bytes(resident.Bytes)} of {Words.Bytes(resident.Limit)}";
             }
 
             if (needed > Math.Max(0, free) || (free < 0 && !ChangesMembers))

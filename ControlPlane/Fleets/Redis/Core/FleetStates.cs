@@ -72,7 +72,7 @@ internal static class FleetStates
             OwnLayout = view.Layout,
             AdviceOnly = MoveChecks.AdviceOnly(view, policy),
             NeedsAllowMoves = !policy.AllowMoves && MoveChecks.AdviceOnly(view, policy with { AllowMoves = true }) is null,
-            IsResharding = view.Topology.Unclaimed > 0 || view.Servers.Any(s => s.LiveJobs.Any() || s.Now?.Self.OpenSlots.IsEmpty == false),
+            IsResharding = view.Topology.Unclaimed > 0 || view.Servers.Any(server => server.IsMigrating),
             LoadEstimated = view.Shards.Select(s => s.Primary).Select(p => Diagnosis.Stats(p, policy.User) is { } why
                 ? "The load of slots is estimated from their key counts, or from a MONITOR window. Plans for load wait for such a window. "
                     + Diagnosis.Describe(p, why) : null)
@@ -111,6 +111,7 @@ internal static class FleetStates
         NoSlowLog = reading?.NoSlowLog,
         Spins = server.Latest?.Info.Spins == true,
         RoundTrip = reading?.RoundTrip,
+        Resident = server.Resident,
         PeakBytes = Math.Max(server.Latest?.Info.Number("used_memory_peak") ?? 0, server.Latest?.Info.UsedMemory ?? 0),
     };
 

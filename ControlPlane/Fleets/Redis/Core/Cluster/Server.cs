@@ -1,5 +1,6 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -34,8 +35,12 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
         [.. Line.Addresses.Concat(Latest is { } known ? [known.Address] : []).Select(address => address.ToString()).Append(Name)
             .Distinct()];
 
-    /// <summary>Its machine: as stated, or else its address. Empty if it has none.</summary>
-    public string Host => Stated.Host ?? new[] { Line.Ip, Line.Hostname, Latest?.Address.Host }.FirstOrDefault(h => h?.Length > 0) ?? "";
+    /// <summary>
+    /// Its machine: as stated, or else its address; empty if it has none. A managed service may put all its machines behind one address,
+    /// so there each server counts as one.
+    /// </summary>
+    public string Host => Stated.Host
+        ?? (IsManaged ? Name : new[] { Line.Ip, Line.Hostname, Latest?.Address.Host }.FirstOrDefault(h => h?.Length > 0) ?? "");
 
     /// <summary>Empty if unknown.</summary>
     public string Zone => Stated.Zone ?? Latest?.Info["availability_zone"] ?? "";
@@ -51,12 +56,21 @@ internal sealed record Server(NodeEntry Line, string Name, NodeSnapshot? Now)
     /// <summary>It would reach its stated limit before its maxmemory, so it would be killed and not evict.</summary>
     public bool IsCapped => Stated.MemoryBytes is { } stated && !(Latest?.Info.Number("maxmemory") is > 0 and var own && own <= stated);
 
+    /// <summary>Null if it or its limit is unknown. maxmemory does not limit it.</summary>
+    public ResidentMemory? Resident =>
+        (Latest?.Info.Number("used_memory_rss"), Stated.MemoryBytes ?? Latest?.Info.Number("total_system_memory"))
+            is (long bytes and > 0, long limit and > 0) ? new ResidentMemory(bytes, limit) : null;
+
     /// <summary>The first 63 bits of its id.</summary>
     public NodeId NodeId => new(Math.Max(1, ulong.Parse(Id.AsSpan(0, 16), NumberStyles.HexNumber, CultureInfo.InvariantCulture) << 1 >> 1));
 
     public NodeSnapshot? Latest => Now ?? Earlier;
 
     public IEnumerable<EngineJob> LiveJobs => Now?.Jobs.Where(job => job.IsLive) ?? [];
+
+    /// <summary>It takes part in a migration of any tool. Without the right to list those, its INFO tells.</summary>
+    public bool IsMigrating => Now is { } now && (LiveJobs.Any() || !now.Self.OpenSlots.IsEmpty
+        || (now.Setup.DeniedJobList is not null && now.Info.ShowsMigrationSince(Earlier?.Info ?? now.Info)));
 
     /// <summary>The last migration of exactly these slots that it lists.</summary>
     public EngineJob? NewestJob(SlotSet slots) => Now?.Jobs.Where(job => job.Slots == slots).MaxBy(job => job.Created);

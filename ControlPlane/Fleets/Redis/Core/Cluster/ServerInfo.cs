@@ -64,9 +64,8 @@ internal sealed class ServerInfo
     /// <summary>Its CPU time includes that busy-polling.</summary>
     public bool Spins => IsValkey && HasIoThreads && !CountsActiveTime;
 
-    /// <summary>CPU time of the thread that runs commands; null if the server does not report it.</summary>
-    public double? CpuSeconds => CountsActiveTime ? Real("used_active_time_main_thread")
-        : Real("used_cpu_user_main_thread") + Real("used_cpu_sys_main_thread") ?? Real("used_cpu_user") + Real("used_cpu_sys");
+    /// <summary>CPU time of the thread that runs commands; null if the server reports none, or a placeholder of zero.</summary>
+    public double? CpuSeconds => ReportedCpuSeconds == 0 && Number("uptime_in_seconds") > 0 ? null : ReportedCpuSeconds;
 
     /// <summary>The elapsed time in which that thread had work. Before Redis 7.2, only that in commands is known.</summary>
     public double BusySeconds => (Real("eventloop_duration_sum") ?? calls.Values.Sum(command => command.Micros)) / 1e6;
@@ -124,6 +123,9 @@ internal sealed class ServerInfo
     /// <summary>The commands in INFO commandstats, such as "get" and "cluster|info".</summary>
     public IEnumerable<string> Commands => calls.Keys;
 
+    private double? ReportedCpuSeconds => CountsActiveTime ? Real("used_active_time_main_thread")
+        : Real("used_cpu_user_main_thread") + Real("used_cpu_sys_main_thread") ?? Real("used_cpu_user") + Real("used_cpu_sys");
+
     public string this[string name] => fields.GetValueOrDefault(name, "");
 
     public bool Has(string name) => fields.ContainsKey(name);
@@ -142,6 +144,10 @@ internal sealed class ServerInfo
         .Select(now => before.calls.GetValueOrDefault(now.Name) is var old
             ? now with { Calls = now.Calls - old.Calls, Micros = Math.Max(0, now.Micros - old.Micros) } : now)
         .Where(growth => growth.Calls > 0);
+
+    /// <summary>An atomic slot migration has a connection open, or has exchanged a message since an earlier reply.</summary>
+    public bool ShowsMigrationSince(ServerInfo before) => Number("mem_cluster_slot_import") + Number("mem_cluster_slot_export") > 0
+        || CallsSince(before).Any(command => command.Name == "cluster|syncslots");
 
     private static long Whole(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var value) ? value : 0;
 

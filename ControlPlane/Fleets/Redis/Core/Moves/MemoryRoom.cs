@@ -1,22 +1,19 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 
 /// <summary>
 /// Keeps a move from making its target evict more than the operator allows. Valkey evicts the target's own keys for an import; Redis
-/// does so afterwards.
+/// does so afterwards. It also keeps the target's resident memory below the limit of its container, which no eviction does.
 /// </summary>
 internal static class MemoryRoom
 {
-    /// <summary>A move may fill a server to this ratio of its limit.</summary>
-    private const double MostFull = 0.9;
+    private const double MostFull = ResidentMemory.MostFull;
 
     /// <summary>A running job is cancelled at this ratio, which clients' writes can reach meanwhile.</summary>
     private const double CancelAt = 0.95;
-
-    /// <summary>MEMORY USAGE accounts for 83 to 88 % of what keys add to used_memory.</summary>
-    private const double Overhead = 1.25;
 
     /// <summary>The most that any slots of a server can hold.</summary>
     public static long AllDataOf(Server source) =>
@@ -37,7 +34,28 @@ internal static class MemoryRoom
                 + "--allow-eviction PERCENT, the share of its maxmemory that one plan may evict."
             : null;
 
-    public static IEnumerable<Objection?> Fits(SlotsCase slots) => slots.Target.Servers.Select(server =>
+    public static IEnumerable<Objection?> Fits(SlotsCase slots) =>
+        slots.Target.Servers.Select(server => UsedFits(server, slots) ?? ResidentFits(server, slots.Bytes));
+
+    public static IEnumerable<Objection?> Stays(CopyCase copy) => UsedStays(copy).Concat(copy.Target.Servers.Select(server => Objection.If(
+        server is { Now: not null, Resident: { } resident } && resident.Bytes > CancelAt * resident.Limit, server,
+        () => $"The resident memory of {server.Name} reached {Words.Percent(CancelAt)} of its memory limit during the copy.")));
+
+    private static Objection? ResidentFits(Server server, long bytes)
+    {
+        var needed = Needed(server.Now!.Info, bytes);
+        if (server.Resident is not { } resident || needed <= resident.FreeBytes)
+        {
+            return null;
+        }
+
+        return new Objection(
+            server, $"{server.Name} has {Words.Bytes(resident.Bytes)} resident ({Words.Bytes(server.Now.Info.UsedMemory)} used), and "
+            + $"another {Words.Bytes(needed)} for the slots would exceed {Words.Percent(MostFull)} of its memory limit of "
+            + $"{Words.Bytes(resident.Limit)}. Turn on activedefrag, raise the limit, or move the slots to another primary.");
+    }
+
+    private static Objection? UsedFits(Server server, SlotsCase slots)
     {
         var info = server.Now!.Info;
         var (needed, free) = (Needed(info, slots.Bytes), Math.Max(0, (long)(MostFull * server.MemoryLimit) - info.UsedMemory));
@@ -53,10 +71,10 @@ internal static class MemoryRoom
             $"{server.Name} has {Words.Bytes(free)} free below {Words.Percent(MostFull)} of its {LimitOf(server)}, and the slots need "
             + $"{Words.Bytes(needed)}. Raise its {LimitOf(server)}, {(info.IsCache ? "accept evictions with --allow-eviction, " : "")}"
             + "or move the slots to another primary.");
-    });
+    }
 
     // A cache is full by design, and its clients' writes evict too, so only the weighing before the job bounds what it evicts.
-    public static IEnumerable<Objection?> Stays(CopyCase copy) => copy.Job.MayEvict > 0 ? [] : copy.Target.Servers
+    private static IEnumerable<Objection?> UsedStays(CopyCase copy) => copy.Job.MayEvict > 0 ? [] : copy.Target.Servers
         .Select(server => Objection.If(
             server.MemoryLimit > 0 && server.Now?.Info.UsedMemory > CancelAt * server.MemoryLimit, server,
             () => $"{server.Name} reached {Words.Percent(CancelAt)} of its {LimitOf(server)} during the copy."))
@@ -66,6 +84,6 @@ internal static class MemoryRoom
     private static string LimitOf(Server server) => server.IsCapped ? "memory limit" : "maxmemory";
 
     // Imported keys also pass through the replication backlog, which counts towards maxmemory.
-    private static long Needed(ServerInfo info, long bytes) => (long)(Overhead * bytes) + Math.Clamp(
+    private static long Needed(ServerInfo info, long bytes) => (long)(ResidentMemory.KeyOverhead * bytes) + Math.Clamp(
         info.Number("repl_backlog_active") * (info.Number("repl_backlog_size") - info.Number("repl_backlog_histlen")), 0, bytes);
 }

@@ -58,11 +58,12 @@ internal static class MoveChecks
 
         new MoveCheck<SlotsCase>("last-slots", Refused, "the source keeps a slot, unless it is being drained", LastSlots),
         new MoveCheck<SlotsCase>(
-            "memory", Refused, "the target and its replicas stay below 90 % of their memory limit, or within --allow-eviction",
+            "memory", Refused, "the target and its replicas stay below 90 % of their limits for used and resident memory. "
+                + "--allow-eviction relaxes only the former",
             MemoryRoom.Fits),
 
         new MoveCheck<CopyCase>(
-            "memory-during", Cancelled, "the target stays below 95 % of its memory limit and evicts nothing, unless it may evict",
+            "memory-during", Cancelled, "the target stays below 95 % of both limits and evicts nothing, with the same exception",
             MemoryRoom.Stays),
         new MoveCheck<CopyCase>("writable-during", Cancelled, "the target and its replicas get no disk error", PairRules.StaysWritable),
 

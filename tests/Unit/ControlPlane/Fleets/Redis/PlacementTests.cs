@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
@@ -69,6 +70,43 @@ public sealed class PlacementTests
     [InlineData("*", null, null, "name: * states nothing")]
     public void A_bad_rule_names_its_field(string name, int? cpu, long? memory, string expected) =>
         Assert.StartsWith(expected, new ServerRule(name) { CpuMillicores = cpu, MemoryBytes = memory }.Problem(), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("used_memory_rss:1100000000", 0, true, true)]
+    [InlineData("used_memory_rss:3500000000", 0, false, true)]
+    [InlineData("used_memory_rss:3900000000 maxmemory:2000000000", 0, false, false)]
+    [InlineData("used_memory_rss:3900000000 maxmemory:1000000000 maxmemory_policy:allkeys-lru", Giga, false, false)]
+    public void A_container_limits_resident_memory_before_and_during_a_move(string info, long mayEvict, bool starts, bool continues)
+    {
+        var topology = Cluster("123456", info).With([new("*:7004") { MemoryBytes = 4 * Giga }], []);
+        RedisShard Shard(ushort n) => new(new ShardId(n), topology.Servers[n], [topology.Servers[n + 3]]);
+        var job = new SlotJob(MigrationDialect.Export, SlotSet.Parse("5"), "", "", [], 0, 0, 0) { MayEvict = mayEvict };
+
+        Assert.Equal(starts, MoveChecks.First(new SlotsCase(Shard(0), Shard(1), Giga / 10, false, mayEvict)) is null);
+        Assert.Equal(continues, MoveChecks.First(new CopyCase(topology, job, Shard(1))) is null);
+    }
+
+    [Fact]
+    public void A_managed_service_may_hide_its_hosts_and_its_CPU_time()
+    {
+        var servers = Cluster("111111", "used_cpu_user:0.00 used_cpu_sys:0.00 uptime_in_seconds:500").Servers
+            .Select(server => server with { Now = server.Now! with { Setup = server.Now.Setup with { IsManaged = true } } }).ToList();
+
+        Assert.Distinct(servers.Select(server => server.Host));
+        Assert.Null(servers[0].Now!.Info.CpuSeconds);
+    }
+
+    [Theory]
+    [InlineData("mem_cluster_slot_import:0 cmdstat_cluster|syncslots:calls=2", false)]
+    [InlineData("mem_cluster_slot_import:1672 cmdstat_cluster|syncslots:calls=2", true)]
+    [InlineData("mem_cluster_slot_import:0 cmdstat_cluster|syncslots:calls=5", true)]
+    public void Another_tools_migration_is_seen_without_the_right_to_list_it(string info, bool isMigrating)
+    {
+        var server = Cluster("123", info).Servers[0] with { Earlier = Cluster("123", "cmdstat_cluster|syncslots:calls=2").Servers[0].Now };
+        var denied = server.Now! with { Setup = server.Now.Setup with { Denied = ["cluster|getslotmigrations"] } };
+
+        Assert.Equal(isMigrating, (server with { Now = denied }).IsMigrating);
+    }
 
     private static Topology Cluster(string hosts, string info = "")
     {
