@@ -188,6 +188,18 @@ public sealed class HelmTests : IDisposable
             .GetProperty("spec");
         Assert.Equal((5, 1), (spec.GetProperty(field).GetInt32(), spec.GetProperty("replicas").GetInt32()));
 
+        if (name == "ot-operator")
+        {
+            var counts = """{"spec": {"redisLeader": {"replicas": 5}, "redisFollower": {"replicas": 10}}}""";
+            await rig.Admin.CustomObjects.PatchNamespacedCustomObjectAsync(
+                new V1Patch(counts, V1Patch.PatchType.MergePatch), group, version, Space, plural, "valkey");
+            using var again = new RunningProgram(Checkout.Root, [command, "resize", "4"], variables);
+            Assert.True(await again.WaitForExitAsync() == 0, again.Output);
+            var after = (JsonElement)await rig.Admin.CustomObjects.GetNamespacedCustomObjectAsync(group, version, Space, plural, "valkey");
+            int Replicas(string role) => after.GetProperty("spec").GetProperty(role).GetProperty("replicas").GetInt32();
+            Assert.Equal((4, 8), (Replicas("redisLeader"), Replicas("redisFollower")));
+        }
+
         variables["RESIZE_RESOURCE"] = $"{Space}/other";
         using var denied = new RunningProgram(Checkout.Root, [command, "resize", "5"], variables);
         Assert.Equal(1, await denied.WaitForExitAsync());
