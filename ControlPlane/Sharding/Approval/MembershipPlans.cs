@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Goals;
@@ -12,6 +13,7 @@ using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -24,7 +26,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// plan too.
 /// </summary>
 internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeeper scores, ReplacementPlans replacements, PlanStore plans, SettingsStore settings, ModelClock clock,
-    IScalingStatus? scaling = null)
+    IScalingStatus? scaling = null, IAccessPatterns? patterns = null, DrainPlans? drainPlans = null)
 {
     /// <summary>A single snapshot may come from a node that has not heard of the drain yet.</summary>
     private const int CertainLooks = 3;
@@ -68,6 +70,11 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
         var (name, empties) = (state.Find(node)?.Member.Name ?? node.ToString(), state.Draining.Contains(node));
         var input = InputOf(state);
         var (moves, whyNot) = await ComputeThreads.RunAsync(() => MembershipPlanner.Run(state, input, settings.Now.Planning, node), cancellation);
+        if (moves.Count == 0 && empties && RingPlanner.Leaving(state, node).Count > 0)
+        {
+            return new Outcome("nothing-to-do", $"No segment can leave {name} now ({whyNot ?? "no other shard can take one"}).", name);
+        }
+
         if (moves.Count == 0)
         {
             return new Outcome("nothing-to-do", $"No segment needs to move to or from {name}: {whyNot ?? "its shards already have their share, or none of them is being removed"}.", name);
@@ -105,16 +112,20 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     {
         var state = fleet.State;
         await EndAsync(state, cancellation);
-        foreach (var node in state.Nodes.Where(n => n.IsServing && scaling?.IsResizing != true).Select(n => n.Id))
+        var drains = new Dictionary<NodeId, DrainPlan>();
+        foreach (var node in state.Nodes.Where(n => n.IsServing).Select(n => n.Id))
         {
-            var empties = state.Draining.Contains(node);
-            var due = empties ? RingPlanner.Leaving(state, node).Count > 0 : OwnsNothing(state, node) && RingPlanner.Waiting(state, node).Count > 0;
-            if (due && IsMeasured(state) && !await IsKnownAsync(state, node, empties, cancellation))
+            if (!state.Draining.Contains(node))
             {
-                await MakeAsync(node, false, PlanJob.By, cancellation);
+                await MaybeProposeFillAsync(state, node, cancellation);
+            }
+            else if (RingPlanner.Leaving(state, node).Count > 0 && await MaybeProposeDrainAsync(state, node, cancellation) is { } plan)
+            {
+                drains[node] = plan;
             }
         }
 
+        drainPlans?.ByNode = drains;
         foreach (var dead in fleet.Capabilities.HasPrimaries ? [] : replacements.Due(state))
         {
             if (!await IsReplacedAsync(state, dead, cancellation))
@@ -283,6 +294,7 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
             UnderWay = [.. ClusterMoves.UnderWay(state.Migrations, null)],
             LeadersStay = fleet.Capabilities.HasPrimaries,
             Constraints = replacements.Constraints,
+            Links = patterns?.Links() ?? [],
         };
     }
 
@@ -299,13 +311,43 @@ internal sealed class MembershipPlans(IFleet fleet, LoadIntake intake, ScoreKeep
     private async Task<IReadOnlyList<StoredPlan>> OpenAsync(CancellationToken cancellation) =>
         [.. (await plans.InAsync([PlanState.Proposed, .. PlanStates.Going], cancellation)).Where(p => p.Plan.Kind == PlanKinds.Membership)];
 
-    // After a restart too: a plan that is open, or that somebody rejected, speaks for the shards that it names.
-    private async Task<bool> IsKnownAsync(FleetState state, NodeId node, bool empties, CancellationToken cancellation)
+    private async Task MaybeProposeFillAsync(FleetState state, NodeId node, CancellationToken cancellation)
     {
-        var shards = (empties ? RingPlanner.Leaving(state, node) : RingPlanner.Waiting(state, node)).ToHashSet();
-        return (await plans.InAsync([PlanState.Proposed, PlanState.Rejected, .. PlanStates.Going], cancellation))
-            .Any(p => p.Plan.Kind == PlanKinds.Membership && p.Plan.Moves.Any(m => shards.Contains(empties ? m.From : m.To)));
+        if (scaling?.IsResizing != true && OwnsNothing(state, node) && RingPlanner.Waiting(state, node) is [_, ..] shards
+            && IsMeasured(state) && await KnownAsync(plan => plan.Moves.Any(move => shards.Contains(move.To)), cancellation) is null)
+        {
+            await MakeAsync(node, false, PlanJob.By, cancellation);
+        }
     }
+
+    private async Task<DrainPlan?> MaybeProposeDrainAsync(FleetState state, NodeId node, CancellationToken cancellation)
+    {
+        if (scaling?.IsResizing == true)
+        {
+            return new DrainPlan.Resizing();
+        }
+
+        var shards = RingPlanner.Leaving(state, node);
+        bool Drains(Plan plan) => plan.Preconditions.Emptied == node && plan.Moves.Any(move => shards.Contains(move.From));
+
+        var known = await KnownAsync(Drains, cancellation);
+        if (known is null && IsMeasured(state))
+        {
+            if (await MakeAsync(node, false, PlanJob.By, cancellation) is { Done: false } refusal)
+            {
+                return new DrainPlan.Refused(refusal.Detail);
+            }
+
+            known = await KnownAsync(Drains, cancellation);
+        }
+
+        return known is null ? null : new DrainPlan.Stored(known.Id, known.State, known.Plan.Moves.Length);
+    }
+
+    // An open or rejected plan is not proposed again, also after a restart. An open one comes first.
+    private async Task<StoredPlan?> KnownAsync(Func<Plan, bool> matches, CancellationToken cancellation) =>
+        (await plans.InAsync([PlanState.Proposed, PlanState.Rejected, .. PlanStates.Going], cancellation))
+            .Where(p => p.Plan.Kind == PlanKinds.Membership && matches(p.Plan)).MaxBy(p => (p.State != PlanState.Rejected, p.Plan.MadeAt));
 
     // What somebody rejected since the member was last heard stays rejected; a later death is another matter.
     private async Task<bool> IsReplacedAsync(FleetState state, NodeId dead, CancellationToken cancellation)

@@ -17,19 +17,23 @@ internal sealed class MemberQueries : IMemberQueries, IIntegrityQueries, IDispos
     private readonly Func<IReadOnlyDictionary<ShardId, long>> bytesByShard;
     private readonly bool canStart;
     private readonly IJoinDesk join;
+    private readonly DrainPlans? plans;
     private readonly LinkedList<ComparisonRow> ended = new();
     private readonly Dictionary<ShardId, long> newest = [];
 
     /// <param name="bytesByShard">Bytes of keys and values of this moment, as far as they were reported.</param>
     /// <param name="canStart">The control plane can start nodes by itself.</param>
-    public MemberQueries(IFleet fleet, DrainStore drains, Func<IReadOnlyDictionary<ShardId, long>> bytesByShard, bool canStart, IJoinDesk join)
+    public MemberQueries(
+        IFleet fleet, DrainStore drains, Func<IReadOnlyDictionary<ShardId, long>> bytesByShard, bool canStart, IJoinDesk join,
+        DrainPlans? plans = null)
     {
+        this.plans = plans;
         (this.fleet, this.drains, this.bytesByShard, this.canStart, this.join) = (fleet, drains, bytesByShard, canStart, join);
         fleet.Changed += Remember;
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<MemberRow> Members() => MemberRows.Of(fleet.State, drains.Known, fleet.Capabilities.HasPrimaries);
+    public IReadOnlyList<MemberRow> Members() => MemberRows.Of(fleet.State, drains.Known, fleet.Capabilities.HasPrimaries, plans);
 
     /// <inheritdoc/>
     public MemberRow? Member(string nameOrId)

@@ -12,9 +12,11 @@ internal static class MemberRegistration
     public static IServiceCollection AddMembers(this IServiceCollection services)
     {
         services.AddSingleton(p => new DrainStore(p.GetRequiredService<DataFolder>().Documents));
+        services.AddSingleton<DrainPlans>();
         services.AddSingleton(p => new MemberQueries(
             p.GetRequiredService<IFleet>(), p.GetRequiredService<DrainStore>(),
-            () => p.GetRequiredService<IClusterQueries>().Shards().ToDictionary(s => s.Id, s => s.DataBytes), p.GetService<INodeStarter>() is not null, p.GetRequiredService<IJoinDesk>()));
+            () => p.GetRequiredService<IClusterQueries>().Shards().ToDictionary(s => s.Id, s => s.DataBytes),
+            p.GetService<INodeStarter>() is not null, p.GetRequiredService<IJoinDesk>(), p.GetRequiredService<DrainPlans>()));
         services.AddSingleton<IMemberQueries>(p => p.GetRequiredService<MemberQueries>()).AddSingleton<IIntegrityQueries>(p => p.GetRequiredService<MemberQueries>());
         services.AddSingleton(p => new MemberDesk(
             p.GetRequiredService<IFleet>(), p.GetRequiredService<DrainStore>(), p.GetRequiredService<IMemberQueries>(), p.GetService<INodeStarter>(), p.GetRequiredService<AuditTrail>(),

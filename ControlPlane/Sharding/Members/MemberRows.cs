@@ -14,10 +14,17 @@ internal static class MemberRows
     private const long SameBatchMs = 60_000;
 
     /// <summary>Members in the order of the snapshot, then the nodes beside them.</summary>
-    public static IReadOnlyList<MemberRow> Of(FleetState state, IReadOnlyList<Drain> drains, bool hasPrimaries = false)
+    public static IReadOnlyList<MemberRow> Of(
+        FleetState state, IReadOnlyList<Drain> drains, bool hasPrimaries = false, DrainPlans? plans = null)
     {
         var leads = state.Map.Shards.CountBy(s => state.ActingLeaderOf(s.Id)).ToDictionary();
-        return [.. state.Nodes.Select(n => Row(state, n, drains, leads.GetValueOrDefault(n.Id))).Select(m => hasPrimaries ? BySlots(state, m) : m), .. state.Strangers.Select(s => new MemberRow(
+        var members = state.Nodes.Select(node =>
+        {
+            var plan = plans?.ByNode.GetValueOrDefault(node.Id);
+            var row = Row(state, node, drains, leads.GetValueOrDefault(node.Id), plan);
+            return hasPrimaries ? BySlots(state, row, plan) : row;
+        });
+        return [.. members, .. state.Strangers.Select(s => new MemberRow(
             s.Id, s.Name, "", "", NodeHealth.Alive, s.KnowsMap ? MemberStage.Left : MemberStage.Joining, [], 0, 0, new Dictionary<string, int>(), 0, 0, false, false, 0, "", null, null))];
     }
 
@@ -55,7 +62,7 @@ internal static class MemberRows
             DateTimeOffset.FromUnixTimeMilliseconds(c.Log[0].UnixMs), isEnded ? DateTimeOffset.FromUnixTimeMilliseconds(c.Log[^1].UnixMs) : null, c);
     }
 
-    private static MemberRow Row(FleetState state, FleetNode node, IReadOnlyList<Drain> drains, int leads)
+    private static MemberRow Row(FleetState state, FleetNode node, IReadOnlyList<Drain> drains, int leads, DrainPlan? plan)
     {
         var trips = state.Nodes.Where(n => n.Id != node.Id).Select(n => n.RoundTripMicros.GetValueOrDefault(node.Id)).Concat(node.RoundTripMicros.Values).Where(t => t > 0).Order().ToList();
         var inMeta = state.MetaReplicas.Contains(node.Id);
@@ -66,7 +73,9 @@ internal static class MemberRows
         // Shards that go with a drained node are nobody's share.
         var staying = state.Map.Shards.Where(s => !state.Retiring.Contains(s.Id)).ToList();
         var share = takers == 0 ? 0 : Math.Min(staying.Count, staying.Sum(s => s.Replicas.Length) / takers);
-        var progress = state.Draining.Contains(node.Id) ? DrainProgress(state, node.Id, drains.FirstOrDefault(d => d.Node == node.Id)) : FillProgress(state, node.Id);
+        var progress = state.Draining.Contains(node.Id)
+            ? DrainProgress(state, node.Id, drains.FirstOrDefault(d => d.Node == node.Id), plan)
+            : FillProgress(state, node.Id);
         return new MemberRow(
             node.Id, node.Member.Name, node.Member.Zone, $"{node.Member.Addresses.Host}:{node.Member.Addresses.ClientPort}", node.Health, Stage(state, node.Id, held, progress),
             [.. node.Opinions.Where(o => o.State is NodeHealth.Suspect or NodeHealth.Dead).Select(o => Name(state, o.By)).Order(StringComparer.Ordinal)],
@@ -76,7 +85,7 @@ internal static class MemberRows
     }
 
     // A primary keeps its shard when it is emptied, so its stage follows from the slots that it owns.
-    private static MemberRow BySlots(FleetState state, MemberRow member)
+    private static MemberRow BySlots(FleetState state, MemberRow member, DrainPlan? plan)
     {
         var shards = state.Map.Shards.Where(s => s.Replicas.Contains(member.Id)).Select(s => s.Id).ToList();
         var segments = state.Map.Owners.Count(shards.Contains);
@@ -86,7 +95,7 @@ internal static class MemberRows
             return row;
         }
 
-        var waiting = segments == 0 ? "" : $"{Show.Of(segments, "segment")} must move. Approve the drain plan.";
+        var waiting = segments == 0 ? "" : $"{Show.Of(segments, "segment")} must move. {NextStep(plan, segments)}";
         return row with
         {
             Stage = segments == 0 ? MemberStage.Drained : MemberStage.Draining,
@@ -98,18 +107,20 @@ internal static class MemberRows
         state.Draining.Contains(node) ? DrainBook.IsEmpty(state, node) ? MemberStage.Drained : MemberStage.Draining
         : progress is not null ? MemberStage.Filling : held == 0 ? MemberStage.Empty : MemberStage.Serving;
 
-    private static MemberProgress DrainProgress(FleetState state, NodeId node, Drain? drain)
+    private static MemberProgress DrainProgress(FleetState state, NodeId node, Drain? drain, DrainPlan? plan)
     {
         var held = DrainBook.Held(state, node);
         var open = DrainBook.Open(state).Where(c => c.Before.Contains(node) && !c.Wanted.Contains(node)).ToList();
         var groups = Math.Max(drain?.Groups ?? 0, held.Count);
         return new MemberProgress(
-            "drain", groups, groups - held.Count, open.Count, WhyNot(state, node, held, open), drain is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(drain.BeganUnixMs),
+            "drain", groups, groups - held.Count, open.Count, WhyNot(state, node, held, open, plan),
+            drain is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(drain.BeganUnixMs),
             drain?.By ?? "", drain?.ThenLeave ?? false);
     }
 
     /// <summary>What a drain waits for: what the changes say, or that no member can take a group's replica.</summary>
-    private static string WhyNot(FleetState state, NodeId node, IReadOnlyList<GroupId> held, List<ReplicaChangeStatus> open)
+    private static string WhyNot(
+        FleetState state, NodeId node, IReadOnlyList<GroupId> held, List<ReplicaChangeStatus> open, DrainPlan? plan)
     {
         if (open.Find(c => c.Waiting.Length > 0) is { } waiting)
         {
@@ -118,7 +129,7 @@ internal static class MemberRows
 
         if (state.Map.Owners.Count(o => state.Retiring.Contains(o) && state.Map.Find(o)?.PreferredLeader == node) is > 0 and var left)
         {
-            return $"{Show.Of(left, "segment")} must move off the node's shards. Approve the drain plan.";
+            return $"{Show.Of(left, "segment")} must move off the node's shards. {NextStep(plan, left)}";
         }
 
         if (state.Migrations.FirstOrDefault(m => !m.Phase.IsEnded() && state.Retiring.Contains(m.From) && state.Map.Find(m.From)?.PreferredLeader == node) is { } kept)
@@ -130,6 +141,19 @@ internal static class MemberRows
         var stuck = held.Where(g => g == GroupId.Meta || !state.Retiring.Contains(g.Shard)).Where(g => open.TrueForAll(c => c.Group != g)).Where(g => takers.TrueForAll(t => Nodes(state, g).Contains(t))).ToList();
         return stuck.Count == 0 ? "" : $"No other node can take a replica of {string.Join(", ", stuck.Take(5))}{(stuck.Count > 5 ? " and others" : "")}: each already has one. Add a node or cancel the drain.";
     }
+
+    private static string NextStep(DrainPlan? plan, int segments) => plan switch
+    {
+        DrainPlan.Stored { State: PlanState.Proposed } part when part.Moves < segments =>
+            $"Approve drain plan {part.Id[..4]}, which moves {part.Moves} of them.",
+        DrainPlan.Stored { State: PlanState.Proposed } whole => $"Approve drain plan {whole.Id[..4]}.",
+        DrainPlan.Stored { State: PlanState.Rejected } rejected =>
+            $"Drain plan {rejected.Id[..4]} was rejected. Request a new plan for the node, or cancel the drain.",
+        DrainPlan.Stored open => $"Drain plan {open.Id[..4]} is {Show.Word(open.State)}.",
+        DrainPlan.Refused refused => $"{refused.Reason} A plan is proposed as soon as one can move.",
+        DrainPlan.Resizing => "A resize is in progress.",
+        _ => "There is no plan for that yet.",
+    };
 
     private static IReadOnlyList<NodeId> Nodes(FleetState state, GroupId group) =>
         group == GroupId.Meta ? state.MetaReplicas : state.Map.Find(group.Shard)?.Replicas ?? [];
