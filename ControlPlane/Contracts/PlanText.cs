@@ -175,7 +175,8 @@ internal static class PlanText
         var why = cause.MakesRoomFor is { } other ? $"Makes room for action {other}"
             : $"{Words.Percent(cause.Share)} of {FindingText.Subject(source, terms)}'s peak {use}";
         var bound = cause.Constraint is { } name ? $" Constraint “{name}” keeps it with {terms.Say("other segments")}." : "";
-        return $"{why}; {FindingText.Subject(target, terms)} then peaks at {FindingText.Value(target, target.After, terms)}.{bound}";
+        return $"{why}; {FindingText.Subject(target, terms)} then peaks at {FindingText.Value(target, target.After, terms)}.{bound}"
+            + TargetText.Of(cause.Choice);
     }
 
     private static bool IsOverload(PlanFinding finding) => finding.Kind is FindingKind.Overload or FindingKind.Saturation;

@@ -54,7 +54,19 @@ internal sealed class ChanceModel
     {
         var (first, last) = (segments[0], segments[^1]);
         var chance = (Begins: sketch.Out[first] / Math.Max(1, steps) * Nearness(first, segments[1]), Ends: sketch.In[last] / Math.Max(1, steps) * Nearness(segments[^2], last));
-        return segments.Length == 2 ? sketch.Out[first] * chance.Ends : Math.Max(AtMost(segments[..^1]) * chance.Ends, AtMost(segments[1..]) * chance.Begins);
+        if (segments.Length == 2)
+        {
+            return sketch.Out[first] * chance.Ends;
+        }
+
+        var extended = Math.Max(AtMost(segments[..^1]) * chance.Ends, AtMost(segments[1..]) * chance.Begins);
+        if (segments.Length == 3)
+        {
+            return extended;
+        }
+
+        // Two frequent pairs also follow each other by chance.
+        return Math.Max(extended, AtMost(segments[..2]) * AtMost(segments[2..]) / Math.Max(1, steps) * Nearness(segments[1], segments[2]));
     }
 
     private double AtMost(ReadOnlySpan<int> segments)

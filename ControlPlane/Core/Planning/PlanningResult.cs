@@ -37,7 +37,11 @@ internal enum NoPlan
 /// <param name="Target">The peak of the shard or node that takes the load.</param>
 /// <param name="MakesRoomFor">The number of the action that it makes room for; null if its own source needs it.</param>
 /// <param name="Constraint">The constraint that makes it move together with others; otherwise null.</param>
-internal sealed record ActionCause(PlanFinding Source, double Share, PlanFinding Target, int? MakesRoomFor, string? Constraint);
+internal sealed record ActionCause(PlanFinding Source, double Share, PlanFinding Target, int? MakesRoomFor, string? Constraint)
+{
+    /// <summary>Set if distance or disk I/O chose the target.</summary>
+    public TargetChoice? Choice { get; init; }
+}
 
 /// <summary>What a planner found.</summary>
 /// <param name="Plan">Null if there is nothing to do. Its reasons are empty until they are written from the findings.</param>

@@ -24,6 +24,14 @@ internal static class WaitingPlan
         }
 
         var other = before.With(newer.Plan?.Moves ?? [], newer.Plan?.Transfers ?? []);
+        bool SplitsGroup(Evaluation after) =>
+            PlanClumps.Binding(input.Links).Any(link => Benefit.IsSplit(after, link) && !Benefit.IsSplit(before, link));
+
+        if (newer.Plan is not null && options.BytesPerCoAccess > 0 && SplitsGroup(kept) && !SplitsGroup(other))
+        {
+            return false;
+        }
+
         var objective = Objective.ForOverload(steps, options);
         var bytes = new CopyPrice(before.Model, options).Bytes(before, [.. kept.Changes.Where(change => !change.IsTransfer)]);
         var splits = newer.Plan is null ? 0 : options.BytesPerCoAccess * (Benefit.CrossShardRate(kept) - Benefit.CrossShardRate(other));

@@ -205,7 +205,8 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
     /// <inheritdoc/>
     public IReadOnlyList<SegmentLink> Links()
     {
-        var perSecond = PerSecond();
+        // Plans are also made while the cluster is idle, and must keep its groups together then too.
+        var perSecond = PerSecond(minServed: 1);
         return [.. found.Costs.Select(c => new SegmentLink(Id(c.One), Id(c.Other), c.Weight * perSecond))];
     }
 
@@ -220,7 +221,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
     }
 
     // What one counted access stands for, a second: the samples are a part of what is served now.
-    private double PerSecond()
+    private double PerSecond(double minServed = 0)
     {
         var live = intake.Live;
         double served = 0;
@@ -233,7 +234,7 @@ internal sealed class PatternKeeper(PatternOptions options, LoadIntake intake, I
         {
             var newest = polledRates.Values.Select(r => r.UnixMs).DefaultIfEmpty().Max();
             served += polledRates.Values.Where(r => newest - r.UnixMs <= LoadReport.LongestBucketMs).Sum(r => r.PerSecond);
-            return sketch is { Total: > 0 } own ? served / own.Total : 0;
+            return sketch is { Total: > 0 } own ? Math.Max(minServed, served) / own.Total : 0;
         }
     }
 

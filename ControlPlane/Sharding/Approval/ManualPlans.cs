@@ -83,7 +83,8 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
     private MoveProposal Describe(Plan plan, PlanFindings findings, ManualFacts facts)
     {
         var (state, target) = (facts.Cluster, plan.Moves[0].To);
-        var unsaved = new StoredPlan(plan.Hash, PlanState.Proposed, 0, plan, findings.In(state, plan), null, [], []);
+        var shown = findings.In(state, plan) with { Separated = SeparatedPairs.Of(plan, state, facts.Input.Links) };
+        var unsaved = new StoredPlan(plan.Hash, PlanState.Proposed, 0, plan, shown, null, [], []);
         var detail = PlanViews.Detail(unsaved, state, settings.Now, plan.MadeAt);
         var segments = plan.Moves.Select(move => move.Segment).Order().ToList();
         var leaders = detail.Moves.SelectMany(move => new[] { move.FromNode, move.ToNode }).ToHashSet();

@@ -100,6 +100,9 @@ internal sealed record PlanFindings(
     /// <summary>Null if nothing was in doubt when it was made.</summary>
     public PlanDoubts? Doubts { get; init; }
 
+    /// <summary>Null if the plan separates no segments that were used together when it was made.</summary>
+    public SeparatedPairs? Separated { get; init; }
+
     /// <summary>Null until the plan starts, and if it promises no CPU load.</summary>
     public PromiseState? Promise { get; init; }
 

@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Core.Scoring;
@@ -17,7 +18,9 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// Plans and their lives. A change of state is refused where the plan has changed meanwhile. Each change is kept together with its row of the audit, in one
 /// transaction: after a crash there is neither a change that nobody made nor an entry of something that did not happen. Times are model time.
 /// </summary>
-internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet? fleet = null)
+internal sealed class PlanStore(
+    IDbContextFactory<ControlPlaneDb> dbs, ApprovalOptions options, AuditTrail audit, IFleet? fleet = null,
+    IAccessPatterns? patterns = null)
 {
     /// <summary>How long a list is believed without a change that was told: another program may have written to the database.</summary>
     private static readonly TimeSpan ListedFor = TimeSpan.FromSeconds(5);
@@ -60,7 +63,10 @@ internal sealed class PlanStore(IDbContextFactory<ControlPlaneDb> dbs, ApprovalO
         if (!await db.Plans.AnyAsync(p => p.Hash == plan.Hash, cancellation))
         {
             var comment = findings.Manual is { Reason.Length: > 0 } manual ? manual.Reason : null;
-            var row = NewRow(plan.Hash, PlanState.Proposed, plan, fleet is null ? findings : findings.In(fleet.State, plan), by.Name, comment ?? plan.Reason);
+            var stored = fleet?.State is { } state
+                ? findings.In(state, plan) with { Separated = SeparatedPairs.Of(plan, state, patterns?.Links() ?? []) }
+                : findings;
+            var row = NewRow(plan.Hash, PlanState.Proposed, plan, stored, by.Name, comment ?? plan.Reason);
             row.RequestedBy = by.Name == PlanJob.By ? null : by.Person;
             db.Plans.Add(row);
             var basis = findings.ForecastAt is { } made ? $"forecast of {made:u}" : comment;

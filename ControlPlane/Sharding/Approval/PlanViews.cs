@@ -49,6 +49,7 @@ internal static class PlanViews
                 .. plan.IsManual ? ManualText.Warnings(hotSpots) : [],
                 .. plan.State.IsEnded() ? [] : NodeLimits.Warnings(plan.Plan, f.Nodes, fleet),
                 .. Doubts(plan, fleet)?.Warnings() ?? [],
+                .. f.Separated is { } pairs ? [pairs.Warning()] : Array.Empty<string>(),
             ],
             PeakAfter = f.Nodes.Max(n => n.After),
             Came = plan.Aftermath is { } came && came.Until > came.From ? came : null,

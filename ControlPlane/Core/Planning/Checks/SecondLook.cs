@@ -37,6 +37,10 @@ internal static class SecondLook
         var needed = isLowPriority || basis.IsDrain || (input.Scores.Reactive is not null && plan.Kind != Planner.Reactive)
             ? [.. numbers.Keys]
             : Needed(before, [.. numbers.Keys], options, hasStarted: left.Count < plan.ActionCount);
+
+        // The first segment of a co-access group may relieve its source enough, but the others still have to follow it.
+        var begun = plan.Moves.Where(move => move.Clump is not null && before.ChangeOf(move) is null).Select(m => m.Clump).ToHashSet();
+        needed.UnionWith(plan.Moves.Where(move => begun.Contains(move.Clump)).Select(before.ChangeOf).OfType<Change>());
         foreach (var change in numbers.Keys.Except(needed))
         {
             var steps = before.Model.Field.StepCount;

@@ -112,7 +112,10 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
         return new ActionCause(
             Diagnosis.Of(after, source, steps), before.SumOf(source).Mean(step) is > 0 and var total ? load / total : 0,
             Diagnosis.Of(after, target, steps), other >= 0 ? other + 1 : null,
-            action.IsTransfer ? null : rules.BundleOf(action.Item)?.Constraint);
+            action.IsTransfer ? null : rules.BundleOf(action.Item)?.Constraint)
+        {
+            Choice = after.Choices.GetValueOrDefault(action),
+        };
     }
 
     // The peaks are those of the whole horizon, because later checks compare them with the newest ones.

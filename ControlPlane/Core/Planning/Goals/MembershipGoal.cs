@@ -6,7 +6,7 @@ namespace ShardConsole.ControlPlane.Core.Planning.Goals;
 
 /// <summary>
 /// Fills new shards or drains leaving ones, so that load, bytes and slots end up even. Hot segments are placed one by one. Cold ones
-/// move in runs of neighbours, which keeps the slot ranges few.
+/// move in runs of neighbours, which keeps the slot ranges few. A co-access group moves as one where it fits.
 /// </summary>
 internal sealed class MembershipGoal
 {
@@ -63,10 +63,11 @@ internal sealed class MembershipGoal
         var wanted = prescribed.Select(move => move.Item).ToHashSet();
         foreach (var move in prescribed.Where(move => search.Current.OwnerOf(move.Item) == move.From))
         {
-            var moves = search.Moves([move.Item], move.To);
-            if (MayMove(move.Item) && Array.TrueForAll(moves, one => wanted.Contains(one.Item)))
+            // A group goes where its first segment is to go, which on average leaves each shard its share.
+            var group = GroupOf(move.Item);
+            if (MayMove(move.Item) && group[0] == move.Item && search.Rules.UnitOf(move.Item).All(wanted.Contains))
             {
-                TakeBest([moves], withinLimits, double.NegativeInfinity);
+                TakeBest([search.Moves(group, move.To)], withinLimits, double.NegativeInfinity);
             }
         }
     }
@@ -77,10 +78,12 @@ internal sealed class MembershipGoal
     {
         var objective = mayOverload ? unlimited : withinLimits;
         var donors = Enumerable.Range(0, search.Model.ShardCount).Except(targets).Select(search.Current.SegmentsOf).ToList();
-        var hot = donors.SelectMany(own => own).Where(segment => heat[segment] > HotShare).Order().ToList();
+        var groups = donors.SelectMany(own => own).ToDictionary(segment => segment, GroupOf);
+        bool IsHot(int segment) => groups[segment].Sum(member => heat[member]) > HotShare;
+        var hot = groups.Keys.Where(IsHot).Order().ToList();
 
         // Each donor gives its cold segments from the end of its last range.
-        var cold = donors.ConvertAll(own => new Stack<int>(own.Where(segment => heat[segment] <= HotShare).Order()));
+        var cold = donors.ConvertAll(own => new Stack<int>(own.Where(segment => !IsHot(segment)).Order()));
         IEnumerable<int> Next(Stack<int> segments)
         {
             while (segments.TryPeek(out var segment) && !search.MayMove(segment))
@@ -91,8 +94,11 @@ internal sealed class MembershipGoal
             return segments.Take(1);
         }
 
-        while (TakeBest(
-            Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(s => new[] { s }), targets), objective, 1e-9))
+        // Only a group that no target can take whole is offered in parts.
+        var splittable = hot.Where(segment => groups[segment].Length > 1 && !FitsAnywhere(groups[segment], targets)).ToHashSet();
+        int[] UnitOf(int segment) => splittable.Contains(segment) ? [segment] : Array.FindAll(groups[segment], search.MayMove);
+
+        while (TakeBest(Candidates(hot.Where(search.MayMove).Concat(cold.SelectMany(Next)).Select(UnitOf), targets), objective, 1e-9))
         {
         }
     }
@@ -101,19 +107,25 @@ internal sealed class MembershipGoal
     public void Drain(IReadOnlyList<int> sources, IReadOnlyList<int> targets)
     {
         int[] segments = [.. sources.SelectMany(search.Current.SegmentsOf).Where(MayMove).Order()];
-        foreach (var segment in segments.Where(segment => heat[segment] > HotShare).OrderByDescending(segment => heat[segment]))
+        var groups = segments.Select(GroupOf).Where(group => group.Length > 1 || heat[group[0]] > HotShare).ToList();
+        foreach (var group in groups.OrderByDescending(group => group.Sum(segment => heat[segment])))
         {
-            Place([segment], targets);
+            Place(group, targets);
         }
 
         // The runs get shorter, so that the last ones even out what the first ones left.
-        for (int[] cold = [.. segments.Where(segment => heat[segment] <= HotShare)]; cold.Length > 0;)
+        for (int[] cold = [.. segments.Except(groups.SelectMany(group => group))]; cold.Length > 0;)
         {
             var length = Math.Max(1, cold.Length / (targets.Count + 1));
             Place(cold[..length], targets);
             cold = cold[length..];
         }
     }
+
+    private int[] GroupOf(int segment) => search.PartsAround(segment)[0];
+
+    private bool FitsAnywhere(int[] group, IReadOnlyList<int> targets) =>
+        Candidates([group], targets).Any(moves => search.WhyNot(moves) is null && search.Try(moves, withinLimits).Harm is null);
 
     private bool MayMove(int segment)
     {

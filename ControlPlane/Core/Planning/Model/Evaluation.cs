@@ -5,7 +5,7 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Core.Planning.Model;
 
 /// <summary>
-/// The load of every shard and node in every step, under one placement. Immutable: <see cref="With(IEnumerable{Change})"/> returns
+/// The load of every shard and node in every step, under one placement. Immutable: <c>With</c> returns
 /// another evaluation, which shares all sums that the changes do not touch. Not safe for concurrent use, since it caches.
 /// </summary>
 internal sealed class Evaluation
@@ -32,6 +32,7 @@ internal sealed class Evaluation
     private Evaluation(Evaluation other)
     {
         (Model, Baseline, Changes, BytesCopied) = (other.Model, other.Baseline, other.Changes, other.BytesCopied);
+        Choices = other.Choices;
         (owners, leaders, segments) = ([.. other.owners], [.. other.leaders], [.. other.segments]);
         (sums, scores, shardLoads) = ([.. other.sums], [.. other.scores], [.. other.shardLoads]);
     }
@@ -44,6 +45,9 @@ internal sealed class Evaluation
     /// <summary>What differs from the baseline, in the order in which it was added.</summary>
     public ImmutableList<Change> Changes { get; private set; } = [];
 
+    /// <summary>For the moves whose target was not chosen by load alone: what chose it.</summary>
+    public ImmutableDictionary<Change, TargetChoice> Choices { get; private set; } = ImmutableDictionary<Change, TargetChoice>.Empty;
+
     /// <summary>The size of the segments that the changes move.</summary>
     public long BytesCopied { get; private set; }
 
@@ -51,7 +55,7 @@ internal sealed class Evaluation
     public static Evaluation Of(PlanningInput input) => new(new ClusterModel(input));
 
     /// <summary>The placement after more changes. The reverse of an earlier change removes that one.</summary>
-    public Evaluation With(IEnumerable<Change> changes)
+    public Evaluation With(IEnumerable<Change> changes, TargetChoice? choice = null)
     {
         var next = new Evaluation(this);
         foreach (var change in changes)
@@ -63,6 +67,7 @@ internal sealed class Evaluation
                 return sum = ReferenceEquals(sum, sums[subject.Index]) ? sum.Copy() : sum;
             });
             next.Record(change);
+            next.Choices = choice is null ? next.Choices.Remove(change) : next.Choices.SetItem(change, choice);
         }
 
         return next;

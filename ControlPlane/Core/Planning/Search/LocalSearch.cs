@@ -21,7 +21,7 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
 
     public CopyPrice Price { get; } = new(start.Model, options);
 
-    public PlanClumps Groups { get; } = new(start.Model.Input.Links);
+    public PlanClumps Groups { get; } = new(options.BytesPerCoAccess > 0 ? start.Model.Input.Links : []);
 
     /// <summary>Set it to an earlier value to take changes back.</summary>
     public Evaluation Current { get; set; } = start;
@@ -36,6 +36,10 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
     /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
     public bool MayMove(int segment) =>
         Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
+
+    /// <summary>The <see cref="PlanClumps.Parts"/> of a segment's co-access group that are on its shard and may move.</summary>
+    public IReadOnlyList<int[]> PartsAround(int segment) =>
+        Groups.Parts(segment, other => Current.OwnerOf(other) == Current.OwnerOf(segment) && MayMove(other));
 
     /// <summary>The moves that take segments to a shard, together with those that constraints bind to them.</summary>
     public Change[] Moves(IEnumerable<int> segments, int to) =>
@@ -74,7 +78,14 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
         var units = Current.Changes.Where(change => !change.IsTransfer).DistinctBy(move => Rules.UnitOf(move.Item)[0]);
         foreach (var move in units.OrderByDescending(BytesOf).ThenByDescending(move => move.Item).ToList())
         {
-            var back = Moves([move.Item], move.From);
+            if (Current.OwnerOf(move.Item) != move.To)
+            {
+                continue;
+            }
+
+            // A co-access group goes back only as a whole.
+            var group = Groups.Around(move.Item, other => Model.Owners[other] == move.From && Current.OwnerOf(other) == move.To);
+            var back = Moves(group, move.From);
             var effect = Try(back, objective);
             if (effect.Harm is not null || Array.Exists(back, one => Rules.WhyApart(Current, one, back) is not null)
                 || (Model.Input.LeadersStay && Current.SegmentsOf(move.To).Length == back.Length))

@@ -28,6 +28,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     /// <summary>The round trip that doubles a candidate's price. It is so long that distance only breaks ties.</summary>
     private const double FarMicros = 1e6;
 
+    private readonly TargetExplainer explainer = new(search, objective);
     private (Change[]? Changes, double Value) best;
 
     private Evaluation Current => search.Current;
@@ -55,18 +56,29 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
     public void Move(IReadOnlyList<Subject> sources, Func<Subject, double> level) => Repeat(sources, level, source =>
     {
         best = default;
-        var units = Units(source);
-        var targets = units.Count == 0 ? [] : search.Targets(source, IsAbove(source, 1) ? FarTargets : NearTargets, objective.Steps);
+        var segments = Candidates(source);
+        var targets = segments.Length == 0 ? [] : search.Targets(source, IsAbove(source, 1) ? FarTargets : NearTargets, objective.Steps);
         targets = Array.FindAll(targets, target => !search.Model.Shares(source, target));
+        var units = Units(segments, targets, maySplit: IsAbove(source, 1));
         ConsiderMoves(units, [.. targets.Take(NearTargets)]);
         if (best.Changes is null)
         {
             ConsiderMoves(units, [.. targets.Skip(NearTargets)]);
         }
 
-        if (best.Changes is null && IsAbove(source, 1))
+        if (best.Changes is { } moves)
         {
-            ConsiderChains(source, units, targets);
+            search.Current = Current.With(moves, explainer.Explain(source, moves, [.. targets.Take(NearTargets)]));
+            return true;
+        }
+
+        if (IsAbove(source, 1))
+        {
+            ConsiderChains(source, units, targets, partner => search.PartsAround(partner)[0]);
+            if (best.Changes is null && !search.Groups.IsEmpty)
+            {
+                ConsiderChains(source, units, targets, partner => [partner]);
+            }
         }
 
         if (best.Changes is null && search.Model.Input.IsUrgent && Current.FullNodes().Contains(source))
@@ -165,14 +177,14 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         var rooms = Array.ConvertAll(targets, to => new TargetRoom(Current, to, objective));
         foreach (var (moves, relief) in units.OrderByDescending(unit => unit.Relief.Rank / search.Price.Of(Current, unit.Moves)))
         {
-            foreach (var target in rooms.Where(room => room.Shard != moves[0].From && !room.IsTooSmallFor(moves)).Take(TargetsPerUnit))
+            foreach (var placed in Placements(moves, rooms))
             {
-                Consider(Array.ConvertAll(moves, move => move with { To = target.Shard }), relief);
+                Consider(placed, relief);
             }
         }
     }
 
-    private void ConsiderChains(Subject source, List<Unit> units, int[] targets)
+    private void ConsiderChains(Subject source, List<Unit> units, int[] targets, Func<int, int[]> movesWith)
     {
         var step = Current.PeakStep(source, objective.Steps);
         double Load(int segment) => source.Field.Means(LoadRole.Lead, segment)[step];
@@ -185,7 +197,7 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
             {
                 var first = Array.ConvertAll(moves, move => move with { To = target.Shard });
                 int[] partners = [.. Current.SegmentsOf(target.Shard).Where(s => search.MayMove(s) && Load(s) > 0).Order().OrderBy(Load)];
-                foreach (var partner in Spread(partners, ChainBreadth).Select(segment => search.Moves([segment], Change.Nowhere)))
+                foreach (var partner in Spread(partners, ChainBreadth).Select(segment => search.Moves(movesWith(segment), Change.Nowhere)))
                 {
                     var places = rooms.Where(room => room != target && room.Shard != from).Take(2)
                         .Where(room => !room.IsTooSmallFor(partner)).Select(room => room.Shard);
@@ -228,9 +240,8 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
         }
     }
 
-    // The segments worth trying: the heaviest, the heaviest per byte, and some of every weight in case those fit nowhere. Each is tried
-    // alone and with its co-access group.
-    private List<Unit> Units(Subject source)
+    // The segments worth trying: the heaviest, the heaviest per byte, and some of every weight in case those fit nowhere.
+    private int[] Candidates(Subject source)
     {
         var (scores, aim) = (Current.Scores(source), objective.Aim(source) * source.Limit);
         double[] urgency = [.. scores.Take(objective.Steps).Select((score, k) => source.Field.SpanMinutes[k] * Math.Max(0, score - aim))];
@@ -249,19 +260,41 @@ internal sealed class Offloading(LocalSearch search, Objective objective)
             .Where(c => c.Weight > 0 && search.MayMove(c.Segment)).OrderByDescending(c => c.Weight).ThenBy(c => c.Segment).ToArray();
         var cheapest =
             weighed.OrderByDescending(c => c.Weight / search.Price.Of(Current, [Change.Move(c.Segment, Current.OwnerOf(c.Segment), -2)]));
-        int[] segments =
+        return
         [
             .. weighed.Take(SegmentsPerKind).Concat(cheapest.Take(SegmentsPerKind)).Concat(Spread(weighed, SegmentsPerKind))
                 .Select(c => c.Segment).DistinctBy(segment => search.Rules.UnitOf(segment)[0]),
         ];
-        var groups =
-            segments.Select(s => search.Groups.Around(s, other => Current.OwnerOf(other) == Current.OwnerOf(s) && search.MayMove(other)));
-        return
-        [
-            .. segments.Select(segment => new[] { segment }).Concat(groups.Where(group => group.Count > 1).DistinctBy(group => group[0]))
-                .Select(unit => search.Moves(unit, Change.Nowhere)).Select(moves => new Unit(moves, search.Try(moves, objective))),
-        ];
     }
+
+    // A segment moves with its co-access group. Parts of the group are tried only until one fits somewhere.
+    private List<Unit> Units(int[] segments, int[] targets, bool maySplit)
+    {
+        var rooms = new Lazy<TargetRoom[]>(() => Array.ConvertAll(targets, to => new TargetRoom(Current, to, objective)));
+
+        // A group that leaves its target at the limit only shifts the overload.
+        var withMargin = objective with
+        {
+            Ceiling = subject => objective.CeilingOf(subject, 0) - PlanLimits.Margin,
+            ForecastCeiling = subject => objective.CeilingOf(subject, 1) - PlanLimits.Margin,
+        };
+        bool Fits(int[] part) => Placements(search.Moves(part, Change.Nowhere), rooms.Value).Any(moves => search.WhyNot(moves) is null
+            && search.Try(moves, withMargin) is { Harm: null } effect && effect.Gain > search.Price.Of(Current, moves));
+
+        var chosen = new List<int[]>();
+        foreach (var parts in segments.Select(search.PartsAround))
+        {
+            var tooLarge = maySplit ? parts.SkipLast(1).TakeWhile(part => !Fits(part)).Count() : 0;
+            chosen.AddRange([.. parts.Take(tooLarge + 1).Where(part => !chosen.Exists(other => other.SequenceEqual(part)))]);
+        }
+
+        return chosen.ConvertAll(part => search.Moves(part, Change.Nowhere))
+            .ConvertAll(moves => new Unit(moves, search.Try(moves, objective)));
+    }
+
+    private static IEnumerable<Change[]> Placements(Change[] moves, TargetRoom[] rooms) =>
+        rooms.Where(room => room.Shard != moves[0].From && !room.IsTooSmallFor(moves)).Take(TargetsPerUnit)
+            .Select(room => Array.ConvertAll(moves, move => move with { To = room.Shard }));
 
     private static IEnumerable<T> Spread<T>(T[] all, int count) =>
         all.Length <= count ? all : Enumerable.Range(0, count).Select(i => all[i * (all.Length - 1) / (count - 1)]);

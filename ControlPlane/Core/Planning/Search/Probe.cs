@@ -7,7 +7,11 @@ namespace ShardConsole.ControlPlane.Core.Planning.Search;
 /// <param name="Gain">The fall of the cost in the planned steps.</param>
 /// <param name="Rank">The fall of the cost that ranks candidates.</param>
 /// <param name="Harm">The first subject that would exceed its ceiling. If it is set, the gains are not computed.</param>
-internal readonly record struct Effect(double Gain, double Rank, Harm? Harm = null);
+internal readonly record struct Effect(double Gain, double Rank, Harm? Harm = null)
+{
+    /// <summary>The part of <see cref="Rank"/> that comes from disk I/O.</summary>
+    public double DiskRank { get; init; }
+}
 
 /// <summary>A subject's score in the first step in which a change would take it above its ceiling.</summary>
 internal readonly record struct Harm(Subject Subject, int Step, double Score);
@@ -31,7 +35,7 @@ internal sealed class Probe(ClusterModel model)
             placement.Apply(change, sumOf);
         }
 
-        double gain = 0, rank = 0;
+        double gain = 0, rank = 0, diskRank = 0;
         foreach (var subject in touched)
         {
             buffers[subject.Index]!.ScoresInto(scores);
@@ -53,9 +57,10 @@ internal sealed class Probe(ClusterModel model)
             }
 
             (gain, rank) = (gain + before.Planned - after.Planned, rank + before.Rank - after.Rank);
+            diskRank += subject.Resource == NodeResource.Disk ? before.Rank - after.Rank : 0;
         }
 
-        return new Effect(gain, rank);
+        return new Effect(gain, rank) { DiskRank = diskRank };
     }
 
     private LoadSum BufferOf(Subject subject, Evaluation placement)

@@ -29,7 +29,8 @@ public sealed class WaitingPlanTests
 
     [Theory]
     [InlineData(50, false)]
-    [InlineData(0.01, true)]
+    [InlineData(0.01, false)]
+    [InlineData(0, true)]
     public void It_gives_way_when_it_takes_apart_what_is_known_to_be_used_together_by_now(double perSecond, bool stays)
     {
         var waiting = Worded.Run(Case(40, 41).Plan(), Options).Plan!;

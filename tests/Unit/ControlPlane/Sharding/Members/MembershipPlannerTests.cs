@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.ControlPlane.Sharding.Members.Core;
 using ShardConsole.Shared.Cluster;
@@ -89,6 +90,47 @@ public sealed class MembershipPlannerTests
         Assert.Empty(PlanSlots.LastSlots(plan, state with { Retiring = [Third] }));
         Assert.Null(PlanSlots.WhyChanged(plan, PlanSlots.Of(plan, state), 1, state));
         Assert.Contains("another tool moved slots", PlanSlots.WhyChanged(plan, [SlotSet.Parse("5")], 1, state), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void Fills_and_drains_keep_co_accessed_segments_together(bool drains, bool hasPrimaries)
+    {
+        var random = new Random(3);
+        double[] Loads(int count) => [.. Enumerable.Range(0, count).Select(_ => 2 * random.NextDouble())];
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3 }.With(drains ? 3 : 1, Loads(32)).With(1, Loads(16)).With(2, Loads(16));
+        var state = drains ? StateOf(cluster) with { Retiring = [Third], Draining = [ClusterCase.Node(3)] } : StateOf(cluster);
+        var input = cluster.Plan() with
+        {
+            LeadersStay = hasPrimaries,
+            Links = [.. Enumerable.Range(0, 16).Select(s => new SegmentLink(new((ushort)s), new((ushort)(s + 16)), 5))],
+        };
+
+        var moves = MembershipPlanner.Run(state, input, new PlanningOptions(), ClusterCase.Node(3)).Moves;
+
+        var pairs = moves.Where(move => move.Segment.Value < 32).GroupBy(move => (move.Segment.Value % 16, move.To)).ToList();
+        Assert.All(pairs, pair => Assert.Equal(2, pair.Count()));
+        Assert.InRange(pairs.Count, drains ? 16 : 2, drains ? 16 : 12);
+    }
+
+    [Theory]
+    [InlineData(181, 0)]
+    [InlineData(177, 2)]
+    public void A_drain_gives_a_fragmented_primary_only_what_its_container_has_room_for(int residentMegabytes, int segments)
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, 1).With(2, 50).With(3, 5, 5, 5, 5, 5, 5);
+        var members = cluster.Input().Members.ToArray();
+        members[0] = members[0] with { Resident = new(residentMegabytes * 1_000_000, 200_000_000) };
+        var board = Scorer.Run(cluster.Input() with { Members = members }, new ScoringOptions { ThresholdMillicores = 100 });
+
+        var moves = MembershipPlanner.Run(
+            StateOf(cluster) with { Retiring = [Third], Draining = [ClusterCase.Node(3)] },
+            cluster.Plan() with { LeadersStay = true, Scores = board }, new PlanningOptions(), ClusterCase.Node(3)).Moves;
+
+        Assert.Equal((6, segments), (moves.Count, moves.Count(move => move.To == ClusterCase.Shard(1))));
     }
 
     private static MembershipMoves Fill(ClusterCase cluster) =>

@@ -1,0 +1,73 @@
+using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
+
+namespace ShardConsole.ControlPlane.Core.Planning.Search;
+
+/// <summary>Finds out whether distance or disk I/O chose the target of a move. It uses none of the search's budget.</summary>
+internal sealed class TargetExplainer(LocalSearch search, Objective objective)
+{
+    private const int MaxRivals = 6;
+
+    private readonly Probe probe = new(search.Model);
+
+    /// <summary>Null if load alone chose the target.</summary>
+    /// <param name="moves">The best moves, before they are taken.</param>
+    /// <param name="targets">The shards that were considered, the emptiest first.</param>
+    public TargetChoice? Explain(Subject source, Change[] moves, int[] targets)
+    {
+        var (placement, from, to) = (search.Current, moves[0].From, moves[0].To);
+        var (chosen, price) = (probe.Of(placement, moves, objective), search.Price.Of(placement, moves));
+        var rivals = targets.Where(shard => shard != from && placement.LeaderOf(shard) is >= 0 and var n && n != placement.LeaderOf(to));
+        foreach (var rival in rivals.Take(MaxRivals))
+        {
+            var instead = Array.ConvertAll(moves, move => move with { To = rival });
+            var isDiskBusy = search.Rules.IsClosedByDisk(rival);
+            if (!isDiskBusy && search.WhyNot(instead) is not null)
+            {
+                continue;
+            }
+
+            var effect = probe.Of(placement, instead, objective);
+            if (effect.Harm is { Subject.Resource: NodeResource.Disk })
+            {
+                (effect, isDiskBusy) = (probe.Of(placement, instead, WithoutDiskCeiling()), true);
+            }
+
+            if (effect.Harm is not null)
+            {
+                continue;
+            }
+
+            bool IsAsGood(double theirs, double ours) =>
+                theirs / search.Price.Of(placement, instead) >= (ours - (1e-9 * Math.Abs(ours))) / price;
+
+            var name = search.Model.Members[placement.LeaderOf(rival)].Member.Name;
+            if (isDiskBusy || !IsAsGood(effect.Rank, chosen.Rank))
+            {
+                // A move that relieves a disk says so anyway.
+                if (source.Resource != NodeResource.Disk && IsAsGood(effect.Rank - effect.DiskRank, chosen.Rank - chosen.DiskRank))
+                {
+                    return new TargetChoice.DiskIo(name);
+                }
+            }
+            else if (search.Price.RoundTripMicros(placement, from, rival) > search.Price.RoundTripMicros(placement, from, to))
+            {
+                var trips = (MeasuredMicros(from, to), MeasuredMicros(from, rival));
+                return new TargetChoice.Distance(name, trips is ( > 0, > 0) ? trips : null);
+            }
+        }
+
+        return null;
+    }
+
+    private Objective WithoutDiskCeiling()
+    {
+        double Ceiling(Subject subject, int step) =>
+            subject.Resource == NodeResource.Disk ? double.PositiveInfinity : objective.CeilingOf(subject, step);
+
+        return objective with { Ceiling = subject => Ceiling(subject, 0), ForecastCeiling = subject => Ceiling(subject, 1) };
+    }
+
+    private int MeasuredMicros(int from, int to) => search.Model.Input.RoundTripMicros.GetValueOrDefault(
+        (search.Model.Members[search.Current.LeaderOf(from)].Member.Id, search.Model.Members[search.Current.LeaderOf(to)].Member.Id));
+}
