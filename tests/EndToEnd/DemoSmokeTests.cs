@@ -29,6 +29,13 @@ public sealed class DemoSmokeTests : IAsyncDisposable
         ["SHARDCONSOLE_Demo__Days"] = "1",
         ["SHARDCONSOLE_Demo__MeasureSeconds"] = "1",
         ["SHARDCONSOLE_Forecasting__TimeZone"] = "Europe/Berlin",
+
+        // A light load and wide limits, so that no shard is too busy to take the test's segment.
+        ["SHARDCONSOLE_Demo__BaseOpsPerSecond"] = "100",
+        ["SHARDCONSOLE_Demo__MaxBandOpsPerSecond"] = "100",
+        ["SHARDCONSOLE_Demo__KeysPerSegment"] = "2",
+        ["SHARDCONSOLE_Scoring__ThresholdMillicores"] = "20000",
+        ["SHARDCONSOLE_LocalCluster__NodeCpuMillicores"] = "100000",
     };
 
     private RunningProgram? demo;
