@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts.Maps;
@@ -9,6 +10,7 @@ internal sealed class MapCursor(MapSnapshot map)
     private readonly Dictionary<ShardId, ShardPlacement> shards = map.Shards.ToDictionary(shard => shard.Id);
 
     /// <summary>Starts at a time. It goes back from the latest map, since most views are of the recent past.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public MapCursor(MapTimeline timeline, DateTimeOffset time)
         : this(timeline.Latest)
     {

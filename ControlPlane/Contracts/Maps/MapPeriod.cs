@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Contracts.Maps;
@@ -6,6 +7,7 @@ namespace ShardConsole.ControlPlane.Contracts.Maps;
 /// <summary>The part of a timeline that a view covers.</summary>
 internal sealed class MapPeriod
 {
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public MapPeriod(MapTimeline timeline, DateTimeOffset from, DateTimeOffset to)
     {
         First = timeline.At(from);

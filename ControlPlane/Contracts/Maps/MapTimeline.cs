@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 
 namespace ShardConsole.ControlPlane.Contracts.Maps;
 
@@ -37,6 +38,7 @@ internal sealed record MapTimeline(MapSnapshot Latest, ImmutableArray<MapVersion
         to <= from ? [] : Versions.AsSpan()[CountUntil(from)..CountUntil(to)];
 
     /// <summary>Whether the map of any part of a period was not observed.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public bool IsAssumed(DateTimeOffset from, DateTimeOffset to)
     {
         if (Versions.IsEmpty || from < Start || to - SeenUntil > Grace)

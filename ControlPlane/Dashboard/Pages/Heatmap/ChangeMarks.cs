@@ -64,7 +64,7 @@ internal static class ChangeMarks
         {
             foreach (var change in version.Changes)
             {
-                if (!owners.Includes(change))
+                if (owners.IsPartial && !owners.Includes(change))
                 {
                     continue;
                 }

@@ -20,6 +20,7 @@ internal sealed class HeatmapOwners
     public HeatmapOwners(HeatmapInput input)
     {
         view = input.View;
+        IsPartial = view.IsFiltered || view.HasSegmentRange;
         var end = view.LastSegment < 0 ? input.Map.SegmentCount : Math.Min(view.LastSegment + 1, input.Map.SegmentCount);
         range = Math.Min(view.FirstSegment, end)..end;
         Segments = [.. Enumerable.Range(range.Start.Value, end - range.Start.Value)];
@@ -41,6 +42,9 @@ internal sealed class HeatmapOwners
         Ahead = MapPeriod.Constant(current with { Owners = after.ToImmutable() });
         IndexNodes(input.Nodes);
     }
+
+    /// <summary>Whether the view leaves out some shards or segments.</summary>
+    public bool IsPartial { get; }
 
     public MapTimeline Timeline { get; }
 

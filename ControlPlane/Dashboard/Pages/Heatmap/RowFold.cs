@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 /// <summary>
@@ -12,6 +14,9 @@ internal static class RowFold
     /// <summary>Its multiples modulo 1 spread evenly, so ties between equal pairs are broken all over the keyspace and not from its start.</summary>
     private const double GoldenRatio = 0.6180339887498949;
 
+    /// <summary>The share of a cost that breaks ties. It is below the precision of a peak.</summary>
+    private const double TieWeight = 1e-9;
+
     /// <summary>The rows, each the list of its segments, in the order given.</summary>
     /// <param name="order">Segments in the order of display.</param>
     /// <param name="shardOf">Shard of each segment, by segment.</param>
@@ -21,110 +26,80 @@ internal static class RowFold
     public static IReadOnlyList<int[]> Fold(IReadOnlyList<int> order, IReadOnlyList<int> shardOf, IReadOnlyList<double> peak, IReadOnlySet<int> alone, int maxRows)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxRows, 1);
-        var rows = order.Select(s => new Row { Segments = [s], Peak = Finite(peak[s]), Shard = shardOf[s], Alone = alone.Contains(s) }).ToList();
-        if (rows.Count <= maxRows)
+        if (order.Count <= maxRows)
         {
-            return rows.ConvertAll(r => r.Segments.ToArray());
+            return [.. order.Select(segment => new[] { segment })];
         }
 
-        var sorted = rows.Select(r => r.Peak).Order().ToArray();
-        var hot = sorted[(int)(HotPercentile * (sorted.Length - 1))];
-        foreach (var row in rows)
+        var peaks = order.Select(segment => double.IsFinite(peak[segment]) ? peak[segment] : 0).ToArray();
+        var hot = peaks.Order().ElementAt((int)(HotPercentile * (peaks.Length - 1)));
+        var floor = peaks.Average() is > 0 and var mean ? mean : 1;
+        var rows = new Row[order.Count];
+        for (var i = 0; i < rows.Length; i++)
         {
-            row.Alone |= row.Peak > hot;
+            rows[i] = new Row(1, i, peaks[i], shardOf[order[i]], peaks[i] > hot || alone.Contains(order[i]));
         }
-
-        var floor = sorted.Average() is > 0 and var mean ? mean : 1;
 
         // Three passes, each with one rule less, because the height is the one limit that cannot be exceeded.
-        Pass(rows, maxRows, floor, (a, b) => a.Shard == b.Shard && !a.Alone && !b.Alone);
-        Pass(rows, maxRows, floor, (a, b) => !a.Alone && !b.Alone);
-        Pass(rows, maxRows, floor, (_, _) => true);
-        return rows.ConvertAll(r => r.Segments.ToArray());
+        var excess = rows.Length - maxRows;
+        excess = Merge(rows, excess, floor, (a, b) => a.Shard == b.Shard && !a.Alone && !b.Alone);
+        excess = Merge(rows, excess, floor, (a, b) => !a.Alone && !b.Alone);
+        Merge(rows, excess, floor, (_, _) => true);
+
+        var (segments, folded) = (order.ToArray(), new List<int[]>(maxRows));
+        for (var i = 0; i < rows.Length; i += rows[i].Length)
+        {
+            folded.Add(segments[i..(i + rows[i].Length)]);
+        }
+
+        return folded;
     }
 
-    private static void Pass(List<Row> rows, int maxRows, double floor, Func<Row, Row, bool> may)
+    /// <summary>Returns how many rows are still too many.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static int Merge(Row[] rows, int excess, double floor, Func<Row, Row, bool> may)
     {
-        var left = rows.Count;
-        if (left <= maxRows)
+        // A row has at most one entry, for the pair with the next row. A merge only raises costs, so an entry is corrected when it is due.
+        var queue = new PriorityQueue<int, double>();
+        for (var (i, place) = (0, 0); excess > 0 && i + rows[i].Length < rows.Length; i += rows[i].Length)
         {
-            return;
+            rows[i].Place = place++;
+            queue.Enqueue(i, Cost(rows[i], rows[i + rows[i].Length], floor));
         }
 
-        for (var i = 0; i < rows.Count; i++)
+        while (excess > 0 && queue.TryPeek(out var i, out var queued))
         {
-            rows[i].Place = i;
-            rows[i].Next = i + 1 < rows.Count ? rows[i + 1] : null;
-            rows[i].Previous = i > 0 ? rows[i - 1] : null;
-        }
-
-        // Entries are (row, its version, the next row's version); one whose version is old is passed over.
-        var queue = new PriorityQueue<(Row Row, int Version, int NextVersion), (double Cost, double Tie)>();
-        foreach (var row in rows)
-        {
-            Offer(row);
-        }
-
-        while (left > maxRows && queue.TryDequeue(out var entry, out _))
-        {
-            var (row, version, nextVersion) = entry;
-            if (row.Gone || row.Version != version || row.Next is not { } next || next.Version != nextVersion)
+            ref var row = ref rows[i];
+            if (row.Length == 0 || i + row.Length == rows.Length || !may(row, rows[i + row.Length]))
             {
+                queue.Dequeue();
                 continue;
             }
 
-            row.Segments.AddRange(next.Segments);
+            ref var next = ref rows[i + row.Length];
+            if (Cost(row, next, floor) is var cost && cost > queued)
+            {
+                queue.DequeueEnqueue(i, cost);
+                continue;
+            }
+
             row.Shard = next.Peak > row.Peak ? next.Shard : row.Shard;
             row.Peak = Math.Max(row.Peak, next.Peak);
             row.Alone |= next.Alone;
-            row.Version++;
-            next.Gone = true;
-            row.Next = next.Next;
-            if (row.Next is not null)
-            {
-                row.Next.Previous = row;
-            }
-
-            left--;
-            Offer(row);
-            if (row.Previous is { } before)
-            {
-                Offer(before);
-            }
+            row.Length += next.Length;
+            next.Length = 0;
+            excess--;
         }
 
-        rows.RemoveAll(r => r.Gone);
-
-        void Offer(Row row)
-        {
-            if (row.Next is { } next && may(row, next))
-            {
-                var cost = (Math.Max(row.Peak, next.Peak) + floor) * (row.Segments.Count + next.Segments.Count);
-                queue.Enqueue((row, row.Version, next.Version), (cost, row.Place * GoldenRatio % 1));
-            }
-        }
+        return excess;
     }
 
-    private static double Finite(double value) => double.IsFinite(value) ? value : 0;
-
-    private sealed class Row
+    private static double Cost(Row row, Row next, double floor)
     {
-        public required List<int> Segments { get; init; }
-
-        public double Peak { get; set; }
-
-        public int Shard { get; set; }
-
-        public bool Alone { get; set; }
-
-        public bool Gone { get; set; }
-
-        public int Version { get; set; }
-
-        public int Place { get; set; }
-
-        public Row? Next { get; set; }
-
-        public Row? Previous { get; set; }
+        var turns = row.Place * GoldenRatio;
+        return (Math.Max(row.Peak, next.Peak) + floor) * (row.Length + next.Length) * (1 + (TieWeight * (turns - Math.Floor(turns))));
     }
+
+    /// <summary>A run of the order, stored at its first index. Length is 0 once it was merged into the run before it.</summary>
+    private record struct Row(int Length, int Place, double Peak, int Shard, bool Alone);
 }

@@ -59,6 +59,12 @@ internal sealed class SummedGrid : IHeatmapGrid
             owning.Add(owners.Ahead.First.Owners[segment]);
         }
 
+        // Only a shard that is empty at both ends needs a search through the moves.
+        if (owners.Past.Placements.All(shard => owning.Contains(shard.Id)))
+        {
+            return owning;
+        }
+
         foreach (var version in owners.Past.Versions)
         {
             foreach (var delta in version.Owners)
