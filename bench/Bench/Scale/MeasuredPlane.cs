@@ -11,6 +11,9 @@ internal sealed class MeasuredPlane : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
 
+    // One for all, since a copied data folder keeps the key of its first start.
+    private static readonly string Key = $"sck_{RandomNumberGenerator.GetHexString(64, lowercase: true)}";
+
     private readonly long started = TimeProvider.System.GetTimestamp();
     private readonly HttpClient http;
 
@@ -19,15 +22,14 @@ internal sealed class MeasuredPlane : IDisposable
     public MeasuredPlane(string program, string folder, string[] arguments, params string[] settings)
     {
         var (port, keyFile) = (Peer.FreePorts(1)[0], $"{folder}.key");
-        var key = $"sck_{RandomNumberGenerator.GetHexString(64, lowercase: true)}";
-        File.WriteAllText(keyFile, key);
+        File.WriteAllText(keyFile, Key);
         State = new FileInfo(Path.Combine(folder, "forecast-state.bin"));
         Process = Peer.Start(
             "env", [.. settings, "dotnet", program, "--data", folder, "--port", $"{port}", "--admin-key-file", keyFile, .. arguments]);
         http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AutomaticDecompression = DecompressionMethods.Brotli })
         {
             BaseAddress = new Uri($"http://127.0.0.1:{port}/api/v1/"),
-            DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", key) },
+            DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", Key) },
         };
     }
 
