@@ -27,7 +27,7 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
             DemoStage.Preparing => new(1, "Learning the load", "The first forecast follows in under a minute.", ""),
             DemoStage.PlanWaiting when !onPlan => new(
                 1, "An overload is predicted",
-                $"This marketplace's ticket shops peak in the hour from {peak}. The clock is slowed until you decide.",
+                $"Ticket shops peak in the hour from {peak}, and pizza shops later. The clock is slowed until you decide.",
                 "hot-spot plan", ToPlan("Review the plan")),
             DemoStage.PlanWaiting => new(
                 2, "Approve the plan", "The chart shows the predicted load without and with it.", "reason approve"),

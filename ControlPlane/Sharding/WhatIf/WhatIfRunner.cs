@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
@@ -15,7 +16,9 @@ namespace ShardConsole.ControlPlane.Sharding.WhatIf;
 internal sealed class WhatIfException(string message) : Exception(message);
 
 /// <summary>Replays the cluster's history on paper under a change. Nothing of the cluster is touched.</summary>
-internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDesk plans, SettingsStore settings, WhatIfOptions options, ModelClock clock)
+internal sealed class WhatIfRunner(
+    IFleet fleet, IHistoryReader history, IPlanDesk plans, SettingsStore settings, WhatIfOptions options, ModelClock clock,
+    IMapHistory? maps = null)
 {
     /// <summary>Columns of time that a result has at most, about.</summary>
     private const int Columns = 336;
@@ -41,12 +44,18 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         var loads = await LoadsAsync(Later(to.AddDays(-28), Floor(oldest)), to, change.Traffic, cancellation);
         var bytes = await BytesAsync(to, state.Map.SegmentCount, cancellation);
         var lost = change.Without.Select(n => state.Nodes.First(m => m.Member.Name == n).Id).ToHashSet();
-        var cluster = new PaperCluster(state.Map, [.. state.Nodes.Select(n => n.Member)], new HashSet<NodeId>(), bytes).With(lost, change.Added);
-        var policies = await PoliciesAsync(change, loads, from, cancellation);
+        var plan = string.IsNullOrEmpty(change.Plan) ? null : await plans.FindAsync(change.Plan, cancellation)
+            ?? throw new WhatIfException($"No plan has the id {change.Plan}, or the prefix is ambiguous.");
+
+        // A plan's moves only make sense on the map that it was made for.
+        var map = ReplayMap.Of(state.Map, maps?.Timeline.At(plan?.Plan.MadeAt ?? from));
+        var cluster = new PaperCluster(map, [.. state.Nodes.Select(n => n.Member)], new HashSet<NodeId>(), bytes).With(lost, change.Added);
+        var policies = Policies(change, plan, map, loads, from, cancellation);
         policies.RemoveAll(policy => !withReactive && policy.Name == "reactive");
         var paper = Limits(change, state, from, to);
         var ticks = Math.Max(5, (int)((to - from).TotalMinutes / Columns / 5) * 5);
-        var replicas = state.Nodes.Where(n => fleet.Capabilities.HasPrimaries && !n.Replicas.Any(FleetNode.Leads)).Select(n => n.Id).ToHashSet();
+        var replicas = state.Nodes.Select(n => n.Id)
+            .Where(id => fleet.Capabilities.HasPrimaries && !map.Shards.Any(shard => shard.PreferredLeader == id)).ToHashSet();
         var found = new List<WhatIfColumn>();
         foreach (var (name, policy) in policies)
         {
@@ -64,8 +73,8 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
         return (from, to, found);
     }
 
-    private async Task<List<(string Name, Func<(IPaperPolicy Policy, Func<double?> Skill)> Make)>> PoliciesAsync(
-        WhatIfChange change, PaperLoads loads, DateTimeOffset from, CancellationToken cancellation)
+    private List<(string Name, Func<(IPaperPolicy Policy, Func<double?> Skill)> Make)> Policies(
+        WhatIfChange change, PlanDetail? plan, ShardMap map, PaperLoads loads, DateTimeOffset from, CancellationToken cancellation)
     {
         var values = settings.Now;
         var scoring = new ScoringOptions
@@ -93,10 +102,9 @@ internal sealed class WhatIfRunner(IFleet fleet, IHistoryReader history, IPlanDe
                 return (Planned(m => forecaster.Of(m.Now)), () => double.IsFinite(forecaster.Skill) ? forecaster.Skill : null);
             }),
         ];
-        if (!string.IsNullOrEmpty(change.Plan))
+        if (plan is not null)
         {
-            var plan = await plans.FindAsync(change.Plan, cancellation) ?? throw new WhatIfException($"No plan has the id {change.Plan}, or the prefix is ambiguous.");
-            var moves = plan.Plan.Moves.Where(m => !pinned.Contains(m.Segment)).Select(m => new WantedMove(m.Segment, fleet.State.Map.OwnerOf(m.Segment), m.To)).ToArray();
+            var moves = plan.Plan.Moves.Where(m => !pinned.Contains(m.Segment)).Select(m => new WantedMove(m.Segment, map.OwnerOf(m.Segment), m.To)).ToArray();
             var orders = new PaperOrders(moves, [.. plan.Plan.Transfers.Select(t => new WantedTransfer(t.Shard, t.To))]);
             all.Add(("thisPlan", () => Plain(new GivenPolicy(from, orders))));
         }

@@ -82,7 +82,8 @@ internal static class PlanReasons
             series.Add(Line("Without this plan", "err", [.. timeline.Measured.Skip(first)], p => p.Without));
         }
 
-        series.Add(Line("Measured", isOutcome ? "after" : "text2", timeline.Measured, p => p.With) with { Kind = "area" });
+        var measured = timeline.MapAssumed ? "Measured (shard map partly assumed)" : "Measured";
+        series.Add(Line(measured, isOutcome ? "after" : "text2", timeline.Measured, p => p.With) with { Kind = "area" });
         if (timeline.Forecast.Count > 0)
         {
             var shown = Relevant(timeline, spot.Limit, now);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Sharding.WhatIf;
 using ShardConsole.Unit.ControlPlane.Api;
@@ -15,6 +16,30 @@ public sealed class WhatIfDeskTests : IDisposable
     private readonly WhatIfDesk desk;
 
     public WhatIfDeskTests() => desk = DeskOf(new WhatIfOptions { MaxWaiting = 2, MaxKept = 3, ForecastMinutes = 240, MaxSeries = 32 });
+
+    private FakeMaps Maps => field ??= new FakeMaps(new FakeCluster(world.Fleet));
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task No_moves_gets_no_credit_for_the_moves_since_the_start_unless_their_source_is_gone(bool isGone)
+    {
+        var (map, now) = (world.Fleet.State.Map, world.Clock.GetUtcNow());
+
+        // In the scripted history following costs as much as leading, so placement matters only without followers.
+        map = map with { Shards = [new(Reports.S1, [Reports.N1], Reports.N1), new(Reports.S2, [Reports.N2], Reports.N2)] };
+        world.Fleet.State = world.Fleet.State with { Map = map };
+        var moved = map.Owners.Index().Where(owner => owner.Item == Reports.S2)
+            .Select(owner => new OwnerDelta(new((ushort)owner.Index), isGone ? new(99) : Reports.S1, Reports.S2));
+        var change = new WhatIfChange { Days = 1, Traffic = 0.1 };
+        var even = (await DoneAsync(change)).Columns[0].Highest;
+        Maps.Recorded = new MapTimeline(
+            MapSnapshot.Of(map, _ => ""), [new(now.AddDays(-2), [], []), new(now.AddHours(-1), [.. moved], [])], now);
+
+        var ratio = (await DoneAsync(change)).Columns[0].Highest / even;
+
+        Assert.InRange(ratio, isGone ? 1 : 1.2, isGone ? 1 : 2);
+    }
 
     [Fact]
     [Trait("Tier", "Slow")]
@@ -168,7 +193,8 @@ public sealed class WhatIfDeskTests : IDisposable
     }
 
     private WhatIfDesk DeskOf(WhatIfOptions options) => new(
-        new WhatIfRunner(world.Fleet, new FakeCluster(world.Fleet), world.Desk, world.Settings, options, world.Clock), world.Fleet, world.Settings, options, world.Clock, TimeProvider.System,
+        new WhatIfRunner(world.Fleet, new FakeCluster(world.Fleet), world.Desk, world.Settings, options, world.Clock, Maps),
+        world.Fleet, world.Settings, options, world.Clock, TimeProvider.System,
         NullLogger<WhatIfDesk>.Instance);
 
     private async Task<WhatIfRun> DoneAsync(WhatIfChange change)
