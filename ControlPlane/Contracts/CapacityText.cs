@@ -58,7 +58,6 @@ internal static class CapacityText
         + $"{(savings.Money is { } money ? $" ({Show.Ratio(money)})" : "")} in the last {Show.Of((savings.Hours + 12) / 24, "day")}: "
         + $"{Show.Number(savings.MeanPrimaries)} {nouns.Primaries} on average instead of {savings.FixedPrimaries}";
 
-    /// <summary>"2 more primaries", "1 primary fewer".</summary>
-    public static string Of(PlanResize resize) => resize.Change > 0
-        ? $"{resize.Change} more {(resize.Change == 1 ? "primary" : "primaries")}" : $"{Primaries(-resize.Change)} fewer";
+    /// <summary>"scale-out from 3 to 5".</summary>
+    public static string Of(PlanResize resize) => $"scale-{(resize.Change > 0 ? "out" : "in")} from {resize.From} to {resize.To}";
 }

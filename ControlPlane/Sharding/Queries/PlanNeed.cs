@@ -19,7 +19,7 @@ internal static class PlanNeed
             return new NeedsYou("plan", $"Reject plan {row.Hash[..4]}", Show.Sentence(damage), Urls.Plan(row.Hash[..4]), $"Review plan {row.Hash[..4]}", null);
         }
 
-        var work = plan.Resize is { } resize ? CapacityText.Of(resize) : Actions(plan);
+        var work = plan.Resize is { } resize ? Show.Sentence(CapacityText.Of(resize)) : Actions(plan);
         var size = findings.Bytes > 0 && plan.Resize is null ? $", {Show.Bytes(findings.Bytes)}, about {Show.Seconds(PlanDuration.Seconds(plan, state.Map, state.Limits, planning))}" : "";
         findings = current?.Of(plan, findings) ?? findings;
         var advice = plan.Resize is null ? state.AdviceOnly : null;

@@ -65,13 +65,13 @@ internal sealed class MoveSteps(
             return await EndAsync(resize.Fail(prepared.Reason), rules, cancellation);
         }
 
-        var obstacle = leaders.Count == 0 ? "The primaries have left the cluster." : prepared == Progress.Done ? null : prepared.Reason;
+        var obstacle = leaders.Count == 0 ? "Its nodes have left the cluster." : prepared == Progress.Done ? null : prepared.Reason;
         foreach (var node in leaders.Where(node => drains && !state.Draining.Contains(node)))
         {
             obstacle = (await ChangeAsync(node, MemberChange.Retire, resize, cancellation)).Detail ?? "The drain is starting.";
         }
 
-        var names = leaders.Count > MaxNames ? CapacityText.Primaries(leaders.Count)
+        var names = leaders.Count > MaxNames ? NodeNouns.Of(fleet.Capabilities.HasPrimaries).Size(leaders.Count)
             : string.Join(", ", leaders.Select(node => state.Find(node)?.Member.Name));
         var found = obstacle is not null ? null : await planner.PlanAsync(
             new ResizedCluster(state, leaders), plan.Findings.PlannedUntil ?? default,

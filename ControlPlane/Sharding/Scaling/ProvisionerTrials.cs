@@ -60,7 +60,7 @@ internal sealed class ProvisionerTrials(
         var cluster = ResizedCluster.Grown(basis.State, change.To - change.From, fleet.Capabilities.HasPrimaries);
         return await planner.PlanAsync(cluster, until, "", cancellation) is { Obstacle: null } moves
             ? (TrialOf(new PlanResize(change.From, change.To, basis.Replicas, []), moves, until), null)
-            : (null, $"A scale-out to {change.To} primaries would not help: no segment could move to one of them.");
+            : (null, $"A scale-out to {situation.Facts.Nouns.Size(change.To)} would not help: no segment could move there.");
     }
 
     // The largest set of servers that can be emptied.
@@ -78,7 +78,7 @@ internal sealed class ProvisionerTrials(
                 return (TrialOf(resize, moves, change.Until), null);
             }
 
-            why = $"No primary is removed: {moves?.Obstacle ?? moves?.Overload}";
+            why = $"No {situation.Facts.Nouns.Primary} is removed: {moves?.Obstacle ?? moves?.Overload}";
         }
 
         return (null, why);

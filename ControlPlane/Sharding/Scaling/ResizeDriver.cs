@@ -23,6 +23,8 @@ internal sealed partial class ResizeDriver(
 
     private string? waitsFor;
 
+    private NodeNouns Nouns => NodeNouns.Of(fleet.Capabilities.HasPrimaries);
+
     /// <summary>True if the resize has made progress, so that the next turn can follow at once.</summary>
     public async Task<bool> TurnAsync(CancellationToken cancellation)
     {
@@ -68,11 +70,11 @@ internal sealed partial class ResizeDriver(
     }
 
     /// <summary>Null for a step with nothing to do.</summary>
-    private static string? Describe(Resize resize, PlanResize wanted) => resize switch
+    private string? Describe(Resize resize, PlanResize wanted) => resize switch
     {
-        { Step: ResizeStep.Calling } => $"calling the resize command for {CapacityText.Primaries(wanted.To)}",
+        { Step: ResizeStep.Calling } => $"calling the resize command for {Nouns.Size(wanted.To)}",
         { Step: ResizeStep.Watching } => "watching the owner's resize",
-        { Step: ResizeStep.Starting, Request: { } request } => $"starting {Show.Of(request.Count, "server")} (request {request.Id})",
+        { Step: ResizeStep.Starting, Request: { } request } => $"starting {Show.Of(request.Count, Nouns.Server)} (request {request.Id})",
         { Servers.Count: > 0 } => $"{Show.Word(resize.Step)} {string.Join(", ", resize.Servers.Select(server => server.Name))}",
         _ => null,
     };
@@ -133,7 +135,7 @@ internal sealed partial class ResizeDriver(
         if (await plans.FindAsync(seen.Id, cancellation) is { State: PlanState.Running } plan)
         {
             var (state, reason) = resize.Failure is { } failure ? (PlanState.Failed, failure)
-                : (PlanState.Done, $"the cluster has {CapacityText.Primaries(wanted.To)}");
+                : (PlanState.Done, $"the cluster has {Nouns.Size(wanted.To)}");
             if (!await plans.ChangeAsync(plan, state, clock.GetUtcNow(), By, reason, null, cancellation))
             {
                 return;

@@ -20,7 +20,9 @@ internal sealed record ResizeProposal(Plan Plan, PlanFindings Findings)
         ResizeSituation situation, ResizeDecision decision, ResizeTrial trial, bool isHistoryEstimated, string? caveat)
     {
         var (now, board, change, cause) = (situation.Facts.Now, situation.Basis.Board, decision.Change!, decision.Cause);
-        var (headline, action) = cause is null ? ScaleInText(situation, change, trial.Resize) : ScaleOutText(cause, trial.Resize, now);
+        var (headline, action) = cause is null
+            ? ScaleInText(situation, change, trial.Resize)
+            : ScaleOutText(cause, trial.Resize, now, situation.Facts.Nouns);
         action = trial.Resize.ByOwner ? $"asks the cluster's owner for {CapacityText.Primaries(change.To)}" : action;
         var (before, after) = (trial.Findings.Nodes.Max(node => node.Before), trial.Findings.Nodes.Max(node => node.After));
         var effect = before is null || after is null ? "."
@@ -49,15 +51,15 @@ internal sealed record ResizeProposal(Plan Plan, PlanFindings Findings)
     private static bool IsShortOfMemory(ResizeFacts facts) =>
         facts.Steps[0].Resources.Any(demand => demand.Resource == CapacityLimit.Memory && demand.Primaries() > facts.Size.Present);
 
-    private static (string Headline, string Action) ScaleOutText(GrowthCause cause, PlanResize resize, DateTimeOffset now) => (
-        cause.Need.LimitedBy == CapacityLimit.Minimum ? $"The minimum size is {cause.Need.Primaries} primaries."
-            : $"The load needs {cause.Need.Primaries} primaries {(cause.At <= now ? "now" : $"at {Words.Time(cause.At, now)}")}, "
+    private static (string Headline, string Action) ScaleOutText(GrowthCause cause, PlanResize resize, DateTimeOffset now, NodeNouns nouns) => (
+        cause.Need.LimitedBy == CapacityLimit.Minimum ? $"The minimum size is {nouns.Size(cause.Need.Primaries)}."
+            : $"The load needs {nouns.Size(cause.Need.Primaries)} {(cause.At <= now ? "now" : $"at {Words.Time(cause.At, now)}")}, "
                 + $"limited by {CapacityText.Of(cause.Need.LimitedBy)}.",
-        $"adds {CapacityText.Primaries(resize.Change)}"
+        $"adds {nouns.Size(resize.Change)}"
             + (resize.Replicas == 0 ? "" : $" with {Show.Of(resize.Replicas, "replica")}{(resize.Change > 1 ? " each" : "")}"));
 
     private static (string Headline, string Action) ScaleInText(ResizeSituation situation, SizeChange change, PlanResize resize) => (
-        change.From > situation.Facts.Settings.MaxPrimaries ? $"The maximum size is {change.To} primaries."
-            : $"{resize.To} primaries are enough until {Words.Time(change.Until, situation.Facts.Now)}.",
+        change.From > situation.Facts.Settings.MaxPrimaries ? $"The maximum size is {change.To} {situation.Facts.Nouns.Primaries}."
+            : $"{resize.To} {situation.Facts.Nouns.Primaries} are enough until {Words.Time(change.Until, situation.Facts.Now)}.",
         $"removes {string.Join(", ", resize.Remove.Select(node => situation.Basis.State.Find(node)?.Member.Name))}");
 }

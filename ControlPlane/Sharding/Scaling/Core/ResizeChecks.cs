@@ -63,19 +63,21 @@ internal static class ResizeChecks
                 f.Failures is { } failed && WillRepeat(failed) ? WouldRepeat(failed, "scale-out") : null),
         new("maximum", SmallerScaleOut, "the need is within `maxPrimaries`", (f, c) =>
             c.Schedule.Needs.Max(need => need.Primaries) is var most && most > Math.Max(f.Settings.MaxPrimaries, f.Size.Present)
-                ? $"The load needs {most} primaries, but the maximum is {f.Settings.MaxPrimaries}. Raise the setting maxPrimaries." : null),
+                ? $"The load needs {f.Nouns.Size(most)}, but the maximum is {f.Settings.MaxPrimaries}. Raise the setting maxPrimaries."
+                : null),
 
         new("enabled", NoScaleIn, "`scaleIn` is on", (f, _) =>
             f.Settings.ScaleIn ? null : "Scale-in is off. Turn on the setting scaleIn to allow it."),
         new("removable", NoScaleIn, "a whole shard consists of servers that ShardConsole added or was handed, or there is a resize "
             + "command", (f, _) =>
-            f.Removable > 0 ? null : "No primary can be removed: it and its replicas have to be servers that ShardConsole added or was "
+            f.Removable > 0 ? null
+                : $"No {f.Nouns.Primary} can be removed: it and any replicas have to be {f.Nouns.Server}s that ShardConsole added or was "
                 + "handed, and in a StatefulSet they have to be the last pods."),
         new("servers-up", NoScaleIn, "every server is up, and none is being drained", (f, _) =>
-            f.DownServer is { } name ? $"{name} is down, so no server is removed."
+            f.DownServer is { } name ? $"{name} is down, so no {f.Nouns.Server} is removed."
             : f.IsDraining ? "A node is being drained, so no other is removed." : null),
         new("measured", NoScaleIn, "the load and the data of every primary are measured", (f, _) =>
-            f.Evidence.Unmeasured is null ? null : $"{f.Evidence.Doubt}, so no server is removed."),
+            f.Evidence.Unmeasured is null ? null : $"{f.Evidence.Doubt}, so no {f.Nouns.Server} is removed."),
         new("limits", NoScaleIn, "every server's memory limit is known", (f, _) => f.UnlimitedServer is { } name
             ? $"{name} has no known memory limit, so the data may not fit fewer primaries. Set its maxmemory, or state its limit." : null),
         new("not-failed", NoScaleIn, "no scale-in has failed, or been rejected or stopped by a person, in the last 30 minutes", (f, _) =>
@@ -84,7 +86,7 @@ internal static class ResizeChecks
         new("forecast", NoScaleInByLoad, "there is a forecast from at least a day of history", (f, _) =>
             f.HasForecast ? null : "A scale-in needs a forecast from at least a day of history."),
         new("usual-load", NoScaleInByLoad, "the load is at least half of the usual for this time", (f, _) =>
-            f.Evidence.IsFarBelowHistory ? $"{f.Evidence.Doubt}, which may be an outage, so no server is removed."
+            f.Evidence.IsFarBelowHistory ? $"{f.Evidence.Doubt}, which may be an outage, so no {f.Nouns.Server} is removed."
             : double.IsNaN(f.Evidence.UsualMillicores) ? "A scale-in needs history of this time of day to compare the load with." : null),
         new("margin", NoScaleInByLoad, "the smaller cluster has room for 10 % more load and data, for the unforeseen bursts of the last "
             + "hours, and for up to twice the load after unreliable forecasts", (_, c) =>
@@ -98,8 +100,8 @@ internal static class ResizeChecks
         new("rest", NoScaleInByLoad, "45 minutes have passed since the last resize", (f, _) =>
             f.Ended.Where(ended => ended.HasRun).Max(ended => (DateTimeOffset?)ended.At) + Rest is { } until && until > f.Now
                 ? $"The cluster was just resized, so a scale-in waits until {Words.Time(until, f.Now)}." : null),
-        new("lasting", NoScaleInByLoad, "that room has been there for ten minutes", (_, c) => c is { SafeScaleIn: { } safe, ScaleIn: null }
-            ? $"A scale-in waits until the load has fitted {safe.To} primaries for ten minutes." : null),
+        new("lasting", NoScaleInByLoad, "that room has been there for ten minutes", (f, c) => c is { SafeScaleIn: { } safe, ScaleIn: null }
+            ? $"A scale-in waits until the load has fitted {f.Nouns.Size(safe.To)} for ten minutes." : null),
         new("drain", NoScaleIn, "the primaries can be emptied without overloading another", (f, _) => f.DrainObstacle),
         new("scale-in-will-not-repeat", ScaleInNeedsPerson, "the same as `will-not-repeat`, for scale-ins", (f, _) =>
             f.ScaleInFailures is { } failed && WillRepeat(failed) ? WouldRepeat(failed, "scale-in") : null),

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Plans;
@@ -48,7 +47,7 @@ internal sealed record ResizeDecision(SizeChange? Change, ResizeHold? Hold, IRea
     /// <summary>Why an approved scale-in has to end, as a clause; null if it may go on.</summary>
     public static string? WhyCancel(ResizeFacts facts, PlanResize scaleIn) =>
         facts.Steps.FirstOrDefault(step => step.Start <= facts.Now + facts.Size.Lead && !step.Tolerates(scaleIn.To)) is { } surge
-            ? $"the load now needs {CapacityText.Primaries(surge.Need(facts.Size.Minimum).Primaries)}"
+            ? $"the load now needs {facts.Nouns.Size(surge.Need(facts.Size.Minimum).Primaries)}"
         : facts.Evidence.IsFarBelowHistory && scaleIn.From <= facts.Settings.MaxPrimaries ? "the load is far below its history"
         : ResizeBounds.WhyOutside(scaleIn, facts.Settings);
 

@@ -11,6 +11,8 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 internal sealed record ResizeFacts(
     DateTimeOffset Now, SettingsValues Settings, IReadOnlyList<StepDemand> Steps, SizeRules Size, LoadEvidence Evidence)
 {
+    public NodeNouns Nouns { get; init; } = NodeNouns.Of(hasPrimaries: true);
+
     /// <summary>The steps rest on a forecast from at least a day of history.</summary>
     public bool HasForecast { get; init; }
 

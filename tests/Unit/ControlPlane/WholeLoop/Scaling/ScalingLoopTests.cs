@@ -115,7 +115,7 @@ public sealed class ScalingLoopTests
 
         var report = await ReportAsync(loop);
         Assert.Equal((3, CapacityLimit.HotSlot), (report.Peak.Primaries, report.Peak.LimitedBy));
-        Assert.Contains("more primaries do not relieve it", report.Summary, StringComparison.Ordinal);
+        Assert.Contains("more nodes do not relieve it", report.Summary, StringComparison.Ordinal);
         Assert.Empty(await ResizesAsync(loop));
     }
 
@@ -178,7 +178,7 @@ public sealed class ScalingLoopTests
         Assert.Equal((PlanState.Proposed, 0), (plan.State, loop.Servers.Requests));
         Assert.InRange(plan.StartAt!.Value, Midnight.AddHours(11.25), Midnight.AddHours(11.8));
         Assert.Matches(
-            @"^The load needs \d primaries at 1[23]:\d\d, limited by CPU\. The plan adds \d primaries, and the busiest", plan.Reason);
+            @"^The load needs \d nodes at 1[23]:\d\d, limited by CPU\. The plan adds \d nodes, and the busiest", plan.Reason);
         var outcome = await loop.Plane.Get<IPlanBench>().ScheduleAsync(plan.Id, null, PlanTiming.Trough, null, "ops", "", default);
         Assert.True(outcome.Done, outcome.Detail);
         await loop.RunAsync(TimeSpan.FromMinutes(65));
