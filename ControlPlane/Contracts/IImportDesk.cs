@@ -5,7 +5,7 @@ internal interface IImportDesk
 {
     IReadOnlyList<ImportRow> List();
 
-    /// <summary>Takes the stream (plain or gzip CSV: timestamp,key,op), keeps it beside the data and queues its import. Id of the outcome is the import's.</summary>
+    /// <summary>Stores the log in the data folder and queues its import. The outcome has the import's id.</summary>
     Task<Outcome> UploadAsync(string fileName, Stream content, ImportSettings settings, string by, CancellationToken cancellation);
 
     /// <summary>Cancels an import that waits or runs.</summary>
