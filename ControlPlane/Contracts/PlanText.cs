@@ -115,8 +115,9 @@ internal static class PlanText
         var problem = FindingText.Problem(main, now, terms);
         if (result.NoPlan == NoPlan.Unlikely)
         {
-            var what = main.Basis == FindingBasis.Measured ? "The overload is too slight" : "An overload is too unlikely";
-            return ($"{what} to justify a migration.", problem);
+            return main.Basis == FindingBasis.Measured
+                ? ("The overload is too slight to justify a migration.", problem)
+                : ("The predicted overload is too slight or uncertain for a migration.", problem);
         }
 
         problem += MainCause(main, now, terms, withRemedy: true);

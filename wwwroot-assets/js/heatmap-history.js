@@ -48,7 +48,7 @@ function overloads(context, frame, { plot, X, Y }) {
   stroke(context, token("warn"), plot.h / frame.rows < 6 ? 1 : 2);
 }
 
-// A hollow dot where load left, and a full one where it arrived.
+// A hollow dot where load left, and a full one where it only arrived.
 function changes(context, frame, place) {
   const { plot, Y, lane: { y } } = place;
   const moves = frame.marks.changes.filter((mark) => mark.segments > 0 || mark.plans.length > 0);
@@ -62,7 +62,7 @@ function changes(context, frame, place) {
       context.beginPath();
       context.arc(xOf(mark), plot.y + (Y[row] + Y[row + 1]) / 2, radius, 0, 2 * Math.PI);
       stroke(context, token("accent"), 2);
-      context.fillStyle = token(mark.toRows.includes(row) ? "accent" : "surface");
+      context.fillStyle = token(mark.fromRows.includes(row) ? "surface" : "accent");
       context.fill();
     }
   }

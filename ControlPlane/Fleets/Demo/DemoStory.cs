@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
@@ -26,7 +27,7 @@ internal static class DemoStory
     public static DemoProgress Of(IEnumerable<PlanSummary> plans, DateTimeOffset origin, DateTimeOffset now)
     {
         var peak = PeakHour(origin);
-        var own = plans.Where(p => p.IsForLoad && p.MadeAt >= origin).OrderBy(p => p.MadeAt).ToList();
+        var own = plans.Where(p => p.IsForLoad && p.Kind != Planner.Reactive && p.MadeAt >= origin).OrderBy(p => p.MadeAt).ToList();
         var waiting = own.FindLast(p => p.State == PlanState.Proposed);
         if (now >= origin + Length)
         {

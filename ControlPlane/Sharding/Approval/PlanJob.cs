@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Forecasts;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
@@ -14,8 +15,8 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// </summary>
 internal sealed partial class PlanJob(
     ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanningInputs inputs, PlanDesk desk, PlanCheck check,
-    SteeringDesk steering, PromiseMonitor promises, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log)
-    : BackgroundService
+    SteeringDesk steering, PromiseMonitor promises, SettingsStore settings, ModelClock clock, TimeProvider realTime, ILogger<PlanJob> log,
+    ForecastJob? forecaster = null) : BackgroundService
 {
     /// <summary>Name under which the planner itself acts.</summary>
     public const string By = "planner";
@@ -49,7 +50,8 @@ internal sealed partial class PlanJob(
     /// <summary>Does nothing unless the scores are new. One caller at a time.</summary>
     internal async Task PollAsync(CancellationToken stopping)
     {
-        if (scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
+        // While a demo seeds its keys and history, the load is that of its own start.
+        if (forecaster is { AwaitsHistory: true } || scores.Newest is not { } board || ReferenceEquals(board, seen?.Scores))
         {
             return;
         }

@@ -51,7 +51,8 @@ internal sealed record ResizeProposal(Plan Plan, PlanFindings Findings)
     private static bool IsShortOfMemory(ResizeFacts facts) =>
         facts.Steps[0].Resources.Any(demand => demand.Resource == CapacityLimit.Memory && demand.Primaries() > facts.Size.Present);
 
-    private static (string Headline, string Action) ScaleOutText(GrowthCause cause, PlanResize resize, DateTimeOffset now, NodeNouns nouns) => (
+    private static (string Headline, string Action) ScaleOutText(
+        GrowthCause cause, PlanResize resize, DateTimeOffset now, NodeNouns nouns) => (
         cause.Need.LimitedBy == CapacityLimit.Minimum ? $"The minimum size is {nouns.Size(cause.Need.Primaries)}."
             : $"The load needs {nouns.Size(cause.Need.Primaries)} {(cause.At <= now ? "now" : $"at {Words.Time(cause.At, now)}")}, "
                 + $"limited by {CapacityText.Of(cause.Need.LimitedBy)}.",

@@ -82,7 +82,8 @@ public sealed class OneStoryTests : IDisposable
                 ("with the plan", "overview", Find(overview, @"\n(\d+) %")), ("with the plan", "plan", Find(card, @"%\s+(\d+) %")),
                 ("with the plan", "plans show", Find(shown, @"% -> (\d+) %")),
                 ("time", "overview", Find(overview, $"over limit: ({Time})")), ("time", "plan", Find(card, $@"({Time})\s+→")),
-                ("time", "alternatives", Find(card, $@"\nTime over any limit\s+({Time})")), ("time", "plans show", Find(shown, $"({Time}) ->")),
+                ("time", "alternatives", Find(card, $@"\nTime over any limit\s+({Time})")),
+                ("time", "plans show", Find(shown, $"({Time}) ->")),
             ];
             return read.GroupBy(figure => figure.Figure).All(same => same.All(figure => figure.Value == same.First().Value));
         }, () => string.Join('\n', read));

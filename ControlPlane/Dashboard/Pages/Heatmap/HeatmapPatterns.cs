@@ -50,7 +50,7 @@ internal static class HeatmapPatterns
         var rows = Enumerable.Range(0, segments).Select(s => hours.Values.Select(c => float.IsFinite(c[s]) ? (double)c[s] : double.NaN).ToArray()).ToArray();
         var means = rows.Select(r => r.Where(double.IsFinite).DefaultIfEmpty(0).Average()).ToArray();
         var total = means.Sum();
-        if (columns < FewestHours || total <= 0)
+        if (hours.Values.Count(hour => hour.Any(float.IsFinite)) < FewestHours || total <= 0)
         {
             return [];
         }

@@ -50,6 +50,7 @@ public sealed class HeatmapPatternsTests
         Assert.Empty(Find((_, _) => -Math.Log(1 - noise.NextDouble())));
         Assert.Empty(HeatmapPatterns.Find(Matrix(24, (_, _) => 5)));
         Assert.Empty(HeatmapPatterns.Find(Matrix(0, (_, _) => 5)));
+        Assert.Empty(HeatmapPatterns.Find(Matrix(96, (a, b) => a + b == 0 ? 5 : double.NaN)));
     }
 
     [Fact]

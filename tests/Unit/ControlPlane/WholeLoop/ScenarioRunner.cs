@@ -46,7 +46,8 @@ internal sealed class ScenarioRunner : IDisposable
 
     public async Task<RunLog> RunAsync()
     {
-        await loop.StartAsync(workload.History(Now.AddDays(-scenario.HistoryDays), Now, scenario.Cluster.Replicas > 1), Now, scenario.Event);
+        await loop.StartAsync(
+            workload.History(Now.AddDays(-scenario.HistoryDays), Now, scenario.Cluster.Replicas > 1), Now, scenario.Event);
         log.AddOwners(fleet.State.Map.Owners);
         log.WorstAtStart = Utilisation(workload.Expected(Now)).Max();
         while (Minute < scenario.To)

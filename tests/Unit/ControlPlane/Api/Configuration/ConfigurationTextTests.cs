@@ -90,7 +90,9 @@ public sealed class ConfigurationTextTests
             File.WriteAllText(SchemaFile, generated);
         }
 
-        Assert.True(File.ReadAllText(SchemaFile) == generated, "Run: UPDATE_GOLDEN=1 dotnet test tests/Unit/ControlPlane --filter schema_is_current");
+        Assert.True(
+            File.ReadAllText(SchemaFile) == generated,
+            "Run: UPDATE_GOLDEN=1 dotnet test tests/Unit/ControlPlane --filter schema_is_current");
     }
 
     [Fact]

@@ -15,6 +15,7 @@ public sealed class DemoStoryTests
         var done = Plan("a", PlanState.Done, 0.1);
 
         Assert.Equal(DemoStage.Preparing, At(0).Stage);
+        Assert.Equal(DemoStage.Preparing, At(0.2, Plan("r", PlanState.Proposed, 0.1) with { Kind = "reactive" }).Stage);
         Assert.Equal(new(DemoStage.PlanWaiting, "a", Origin.AddHours(5)), At(0.2, Plan("a", PlanState.Proposed, 0.1)));
         Assert.Equal(DemoStage.Scheduled, At(0.3, Plan("a", PlanState.Scheduled, 0.1)).Stage);
         Assert.Equal(DemoStage.Migrating, At(0.3, Plan("a", PlanState.Running, 0.1)).Stage);

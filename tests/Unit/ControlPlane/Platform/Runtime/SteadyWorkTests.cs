@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -71,7 +72,7 @@ public sealed class SteadyWorkTests
         var services = Repository.SourceFiles("ControlPlane").Select(f => (File: Repository.Relative(f), Text: File.ReadAllText(f))).Where(f => f.Text.Contains(" BackgroundService", StringComparison.Ordinal)).ToList();
 
         Assert.True(services.Count > 10, "Background services are found by their base class; it seems to have another name.");
-        Assert.Equal([], services.Where(s => !s.Text.Contains("ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(", StringComparison.Ordinal)).Select(s => s.File));
+        Assert.Equal([], services.Where(s => !Regex.IsMatch(s.Text, @"ExecuteAsync\(CancellationToken stoppingToken\) => (SteadyWork\.KeepAsync\(|Task\.WhenAll\((\s*SteadyWork\.KeepAsync\([^()]*\),?)+\);)")).Select(s => s.File));
     }
 
     private async Task EndAsync(Task work)
