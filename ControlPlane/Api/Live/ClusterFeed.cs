@@ -26,8 +26,8 @@ internal sealed partial class ClusterFeed(
     // Due from the beginning: what has changed before anybody listened here is in the first push.
     private readonly SemaphoreSlim due = new(1, 1);
     private readonly ChangeTracker<ClusterSummary> seenSummary = new(json.Value.PayloadSerializerOptions, WithoutNoise);
-    private readonly ChangeTracker<MigrationRow> seenMigrations = new(json.Value.PayloadSerializerOptions, WithoutClock);
     private readonly ChangeTracker<PlanSummary> seenPlans = new(json.Value.PayloadSerializerOptions, WithoutEstimates);
+    private Dictionary<ulong, MigrationRow> seenMigrations = [];
     private long sequence;
 
     /// <summary>Number of the newest push; 0 before the first.</summary>
@@ -46,7 +46,9 @@ internal sealed partial class ClusterFeed(
             await hub.Clients.Group(Summary).SendAsync(Summary, summary, cancellation);
         }
 
-        var moved = seenMigrations.Update(queries.Migrations().OrderBy(m => m.Status.Id));
+        var migrations = queries.Migrations().ToDictionary(m => m.Status.Id);
+        var moved = migrations.Values.Where(m => !seenMigrations.TryGetValue(m.Status.Id, out var old) || !Same(old, m)).OrderBy(m => m.Status.Id).ToList();
+        seenMigrations = migrations;
         if (moved.Count > 0)
         {
             await hub.Clients.Group(Migrations).SendAsync(Migrations, moved, cancellation);
@@ -115,9 +117,13 @@ internal sealed partial class ClusterFeed(
         ClientP99Ms = double.Parse(summary.ClientP99Ms.ToString("G2", CultureInfo.InvariantCulture), CultureInfo.InvariantCulture),
     };
 
+    // The cluster lists thousands of ended migrations, which is too many to serialize for every push.
+    private static bool Same(MigrationRow one, MigrationRow other) =>
+        one.Status.Log.AsSpan().SequenceEqual(other.Status.Log.AsSpan()) && WithoutLogAndClock(one) == WithoutLogAndClock(other);
+
     // A migration without a log reports the present as its start.
-    private static MigrationRow WithoutClock(MigrationRow row) =>
-        row with { StartedAt = default, GossipAgeSeconds = row.GossipAgeSeconds is null ? null : 0 };
+    private static MigrationRow WithoutLogAndClock(MigrationRow row) =>
+        row with { Status = row.Status with { Log = [] }, StartedAt = default, GossipAgeSeconds = row.GossipAgeSeconds is null ? null : 0 };
 
     // These are recomputed from the latest load all the time, while the plan itself stays the same.
     private static PlanSummary WithoutEstimates(PlanSummary plan) => plan with
