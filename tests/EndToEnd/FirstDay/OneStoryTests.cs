@@ -23,8 +23,13 @@ public sealed class OneStoryTests : IDisposable
         RunningProgram.SkipWithout("prometheus-redis-exporter");
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
         await using var traffic = new SlotTraffic(cluster, Enumerable.Range(0, 24).ToDictionary(i => 200 * i, _ => 1));
-        await using var console = await ConsoleProcess.StartAsync(
-            new Dictionary<string, string> { ["SHARDCONSOLE_Redis__PollMs"] = "1000" }, "--fleet", "redis", "--redis", cluster.A.Name);
+        var environment = new Dictionary<string, string>
+        {
+            ["SHARDCONSOLE_Redis__PollMs"] = "1000",
+            ["SHARDCONSOLE_WhatIf__MaxSeries"] = "32",
+            ["SHARDCONSOLE_WhatIf__ForecastMinutes"] = "240",
+        };
+        await using var console = await ConsoleProcess.StartAsync(environment, "--fleet", "redis", "--redis", cluster.A.Name);
         using var rest = await RestClient.SignInAsync(console);
         var site = new Uri(console.SetupLink).GetLeftPart(UriPartial.Authority);
         var key = $"{(await rest.PostAsync("/api/v1/tokens", new { name = "cli", role = "viewer", days = 1 })).GetProperty("secret")}";
