@@ -95,8 +95,11 @@ public sealed class OneStoryTests : IDisposable
     }
 
     private static string Find(string text, string pattern) =>
-        Regex.Match(Regex.Replace(text, "[\u00A0\u202F]", " "), pattern) is { Success: true } match ? match.Groups[1].Value
+        Regex.Match(Plain(text), pattern) is { Success: true } match ? match.Groups[1].Value
             : throw new InvalidOperationException($"{pattern} is not in:\n{text}");
+
+    // A starved server is taken for a throttled one, and its peak then has a thousands separator.
+    private static string Plain(string text) => Regex.Replace(Regex.Replace(text, @"\p{Zs}", " "), @"(?<=\b\d)[ ,](?=\d{3} %)", "");
 
     private static Task<string> WaitingPlanAsync(RestClient rest) => Eventually.ValueAsync("a plan waits", async () =>
         (await rest.GetAsync("/api/v1/plans")).Items().Where(plan => plan.GetProperty("state").ValueEquals("Proposed"))
