@@ -73,7 +73,7 @@ public sealed class CommandProvisionerTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The command is a bash script.");
         var path = Path.Combine(folder.FullName, "provision");
         using var writer = System.Diagnostics.Process.Start(
-            "sh", ["-c", """printf '#!/usr/bin/env bash\n%s\n' "$1" > "$0" && chmod +x "$0" """, path, script]);
+            "/bin/sh", ["-c", """printf '#!/bin/bash\nPATH=/usr/bin:/bin\n%s\n' "$1" > "$0" && /bin/chmod +x "$0" """, path, script]);
         writer.WaitForExit();
         return new CommandProvisioner(new ScalingOptions { Command = path }, TimeProvider.System);
     }
