@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Prediction.Forecasts;
 
 /// <summary>
 /// What was learnt of one metric of the fleet, kept up to date from the history and over a restart. The whole history is learnt again only when it changed behind
-/// what was learnt (an import, another number of segments) or another model was forced; of a changed calendar only by the segments in whose history it takes out other load, some in each turn.
+/// what was learnt (an import, another number of segments), after a long downtime, or another model was forced; of a changed calendar only by the segments in whose history it takes out other load, some in each turn.
 /// Not safe for concurrent use.
 /// </summary>
 /// <param name="patience">Real time that a turn may spend on segments that are learnt anew for the calendar; a few are in any case.</param>
@@ -24,6 +24,8 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
     /// <summary>Turns between two savings of what was learnt: what is lost by a kill is appended again from the history.</summary>
     private const int SaveEvery = 12;
+
+    private const int MaxCatchUpSegmentDays = 2048;
 
     private bool looked;
     private int unsaved;
@@ -62,7 +64,8 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
         // Half changed it would count buckets twice, or mix models: a turn that ends before its end leaves nothing, and the next one learns anew.
         Learnt = null;
-        if (known?.Fleet is not { } fleet || fleet.SegmentCount != history.SegmentCount || fleet.End > now || fleet.End < from || fleet.From > from || known.Sources != sources)
+        if (known?.Fleet is not { } fleet || fleet.SegmentCount != history.SegmentCount || fleet.End > now || fleet.End < from || fleet.From > from || known.Sources != sources
+            || IsTooFarBehind(fleet.SegmentCount, now - fleet.End))
         {
             progress(0);
 
@@ -88,6 +91,9 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
         return known;
     }
+
+    // Catching up cannot be interrupted, and takes minutes after days of downtime. Retraining gives a forecast after LearningTime.
+    private static bool IsTooFarBehind(int segments, TimeSpan gap) => gap.TotalDays > 1 && segments * gap.TotalDays > MaxCatchUpSegmentDays;
 
     private async Task<LearntState> FollowAsync(LearntState known, DateTimeOffset from, DateTimeOffset now, IReadOnlyList<FleetEvent> events, Action<double> progress, CancellationToken cancellation)
     {
