@@ -6,7 +6,7 @@ namespace ShardConsole.EndToEnd.Engines;
 internal sealed class SlotTraffic : IAsyncDisposable
 {
     /// <summary>Costs the server a fraction of a millisecond, and the test next to nothing.</summary>
-    private const string Busy = "#!lua\nfor i = 1, 30000 do end return redis.call('INCR', KEYS[1])";
+    private readonly string busy;
 
     private volatile bool isStopped;
     private readonly Task running;
@@ -14,8 +14,12 @@ internal sealed class SlotTraffic : IAsyncDisposable
 
     /// <param name="weights">Commands per round for each slot.</param>
     /// <param name="valueBytes">0 for scripts that use CPU; otherwise SET with values of this size.</param>
-    public SlotTraffic(EngineCluster cluster, IReadOnlyDictionary<int, int> weights, int valueBytes = 0) =>
+    /// <param name="loops">The length of a script.</param>
+    public SlotTraffic(EngineCluster cluster, IReadOnlyDictionary<int, int> weights, int valueBytes = 0, int loops = 30_000)
+    {
+        busy = $"#!lua\nfor i = 1, {loops} do end return redis.call('INCR', KEYS[1])";
         (awaitsReplies, running) = (valueBytes == 0, Task.Run(() => RunAsync(cluster, weights, valueBytes)));
+    }
 
     /// <summary>Per slot; read it after <see cref="DisposeAsync"/>.</summary>
     public Dictionary<int, long> Acknowledged { get; } = [];
@@ -42,7 +46,7 @@ internal sealed class SlotTraffic : IAsyncDisposable
                     ?? (connections[ports[slot]] = await cluster.Servers.First(s => s.Port == ports[slot]).ConnectAsync());
                 var command = valueBytes > 0
                     ? RespConnection.Encode("SET", EngineCluster.Key(slot), new string('v', valueBytes))
-                    : RespConnection.Encode("EVAL", Busy, "1", Counter(slot));
+                    : RespConnection.Encode("EVAL", busy, "1", Counter(slot));
                 await connection.SendAsync(string.Concat(Enumerable.Repeat(command, count)));
                 for (var i = 0; i < count; i++)
                 {

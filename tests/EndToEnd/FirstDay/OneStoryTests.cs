@@ -22,7 +22,9 @@ public sealed class OneStoryTests : IDisposable
         RunningProgram.SkipWithout("promtool");
         RunningProgram.SkipWithout("prometheus-redis-exporter");
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
-        await using var traffic = new SlotTraffic(cluster, Enumerable.Range(0, 24).ToDictionary(i => 200 * i, _ => 1));
+
+        // On a shared machine, a busier server has to wait for a core and is taken for a throttled one.
+        await using var traffic = new SlotTraffic(cluster, Enumerable.Range(0, 24).ToDictionary(i => 200 * i, _ => 1), loops: 1000);
         var environment = new Dictionary<string, string>
         {
             ["SHARDCONSOLE_Redis__PollMs"] = "1000",
@@ -95,11 +97,8 @@ public sealed class OneStoryTests : IDisposable
     }
 
     private static string Find(string text, string pattern) =>
-        Regex.Match(Plain(text), pattern) is { Success: true } match ? match.Groups[1].Value
+        Regex.Match(Regex.Replace(text, "[\u00A0\u202F]", " "), pattern) is { Success: true } match ? match.Groups[1].Value
             : throw new InvalidOperationException($"{pattern} is not in:\n{text}");
-
-    // A starved server is taken for a throttled one, and its peak then has a thousands separator.
-    private static string Plain(string text) => Regex.Replace(Regex.Replace(text, @"\p{Zs}", " "), @"(?<=\b\d)[ ,](?=\d{3} %)", "");
 
     private static Task<string> WaitingPlanAsync(RestClient rest) => Eventually.ValueAsync("a plan waits", async () =>
         (await rest.GetAsync("/api/v1/plans")).Items().Where(plan => plan.GetProperty("state").ValueEquals("Proposed"))
@@ -110,7 +109,7 @@ public sealed class OneStoryTests : IDisposable
     {
         await Backfill.WriteAsync(
             folder.FullName, cluster.Servers, [], 4, (server, _, ago) =>
-                server == cluster.A && ago % 86_400 / 3600 is 20 or 21 ? 1.07 : 0.05);
+                server == cluster.A && ago % 86_400 / 3600 is 20 or 21 ? 1.07 : 0.015);
         var address = $"127.0.0.1:{FreePorts.Take(1)[0]}";
         await File.WriteAllTextAsync(Path.Combine(folder.FullName, "prometheus.yml"), "{}");
         using var prometheus = new RunningProgram(
