@@ -19,7 +19,7 @@ internal static class Timelines
     public static FleetState Move(this FleetState state, int segment, ShardId to) =>
         state with { Map = state.Map.Apply(new SegmentMoved(new SegmentId((ushort)segment), to, "")) };
 
-    /// <summary>An election, which leaves the map as it is. Nobody leads if the node is no member.</summary>
+    /// <summary>An election, which leaves the map as it is. There is no leader if the node is not a member.</summary>
     public static FleetState Elect(this FleetState state, ShardId shard, NodeId leader)
     {
         ReplicaStatus After(NodeId node, ReplicaStatus replica) =>
