@@ -5,7 +5,7 @@ namespace ShardConsole.Unit.Tidy;
 /// <summary>The list of rules and their tests says what is there.</summary>
 public sealed partial class RulesTests
 {
-    private const string List = "docs/design/invariants.md";
+    private const string List = "docs/reference/invariants.md";
 
     [Fact]
     public void Every_test_that_the_rules_of_the_data_plane_name_exists()

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace ShardConsole.NodeAgent.State.Tables.Collections;
 
 /// <summary>
-/// An open hash, set, list, sorted set or stream; docs/design/collections.md says which parts each type uses. Changes reach the table
+/// An open hash, set, list, sorted set or stream; docs/design/request-path.md says which parts each type uses. Changes reach the table
 /// only with <see cref="Save"/>. Instances are pooled: dispose each exactly once, before the segment's lock is released.
 /// </summary>
 internal sealed class Collection : IDisposable

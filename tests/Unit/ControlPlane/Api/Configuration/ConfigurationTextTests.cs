@@ -99,7 +99,7 @@ public sealed class ConfigurationTextTests
     public void A_schema_validator_accepts_the_sample_and_the_manuals_example_but_no_misspelt_key()
     {
         var schema = JsonSchema.FromText(ConfigurationShape.Schema().ToJsonString());
-        var manual = File.ReadAllText(Path.Combine(Repository.Root, "docs/operations/many-clusters.md")).Split("```yaml\n")
+        var manual = File.ReadAllText(Path.Combine(Repository.Root, "docs/operations/command-line.md")).Split("```yaml\n")
             .Select(part => part.Split("```")[0]).Single(block => block.Contains("\npolicies:", StringComparison.Ordinal));
 
         Assert.All([ConfigurationSample.Text, manual], text =>
