@@ -13,9 +13,9 @@ namespace ShardConsole.Unit.Manual;
 internal static class CliPage
 {
     private const string Introduction = """
-        `--help` prints the same for each command, and `--version` prints the version.
+        `--help` describes every flag of a command, and `--version` prints the version.
         In a checkout, replace `shardconsole` with `dotnet run --project ControlPlane --`.
-        A name in parentheses is the flag's [configuration key or environment variable](configuration.md).
+        A flag that sets a configuration key is described with that key, in [Configuration](configuration.md).
         """;
 
     private static readonly string[] Header = ["option", "description"];
@@ -34,13 +34,16 @@ internal static class CliPage
         if (path == $"shardconsole {NodeCommand.Name}")
         {
             page.Add($"```\n{InspectionCommands.Help}\n```")
-                .Table(Header, NodeFlag.All.Select(flag => new[] { Code(flag.Flag), Plain(flag.Help) }));
+                .Table(Header, [SectionRow("Node", NodeFlag.All.Select(flag => flag.Flag))]);
             return;
         }
 
         var options = command.Options.Where(option => option is not (HelpOption or VersionOption) && !option.Hidden).ToList();
         var repeated = options.FindAll(option => option.Recursive && !described.TryAdd((option.Name, option.Description), path));
-        page.Table(Header, command.Arguments.Select(Row).Concat(options.Except(repeated).Select(Row)));
+        var sections = options.Except(repeated).ToLookup(SectionOf);
+        var configured = sections.Where(section => section.Key.Length > 0)
+            .Select(section => SectionRow(section.Key, section.Select(option => option.Name)));
+        page.Table(Header, [.. command.Arguments.Select(Row), .. sections[""].Select(Row), .. configured]);
         foreach (var group in repeated.GroupBy(option => described[(option.Name, option.Description)]))
         {
             var names = string.Join(", ", group.Select(option => Code(option.Name)));
@@ -52,6 +55,14 @@ internal static class CliPage
             Add(page, subcommand, $"{path} {subcommand.Name}", described);
         }
     }
+
+    /// <summary>The section of the configuration reference that describes the option; empty if none does.</summary>
+    private static string SectionOf(Option option) =>
+        ConfigurationKey.All.FirstOrDefault(key => key.Flag?.Name == option.Name && key.Flag.Description == option.Description)?.Section
+        ?? "";
+
+    private static string[] SectionRow(string section, IEnumerable<string> flags) =>
+        [string.Join(", ", flags.Select(Code)), $"See [{section}](configuration.md#{section.ToLowerInvariant()})"];
 
     private static string[] Row(Argument argument) =>
     [
