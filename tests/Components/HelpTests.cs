@@ -33,6 +33,15 @@ public sealed class HelpTests : ConsoleContext
         Assert.Equal(html, ConceptsDocument.Render(markdown).Trim());
 
     [Fact]
+    public void The_help_shows_code_but_not_the_source_of_a_diagram()
+    {
+        var html = ConceptsDocument.Render("```mermaid\nflowchart LR\n```\n\n```\nGET key\n```");
+
+        Assert.Equal("<pre><code>GET key\n</code></pre>", html.Trim());
+        Assert.DoesNotContain("flowchart", RenderAs<ConceptsPage>("viewer").Markup, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_term_adds_its_definition_but_no_text_and_no_tab_stop()
     {
         var term = Render<Term>(p => p.Add(x => x.Of, Glossary.Segment).Add(x => x.Text, "segments"));

@@ -24,6 +24,12 @@ internal static class ConceptsDocument
             document.RemoveAt(0);
         }
 
+        // The console does not ship Mermaid, and the text beside a diagram says the same.
+        foreach (var diagram in document.Descendants<FencedCodeBlock>().Where(block => block.Info == "mermaid").ToList())
+        {
+            diagram.Parent?.Remove(diagram);
+        }
+
         foreach (var link in document.Descendants<LinkInline>().ToList())
         {
             var url = link.Url ?? "";
