@@ -31,7 +31,9 @@ internal sealed partial class ConsoleClient : IDisposable
 
     /// <summary>The same with a complete command line.</summary>
     /// <param name="started">Receives the process at once, so that the caller can end it if the setup fails.</param>
-    public static async Task<ConsoleClient> StartAsync(string[] command, string folder, TimeProvider time, Action<Peer>? started = null)
+    /// <param name="log">Receives each line of its output.</param>
+    public static async Task<ConsoleClient> StartAsync(
+        string[] command, string folder, TimeProvider time, Action<Peer>? started = null, Action<string>? log = null)
     {
         var lastLine = "";
         var address = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -39,6 +41,7 @@ internal sealed partial class ConsoleClient : IDisposable
         var process = Peer.Start(command[0], command[1..], line: line =>
         {
             lastLine = line;
+            log?.Invoke(line);
             if (AddressLine().Match(line) is { Success: true } a)
             {
                 address.TrySetResult(a.Groups[1].Value);
@@ -63,7 +66,7 @@ internal sealed partial class ConsoleClient : IDisposable
         };
         var client = new ConsoleClient(process, http, folder);
         await client.PostAsync("/api/v1/setup", new { code = await code.Task.WaitAsync(limit, time), name = "bench", password = "a long bench password" });
-        var key = await client.PostAsync("/api/v1/tokens", new { name = "bench", role = "administrator", days = 1 });
+        var key = await client.PostAsync("/api/v1/tokens", new { name = "bench", role = "administrator", days = 30 });
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", key.GetProperty("secret").GetString());
         return client;
     }

@@ -109,6 +109,9 @@ internal sealed class Peer : IDisposable
         return ports;
     }
 
+    /// <summary>Makes <see cref="FreePorts"/> search from this port on.</summary>
+    public static void UsePortsFrom(int port) => nextPort = port - 1;
+
     /// <summary>Programs of the list that are not installed.</summary>
     public static IReadOnlyList<string> Missing(params string[] programs) =>
         [.. programs.Where(p => !(Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, p))))];

@@ -5,6 +5,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
 {
     FirstLoopBench.Create(),
     PeakBench.Create(),
+    OrdinaryBench.Create(),
     ScaleBench.Create(),
     TruthBench.Create(),
     WatchBench.Create(),

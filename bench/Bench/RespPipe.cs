@@ -1,9 +1,10 @@
+using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 
 namespace ShardConsole.Bench;
 
-/// <summary>A blocking connection for commands whose reply is an integer, a status or a string of one line.</summary>
+/// <summary>A blocking connection to one server.</summary>
 internal sealed class RespPipe : IDisposable
 {
     private readonly TcpClient client;
@@ -16,7 +17,7 @@ internal sealed class RespPipe : IDisposable
         reader = new StreamReader(client.GetStream(), Encoding.ASCII);
     }
 
-    /// <summary>Sends commands, so many at a time, and waits for their replies. Throws on an error reply.</summary>
+    /// <summary>Sends commands, so many at a time, and waits for their replies of one line. Throws on an error reply.</summary>
     public void Send(IEnumerable<string[]> commands, int pipeline)
     {
         foreach (var batch in commands.Chunk(pipeline))
@@ -42,6 +43,38 @@ internal sealed class RespPipe : IDisposable
                 }
             }
         }
+    }
+
+    /// <summary>Sends one command, and returns the values of its reply in order; a null is empty. Throws on an error reply.</summary>
+    public List<string> Query(params string[] words)
+    {
+        client.GetStream().Write(PoolConnection.Encode(words));
+        var values = new List<string>();
+        for (var left = 1; left > 0; left--)
+        {
+            var line = reader.ReadLine() ?? throw new IOException($"The server closed the connection after {words[0]}.");
+            switch (line)
+            {
+                case ['-', ..]:
+                    throw new InvalidOperationException($"{string.Join(' ', words)} was answered with \"{line}\".");
+                case "$-1" or "*-1":
+                    values.Add("");
+                    break;
+                case ['*', .. var count]:
+                    left += int.Parse(count, CultureInfo.InvariantCulture);
+                    break;
+                case ['$', .. var length]:
+                    var value = new char[int.Parse(length, CultureInfo.InvariantCulture) + 2];
+                    reader.ReadBlock(value);
+                    values.Add(new string(value.AsSpan(..^2)));
+                    break;
+                default:
+                    values.Add(line[1..]);
+                    break;
+            }
+        }
+
+        return values;
     }
 
     /// <inheritdoc/>

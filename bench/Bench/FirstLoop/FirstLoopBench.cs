@@ -5,7 +5,8 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// The whole loop on a real request log: its past is imported as history, the next hours replayed at the clock's pace; the forecast makes plans,
-/// which are approved over REST and carried out under the replay. Beside it a second cluster gets the same history and the same replay, and no plan is approved there: at the same
+/// which the manual's policy approves under the replay.
+/// Beside it a second cluster gets the same history and the same replay, and no plan is approved there: at the same
 /// time, so that what else the machine does meets both. What is compared: seconds in which a shard's measured load was over the sharding threshold.
 /// </summary>
 internal static class FirstLoopBench

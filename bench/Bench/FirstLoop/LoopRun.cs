@@ -40,7 +40,7 @@ internal sealed record LoopRun(
         return over;
     }
 
-    /// <summary>Sends the replay, with every plan approved that forecasts make meanwhile, or none.</summary>
+    /// <summary>Sends the replay, under the manual's policy or without any.</summary>
     public static async Task<LoopRun> OfAsync(LoopCluster cluster, LoopSettings settings, double threshold, bool approve, TimeProvider time)
     {
         // Traffic runs during the import, as in production: an idle cluster would teach the forecaster that the load has ended.
@@ -53,10 +53,15 @@ internal sealed record LoopRun(
 
         // Only now, so that no plan rests on a forecast of the warm-up.
         await cluster.Console.PutAsync("/api/v1/settings", new { thresholdMillicores = threshold, reason = "the benchmark's threshold" });
-        var plan = approve ? await ApproveAsync(cluster.Console, replay) : default;
+        if (approve)
+        {
+            await Checkout.Own.ApplyPolicyAsync(cluster.Console);
+        }
+
         var report = await replay;
         await watching;
-        var done = (await MigrationsAsync(cluster.Console))
+        var plan = approve ? await FirstApprovedAsync(cluster.Console) : default;
+        var done = (await ListAsync(cluster.Console, "migrations"))
             .Where(m => m.GetProperty("status").GetProperty("phase").GetString() is "Retaining" or "Cleaning" or "Done").ToList();
         return new LoopRun(
             report, looks, done.Count, done.Sum(m => m.GetProperty("status").GetProperty("copiedBytes").GetInt64()), await LeadAsync(cluster, settings, plan, done, time),
@@ -66,12 +71,12 @@ internal sealed record LoopRun(
             done.Count == 0 ? double.PositiveInfinity : (done.Min(CommittedAt) - began).TotalSeconds);
     }
 
-    private static async Task<List<JsonElement>> MigrationsAsync(ConsoleClient console)
+    private static async Task<List<JsonElement>> ListAsync(ConsoleClient console, string route)
     {
         var all = new List<JsonElement>();
         for (var next = ""; next is not null;)
         {
-            var page = await console.GetAsync($"/api/v1/migrations?limit=200{next}");
+            var page = await console.GetAsync($"/api/v1/{route}?limit=200{next}");
             all.AddRange(page.GetProperty("items").EnumerateArray());
             next = page.TryGetProperty("cursor", out var cursor) && cursor.GetString() is { } text ? $"&cursor={Uri.EscapeDataString(text)}" : null;
         }
@@ -96,31 +101,16 @@ internal sealed record LoopRun(
         return (plan.GetProperty("usefulUntil").GetDateTimeOffset() - last).TotalSeconds / settings.Clock;
     }
 
-    /// <summary>Approves each plan that forecasts make while the replay runs, and answers the first.</summary>
-    private static async Task<JsonElement> ApproveAsync(ConsoleClient console, Task replay)
+    /// <summary>Prints what the policy made of each plan, and returns the first that moved a segment.</summary>
+    private static async Task<JsonElement> FirstApprovedAsync(ConsoleClient console)
     {
-        JsonElement first = default;
-        while (!replay.IsCompleted)
+        var plans = (await ListAsync(console, "plans")).OrderBy(plan => plan.GetProperty("madeAt").GetDateTimeOffset()).ToList();
+        foreach (var plan in plans)
         {
-            var waiting = await console.GetAsync("/api/v1/plans?state=proposed");
-            if (waiting.GetProperty("items").EnumerateArray().FirstOrDefault() is { ValueKind: JsonValueKind.Object } plan)
-            {
-                try
-                {
-                    await console.PostAsync($"/api/v1/plans/{plan.GetProperty("id").GetString()}/approve", new { reason = "the benchmark's operator" });
-                    Console.Error.WriteLine($"approved: {plan.GetProperty("reason").GetString()}");
-                    first = first.ValueKind == JsonValueKind.Undefined ? plan : first;
-                }
-                catch (InvalidOperationException e) when (e.Message.Contains("409", StringComparison.Ordinal))
-                {
-                    Console.Error.WriteLine(e.Message);
-                }
-            }
-
-            await Task.Delay(500);
+            Console.Error.WriteLine($"{plan.GetProperty("state")} ({plan.GetProperty("policyVerdict")}): {plan.GetProperty("reason")}");
         }
 
-        return first;
+        return plans.Find(plan => plan.GetProperty("movesDone").GetInt32() > 0);
     }
 
     /// <summary>When the target took over: the first entry of the migration's log in a phase behind the commit.</summary>

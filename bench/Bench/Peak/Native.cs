@@ -5,6 +5,7 @@ namespace ShardConsole.Bench;
 /// <summary>The Linux calls that .NET does not offer, or offers only with millisecond resolution.</summary>
 internal static unsafe class Native
 {
+    public const int SigTerm = 15;
     public const int SigCont = 18;
     public const int SigStop = 19;
 
@@ -39,7 +40,13 @@ internal static unsafe class Native
         }
     }
 
+    /// <summary>Lets the calling thread run ahead of other work. Without the privilege, nothing changes.</summary>
+    public static void PreferThread() => _ = nice(-15);
+
     public static void Signal(int processId, int signal) => _ = kill(processId, signal);
+
+    [DllImport("libc")]
+    private static extern int nice(int increment);
 
     [DllImport("libc")]
     private static extern int clock_getcpuclockid(int pid, int* clock);

@@ -26,17 +26,17 @@ internal sealed record PeakCluster(IReadOnlyList<Peer> Servers, IReadOnlyList<in
     /// <summary>Starts the three primaries of the peak benchmark and waits until they serve.</summary>
     /// <param name="watched">Whether a control plane will attach; our nodes push their reports to it.</param>
     public static PeakCluster Start(PeakSettings settings, bool watched, Cleanup cleanup) => settings.Engine == "valkey"
-        ? StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, settings.Watched)
+        ? StartValkey(PeakSeries.Primaries, settings.QuotaMillicores, cleanup, settings.Watched, settings.MaxMemory)
         : StartAgents(settings.QuotaMillicores, watched, cleanup);
 
     /// <summary>Starts a Valkey cluster with even slot counts and waits until it serves.</summary>
-    public static PeakCluster StartValkey(int primaries, int millicores, Cleanup cleanup, Engine? other = null)
+    public static PeakCluster StartValkey(int primaries, int millicores, Cleanup cleanup, Engine? other = null, string maxMemory = "4gb")
     {
         var (ports, busPorts) = (Peer.FreePorts(primaries), Peer.FreePorts(primaries));
         string[] Arguments(int port, int busPort) =>
         [
             "--bind", "127.0.0.1", "--port", $"{port}", "--cluster-port", $"{busPort}", "--dir", NewFolder(port), "--save", "",
-            "--maxmemory", "4gb", "--cluster-enabled", "yes",
+            "--maxmemory", maxMemory, "--cluster-enabled", "yes",
             .. other is null ? ["--cluster-slot-stats-enabled", "yes"] : Array.Empty<string>(),
         ];
         var servers = ports.Zip(busPorts, Arguments)

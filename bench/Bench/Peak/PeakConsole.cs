@@ -17,7 +17,7 @@ internal sealed record AppliedPlan(
 /// <summary>The control plane of a <see cref="PeakCluster"/>, driven over REST.</summary>
 internal sealed class PeakConsole(ConsoleClient client)
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     /// <summary>The operating system's id of the process.</summary>
     public int ProcessId => client.ProcessId;
@@ -26,7 +26,7 @@ internal sealed class PeakConsole(ConsoleClient client)
     public ModelClockAnchor Clock { get; } = ModelClockAnchor.Peek(new FolderDocuments(client.Folder))!;
 
     /// <summary>Starts a control plane with default options, which only watches.</summary>
-    public static Task<PeakConsole> WatchAsync(PeakCluster cluster, Cleanup cleanup) => StartAsync(cluster, [], [], cleanup);
+    public static Task<PeakConsole> WatchAsync(PeakCluster cluster, Cleanup cleanup) => StartAsync(cluster, Checkout.Own, [], [], cleanup);
 
     /// <summary>Starts a control plane with default options that may move data.</summary>
     /// <param name="offset">How far its clock is ahead of real time.</param>
@@ -35,7 +35,7 @@ internal sealed class PeakConsole(ConsoleClient client)
         var now = TimeProvider.System.GetUtcNow();
         PrivateFolder.Create(FolderOf(cluster));
         (ModelClockAnchor.Fresh(now, factor: 1) with { Model = now + offset }).Save(new FolderDocuments(FolderOf(cluster)));
-        return StartAsync(cluster, [], AllowMoves(settings), cleanup);
+        return StartAsync(cluster, settings.Checkout, [], AllowMoves(settings), cleanup);
     }
 
     /// <summary>Starts a control plane on a fast clock. It makes no plan before <see cref="StartPlanningAsync"/>.</summary>
@@ -48,7 +48,7 @@ internal sealed class PeakConsole(ConsoleClient client)
         ];
         string[] arguments =
             ["--clock", $"{settings.Clock}", "--threshold", $"{settings.QuotaMillicores * 84 / 100}", .. AllowMoves(settings)];
-        return StartAsync(cluster, options, [.. arguments, .. flags], cleanup);
+        return StartAsync(cluster, settings.Checkout, options, [.. arguments, .. flags], cleanup);
     }
 
     /// <summary>The real time of the first boundary of the five-minute buckets that is at least so far ahead.</summary>
@@ -58,6 +58,9 @@ internal sealed class PeakConsole(ConsoleClient client)
         var intoBucket = Clock.ToModel(earliest).ToUnixTimeMilliseconds() / 1000.0 % PeakSeries.StepSeconds;
         return earliest.AddSeconds((PeakSeries.StepSeconds + 0.1 - intoBucket) / Clock.Factor);
     }
+
+    /// <summary>Applies the policy that the manual recommends.</summary>
+    public Task ApplyPolicyAsync(Checkout checkout) => checkout.ApplyPolicyAsync(client);
 
     /// <summary>Adds a policy that approves every plan.</summary>
     public Task ApproveAllAsync() => client.PutAsync(
@@ -76,9 +79,9 @@ internal sealed class PeakConsole(ConsoleClient client)
     }
 
     /// <summary>Imports a query log with its own timestamps, and waits for the first forecast from it.</summary>
-    public async Task ImportAsync(string path, int amplify)
+    public async Task ImportAsync(string path, int amplify, double writeShare = Schedule.WriteShare)
     {
-        var query = $"fileName=history.csv&shift=None&overMeasured=true&amplify={amplify}&writeShare={Schedule.WriteShare}";
+        var query = $"fileName=history.csv&shift=None&overMeasured=true&amplify={amplify}&writeShare={writeShare}";
         var id = (await client.UploadAsync($"/api/v1/query-logs?{query}", path)).GetProperty("id");
         await WaitAsync(client, $"/api/v1/query-logs/{id}", import => Text(import, "state") == "failed"
             ? throw new InvalidOperationException($"The import failed: {import.GetProperty("error")}")
@@ -108,6 +111,12 @@ internal sealed class PeakConsole(ConsoleClient client)
         return [.. plans.OrderBy(plan => plan.ApprovedAt)];
     }
 
+    /// <summary>Says why the policy did not approve the other plans.</summary>
+    public async Task<IEnumerable<string>> RefusalsAsync() =>
+        (await client.GetAsync("/api/v1/plans?limit=200")).GetProperty("items").EnumerateArray()
+            .Where(plan => plan.GetProperty("decidedBy").ValueKind != JsonValueKind.String && plan.GetProperty("moves").GetInt32() > 0)
+            .CountBy(plan => Text(plan, "policyVerdict")).Select(verdict => $"plans not approved: {verdict.Value} ({verdict.Key})");
+
     /// <summary>The predicted peak of the shard that a server leads, in millicores; null if the console shows none.</summary>
     public async Task<double?> PredictedPeakAsync(int port)
     {
@@ -130,13 +139,14 @@ internal sealed class PeakConsole(ConsoleClient client)
     /// <summary>The number of shards whose load the control plane knows.</summary>
     public async Task<int> MeasuredShardsAsync() => MeasuredShards(await client.GetAsync("/api/v1/shards"));
 
-    private static async Task<PeakConsole> StartAsync(PeakCluster cluster, string[] options, string[] arguments, Cleanup cleanup)
+    private static async Task<PeakConsole> StartAsync(
+        PeakCluster cluster, Checkout checkout, string[] options, string[] arguments, Cleanup cleanup)
     {
         var folder = FolderOf(cluster);
         string[] command =
         [
             "env", .. options.Select(option => $"SHARDCONSOLE_{option}"), "taskset", "-c", $"{PeakSettings.ControlCore}", "dotnet",
-            .. Peer.Product("ControlPlane", ["--data", folder, .. cluster.ConsoleArguments, .. arguments]),
+            checkout.ControlPlane, "--data", folder, .. cluster.ConsoleArguments, .. arguments,
         ];
         var client = await ConsoleClient.StartAsync(command, folder, TimeProvider.System, process => cleanup.Add(process));
         await WaitAsync(cleanup.Add(client), "/api/v1/shards", shards => MeasuredShards(shards) == cluster.Ports.Count);

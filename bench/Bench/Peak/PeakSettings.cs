@@ -47,6 +47,11 @@ internal sealed record PeakSettings
     /// <summary>Runs in Valkey's place, and is only watched; null for Valkey.</summary>
     public Engine? Watched { get; init; }
 
+    /// <summary>Valkey's <c>maxmemory</c>; "0" for none.</summary>
+    public string MaxMemory { get; init; } = "4gb";
+
+    public Checkout Checkout { get; init; } = Checkout.Own;
+
     /// <summary>The folder of series.</summary>
     public string Data { get; init; } = "";
 
@@ -98,11 +103,12 @@ internal sealed record PeakSettings
         var peak = Given.Number("--peak", usual.PeakRatio, "The first primary's busiest hour, as a ratio of its capacity", 1.01, 3);
         var others = Given.Number("--others", usual.OthersRatio, "The same for each of the other primaries", 0.01, 1);
         var cgroup = new Option<string?>("--cgroup") { Description = "The cgroup folder in which to create the quotas; default: our own" };
+        var checkout = Checkout.Option();
         string[] rampParts = [.. PolicyRun.Policies, "poll"];
         var only = Given.Only("Run one part only", [.. rampParts.Union(StepRun.Policies)]);
         var command = new Command("peak", "A daily peak saturates one of three primaries: what clients see under each balancing policy.")
         {
-            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, extra, told, skew, cgroup, only,
+            shape, engine, data, series, day, hours, clock, quota, peak, others, seconds, extra, told, skew, cgroup, checkout, only,
         };
         bool NamesStep(SymbolResult given) => given.GetResult(shape)?.Tokens is [{ Value: "step" }];
 
@@ -144,6 +150,7 @@ internal sealed record PeakSettings
             PeakRatio = given.GetValue(peak),
             OthersRatio = given.GetValue(others),
             Cgroup = given.GetValue(cgroup),
+            Checkout = new Checkout(given.GetValue(checkout)!),
             Only = given.GetValue(only),
         }));
         return command;

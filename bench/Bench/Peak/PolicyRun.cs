@@ -60,7 +60,7 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
             Quota = quota.Description,
             Plans = plans,
             ModelStart = console?.Clock.ToModel(timeline.Start) ?? default,
-            Notes = notes,
+            Notes = [.. notes, .. console is null ? [] : await console.RefusalsAsync()],
         };
     }
 
@@ -79,7 +79,7 @@ internal sealed class PolicyRun(PeakSettings settings, PeakSeries series, double
         }
 
         await timeline.UntilAsync(0);
-        await console.ApproveAllAsync();
+        await console.ApplyPolicyAsync(settings.Checkout);
         await console.StartPlanningAsync();
         return notes;
     }

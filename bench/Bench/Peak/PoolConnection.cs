@@ -9,7 +9,7 @@ namespace ShardConsole.Bench;
 internal sealed class PoolConnection : IDisposable
 {
     private readonly Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-    private readonly byte[] buffer = new byte[1024];
+    private readonly byte[] buffer = new byte[4096];
     private int filled;
 
     public PoolConnection(int primary, int port)
@@ -33,7 +33,7 @@ internal sealed class PoolConnection : IDisposable
     public static byte[] Encode(string[] words) =>
         Encoding.ASCII.GetBytes($"*{words.Length}\r\n{string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"))}");
 
-    public void Send(Request request, byte[] command)
+    public void Send(Request request, ReadOnlySpan<byte> command)
     {
         (Request, filled) = (request, 0);
         socket.Send(command);

@@ -2,7 +2,8 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// The load of one of three primaries jumps over its capacity, in real time and with the product's default settings. Compares what
-/// clients see without moves, and when the peak is a surprise, learned or announced. The method is described in docs/benchmarks.md.
+/// clients see without moves, and when the peak is a surprise, learned, announced, or announced for the wrong tenants.
+/// The method is described in docs/benchmarks.md.
 /// </summary>
 internal static class StepBench
 {

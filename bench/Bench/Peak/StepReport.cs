@@ -38,7 +38,8 @@ internal sealed class StepReport(PeakSettings settings)
         var plans = totals.TryGetValue(PolicyRun.Reactive, out var reactive) ? $"{reactive.Plans}" : "n/a";
         Console.WriteLine(
             $"RESULT peak shape=step engine={settings.Engine} lost={lost} {Slow(PolicyRun.None)} {Slow(PolicyRun.Reactive)} "
-            + $"plans_reactive={plans} {Slow(PolicyRun.Ahead)} {Slow(StepRun.Event)} told={settings.Told} skew={(settings.Skew ? 1 : 0)}");
+            + $"plans_reactive={plans} {Slow(PolicyRun.Ahead)} {Slow(StepRun.Event)} told={settings.Told} skew={(settings.Skew ? 1 : 0)} "
+            + Slow(StepRun.WrongTenants));
     }
 
     private static string Describe(AppliedPlan plan, DateTimeOffset jump)

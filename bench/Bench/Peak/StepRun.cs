@@ -5,6 +5,9 @@ internal sealed class StepRun(PeakSettings settings, string policy)
 {
     public const string Event = "event";
 
+    /// <summary>The peak is announced for another primary's tenants, and the servers have no <c>maxmemory</c>.</summary>
+    public const string WrongTenants = "wrong";
+
     /// <summary>The length of the windows in which CPU use is measured.</summary>
     public const int WindowSeconds = 5;
 
@@ -29,7 +32,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
 
     private readonly List<string> notes = [];
 
-    public static IReadOnlyList<string> Policies { get; } = [PolicyRun.None, PolicyRun.Reactive, PolicyRun.Ahead, Event];
+    public static IReadOnlyList<string> Policies { get; } = [PolicyRun.None, PolicyRun.Reactive, PolicyRun.Ahead, Event, WrongTenants];
 
     private double ToldRatio => settings.Told * settings.PeakRatio;
 
@@ -43,7 +46,8 @@ internal sealed class StepRun(PeakSettings settings, string policy)
     public async Task<PolicyResult> RunAsync()
     {
         using var cleanup = new Cleanup();
-        var cluster = PeakCluster.Start(settings, watched: policy != PolicyRun.None, cleanup);
+        var servers = policy == WrongTenants ? settings with { MaxMemory = "0" } : settings;
+        var cluster = PeakCluster.Start(servers, watched: policy != PolicyRun.None, cleanup);
         var tenants = await Tenants.CreateAsync(cluster, settings.ListLength, settings.ColdBytes, settings.ScriptLoops);
         var load = cleanup.Add(new PooledLoad(cluster, tenants, settings.Connections, TimeoutSeconds));
         await Calibration.WarmUpAsync(settings, load);
@@ -66,6 +70,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         var console = policy == PolicyRun.None ? null : await LeadInAsync(cluster, tenants, gauge, timeline, cleanup);
         var (samples, millicores) = (await replay, await measuring);
         var plans = console is null ? [] : await console.PlansAsync();
+        notes.AddRange(console is null ? [] : await console.RefusalsAsync());
         notes.Add($"capacity {lowest:0} to {highest:0} requests/s under {settings.QuotaMillicores} millicores, by {quota.Description}");
         NoteBaseLoad(millicores[0]);
 
@@ -89,7 +94,7 @@ internal sealed class StepRun(PeakSettings settings, string policy)
         var offset = bucket - TimeSpan.FromTicks(timeline.Start.UtcTicks % bucket.Ticks);
         var (jump, path) = (timeline.Start + offset, Path.Combine(Peer.Folder, "history.csv"));
         var console = await PeakConsole.BalanceInRealTimeAsync(cluster, settings, offset, cleanup);
-        await console.ApproveAllAsync();
+        await console.ApplyPolicyAsync(settings.Checkout);
         if (policy == PolicyRun.Reactive)
         {
             NoteLead("load first measured", -timeline.Now, WatchSeconds);
@@ -99,9 +104,10 @@ internal sealed class StepRun(PeakSettings settings, string policy)
             // The import is priced by the cost of the requests measured until then, so its volume is for the same time.
             var capacity = await gauge.MeanAsync(TimeSpan.FromSeconds(PricingSeconds));
             var amplify = HistoryLog.Write(path, History(), tenants, capacity * PeakSeries.StepSeconds, jump - bucket, settings.Skew);
-            if (policy == Event)
+            if (policy is Event or WrongTenants)
             {
-                await console.AnnounceAsync(jump, PeakMinutes, tenants.HotSegments, ToldRatio / settings.OthersRatio);
+                var segments = tenants.SegmentsOn(policy == Event ? 0 : 1);
+                await console.AnnounceAsync(jump, PeakMinutes, segments, ToldRatio / settings.OthersRatio);
             }
 
             await console.ImportAsync(path, amplify);

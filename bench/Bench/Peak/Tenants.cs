@@ -32,9 +32,6 @@ internal sealed class Tenants
         script = loops > 0 ? $"local sum = 0 for i = 1, {loops} do sum = sum + i end return redis.call('GET', KEYS[1])" : null;
     }
 
-    /// <summary>The segments of the tenants that start on the first primary.</summary>
-    public IEnumerable<int> HotSegments => tags.Take(PerPrimary).Select(SegmentOf);
-
     /// <summary>Chooses hash tags that fit the cluster's slot map, and writes the values.</summary>
     /// <param name="listLength">See <see cref="PeakSettings.ListLength"/>.</param>
     /// <param name="coldBytes">See <see cref="PeakSettings.ColdBytes"/>.</param>
@@ -90,6 +87,9 @@ internal sealed class Tenants
         double[] weights = [.. Enumerable.Range(1, PerPrimary).Select(rank => skew ? 1 / Math.Sqrt(rank) : 1)];
         return [.. weights.Select(weight => weight / weights.Sum())];
     }
+
+    /// <summary>The segments of the tenants that start on a primary.</summary>
+    public IEnumerable<int> SegmentsOn(int primary) => tags.Skip(primary * PerPrimary).Take(PerPrimary).Select(SegmentOf);
 
     public string Value(int tenant, int key) => $"{tags[tenant]}v{key}";
 

@@ -1,0 +1,89 @@
+using System.Globalization;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.Bench;
+
+/// <summary>Three shards, a to c, of a primary and a replica each, and the clients' map of them.</summary>
+internal sealed class CacheCluster
+{
+    public const int Shards = 3;
+
+    private readonly int[] shardOfSlot = [.. Enumerable.Range(0, Slot.Count).Select(slot => slot * Shards / Slot.Count)];
+    private readonly int[] primaryOfShard = [.. Enumerable.Range(0, Shards)];
+
+    private CacheCluster(List<CacheServer> servers, CacheServer reference) => (Servers, Reference) = (servers, reference);
+
+    /// <summary>The first primaries, and then their replicas.</summary>
+    public List<CacheServer> Servers { get; }
+
+    /// <summary>A server outside the cluster, for <see cref="CacheMeter"/>.</summary>
+    public CacheServer Reference { get; }
+
+    /// <summary>The slots that clients saw change their shard.</summary>
+    public int MovedSlots { get; private set; }
+
+    /// <summary>Starts and fills the cluster, without quotas.</summary>
+    public static async Task<CacheCluster> StartAsync(OrdinarySettings settings, Cleanup cleanup)
+    {
+        var names = Enumerable.Range(0, 2 * Shards).Select(i => $"{(char)('a' + (i % Shards))}{1 + (i / Shards)}");
+        var cluster = new CacheCluster(
+            [.. names.Select(name => cleanup.Add(new CacheServer(name, settings)))],
+            cleanup.Add(new CacheServer("reference", settings, isClustered: false)));
+        await Task.WhenAll(cluster.Servers.Append(cluster.Reference).Select(server =>
+        {
+            server.Start();
+            return server.WaitForAsync("PING", "PONG");
+        }));
+        await Task.WhenAll(Enumerable.Range(0, Shards).Select(cluster.CreateShardAsync));
+        return cluster;
+    }
+
+    public CacheServer Primary(int shard) => Servers[primaryOfShard[shard]];
+
+    public CacheServer Replica(int shard) => Servers[(primaryOfShard[shard] + Shards) % Servers.Count];
+
+    public int ShardOf(Request request) => shardOfSlot[CacheKeys.SlotOf(request)];
+
+    /// <summary>Follows a MOVED reply.</summary>
+    public void Redirect(int slot, int port)
+    {
+        var server = Servers.FindIndex(server => server.Port == port);
+        MovedSlots += shardOfSlot[slot] == server % Shards ? 0 : 1;
+        shardOfSlot[slot] = server % Shards;
+        primaryOfShard[server % Shards] = server;
+    }
+
+    /// <summary>Replaces the servers' addresses in a text by their names.</summary>
+    public string WithNames(string text) =>
+        Servers.Aggregate(text, (result, server) => result.Replace(server.Address, server.Name, StringComparison.Ordinal));
+
+    /// <summary>The acknowledged increments that the counters lack, including the one of the fill.</summary>
+    public async Task<long> CountLostAsync(long[] acknowledged)
+    {
+        await using var client = await new PeakCluster([], [.. Servers.Select(server => server.Port)], []).ConnectAsync();
+        var stored = await Task.WhenAll(acknowledged.Select((_, key) =>
+            client.GetDatabase().StringGetAsync(CacheKeys.NameOf(new Request(0, CacheKeys.Counters, key, IsWrite: false)))));
+        return stored.Zip(acknowledged, (value, increments) => Math.Max(0, 1 + increments - (long)value)).Sum();
+    }
+
+    /// <summary>The sum of a field of INFO over the primaries.</summary>
+    public long Sum(string field) => Enumerable.Range(0, Shards).Sum(shard => long.Parse(
+        Primary(shard).Query("INFO")[0].Split("\r\n").Select(line => line.Split(':')).First(pair => pair[0] == field)[1],
+        CultureInfo.InvariantCulture));
+
+    private async Task CreateShardAsync(int shard)
+    {
+        var (primary, replica) = (Primary(shard), Replica(shard));
+        primary.Query("CLUSTER", "ADDSLOTSRANGE", $"{Array.IndexOf(shardOfSlot, shard)}", $"{Array.LastIndexOf(shardOfSlot, shard)}");
+        foreach (var other in Servers.Skip(shard + 1))
+        {
+            primary.Query("CLUSTER", "MEET", "127.0.0.1", $"{other.Port}", other.Query("CONFIG", "GET", "cluster-port")[1]);
+        }
+
+        await replica.WaitForAsync($"CLUSTER REPLICATE {primary.Query("CLUSTER", "MYID")[0]}", "OK");
+        await primary.WaitForAsync("CLUSTER INFO", "cluster_state:ok");
+        using var pipe = new RespPipe(primary.Port);
+        pipe.Send(CacheKeys.Fill().Where(write => ShardOf(write) == shard).Select(CacheKeys.CommandOf), pipeline: 200);
+        await replica.WaitForSyncAsync();
+    }
+}
