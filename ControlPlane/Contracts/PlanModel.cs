@@ -252,7 +252,12 @@ internal sealed record MoveRate(DateTimeOffset At, double CopyBytesPerSecond, do
 /// <param name="Actions">Allowed actions ("transfer", "move", "swap", "clump", "replica", "resize"); null or empty: all.</param>
 internal sealed record AutoApplyPolicy(
     string Name, bool Enabled, int MaxMoves, long MaxBytes, double MinConfidence, double MinGainMinutes, IReadOnlyList<string>? Kinds = null, string Window = "",
-    IReadOnlyList<string>? Actions = null);
+    IReadOnlyList<string>? Actions = null)
+{
+    /// <summary>The most bytes that it approves within 24 hours; absent: no limit.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? MaxBytesPerDay { get; init; }
+}
 
 /// <summary>A query log import. State: "waiting", "running", "done", "failed", "cancelled".</summary>
 internal sealed record ImportRow(

@@ -18,7 +18,7 @@ internal enum PromiseVerdict
     [JsonStringEnumMemberName("missed")]
     Missed,
 
-    /// <summary>Nothing moved, another plan changed the same nodes first, or they were not measured in time.</summary>
+    /// <summary>There is no evidence either way, or more demand than was planned for keeps a node overloaded.</summary>
     [JsonStringEnumMemberName("unknown")]
     Unknown,
 }
@@ -42,7 +42,14 @@ internal enum PromiseMiss
 /// <param name="Promised">The peak that the plan predicted.</param>
 /// <param name="Expected">The promise at the measured demand: the traffic of that moment, at the cost that it had before the plan.</param>
 /// <param name="Miss">Null if the node kept the promise, or the plan did not involve it.</param>
-internal sealed record NodePromise(NodeId Node, string Name, double Promised, double Expected, double Measured, PromiseMiss? Miss);
+internal sealed record NodePromise(NodeId Node, string Name, double Promised, double Expected, double Measured, PromiseMiss? Miss)
+{
+    /// <summary>The expected figure is far above the measured one, so requests cost less than before, and it proves nothing.</summary>
+    public bool IsImplausible { get; init; }
+
+    /// <summary>The plan involved the node, and it is above its comfort zone.</summary>
+    public bool IsOverloaded { get; init; }
+}
 
 /// <summary>A plan's promise beside the measurement. Times are model time.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>

@@ -11,9 +11,18 @@ internal static class PromiseText
     {
         PromiseVerdict.Kept => "The plan kept its promise.",
         PromiseVerdict.Missed => $"{Misses(promise)} {Consequence(promise)}",
-        PromiseVerdict.Unknown => "The promise could not be checked: nothing moved, another plan followed, or a node was not measured.",
+        PromiseVerdict.Unknown when promise.Nodes.FirstOrDefault(node => node.IsOverloaded) is { } hot =>
+            $"{hot.Name} was still overloaded, at {Words.Percent(hot.Measured)} of its CPU. The plan was not enough for the demand.",
+        PromiseVerdict.Unknown when promise.Nodes.Count > 0 =>
+            "A node ended above its promise, and the estimate of its demand is too implausible to say why.",
+        PromiseVerdict.Unknown =>
+            "The promise could not be checked: nothing moved, the load did not come, another plan followed, or a node was not measured.",
         _ => "The promise is checked once the plan has ended and the load that it was made for is measured.",
     };
+
+    public static string Expected(NodePromise node) => node.IsImplausible ? "unknown" : Show.Percent(node.Expected);
+
+    public static string Result(NodePromise node) => node is { Miss: null, IsOverloaded: true } ? "still overloaded" : Of(node.Miss);
 
     public static string Of(PromiseMiss? miss) => miss switch
     {

@@ -3,6 +3,7 @@ using System.Text;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 namespace ShardConsole.Bench;
 
@@ -46,9 +47,9 @@ internal sealed class DecisionReplay
         var (evenPeak, none, foresight) = Size();
         var cluster = made.Sized(evenPeak).Cluster;
         var scoring = ScoringOf(cluster);
-        var reactive = Play(cluster, "reactive", new PlannedPolicy(scoring, planning, 60, null) { Steers = options.Steers });
+        var reactive = Play(cluster, "reactive", new ControlReplay(scoring, planning, 60, null) { Steers = options.Steers });
         var forecasts = new DecisionForecasts(made, from, TimeSpan.FromMinutes(options.ForecastMinutes));
-        var predictive = Play(cluster, "predictive", new PlannedPolicy(scoring, planning, 60 * options.ForecastMinutes, m => forecasts.Of(m.Now)) { Steers = options.Steers });
+        var predictive = Play(cluster, "predictive", new ControlReplay(scoring, planning, 60 * options.ForecastMinutes, m => forecasts.Of(m.Now)) { Steers = options.Steers });
 
         var c = CultureInfo.InvariantCulture;
         var table = new StringBuilder()
@@ -76,7 +77,7 @@ internal sealed class DecisionReplay
             var cluster = made.Sized(evenPeak).Cluster;
             var none = Play(cluster, "no moves", new NoMovesPolicy());
             var tooMany = none.ViolationMinutes > 0 ? mostLeft * none.ViolationMinutes : double.PositiveInfinity;
-            var foresight = Play(cluster, "foresight", new PlannedPolicy(ScoringOf(cluster), sizing, 3600, Foresight.Along(minutes)) { Steers = options.Steers }, tooMany);
+            var foresight = Play(cluster, "foresight", new ControlReplay(ScoringOf(cluster), sizing, 3600, Foresight.Along(minutes)) { Steers = options.Steers }, tooMany);
             if (foresight.ViolationMinutes < tooMany)
             {
                 return (evenPeak, none, foresight);

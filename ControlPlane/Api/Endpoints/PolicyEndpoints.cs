@@ -51,7 +51,10 @@ internal static class PolicyEndpoints
             return refusal;
         }
 
-        var policy = new AutoApplyPolicy(name, body.Enabled!.Value, body.MaxMoves!.Value, body.MaxBytes!.Value, body.MinConfidence!.Value, body.MinGainMinutes!.Value, body.Kinds, body.Window ?? "", body.Actions);
+        var policy = new AutoApplyPolicy(name, body.Enabled!.Value, body.MaxMoves!.Value, body.MaxBytes!.Value, body.MinConfidence!.Value, body.MinGainMinutes!.Value, body.Kinds, body.Window ?? "", body.Actions)
+        {
+            MaxBytesPerDay = body.MaxBytesPerDay,
+        };
         var outcome = await desk.SavePolicyAsync(policy, EntityTag.Quoted(ifMatch), Caller.Of(http), cancellation);
         return outcome.Done ? Results.Ok(policy) : Refusals.Of(outcome);
     }

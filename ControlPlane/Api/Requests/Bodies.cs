@@ -37,11 +37,11 @@ internal sealed record LimitsBody(
     int? MaxConcurrentMoves, long? NodeBytesPerSecond, long? ClusterBytesPerSecond, int? ClientP99GuardMicros, int? RetainSeconds, int? CutOverLimitMs,
     int? MaxNodeMoves, int? BatchSegments, int? CutOverAttempts) : IBody;
 
-/// <summary>An auto-approval policy. All fields are required except name, kinds and actions (default: all) and window (default: any time).</summary>
+/// <summary>An auto-approval policy. All fields are required except name, kinds and actions (default: all), window (default: any time) and maxBytesPerDay (default: no limit).</summary>
 /// <param name="Name">Optional. Must match the name in the URL.</param>
 internal sealed record PolicyBody(
     bool? Enabled, int? MaxMoves, long? MaxBytes, double? MinConfidence, double? MinGainMinutes, IReadOnlyList<string>? Kinds = null, string? Window = null,
-    IReadOnlyList<string>? Actions = null, string? Name = null) : IBody;
+    IReadOnlyList<string>? Actions = null, string? Name = null, long? MaxBytesPerDay = null) : IBody;
 
 /// <summary>A placement rule that every plan must follow.</summary>
 /// <param name="Kind">pin, exclude, apart or together.</param>

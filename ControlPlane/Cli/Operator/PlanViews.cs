@@ -47,8 +47,8 @@ internal static class PlanViews
                 ["NODE", "PROMISED", "AT MEASURED DEMAND", "MEASURED", "RESULT"],
                 nodes.Select(node => new Cell[]
                 {
-                    node.Name, Show.Percent(node.Promised), Show.Percent(node.Expected), Show.Percent(node.Measured),
-                    PromiseText.Of(node.Miss),
+                    node.Name, Show.Percent(node.Promised), PromiseText.Expected(node), Show.Percent(node.Measured),
+                    PromiseText.Result(node),
                 }));
         }
 

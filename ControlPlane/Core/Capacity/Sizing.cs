@@ -1,5 +1,4 @@
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Capacity;
@@ -12,9 +11,12 @@ internal static class Sizing
 
     private static Shortage? ShortageOf(PlanningInput input)
     {
-        // The demand on a full node is only an estimate, which must not ask for servers.
-        var board = input.Scores.IsOverNow && input.ForFullNodes() is var served && Evaluation.Of(served).FullNodes().Count > 0
-            ? served.Scores : input.Scores;
+        if (input.Scores is { Reactive: not null, Measured.Window.IsComplete: false })
+        {
+            return null;
+        }
+
+        var board = input.Scores.Sustained();
         var memoryBase = board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory)?.Base ?? 0;
         var steps = CapacityOutlook.Of(board, input.SegmentBytes, memoryBase, isSplitByCount: false).Select(step => step.Placed()).ToList();
         var up = board.Members.Count(member => member is { Alive: true, TakesLoad: true });

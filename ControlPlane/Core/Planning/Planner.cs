@@ -79,6 +79,11 @@ internal static class Planner
         {
             search.Current = before;
             OverloadGoal.Pursue(search, steps);
+            if (input.AnswersMeasuredLoad)
+            {
+                FewMovesGoal.Pursue(search, steps);
+            }
+
             if (IsWorthIt(search.Current, steps, options))
             {
                 if (steps <= near)

@@ -82,6 +82,12 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
     /// <summary>Segments that must stay where they are.</summary>
     public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
 
+    /// <summary>The hot spots that this plan is not for. The resource is null for CPU.</summary>
+    public IReadOnlySet<(string Subject, NodeResource? Resource)> Held { get; init; } = new HashSet<(string, NodeResource?)>();
+
+    /// <summary>The most bytes that a node may receive, where that is less than its memory allows.</summary>
+    public IReadOnlyDictionary<NodeId, double> MaxIncomingBytes { get; init; } = new Dictionary<NodeId, double>();
+
     /// <summary>Nodes that must take nothing on (draining, say).</summary>
     public IReadOnlySet<NodeId> Excluded { get; init; } = new HashSet<NodeId>();
 

@@ -15,10 +15,21 @@ internal static class WaitingPlan
     /// <param name="newer">The planner's result for <paramref name="input"/>, with or without a plan.</param>
     public static bool Stays(Plan waiting, PlanningInput input, PlanningResult newer, PlanningOptions options)
     {
-        var before = Evaluation.Of(input.For(newer.Basis));
+        if (waiting.Kind != Planner.Reactive && (waiting.Kind != Planner.Predictive || input.Scores.Reactive is not null))
+        {
+            return false;
+        }
+
+        // The demand on a saturated node is a guess that comes and goes with each poll, so the served load can keep a plan too.
+        return StaysUnder(input.For(newer.Basis), waiting, newer, options)
+            || (input.Scores.IsOverNow && StaysUnder(input.ForFullNodes(), waiting, newer, options));
+    }
+
+    private static bool StaysUnder(PlanningInput input, Plan waiting, PlanningResult newer, PlanningOptions options)
+    {
+        var before = Evaluation.Of(input);
         var steps = before.Model.Field.StepsBefore(newer.PlannedUntil ?? DateTimeOffset.MaxValue);
-        if (waiting.Kind != (input.Scores.Reactive is null ? Planner.Predictive : Planner.Reactive)
-            || TryApply(waiting, before, steps, options) is not { } kept || !Planner.IsWorthIt(kept, steps, options))
+        if (TryApply(waiting, before, steps, options) is not { } kept || !Planner.IsWorthIt(kept, steps, options))
         {
             return false;
         }
@@ -35,9 +46,13 @@ internal static class WaitingPlan
         var objective = Objective.ForOverload(steps, options);
         var bytes = new CopyPrice(before.Model, options).Bytes(before, [.. kept.Changes.Where(change => !change.IsTransfer)]);
         var splits = newer.Plan is null ? 0 : options.BytesPerCoAccess * (Benefit.CrossShardRate(kept) - Benefit.CrossShardRate(other));
-        return kept.HotSpots(steps).Count <= other.HotSpots(steps).Count
-            && objective.CostOf(kept) - objective.CostOf(other) <= options.ReplaceGain * (objective.CostOf(before) - objective.CostOf(kept))
-            && splits <= options.ReplaceGain * Math.Abs(bytes);
+
+        // Noise alone takes a node just over its limit and back, so only a clear difference counts.
+        var worse = kept.HotSpots(steps).Where(spot =>
+            kept.Peak(spot, steps) > Math.Max(spot.Limit, other.Peak(spot, steps)) + (PlanLimits.Margin * spot.Capacity)).ToList();
+        var left = objective.CostOf(kept);
+        var isOutdone = worse.Count > 0 && left - objective.CostOf(other) > options.ReplaceGain * (objective.CostOf(before) - left);
+        return !isOutdone && worse.TrueForAll(spot => other.IsHot(spot, steps)) && splits <= options.ReplaceGain * Math.Abs(bytes);
     }
 
     /// <summary>Whether the overload that a plan is scheduled for has already begun.</summary>

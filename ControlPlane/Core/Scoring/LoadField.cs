@@ -12,7 +12,7 @@ internal enum LoadRole : byte
 
 /// <summary>
 /// The demand of every segment per role and step, in a form that adds up: a mean, the variance of the segment's own error, and loadings
-/// on errors that segments share. Only <see cref="Outlook"/> writes it; it is immutable afterwards.
+/// on errors that segments share. Only <see cref="DemandEstimator"/> writes it; it is immutable afterwards.
 /// </summary>
 internal sealed class LoadField
 {

@@ -12,7 +12,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLoad Measured, IReadOnlySet<int> Peaking)
 {
     /// <summary>A rise or fall by this factor sets a peak apart from the course of a day.</summary>
-    private const double Sharp = 1.5;
+    public const double Sharp = 1.5;
 
     /// <summary>A peak has begun when this share of its predicted rise is measured, or when its load has doubled.</summary>
     private const double Onset = 0.25;
@@ -44,7 +44,7 @@ internal sealed record PeakCorrection(IReadOnlyList<ShardId> Lowered, MeasuredLo
         // A saturated node hides its demand. The part of the peak that other nodes serve shows how wrong the forecast is.
         var served = begun.FindAll(peak => !peak.IsSaturated);
         var ratio = served.Sum(peak => peak.Measured - peak.Usual) / served.Sum(peak => peak.Predicted - peak.Usual);
-        var (lowered, factors) = (new List<ShardId>(), new Dictionary<int, float>());
+        var (lowered, factors) = (new List<ShardId>(), measured.DemandFactors?.ToDictionary() ?? []);
         foreach (var peak in begun)
         {
             var demand = peak.IsSaturated ? peak.Usual + (ratio * (peak.Predicted - peak.Usual)) : peak.Measured;

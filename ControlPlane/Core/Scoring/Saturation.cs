@@ -27,6 +27,12 @@ internal sealed class Saturation
     /// <summary>With less of its CPU spent on segments, a node is busy with work that no move reduces, such as loading data.</summary>
     private const double MinAttributedShare = 0.5;
 
+    /// <summary>With less of its rise on segments, a node was filled by work without a key, such as a SCAN.</summary>
+    private const double MinAttributedRise = 1 / 3.0;
+
+    /// <summary>The time constant of the load that a rise is measured from.</summary>
+    private const double CalmMs = 60_000;
+
     private const int MaxGapMs = 500;
 
     private readonly Queue<CpuReading> window = [];
@@ -34,6 +40,7 @@ internal sealed class Saturation
     private long overCapacityMs;
     private double knownCapacity;
     private bool isNominal;
+    private (double Used, double Attributed)? calm;
 
     /// <summary>The result of the latest report. A gap in the reports does not change it.</summary>
     public bool IsSaturated { get; private set; }
@@ -62,8 +69,22 @@ internal sealed class Saturation
         var isAtLimit = IsSaturated
             ? utilisation >= StayUtilisation
             : spanMs >= WindowMs && utilisation is >= EnterUtilisation and <= NominalUtilisation;
-        return IsSaturated =
-            isAtLimit && !isNominal && reading.Millicores >= ExitUtilisation * capacity && attributed >= MinAttributedShare * used;
+        if (reading.Millicores < ExitUtilisation * capacity)
+        {
+            TrackCalm(reading);
+            return IsSaturated = false;
+        }
+
+        var before = calm.GetValueOrDefault();
+        var isRiseKeyed = (attributed / spanMs) - before.Attributed >= MinAttributedRise * ((used / spanMs) - before.Used);
+        return IsSaturated = isAtLimit && !isNominal && isRiseKeyed && attributed >= MinAttributedShare * used;
+    }
+
+    private void TrackCalm(CpuReading reading)
+    {
+        var (used, attributed) = calm ?? (reading.Millicores, reading.AttributedMillicores);
+        var weight = 1 - Math.Exp(-reading.DurationMs / CalmMs);
+        calm = (double.Lerp(used, reading.Millicores, weight), double.Lerp(attributed, reading.AttributedMillicores, weight));
     }
 
     /// <summary>Keeps the fewest consecutive reports that fill the window, and returns their duration.</summary>

@@ -41,8 +41,16 @@ internal sealed record ScoreBoard(
     /// <summary>What the shards cost in the next minutes; null in scores that are only to be shown.</summary>
     public Nowcast? Nowcast { get; init; }
 
-    /// <summary>The scores of <see cref="Outlook.AsMeasured"/>; null in those themselves, and in scores that are only shown.</summary>
+    /// <summary>The scores of <see cref="DemandEstimator.Served"/>; null in those themselves, and in scores that are only shown.</summary>
     public Lazy<ScoreBoard>? Served { get; init; }
+
+    public MeasuredLoad Measured { get; init; } = new([], []);
+
+    /// <summary>Null if these scores have neither a burst nor an assumed demand to leave out.</summary>
+    public Lazy<ScoreBoard>? SustainedView { private get; init; }
+
+    /// <summary>The scores of <see cref="DemandEstimator.Sustained"/>.</summary>
+    public ScoreBoard Sustained() => SustainedView?.Value ?? this;
 }
 
 /// <summary>Score of one segment for the node that leads it.</summary>

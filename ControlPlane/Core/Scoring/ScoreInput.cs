@@ -19,6 +19,9 @@ internal sealed record MemberLoad(Member Member, bool Alive, NodeUse? Use)
     /// <summary>What its process uses beside its segments as a rule (<see cref="NodeBase"/>), mcore.</summary>
     public double BaseMillicores { get; init; }
 
+    /// <summary>CPU without a key that has not lasted, such as a SCAN's. No outlook counts it.</summary>
+    public double PassingMillicores { get; init; }
+
     /// <summary>It uses all of its CPU, so its measured load is only a lower bound of its demand.</summary>
     public bool IsSaturated { get; init; }
 
@@ -93,6 +96,12 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
 
     /// <summary>The leaders' CPU in the last few seconds, which follows a jump sooner than <see cref="Cpu"/>. May be empty.</summary>
     public float[] LatestCpu { get; init; } = [];
+
+    /// <summary>Null if <see cref="Cpu"/> is itself a mean over minutes.</summary>
+    public LoadWindow? Window { get; init; }
+
+    /// <summary>The most recent figure of a leader's CPU; 0 if there is none.</summary>
+    public double Present(int segment) => LatestCpu.Length > 0 ? Latest(segment) : Of(LoadRole.Lead, segment) ?? 0;
 
     public bool IsSaturated(int segment) => segment < Saturated.Length && Saturated[segment];
 

@@ -17,11 +17,19 @@ internal static class Scorer
 
     public static ScoreBoard Run(ScoreInput input, ScoringOptions options)
     {
-        var (outlook, nowcast) = (Outlook.Of(input, options), Nowcast.Of(input, options.ForecastMaxAgeMinutes));
+        var estimator = new DemandEstimator(input, options);
+        var (outlook, nowcast) = (estimator.Expected(), estimator.NextMinutes());
+        ScoreBoard Sustained()
+        {
+            var (sustained, measured) = estimator.Sustained();
+            return Board(input with { Measured = measured }, options, sustained);
+        }
+
         return Board(input, options, outlook) with
         {
             Nowcast = nowcast,
-            Served = new(() => Board(input, options, outlook.AsMeasured(input, options)) with { Nowcast = nowcast }),
+            Served = new(() => Board(input, options, estimator.Served(outlook)) with { Nowcast = nowcast }),
+            SustainedView = input.Measured.Window is null && !input.Measured.Saturated.Contains(true) ? null : new(Sustained),
         };
     }
 
@@ -77,6 +85,7 @@ internal static class Scorer
         {
             ForecastAt = outlook.Gap is null ? input.Cpu!.Frame.MadeAt : null,
             Quantile = options.Quantile,
+            Measured = input.Measured,
             MeasuredOverloads = overloads,
             Rising = [.. input.Members.Select(member => member.Member).Where(IsRising).Select(node => node.Id)],
         };

@@ -33,6 +33,12 @@ internal static class PlanPhrases
     /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
     public static string? Remaining(PlanSummary plan)
     {
+        // The measurement overrules the prediction.
+        if (plan.Promise is { Verdict: PromiseVerdict.Kept })
+        {
+            return null;
+        }
+
         // What a manual plan raises is among its warnings.
         var spots = plan.HotSpots.Where(s => s.Remains && !(plan.Purpose == PlanKinds.Manual && s.After > s.Before))
             .OrderByDescending(s => s.After / s.Limit).ToList();

@@ -29,6 +29,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly OperationCost cost = new();
     private readonly BatchingGain batching = new(segments);
     private readonly CostModel prices = new(segments);
+    private readonly SampleRecorder samples = new(options.LiveSeconds);
     private readonly Dictionary<NodeId, NodeUse> uses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
     private readonly Dictionary<NodeId, Saturation> detectors = [];
@@ -155,6 +156,8 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         lock (gate)
         {
             var weight = report.Polled?.IsResplit == true ? 1 : 1 - Math.Exp(-report.BucketMs / 1000.0 / options.LiveSeconds);
+            var latestWeight = 1 - Math.Pow(1 - weight, LatestSpeed);
+            samples.Add(report, latestWeight, latestCpu, Of(LoadMetric.FollowerCpu));
             var cpuWeight = CollectionsMarshal.GetValueRefOrAddDefault(nodeMarks, report.Node, out _).Update(isSaturated, report.BucketMs, weight);
             MarkSegments(slice, isSaturated, report.BucketMs, weight);
             foreach (var (metric, values) in slice.Metrics.Where(m => m.Key != UnservedCpu.Metric))
@@ -163,7 +166,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
                 AddRates(Of(metric), values, weight, isLeaderRate ? weights : null);
             }
 
-            AddRates(latestCpu, slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [], 1 - Math.Pow(1 - weight, LatestSpeed), null);
+            AddRates(latestCpu, slice.Metrics.GetValueOrDefault(LoadMetric.Cpu) ?? [], latestWeight, null);
             AddScanned(report, slice, weight);
 
             AddCost(report);
@@ -195,6 +198,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         lock (gate)
         {
             return (float[])latestCpu.Clone();
+        }
+    }
+
+    /// <summary>The load of the last minutes; null before the first report.</summary>
+    public LoadWindow? Window(double clockFactor)
+    {
+        lock (gate)
+        {
+            return samples.Window(latestCpu, Of(LoadMetric.FollowerCpu), clockFactor);
         }
     }
 

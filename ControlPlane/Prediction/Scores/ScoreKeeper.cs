@@ -188,9 +188,13 @@ internal sealed class ScoreKeeper(
             return null;
         }
 
+        var window = live.Window(clock.CurrentFactor);
+        double BaseOf(FleetNode node) => Math.Min(
+            Math.Max(live.BaseOf(node.Id), node.Account?.LastingKeyless ?? 0), window?.SustainedKeyless(node.Id) ?? double.MaxValue);
         var members = (nodes ?? fleet.State.Nodes).Select(n => new MemberLoad(n.Member, n.IsServing, live.UseOf(n.Id))
         {
-            BaseMillicores = Math.Max(live.BaseOf(n.Id), n.Account?.LastingKeyless ?? 0),
+            BaseMillicores = BaseOf(n),
+            PassingMillicores = Math.Max(0, (n.Account?.LastingKeyless ?? 0) - BaseOf(n)),
             IsPrimary = fleet.Capabilities.HasPrimaries ? n.Replicas.Any(FleetNode.Leads) : null,
             IsSaturated = live.IsSaturated(n.Id),
             Evicts = n.Evicts,
@@ -205,7 +209,7 @@ internal sealed class ScoreKeeper(
         }).ToList();
         var measured = recent with
         {
-            Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), LatestCpu = live.LatestCpu(),
+            Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), LatestCpu = live.LatestCpu(), Window = window,
             Saturated = live.Saturated(), BatchingGains = live.BatchingGains(),
         };
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
@@ -69,8 +70,12 @@ internal sealed partial class CourseDesk(PlanningInputs inputs, SettingsStore se
         input = input with { UnderWay = await inputs.UnderWayAsync(plan.Summary.Id, CancellationToken.None) };
         // One that still waits when its time has passed does so for what it saves later.
         var until = plan.Summary.PlannedUntil > input.Now ? plan.Summary.PlannedUntil : null;
+        var reacting = new ControlReplay(inForce.Scoring, inForce.Planning, 0, null)
+        {
+            LeadersStay = input.LeadersStay, Excluded = input.Excluded, Constraints = input.Constraints,
+        };
         return await ComputeThreads.RunAsync(
-            () => CourseRun.Of(input, map => ScoreKeeper.After(map, plan.Plan), until, inForce.Scoring, inForce.Planning, CancellationToken.None), CancellationToken.None);
+            () => CourseRun.Of(input, map => ScoreKeeper.After(map, plan.Plan), until, inForce.Scoring, inForce.Planning, reacting, CancellationToken.None), CancellationToken.None);
     }
 
     private sealed record Kept(string Plan, PlanCourses? Courses, long At, TimeSpan Took);

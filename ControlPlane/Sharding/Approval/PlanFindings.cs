@@ -97,6 +97,9 @@ internal sealed record PlanFindings(
     /// <inheritdoc cref="PolicyFacts.FollowsFailure"/>
     public bool FollowsFailure { get; init; }
 
+    /// <inheritdoc cref="PolicyFacts.SpentBytes"/>
+    public IReadOnlyDictionary<string, long>? SpentBytes { get; init; }
+
     /// <summary>Null if nothing was in doubt when it was made.</summary>
     public PlanDoubts? Doubts { get; init; }
 

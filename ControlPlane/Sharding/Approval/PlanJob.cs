@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 
 /// <summary>
 /// Polls for new scores. With each it checks the promises of past plans and balances leaders, and it runs the planner when
-/// <see cref="PlanDecider"/> says that it is due.
+/// <see cref="ControlTrigger"/> says that it is due.
 /// </summary>
 internal sealed partial class PlanJob(
     ForecastStore forecasts, ScoreKeeper scores, PlanStore plans, PlanMaker maker, PlanningInputs inputs, PlanDesk desk, PlanCheck check,
@@ -59,8 +59,11 @@ internal sealed partial class PlanJob(
         await pins.PollAsync(clock.GetUtcNow(), stopping);
         await promises.UpdateAsync(board, stopping);
         var before = seen;
-        seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints);
-        await (PlanDecider.IsDue(before, seen, clock.GetUtcNow() - ranAt) ? TurnAsync(stopping) : steering.TurnAsync(stopping));
+        seen = new PlanSignals(forecasts.Latest(LoadMetric.Cpu), settings.Now, board, promises.Restraints)
+        {
+            AwaitsEvidence = maker.AwaitsEvidence,
+        };
+        await (ControlTrigger.IsDue(before, seen, clock.GetUtcNow() - ranAt) ? TurnAsync(stopping) : steering.TurnAsync(stopping));
     }
 
     /// <summary>Runs the planner, whether or not it is due. One caller at a time.</summary>

@@ -13,7 +13,7 @@ using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval;
 
-/// <summary>Drives <see cref="PlanDecider"/>: gathers its facts, then words and stores its decision. One run at a time.</summary>
+/// <summary>Drives <see cref="ControlStep"/>: gathers its facts, then words and stores its decision. One run at a time.</summary>
 internal sealed class PlanMaker(
     IFleet fleet, PlanningInputs inputs, PlanStore plans, PromiseMonitor promises, SettingsStore settings, TermsSource? terms = null,
     EstimateWorker? estimates = null)
@@ -26,6 +26,9 @@ internal sealed class PlanMaker(
 
     /// <summary>Null before the first run for all segments.</summary>
     public OverloadVerdict? Overload => overload;
+
+    /// <summary>Of the planner's last run on its own behalf.</summary>
+    public bool AwaitsEvidence { get; private set; }
 
     /// <summary>Makes a plan for all segments, or for those named. Id of the outcome is the plan's (or of the entry that says why there is none).</summary>
     /// <param name="refreshes">Id of the plan that this one is a newer look at.</param>
@@ -111,8 +114,9 @@ internal sealed class PlanMaker(
                     occasion, input, inForce, [.. open.Select(plan => plan.AsOpen(input.Now))], promises.Restraints, estimates?.IsGuessed == true)
                 {
                     Cluster = fleet.State,
+                    SpentBytes = await plans.SpentByPoliciesAsync(inForce.Values, input.Now, cancellation),
                 };
-                var decision = await ComputeThreads.RunAsync(() => Worded(PlanDecider.Decide(facts), facts), cancellation);
+                var decision = await ComputeThreads.RunAsync(() => Worded(ControlStep.Decide(facts), facts), cancellation);
                 foreach (var (id, why) in decision.Withdrawn)
                 {
                     var plan = open.First(plan => plan.Id == id);
@@ -120,7 +124,12 @@ internal sealed class PlanMaker(
                     await plans.ChangeAsync(plan, state, input.Now, PlanJob.By, PlanText.Of(why), null, cancellation);
                 }
 
-                overload = only is null ? new(UnrelievedOverload.Of(decision.Result, terms?.Current ?? ClusterTerms.OwnNodes)) : overload;
+                AwaitsEvidence = occasion == PlanOccasion.Due ? decision.AwaitsEvidence : AwaitsEvidence;
+                if (only is null && decision is not PlanDecision.Wait)
+                {
+                    overload = new(UnrelievedOverload.Of(decision.Result, terms?.Current ?? ClusterTerms.OwnNodes));
+                }
+
                 return (await StoreAsync(decision, facts, by, refreshes, cancellation), decision);
             },
             cancellation);
@@ -138,12 +147,12 @@ internal sealed class PlanMaker(
     private async Task<Outcome> StoreAsync(PlanDecision decision, PlanFacts facts, Actor by, string? refreshes, CancellationToken cancellation)
     {
         var (input, result) = (facts.Input, decision.Result);
-        var judged = PlanDecider.PolicyFactsOf(result, facts);
+        var judged = PolicySearch.FactsOf(result, facts);
         var verdict = (decision as PlanDecision.Propose)?.Approval ?? AutoApply.Decide(facts.Settings.Values, judged, input.Now);
         var findings = PlanFindings.Of(result, verdict.Verdict, input.Now) with
         {
             Only = input.Only?.Select(segment => (int)segment.Value).Order().ToList(), MadeFrom = refreshes, ForecastAt = input.Scores.ForecastAt,
-            IsEstimated = judged.IsEstimated, HeldBy = judged.HeldBy,
+            IsEstimated = judged.IsEstimated, HeldBy = judged.HeldBy, SpentBytes = facts.SpentBytes,
         };
         switch (decision)
         {

@@ -151,32 +151,15 @@ internal sealed class PlanStore(
     public async Task<IReadOnlyList<StoredPlan>> InAsync(IReadOnlyList<PlanState> states, CancellationToken cancellation)
     {
         var wanted = states.Select(s => (byte)s).ToArray();
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
-            .Where(p => wanted.Contains(p.State)).OrderBy(p => p.MadeAt).ToListAsync(cancellation);
-        return rows.ConvertAll(PlanRecord.Read);
+        return await QueryAsync(all => all.Where(p => wanted.Contains(p.State)).OrderBy(p => p.MadeAt), cancellation);
     }
 
-    /// <summary>Plans that were stopped, or failed as a whole, and of which something has not ended yet, oldest first.</summary>
-    public async Task<IReadOnlyList<StoredPlan>> StoppingAsync(CancellationToken cancellation)
+    /// <summary>Runs one of the <see cref="PlanQueries"/>.</summary>
+    public async Task<List<StoredPlan>> QueryAsync(Func<IQueryable<PlanRow>, IQueryable<PlanRow>> query, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
-            .Where(p => (p.State == (byte)PlanState.Halted || p.State == (byte)PlanState.Failed) && p.Moves.Any(m => m.Outcome == null)).OrderBy(p => p.MadeAt).ToListAsync(cancellation);
+        var rows = await query(db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)).ToListAsync(cancellation);
         return rows.ConvertAll(PlanRecord.Read);
-    }
-
-    /// <summary>Plans that have run, whose moves have all ended, and whose segments are still to be pinned.</summary>
-    public async Task<IReadOnlyList<StoredPlan>> AwaitingPinAsync(CancellationToken cancellation)
-    {
-        byte[] hasRun = [(byte)PlanState.Done, (byte)PlanState.Halted, (byte)PlanState.Failed];
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-
-        // The text match only saves parsing the findings of every past plan.
-        var rows = await db.Plans.AsNoTracking().AsSplitQuery().Include(p => p.Log).Include(p => p.Moves)
-            .Where(p => hasRun.Contains(p.State) && p.Findings.Contains("\"isPinPending\":true") && p.Moves.All(m => m.Outcome != null))
-            .OrderBy(p => p.MadeAt).ToListAsync(cancellation);
-        return [.. rows.Select(PlanRecord.Read).Where(plan => plan.Findings.IsPinPending)];
     }
 
     /// <summary>By hash, or by an unambiguous beginning of at least four digits; null where there is none.</summary>
@@ -355,30 +338,6 @@ internal sealed class PlanStore(
 
         Tell();
         return true;
-    }
-
-    /// <summary>Moves and transfers that ended at or after a moment as planned, and moves that were begun and cancelled or rolled back.</summary>
-    public async Task<(IReadOnlyList<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(DateTimeOffset since, CancellationToken cancellation)
-    {
-        await using var db = await dbs.CreateDbContextAsync(cancellation);
-        var ended = await db.PlanMoves.AsNoTracking().Where(m => m.EndedAt >= since).ToListAsync(cancellation);
-        var bodies = new Dictionary<string, Plan>();
-        var causes = new Dictionary<string, TransferCause>();
-        foreach (var hash in ended.Select(m => m.PlanHash).Distinct())
-        {
-            if (await db.Plans.AsNoTracking().FirstOrDefaultAsync(p => p.Hash == hash, cancellation) is { } row)
-            {
-                (bodies[hash], var findings, _) = PlanRecord.Contents(row);
-                causes[hash] = bodies[hash].Kind == SteeringPlanner.Kind ? TransferCause.Steering : findings.Basis is { IsMeasured: false } ? TransferCause.Forecast : TransferCause.Measured;
-            }
-        }
-
-        var known = ended.Where(m => bodies.ContainsKey(m.PlanHash) && (m.Outcome is "done" or "cancelled" or MoveOutcome.RolledBack)).Select(m => (Plan: bodies[m.PlanHash], m.Number, EndedAt: m.EndedAt!.Value, IsDone: m.Outcome == "done")).ToList();
-        return (
-            [.. known.Where(m => m.Number <= m.Plan.Moves.Length).Select(m => (Move: m.Plan.Moves[m.Number - 1], m.EndedAt, m.IsDone))
-                .Select(m => new PastMove(m.Move.Segment, m.Move.From, m.Move.To, m.EndedAt) { WasCancelled = !m.IsDone })],
-            [.. known.Where(m => m.IsDone).Select(m => (Transfer: m.Plan.TransferOf(m.Number), m.EndedAt, m.Plan.Hash)).Where(m => m.Transfer is not null)
-                .Select(m => new PastTransfer(m.Transfer!.Shard, m.Transfer.From, m.Transfer.To, m.EndedAt, causes[m.Hash]))]);
     }
 
     private static DateTimeOffset EndOf(StoredPlan plan) => plan.Log.First(l => l.State == PlanState.Done).At;

@@ -38,7 +38,7 @@ internal sealed class PlanningInputs(
         double[] minutes =
             [60 * options.PastHours, planning.CoolDownMinutes, planning.ReturnCoolDownMinutes, planning.ReturnTransferMinutes];
         var since = now.AddMinutes(-minutes.Max());
-        var past = await PastAsync(since, cancellation);
+        var past = await plans.PastAsync(since, cancellation);
         var bytes = live.Now(LoadMetric.DataBytes).Take(board.Map.SegmentCount).Select(size => float.IsNaN(size) ? 0L : (long)size);
         return new PlanningInput(now, board, [.. bytes])
         {
@@ -153,18 +153,4 @@ internal sealed class PlanningInputs(
             .Where(t => fleet.State.Map.Find(t.Shard)?.PreferredLeader != t.To)
             .Select(t => new TransferUnderWay(t.Shard, t.To)).DistinctBy(t => t.Shard),
     ];
-
-    // Actions of low-priority plans and of resizes start no cooldown, or they could block the remedy for a hot spot.
-    private async Task<(IEnumerable<PastMove> Moves, IReadOnlyList<PastTransfer> Transfers)> PastAsync(
-        DateTimeOffset since, CancellationToken cancellation)
-    {
-        var (moves, transfers) = await plans.PastAsync(since, cancellation);
-        var exempt = (await plans.ListAsync(cancellation)).Where(p => p.IsLowPriority || p.Findings.PartOf is not null)
-            .SelectMany(p => p.Moves.Where(r => r.Outcome == MoveOutcome.Done).Select(r => (
-                Segment: p.Plan.Moves.ElementAtOrDefault(r.Number - 1)?.Segment, p.Plan.TransferOf(r.Number)?.Shard, r.EndedAt)))
-            .ToHashSet();
-        return (
-            moves.Where(m => !exempt.Contains((m.Segment, null, m.EndedAt))),
-            [.. transfers.Where(t => !exempt.Contains((null, t.Shard, t.EndedAt)))]);
-    }
 }

@@ -91,7 +91,8 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
     {
         if (plans.Version is var version && version != known.Version)
         {
-            known = (version, [.. (await plans.ListAsync(cancellation)).Select(p => StartedPlan.Of(p, board.Map)).OfType<StartedPlan>()]);
+            var all = (await plans.ListAsync(cancellation)).UnionBy(await plans.WithOpenPromiseAsync(cancellation), plan => plan.Id);
+            known = (version, [.. all.Select(p => StartedPlan.Of(p, board.Map)).OfType<StartedPlan>()]);
         }
 
         return known.Plans;

@@ -99,7 +99,19 @@ internal sealed class SettingsDesk(SettingsStore settings, PlanningInputs inputs
     {
         var since = clock.GetUtcNow().AddDays(-days);
         var past = (await plans.ListAsync(cancellation)).Where(p => p.Plan.MadeAt >= since && p.State != PlanState.NothingToDo && p.Plan.Kind != SteeringPlanner.Kind).ToList();
-        var verdicts = past.ConvertAll(p => (p.Id, Verdict: AutoApply.Decide(policy with { Enabled = true }, windows, p.Facts, p.Plan.MadeAt)));
+        var (verdicts, approved) = (new List<(string Id, AutoApplyVerdict Verdict)>(), new List<StoredPlan>());
+        foreach (var plan in Enumerable.Reverse(past))
+        {
+            var spent = approved.Where(earlier => earlier.Plan.MadeAt > plan.Plan.MadeAt.AddDays(-1)).Sum(earlier => earlier.Findings.Bytes);
+            var facts = plan.Facts with { SpentBytes = new Dictionary<string, long> { [policy.Name] = spent } };
+            var verdict = AutoApply.Decide(policy with { Enabled = true }, windows, facts, plan.Plan.MadeAt);
+            verdicts.Insert(0, (plan.Id, verdict));
+            if (verdict.Approves)
+            {
+                approved.Add(plan);
+            }
+        }
+
         return new PolicyDryRun(past.Count, verdicts.Count(v => v.Verdict.Approves), [.. verdicts.Select(v => $"{v.Id[..4]} {v.Verdict.Verdict}")]);
     }
 

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
@@ -9,6 +10,9 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 /// <param name="Actions">Those that have started or ended.</param>
 internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.Action> Actions)
 {
+    /// <summary>A plan's load has come when its segments carry this share of it. A saturated node's demand is overestimated more.</summary>
+    private const double PredictedLoadShare = 0.5, MeasuredLoadShare = 0.25;
+
     private DateTimeOffset StartedAt => Stored.Log.First(entry => entry.State is PlanState.Running or PlanState.Done).At;
 
     private DateTimeOffset? EndedAt => Stored.Log.FirstOrDefault(entry => entry.State.IsEnded())?.At;
@@ -78,7 +82,20 @@ internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.
         var (due, ended) = (findings.CrossesAt ?? StartedAt, EndedAt ?? StartedAt);
         var until = findings.PlannedUntil > ended.AddHours(1) ? findings.PlannedUntil.Value : ended + PlanAftermath.Length;
         var isSuperseded = Later(all).Any(later => later.Actions.Any(action => involved.Overlaps(action.Nodes)));
-        return new PromiseTerms([.. pledges.OfType<Pledge>()], EndedAt, due, until, isSuperseded);
+        var terms = new PromiseTerms([.. pledges.OfType<Pledge>()], EndedAt, due, until, isSuperseded);
+        if (Stored.Plan.Kind is not (Planner.Predictive or Planner.Reactive) || findings.Causes is not [var main, ..]
+            || main.Resource != FindingResource.Cpu)
+        {
+            return terms;
+        }
+
+        var moves = Stored.Plan.Moves;
+        var share = Stored.IsForMeasuredLoad ? MeasuredLoadShare : PredictedLoadShare;
+        return terms with
+        {
+            DueAt = Stored.IsForMeasuredLoad || due <= StartedAt ? due : main.PeakAt,
+            Load = ([.. moves.Select(move => (int)move.Segment.Value)], share * moves.Sum(move => move.PeakMillicores)),
+        };
     }
 
     /// <param name="Source">The node that it offloads.</param>

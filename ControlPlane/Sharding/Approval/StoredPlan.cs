@@ -19,6 +19,10 @@ internal sealed record StoredPlan(
 
     public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
 
+    /// <summary>Its main finding is an overload that no forecast showed, or a saturated node.</summary>
+    public bool IsForMeasuredLoad => Plan.Kind is Planner.Predictive or Planner.Reactive
+        && Findings.Causes is [{ Basis: FindingBasis.Measured } or { Kind: FindingKind.Saturation }, ..];
+
     public bool IsManual => Plan.Kind == PlanKinds.Manual;
 
     /// <summary>Its history without the rollout's entries. A hold repeats the plan's state, but decides nothing.</summary>
@@ -42,6 +46,7 @@ internal sealed record StoredPlan(
             HeldBy = Findings.HeldBy,
             MayOverfill = Findings.Doubts?.Exceeds,
             FollowsFailure = Findings.FollowsFailure,
+            SpentBytes = Findings.SpentBytes,
         };
 
     private double GainMinutes =>

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Model;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
@@ -74,7 +75,8 @@ internal sealed class CapacityAdvisor(
         while (await timer.WaitForNextTickAsync(stopping))
         {
             // The weeks ahead change only with a forecast or a setting, and a large cluster's report takes a second.
-            if ((await evidence.ReadAsync(stopping)).IsInDoubt != cached?.Inputs.IsInDoubt
+            if ((await evidence.ReadAsync(stopping)).IsInDoubt != cached?.Inputs.IsInDoubt || scores.Newest is { IsOverNow: true }
+                || (latest?.Needed is [var hour, ..] && hour.Primaries > hour.Present)
                 || latest is not { HasForecast: true } report || report.At < forecasts.Latest(LoadMetric.Cpu)?.MadeAt.AddMinutes(1)
                 || cached?.Inputs.Settings != settings.Now || report.Present != CapacityBasis.SizeOf(fleet.State, fleet.Capabilities))
             {
@@ -83,10 +85,19 @@ internal sealed class CapacityAdvisor(
         }
     }
 
-    private CapacityHotSpot? HotSpot() => scores.Newest is not { Reactive: null } board ? null
-        : board.Nodes.Zip(board.Members).Where(node => node.Second.TakesLoad && node.First.PeakRatio > PlanLimits.Hot * board.ComfortZone)
-            .Select(node => new CapacityHotSpot(node.Second.Member.Name, node.First.PeakRatio, node.First.PeakAt))
+    // By the planner's own test, so that the page asks for no move that the planner finds unnecessary.
+    private CapacityHotSpot? HotSpot()
+    {
+        if (scores.Newest is not { Reactive: null } board)
+        {
+            return null;
+        }
+
+        return Evaluation.Of(new PlanningInput(board.MadeAt, board.Sustained(), [])).HotSpots(board.Field.StepCount)
+            .Where(subject => subject is { IsNode: true, Resource: null } && board.Members[subject.Owner].TakesLoad)
+            .Select(cpu => new CapacityHotSpot(cpu.Name, board.Nodes[cpu.Owner].PeakRatio, board.Nodes[cpu.Owner].PeakAt))
             .MaxBy(spot => spot.Utilisation);
+    }
 
     private async Task<CapacityReport?> ComputeAsync(CapacityWhatIf? whatIf, LoadEvidence known, CancellationToken cancellation)
     {

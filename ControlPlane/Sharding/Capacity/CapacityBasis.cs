@@ -20,6 +20,9 @@ internal sealed record CapacityBasis(
     /// <summary>The demand of an even split, whoever places the slots.</summary>
     public IReadOnlyList<StepDemand> EvenSteps { get; init; } = [];
 
+    /// <summary>The demand with the bursts of the moment. A scale-in has to leave room for them, but they buy no server.</summary>
+    public required Lazy<IReadOnlyList<StepDemand>> StepsWithBursts { get; init; }
+
     /// <summary>An empty primary counts only where ShardConsole can fill it.</summary>
     public static int SizeOf(FleetState state, FleetCapabilities can) => !can.HasPrimaries ? state.Nodes.Count
         : state.AdviceOnly is null ? state.Map.Shards.Length : state.Map.Owners.Distinct().Count();
@@ -29,7 +32,7 @@ internal sealed record CapacityBasis(
         IFleet fleet, LoadIntake intake, ScoreKeeper scores, SettingsValues settings, IScalingStatus scaling, LoadEvidence evidence)
     {
         var state = fleet.State;
-        if (scores.Score(scores.Options with { HorizonHours = 24 }) is not { } board || intake.Live is not { } live)
+        if (scores.Score(scores.Options with { HorizonHours = 24 }) is not { } expected || intake.Live is not { } live)
         {
             return null;
         }
@@ -39,18 +42,20 @@ internal sealed record CapacityBasis(
 
         // No group of our own nodes can have more replicas than there are nodes.
         var minimum = Math.Max(settings.MinPrimaries, fleet.Capabilities.HasPrimaries ? 0 : Math.Max(copies, state.MetaReplicas.Count));
-        if (CapacityOutlook.Of(board, bytes, scores.Prices?.MemoryBase ?? 0, state.AdviceOnly is not null) is not { Count: > 0 } even)
+        IReadOnlyList<StepDemand> Even(ScoreBoard of) =>
+        [
+            .. CapacityOutlook.Of(of, bytes, scores.Prices?.MemoryBase ?? 0, state.AdviceOnly is not null)
+                .Select(step => step.WithCpu(WithTrustedMargins(step.Cpu, state, evidence))),
+        ];
+        IReadOnlyList<StepDemand> Placed(IReadOnlyList<StepDemand> all) =>
+            state.AdviceOnly is not null ? all : [.. all.Select(step => step.Placed())];
+        var board = expected.Sustained();
+        if (Even(board) is not { Count: > 0 } even)
         {
             return null;
         }
 
-        // An outage makes the forecast's errors large, but all of them are too high. A margin for them would buy servers for no load.
-        even = !evidence.IsFarBelowHistory ? even
-            : [.. even.Select(step => step.WithCpu(step.Cpu with { OwnMargin = 0, SharedMargin = 0 }))];
-
-        // Without slot statistics a segment's own error is that of the estimate, which changes with every resize.
-        even = state.LoadEstimated is null ? even : [.. even.Select(step => step.WithCpu(step.Cpu with { OwnMargin = 0 }))];
-        var steps = state.AdviceOnly is not null ? even : [.. even.Select(step => step.Placed())];
+        var steps = Placed(even);
 
         // The lead time is that of the largest scale-out in sight: from this size, or else from the lowest that a scale-in could reach.
         int[] needs = [.. steps.Select(step => step.Need(minimum).Primaries)];
@@ -58,6 +63,22 @@ internal sealed record CapacityBasis(
         var to = Math.Max(from + 1.0, Math.Min(needs.Max(), settings.MaxPrimaries));
         var lead = scaling.LeadTime(new CopyVolume(bytes.Sum() / (present + 1.0), bytes.Sum() * (1 - (from / to))));
         var rules = new SizeRules(present, minimum, int.MaxValue, lead);
-        return new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0) { EvenSteps = even };
+        return new CapacityBasis(state, board, bytes, steps, rules, fleet.Capabilities.HasPrimaries ? copies - 1 : 0)
+        {
+            EvenSteps = even,
+            StepsWithBursts = new(() => Placed(Even(expected))),
+        };
+    }
+
+    private static Demand WithTrustedMargins(Demand cpu, FleetState state, LoadEvidence evidence)
+    {
+        // An outage makes the forecast's errors large, but all of them are too high. A margin for them would buy servers for no load.
+        if (evidence.IsFarBelowHistory)
+        {
+            return cpu with { OwnMargin = 0, SharedMargin = 0 };
+        }
+
+        // Without slot statistics a segment's own error is that of the estimate, which changes with every resize.
+        return state.LoadEstimated is null ? cpu : cpu with { OwnMargin = 0 };
     }
 }

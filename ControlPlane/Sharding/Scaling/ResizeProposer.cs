@@ -18,7 +18,7 @@ internal sealed class ResizeProposer(
 
     public async Task LookAsync(CancellationToken cancellation)
     {
-        var resizes = (await plans.ListAsync(cancellation)).Where(plan => plan.Plan.Resize is not null).ToList();
+        var resizes = await plans.ResizesAsync(cancellation);
         if (await reader.ReadAsync(resizes, cancellation) is not { } situation)
         {
             return;
@@ -67,7 +67,7 @@ internal sealed class ResizeProposer(
         }
     }
 
-    /// <summary>True if the resize is due, or will start without a further decision by a person.</summary>
+    /// <summary>True if the resize will start without a further decision by a person.</summary>
     private async Task<bool> ApplyAsync(
         ResizeSituation situation, ResizeDecision decision, ResizeTrial? trial, List<StoredPlan> resizes, CancellationToken cancellation)
     {
@@ -83,12 +83,14 @@ internal sealed class ResizeProposer(
         }
 
         var proposal = ResizeProposal.Of(situation, decision, trial, estimates?.IsGuessed == true, trials.Caveat);
+        var spent = await plans.SpentByPoliciesAsync(settings, now, cancellation);
+        proposal = proposal with { Findings = proposal.Findings with { SpentBytes = spent } };
         var current = waiting is not null && decision.IsServedBy(waiting.Plan.Resize!, waiting.StartAt, now) ? waiting : null;
         var verdict = AutoApply.Decide(settings, proposal.Facts, startAt > now ? startAt : now);
         if (!verdict.Approves)
         {
             _ = current ?? await ProposeAsync(proposal, cancellation);
-            return startAt <= now;
+            return false;
         }
 
         // A person is asked as early as possible. A policy waits for the last forecast before the start.
@@ -98,7 +100,7 @@ internal sealed class ResizeProposer(
             return true;
         }
 
-        var plan = current is not null && AutoApply.Decide(settings, current.Facts, now).Approves ? current
+        var plan = current is not null && AutoApply.Decide(settings, current.Facts with { SpentBytes = spent }, now).Approves ? current
             : await ProposeAsync(proposal, cancellation);
         await desk.ApproveAsync(plan.Id, plan.Etag, null, $"policy {verdict.Policy}", verdict.Verdict, cancellation);
         return true;

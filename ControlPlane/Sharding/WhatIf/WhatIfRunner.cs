@@ -4,10 +4,14 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Calendar;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.WhatIf;
@@ -18,7 +22,7 @@ internal sealed class WhatIfException(string message) : Exception(message);
 /// <summary>Replays the cluster's history on paper under a change. Nothing of the cluster is touched.</summary>
 internal sealed class WhatIfRunner(
     IFleet fleet, IHistoryReader history, IPlanDesk plans, SettingsStore settings, WhatIfOptions options, ModelClock clock,
-    IMapHistory? maps = null)
+    IMapHistory? maps = null, ScoreKeeper? scores = null, EventLearner? calendar = null)
 {
     /// <summary>Columns of time that a result has at most, about.</summary>
     private const int Columns = 336;
@@ -49,8 +53,12 @@ internal sealed class WhatIfRunner(
 
         // A plan's moves only make sense on the map that it was made for.
         var map = ReplayMap.Of(state.Map, maps?.Timeline.At(plan?.Plan.MadeAt ?? from));
-        var cluster = new PaperCluster(map, [.. state.Nodes.Select(n => n.Member)], new HashSet<NodeId>(), bytes).With(lost, change.Added);
-        var policies = Policies(change, plan, map, loads, from, cancellation);
+        var cluster = new PaperCluster(map, [.. state.Nodes.Select(n => n.Member)], new HashSet<NodeId>(), bytes)
+        {
+            BaseMillicores = scores?.Newest?.Members.ToDictionary(m => m.Member.Id, m => m.BaseMillicores) ?? [],
+        }.With(lost, change.Added);
+        var events = calendar is null ? [] : await calendar.EventsAsync(cancellation);
+        var policies = Policies(change, plan, map, loads, events, from, cancellation);
         policies.RemoveAll(policy => !withReactive && policy.Name == "reactive");
         var paper = Limits(change, state, from, to);
         var ticks = Math.Max(5, (int)((to - from).TotalMinutes / Columns / 5) * 5);
@@ -74,7 +82,8 @@ internal sealed class WhatIfRunner(
     }
 
     private List<(string Name, Func<(IPaperPolicy Policy, Func<double?> Skill)> Make)> Policies(
-        WhatIfChange change, PlanDetail? plan, ShardMap map, PaperLoads loads, DateTimeOffset from, CancellationToken cancellation)
+        WhatIfChange change, PlanDetail? plan, ShardMap map, PaperLoads loads, IReadOnlyList<FleetEvent> events, DateTimeOffset from,
+        CancellationToken cancellation)
     {
         var values = settings.Now;
         var scoring = new ScoringOptions
@@ -86,7 +95,7 @@ internal sealed class WhatIfRunner(
         var pinned = change.Pinned.Select(s => new SegmentId((ushort)s)).ToHashSet();
         var constraints = ConstraintRules.For(values.Values.Constraints, fleet.State.Map.SegmentCount, name => fleet.State.Nodes.FirstOrDefault(n => n.Member.Name == name)?.Id, fleet.State.OwnLayout);
         var draining = fleet.State.Draining.ToHashSet();
-        PlannedPolicy Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, forecasts is null ? 60 : 300, forecasts)
+        ControlReplay Planned(Func<PaperMoment, PaperForecast?>? forecasts) => new(scoring, values.Planning, 300, forecasts)
         {
             Pinned = pinned, Excluded = draining, Constraints = constraints, Steers = values.Values.Steering && fleet is IReplicaControl,
             LeadersStay = fleet.Capabilities.HasPrimaries,
@@ -98,7 +107,7 @@ internal sealed class WhatIfRunner(
             ("reactive", () => Plain(Planned(null))),
             ("plan", () =>
             {
-                var forecaster = new PaperForecaster(loads, from, TimeSpan.FromMinutes(options.ForecastMinutes), options.MaxSeries, cancellation, new StreamOptions { Zone = settings.Start.Forecasting.Zone });
+                var forecaster = new PaperForecaster(loads, from, TimeSpan.FromMinutes(options.ForecastMinutes), options.MaxSeries, cancellation, new StreamOptions { Zone = settings.Start.Forecasting.Zone }, events);
                 return (Planned(m => forecaster.Of(m.Now)), () => double.IsFinite(forecaster.Skill) ? forecaster.Skill : null);
             }),
         ];

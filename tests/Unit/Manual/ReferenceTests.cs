@@ -20,6 +20,9 @@ public sealed class ReferenceTests
     public void The_reference_of_checks_is_current() => AssertCurrent("checks.md", ChecksPage.Generate());
 
     [Fact]
+    public void The_reference_of_plan_checks_is_current() => AssertCurrent("plan-checks.md", PlanChecksPage.Generate());
+
+    [Fact]
     public void The_reference_of_resize_checks_is_current() => AssertCurrent("resize-checks.md", ResizeChecksPage.Generate());
 
     [Fact]

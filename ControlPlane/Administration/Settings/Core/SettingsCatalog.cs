@@ -150,6 +150,7 @@ internal static class SettingsCatalog
         string.IsNullOrWhiteSpace(policy.Name) || policy.Name.Length > 64 ? "name: must be 1 to 64 characters."
         : policy.MaxMoves is < 0 or > 1024 ? $"maxMoves: {policy.MaxMoves} is outside 0..1024."
         : policy.MaxBytes < 0 ? $"maxBytes: {policy.MaxBytes} is negative."
+        : policy.MaxBytesPerDay < 0 ? $"maxBytesPerDay: {policy.MaxBytesPerDay} is negative. Omit it for no limit."
         : policy.MinConfidence is not (>= 0 and <= 1) ? $"minConfidence: {policy.MinConfidence} is outside 0..1."
         : policy.MinGainMinutes is not >= 0 ? $"minGainMinutes: {policy.MinGainMinutes} is negative."
         : policy.Kinds?.FirstOrDefault(k => !KnownKinds.Contains(k)) is { } kind ? $"kinds: \"{kind}\" is not one of {string.Join(", ", KnownKinds)}."

@@ -61,6 +61,7 @@ internal static class ConfigurationShape
         ["enabled"] = new YamlSwitch { IsRequired = true },
         ["maxMoves"] = new YamlNumber(0, 1024, IsWhole: true) { IsRequired = true },
         ["maxBytes"] = new YamlNumber(0, long.MaxValue, IsWhole: true) { IsRequired = true },
+        ["maxBytesPerDay"] = new YamlNumber(0, long.MaxValue, IsWhole: true) { Description = "The most that it approves in 24 hours." },
         ["minConfidence"] = new YamlNumber(0, 1) { IsRequired = true },
         ["minGainMinutes"] = new YamlNumber(0, double.MaxValue) { IsRequired = true },
         ["kinds"] = ListOf(new YamlWord(SettingsCatalog.KnownKinds), "The kinds of plan that it may approve. Empty: all but rebalance."),

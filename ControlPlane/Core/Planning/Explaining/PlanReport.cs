@@ -132,12 +132,19 @@ internal sealed class PlanReport(Evaluation after, int steps, PlanningOptions op
             input.Scores.ThresholdMillicores);
     }
 
-    // Of the shards that the plan offloads, weighted by their peaks; of all shards without a plan.
+    // Of the hot shards that the plan offloads, weighted by their peaks; of all shards without a plan.
     private double Confidence()
     {
-        var sources = after.Changes.Select(change => change.IsTransfer ? change.Item : change.From).ToHashSet();
-        var shards = input.Scores.Shards.Where((_, shard) => sources.Count == 0 || sources.Contains(shard)).ToList();
-        return shards.Count == 0 ? 0 : shards.Sum(s => s.Confidence * (s.Peak + 1e-9)) / shards.Sum(s => s.Peak + 1e-9);
+        var sources = after.Changes.Select(change => change.IsTransfer ? change.Item : change.From).Distinct().ToList();
+        var hot = sources.FindAll(shard => model.SubjectsOf(shard).Any(subject => before.IsHot(subject, steps)));
+        var judged = new[] { hot, sources, [.. Enumerable.Range(0, model.ShardCount)] }.FirstOrDefault(shards => shards.Count > 0);
+
+        // An overload that is measured needs no forecast to be believed.
+        var measured = input.Scores.MeasuredOverloads.Select(overload => overload.Subject).ToHashSet();
+        bool IsMeasured(int shard) => model.SubjectsOf(shard).Any(subject => measured.Contains(subject.Name));
+        double Of(int shard) => IsMeasured(shard) ? 1 : input.Scores.Shards[shard].Confidence;
+        double Weight(int shard) => input.Scores.Shards[shard].Peak + 1e-9;
+        return judged is null ? 0 : judged.Sum(shard => Of(shard) * Weight(shard)) / judged.Sum(Weight);
     }
 
     private static IEnumerable<SegmentLink> Bound(List<Change> moves, PlacementRules rules) =>

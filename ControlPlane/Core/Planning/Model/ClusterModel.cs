@@ -103,8 +103,11 @@ internal sealed class ClusterModel
     public IEnumerable<Subject> SubjectsOf(int shard) => Holders[shard].SelectMany(node => Resources[node]).Prepend(Subjects[shard]);
 
     /// <summary>Whether a plan for load may take segments off a subject. Sizes are known even where the load is not.</summary>
-    public bool MayOffload(Subject subject) => subject.Resource == NodeResource.Memory
-        || (subject.IsNode ? subject.Owner : Leaders[subject.Owner]) is var node && (node < 0 || !Members[node].KeepsSlots);
+    public bool MayOffload(Subject subject) => !Input.Held.Contains((subject.Name, subject.Resource))
+        && (subject.Resource == NodeResource.Memory || NodeOf(subject) is not { KeepsSlots: true });
+
+    /// <summary>The node itself, or a shard's leader; null if that is no member.</summary>
+    public MemberLoad? NodeOf(Subject subject) => Members.ElementAtOrDefault(subject.IsNode ? subject.Owner : Leaders[subject.Owner]);
 
     /// <summary>Whether a shard takes from the same host as a subject does, so that a move to it would be no relief.</summary>
     public bool Shares(Subject subject, int shard) => subject.Resource is { } resource && Members[subject.Owner].Shared.Contains(resource)

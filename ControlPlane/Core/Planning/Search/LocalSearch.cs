@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
@@ -26,6 +27,9 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
     /// <summary>Set it to an earlier value to take changes back.</summary>
     public Evaluation Current { get; set; } = start;
 
+    /// <summary>Segments with less CPU in the first step stay where they are.</summary>
+    public double MinMillicores { get; set; }
+
     /// <summary>The number of candidates tried.</summary>
     public int Evaluations { get; private set; }
 
@@ -35,7 +39,8 @@ internal sealed class LocalSearch(Evaluation start, PlanningOptions options, boo
 
     /// <summary>Whether the rules let a segment move, and this search has not moved it yet.</summary>
     public bool MayMove(int segment) =>
-        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null);
+        Current.OwnerOf(segment) == Model.Owners[segment] && (isMovable[segment] ??= Rules.WhyStays(segment) is null)
+        && !(Model.Field.Means(LoadRole.Lead, segment)[0] < MinMillicores);
 
     /// <summary>The <see cref="PlanClumps.Parts"/> of a segment's co-access group that are on its shard and may move.</summary>
     public IReadOnlyList<int[]> PartsAround(int segment) =>

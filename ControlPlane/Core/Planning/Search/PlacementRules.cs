@@ -198,12 +198,14 @@ internal sealed class PlacementRules
     {
         foreach (var node in model.Holders[shard])
         {
-            if (double.IsNaN(input.Scores.Nodes[node].MemoryHeadroomBytes))
+            var allowed = input.MaxIncomingBytes.GetValueOrDefault(model.Members[node].Member.Id, double.NaN);
+            var headroom = double.MinNumber(input.Scores.Nodes[node].MemoryHeadroomBytes, allowed);
+            if (double.IsNaN(headroom))
             {
                 continue;
             }
 
-            var (free, needed) = (input.Scores.Nodes[node].MemoryHeadroomBytes - Incoming(placement)[node], 0L);
+            var (free, needed) = (headroom - Incoming(placement)[node], 0L);
             foreach (var move in moves)
             {
                 needed += Copies(node, move) ? input.SegmentBytes[move.Item] : 0;

@@ -32,11 +32,13 @@ internal sealed class CourseRun
     /// <param name="input">Its scores have to rest on a forecast.</param>
     /// <param name="withPlan">What the plan makes of a map.</param>
     /// <param name="until">Minutes over a limit are counted of the steps that begin before, as they are of a plan; null: of all.</param>
-    public static PlanCourses Of(PlanningInput input, Func<ShardMap, ShardMap> withPlan, DateTimeOffset? until, ScoringOptions scoring, PlanningOptions planning, CancellationToken cancellation)
+    /// <param name="reacting">The control step without a forecast.</param>
+    public static PlanCourses Of(PlanningInput input, Func<ShardMap, ShardMap> withPlan, DateTimeOffset? until, ScoringOptions scoring, PlanningOptions planning,
+        IPaperPolicy reacting, CancellationToken cancellation)
     {
         var run = new CourseRun(input, scoring, until ?? DateTimeOffset.MaxValue, cancellation);
         var now = After(input.Scores.Map, input.UnderWay);
-        var (after, paper) = (withPlan(now), run.Reactive(now, planning));
+        var (after, paper) = (withPlan(now), run.Reactive(now, planning, reacting));
         return new PlanCourses(
             input.Scores.ForecastAt ?? input.Now, input.Scores.Field.Starts, run.Follow(() => now),
             run.Follow(() =>
@@ -125,13 +127,14 @@ internal sealed class CourseRun
         })]);
     }
 
-    private PaperRun Reactive(ShardMap map, PlanningOptions planning)
+    private PaperRun Reactive(ShardMap map, PlanningOptions planning, IPaperPolicy policy)
     {
-        // What a process takes beside its segments leaves them less room: the comfort zone ends where it does.
-        Member Room(MemberLoad m) => m.Member.Capacity.CpuMillicores <= 0 ? m.Member
-            : m.Member with { Capacity = m.Member.Capacity with { CpuMillicores = Math.Max(1, m.Member.Capacity.CpuMillicores - (int)(m.BaseMillicores / scoring.ComfortZone)) } };
-        var cluster = new PaperCluster(map, [.. input.Scores.Members.Select(Room)], input.Scores.Members.Where(m => !m.Alive).Select(m => m.Member.Id).ToHashSet(), input.SegmentBytes);
-        var policy = new PlannedPolicy(scoring, planning, (int)Tick.TotalSeconds, null) { LeadersStay = input.LeadersStay, Pinned = input.Pinned, Excluded = input.Excluded, Constraints = input.Constraints };
+        var members = input.Scores.Members;
+        var lost = members.Where(m => !m.Alive).Select(m => m.Member.Id).ToHashSet();
+        var cluster = new PaperCluster(map, [.. members.Select(m => m.Member)], lost, input.SegmentBytes)
+        {
+            BaseMillicores = members.ToDictionary(m => m.Member.Id, m => m.BaseMillicores),
+        };
         var options = new PaperOptions
         {
             TickSeconds = (int)Tick.TotalSeconds, MovesAtOnce = input.MovesAtOnce, MovesPerNode = input.MovesPerNode, NodeBytesPerSecond = input.NodeBytesPerSecond ?? planning.CopyBytesPerSecond,
@@ -187,7 +190,12 @@ internal sealed class CourseRun
             }
 
             var orders = policy.Decide(moment);
-            idleAt = orders.Moves.Count + orders.Transfers.Count == 0 ? state : null;
+
+            // The control step waits for a new load to last, and for its last move to settle.
+            var recent = moment.Now - PaperRun.Recent;
+            var isSettled = stepAt(recent) == stepAt(moment.Now - Tick) && !moment.Past.Any(move => move.EndedAt > recent)
+                && !moment.PastTransfers.Any(transfer => transfer.EndedAt > recent);
+            idleAt = isSettled && orders.Moves.Count + orders.Transfers.Count == 0 ? state : null;
             return orders;
         }
     }

@@ -10,6 +10,7 @@ internal sealed class PaperBurden
     private readonly int[] shardAt;
     private readonly (int Shard, LoadRole Role)[][] roles;
     private readonly double[][] shards;
+    private readonly double[] bases;
 
     public PaperBurden(ShardMap map, IReadOnlyList<MemberLoad> members, IReadOnlySet<NodeId> alive)
     {
@@ -22,6 +23,7 @@ internal sealed class PaperBurden
         roles = [.. members.Select(m => map.Shards
             .Select((s, i) => (Shard: i, Role: alive.Contains(m.Member.Id) ? Placement.RoleOf(m.Member.Id, s, alive) : null))
             .Where(r => r.Role is not null).Select(r => (r.Shard, r.Role!.Value)).ToArray())];
+        bases = [.. members.Select(member => member.BaseMillicores)];
         shards = [new double[map.Shards.Length], new double[map.Shards.Length]];
     }
 
@@ -54,6 +56,6 @@ internal sealed class PaperBurden
             }
         }
 
-        return [.. roles.Select(own => own.Sum(r => shards[(int)r.Role][r.Shard]))];
+        return [.. roles.Select((own, node) => bases[node] + own.Sum(r => shards[(int)r.Role][r.Shard]))];
     }
 }

@@ -9,6 +9,9 @@ namespace ShardConsole.ControlPlane.Core.Planning.Simulation;
 /// <param name="SegmentBytes">Bytes per segment; its length is the segment count.</param>
 internal sealed record PaperCluster(ShardMap Map, IReadOnlyList<Member> Members, IReadOnlySet<NodeId> Lost, IReadOnlyList<long> SegmentBytes)
 {
+    /// <summary>Each node's CPU that belongs to no key.</summary>
+    public IReadOnlyDictionary<NodeId, double> BaseMillicores { get; init; } = new Dictionary<NodeId, double>();
+
     /// <summary>The cluster without some of its nodes and with some new ones. A new node stands in the zone that has fewest, and leads as many empty shards as the others on average.</summary>
     /// <param name="added">Number of new nodes, 0..1024; each is as large as the first member.</param>
     public PaperCluster With(IReadOnlySet<NodeId> lost, int added)

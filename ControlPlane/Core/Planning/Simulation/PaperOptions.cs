@@ -39,23 +39,8 @@ internal sealed record PaperOptions
     /// <summary>Times in which no move and no transfer begins, ascending; what runs goes on.</summary>
     public IReadOnlyList<FrozenTime> Frozen { get; init; } = [];
 
-    /// <summary>Seconds of these settings in one real second; see <see cref="AtClock"/>.</summary>
-    public double ClockFactor { get; private init; } = 1;
-
     /// <summary>Whether nothing may begin at a moment.</summary>
     public bool IsFrozen(DateTimeOffset at) => Frozen.Any(f => f.Start <= at && at < f.End);
-
-    /// <summary>The same in model time that goes faster than real time: copying takes real time, and so more of the model's.</summary>
-    /// <param name="factor">Model seconds per real second, above 0.</param>
-    public PaperOptions AtClock(double factor) => this with
-    {
-        ClockFactor = ClockFactor * factor,
-        NodeBytesPerSecond = NodeBytesPerSecond / factor,
-        ClusterBytesPerSecond = ClusterBytesPerSecond / factor,
-        LeastBytesPerSecond = LeastBytesPerSecond / factor,
-        SecondsPerMove = SecondsPerMove * factor,
-        CopyMillisecondsPerMegabyte = CopyMillisecondsPerMegabyte * factor,
-    };
 
     /// <summary>All problems of these settings, in words; empty when they are usable.</summary>
     public IReadOnlyList<string> Problems()

@@ -20,7 +20,7 @@ internal interface IPaperPolicy
 /// <param name="UnderWay">Moves that wait or run.</param>
 /// <param name="Past">Moves that ended within the last day.</param>
 /// <param name="PastTransfers">Transfers of leadership within the last day.</param>
-/// <param name="Measured">Largest load of each segment in the last five minutes.</param>
+/// <param name="Measured">The load of the last step, with that of the minutes before.</param>
 /// <param name="Limits">What the cluster may do.</param>
 internal sealed record PaperMoment(
     DateTimeOffset Now, ShardMap Map, IReadOnlyList<MemberLoad> Members, IReadOnlyList<long> SegmentBytes, IReadOnlyList<MoveUnderWay> UnderWay,

@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Core.Planning.Simulation;
 internal sealed class PaperRun
 {
     /// <summary>How far back a policy sees measured load.</summary>
-    public static readonly TimeSpan Recent = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan Recent = LoadWindow.LengthFactor * LoadWindow.DefaultLasting;
 
     private readonly PaperCluster cluster;
     private readonly PaperLoads loads;
@@ -50,7 +50,10 @@ internal sealed class PaperRun
 
         ArgumentOutOfRangeException.ThrowIfLessThan(columnTicks, 1);
         (this.cluster, this.loads, this.policy, this.options, this.from, this.to, this.columnTicks) = (cluster, loads, policy, options, from, to, columnTicks);
-        members = [.. cluster.Members.Select(m => new MemberLoad(m, !cluster.Lost.Contains(m.Id), null))];
+        members = [.. cluster.Members.Select(m => new MemberLoad(m, !cluster.Lost.Contains(m.Id), null)
+        {
+            BaseMillicores = cluster.BaseMillicores.GetValueOrDefault(m.Id),
+        })];
         alive = Placement.Alive(members);
         map = cluster.Map;
         now = from;
@@ -166,7 +169,14 @@ internal sealed class PaperRun
         return (m.Member.Id, Bytes: isFree ? double.PositiveInfinity : Math.Max(options.LeastBytesPerSecond, free / options.CopyMillisecondsPerMegabyte * 1e6));
     }).ToDictionary(r => r.Id, r => r.Bytes);
 
-    private MeasuredLoad Measured() => new(loads.Peaks(LoadRole.Lead, now - Recent, now, map.SegmentCount), loads.Peaks(LoadRole.Follow, now - Recent, now, map.SegmentCount));
+    private MeasuredLoad Measured()
+    {
+        var tick = TimeSpan.FromSeconds(options.TickSeconds);
+        float[] Load(LoadRole role, int ago) => loads.Peaks(role, now - (ago * tick), now - ((ago - 1) * tick), map.SegmentCount);
+        var samples = Enumerable.Range(1, (int)Math.Ceiling(Recent / tick)).Reverse()
+            .Select(ago => new LoadSample(tick, Load(LoadRole.Lead, ago), Load(LoadRole.Follow, ago))).ToList();
+        return new MeasuredLoad(samples[^1].Cpu, samples[^1].FollowerCpu) { Window = new LoadWindow(samples, LoadWindow.DefaultLasting) };
+    }
 
     private void Judge(double[] mcore, Dictionary<NodeId, double> copied, TimeSpan span)
     {

@@ -1,10 +1,9 @@
-using System.Globalization;
 using ShardConsole.ControlPlane.Administration.Settings.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Core.Planning.Steering;
 using ShardConsole.Shared.Plans;
+using static ShardConsole.ControlPlane.Sharding.Approval.Core.PolicyChecks;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
@@ -45,6 +44,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
 
     /// <summary>An earlier resize has failed in a way that would probably repeat.</summary>
     public bool FollowsFailure { get; init; }
+
+    /// <summary>The bytes that each policy has approved in the last 24 hours; null if none has a daily budget.</summary>
+    public IReadOnlyDictionary<string, long>? SpentBytes { get; init; }
 
     /// <summary>The facts of a plan.</summary>
     public static PolicyFacts Of(Plan plan, long bytes, double confidence, double gainMinutes) => new(plan.Kind, plan.Resize?.Moves ?? plan.ActionCount, bytes, confidence, gainMinutes)
@@ -96,7 +98,7 @@ internal static class AutoApply
 
     /// <summary>The verdict of one policy.</summary>
     public static AutoApplyVerdict Decide(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now) =>
-        WhyNot(policy, windows, facts, now) is { } no ? new AutoApplyVerdict(false, no, policy.Name)
+        FirstObjection(new(policy, windows, facts, now)) is { } no ? new AutoApplyVerdict(false, no, policy.Name)
         : policy.Enabled ? new AutoApplyVerdict(true, $"{Named(policy)} approves the plan", policy.Name)
         : new AutoApplyVerdict(false, $"{Named(policy)} would approve the plan, but is disabled", policy.Name);
 
@@ -110,109 +112,4 @@ internal static class AutoApply
         FourEyes.Large when facts.CutFrom.Bytes > settings.FourEyesAboveBytes => $"part of a plan of {Beside(facts.CutFrom.Bytes, settings.FourEyesAboveBytes)} for one person",
         _ => null,
     };
-
-    private static string? WhyNot(AutoApplyPolicy policy, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now)
-    {
-        if (facts.Kind == PlanKinds.Manual)
-        {
-            return "no policy approves a manual plan";
-        }
-
-        if (facts.Moves == 0)
-        {
-            return "the plan has no moves";
-        }
-
-        if (facts.HeldBy is { } miss)
-        {
-            return $"plan {miss.Plan[..4]} missed its promise on {miss.Name}, so a person must approve";
-        }
-
-        if (facts.MayOverfill is { } server)
-        {
-            return $"{server} has no known memory limit and would hold more than any server has held, so a person must approve";
-        }
-
-        if (facts.FollowsFailure)
-        {
-            return "an earlier resize failed, so a person must approve";
-        }
-
-        if (facts.IsEstimated)
-        {
-            return "the history's split among slots is estimated, so a person must approve until a whole day was measured";
-        }
-
-        // Policies that are older than low-priority plans must not begin to move data for them.
-        if (facts.Kind == RebalancePlanner.Kind && policy.Kinds?.Contains(facts.Kind) != true)
-        {
-            return "a low-priority plan needs a policy that lists the kind \"rebalance\"";
-        }
-
-        if (policy.Kinds is { Count: > 0 } kinds && !kinds.Contains(facts.Kind))
-        {
-            return $"{Named(policy)} does not cover {facts.Kind} plans";
-        }
-
-        if (policy.Actions is { Count: > 0 } actions && facts.Actions.FirstOrDefault(a => !actions.Contains(a)) is { } other)
-        {
-            return $"{Named(policy)} does not allow the action \"{other}\"";
-        }
-
-        if (policy.Window.Length > 0 && WhyOutside(policy.Window, windows, facts, now) is { } outside)
-        {
-            return $"{outside} of {Named(policy)}";
-        }
-
-        if (facts.Moves > policy.MaxMoves)
-        {
-            return string.Create(CultureInfo.InvariantCulture, $"above the auto-approve limit of {Named(policy)} ({facts.Moves} moves, max {policy.MaxMoves})");
-        }
-
-        if (facts.Bytes > policy.MaxBytes)
-        {
-            return $"above the auto-approve limit of {Named(policy)} ({Beside(facts.Bytes, policy.MaxBytes)})";
-        }
-
-        // Written so that NaN refuses.
-        if (!(facts.Confidence >= policy.MinConfidence))
-        {
-            return $"below the minimum confidence of {Named(policy)} ({Beside(facts.Confidence, "", policy.MinConfidence, 2)})";
-        }
-
-        return facts.Kind is RebalancePlanner.Kind or PlanKinds.Resize || facts.GainMinutes >= policy.MinGainMinutes
-            ? null
-            : $"below the minimum benefit of {Named(policy)} ({Beside(facts.GainMinutes, " minutes", policy.MinGainMinutes, 0)})";
-    }
-
-    private static string Named(AutoApplyPolicy policy) => $"policy \"{policy.Name}\"";
-
-    // Two figures that differ are written so that one sees it, with as many digits as that takes.
-    private static string Beside(double value, string unit, double limit, int digits)
-    {
-        string Text(double number) => number.ToString($"F{digits}", CultureInfo.InvariantCulture);
-        while (Text(value) == Text(limit) && digits < 15)
-        {
-            digits++;
-        }
-
-        return $"{Text(value)}{unit}, needs {Text(limit)}";
-    }
-
-    private static string Beside(long bytes, long limit) => Words.Bytes(bytes) == Words.Bytes(limit)
-        ? string.Create(CultureInfo.InvariantCulture, $"{bytes} bytes, max {limit}") : $"{Words.Bytes(bytes)}, max {Words.Bytes(limit)}";
-
-    // A plan that a policy approves is carried out in its own time, so what counts is when its moves begin, not when it is looked at.
-    private static string? WhyOutside(string name, IReadOnlyList<WindowRule> windows, PolicyFacts facts, DateTimeOffset now)
-    {
-        var window = windows.FirstOrDefault(w => w.Name == name) is { Enabled: true, Kind: WindowKind.Maintenance } found ? found : null;
-        bool IsOpen(DateTimeOffset at) => window is not null && WindowCalendar.Open(window, at) is not null;
-        var starts = facts.Starts.Select(s => (s.Number, At: s.At > now ? s.At.Value : now)).ToList();
-        if (starts.Count == 0 || starts.TrueForAll(s => s.At == now))
-        {
-            return IsOpen(now) ? null : $"outside the window {name}";
-        }
-
-        return starts.Find(s => !IsOpen(s.At)) is { Number: > 0 } late ? $"move {late.Number} would start at {late.At:u}, outside the window {name}" : null;
-    }
 }

@@ -2,7 +2,7 @@ using ShardConsole.ControlPlane.Core.Planning;
 
 namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
 
-/// <summary>What <see cref="PlanDecider"/> wants done after a run of the planner.</summary>
+/// <summary>What <see cref="ControlStep"/> wants done after a run of the planner.</summary>
 /// <param name="Result">The planner's result, or the part of it that is proposed.</param>
 internal abstract record PlanDecision(PlanningResult Result)
 {
@@ -11,6 +11,13 @@ internal abstract record PlanDecision(PlanningResult Result)
 
     /// <summary>The input without the withdrawn plans' actions, as the planner saw it.</summary>
     public PlanningInput? Planned { get; init; }
+
+    /// <summary>Empty unless the step ran on its own behalf.</summary>
+    public IReadOnlyList<CheckedHotSpot> HotSpots { get; init; } = [];
+
+    /// <summary>Time alone can change the decision, so the step has to run again soon.</summary>
+    public bool AwaitsEvidence => HotSpots.Any(spot =>
+        spot.State is HotSpotState.Unconfirmed or HotSpotState.Cooling || (!spot.IsConfirmed && Result.Plan is null));
 
     /// <summary>Store the plan. It replaces the waiting ones that <see cref="PlanSuccession"/> names.</summary>
     /// <param name="Approval">Set if a policy approves it now.</param>
@@ -21,7 +28,7 @@ internal abstract record PlanDecision(PlanningResult Result)
     /// <summary>Leave a plan waiting for approval, because the result is not clearly better.</summary>
     public sealed record Keep(PlanningResult Result, OpenPlan Plan) : PlanDecision(Result);
 
-    /// <summary>Store nothing until the effect of an earlier plan is measured.</summary>
+    /// <summary>Store nothing until more is measured.</summary>
     public sealed record Wait(PlanningResult Result) : PlanDecision(Result);
 
     /// <summary>Store why there is nothing to do.</summary>

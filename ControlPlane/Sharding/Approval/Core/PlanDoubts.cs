@@ -29,12 +29,20 @@ internal sealed record PlanDoubts(IReadOnlyList<string> Unlimited, string? Excee
         var mostHeld = state.Nodes.Max(node => node.Account?.PeakBytes) ?? 0;
         var unlimited = plan.Moves.GroupBy(move => move.To)
             .SelectMany(moves => ServersOf(moves.Key).Where(node => node.LacksMemoryLimit), (moves, node) =>
-                (node.Member.Name, Bytes: node.Use.MemoryBytes + (Overhead * moves.Sum(move => move.Bytes)))).ToList();
+                (node.Member.Name, Bytes: node.Use.MemoryBytes + (Overhead * PeakGrowth(plan, moves.Key)))).ToList();
         var isGuessed = plan.Moves.Select(move => move.From).Distinct()
             .Any(shard => state.Find(state.LeaderOf(shard))?.Account?.Split == LoadSplit.Guess);
         return unlimited.Count == 0 && !isGuessed ? null : new PlanDoubts(
             unlimited.ConvertAll(server => server.Name), unlimited.Find(server => server.Bytes > mostHeld + NoiseBytes).Name, mostHeld,
             isGuessed);
+    }
+
+    /// <summary>What each server without a known limit may receive without a person's approval.</summary>
+    public static Dictionary<NodeId, double> MaxIncomingBytes(FleetState state)
+    {
+        var mostHeld = state.Nodes.Max(node => node.Account?.PeakBytes) ?? 0;
+        return state.Nodes.Where(node => node.LacksMemoryLimit)
+            .ToDictionary(node => node.Id, node => (mostHeld + NoiseBytes - node.Use.MemoryBytes) / Overhead);
     }
 
     public IEnumerable<string> Warnings()
@@ -52,5 +60,18 @@ internal sealed record PlanDoubts(IReadOnlyList<string> Unlimited, string? Excee
         {
             yield return "The load of these slots is unknown, so the plan promises no CPU figure. Open a MONITOR window first.";
         }
+    }
+
+    // Moves run in their order, so only those that leave first make room.
+    private static long PeakGrowth(Plan plan, ShardId shard)
+    {
+        long growth = 0, peak = 0;
+        foreach (var move in plan.Moves.Where(move => move.From == shard || move.To == shard))
+        {
+            growth += move.To == shard ? move.Bytes : -move.Bytes;
+            peak = Math.Max(peak, growth);
+        }
+
+        return peak;
     }
 }

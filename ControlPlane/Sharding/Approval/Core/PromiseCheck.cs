@@ -15,6 +15,9 @@ internal sealed record PromiseState(PlanPromise Promise, byte[]? Costs)
 {
     /// <summary>Since when the measurement has contradicted the verdict; null while it agrees.</summary>
     public DateTimeOffset? DisputedSince { get; init; }
+
+    /// <summary>Since when the measurement has shown neither a miss nor a success; otherwise null.</summary>
+    public DateTimeOffset? UnprovenSince { get; init; }
 }
 
 /// <summary>What a plan promised for one node, as ratios of its capacity.</summary>
@@ -23,11 +26,15 @@ internal readonly record struct Pledge(NodeId Node, double Before, double After,
 
 /// <summary>What is known of a plan that has started. Times are model time.</summary>
 /// <param name="EndedAt">Null while it runs.</param>
-/// <param name="DueAt">When the load that it was made for begins.</param>
+/// <param name="DueAt">When the load that it was made for peaks.</param>
 /// <param name="Until">The end of the time that its promise covers.</param>
 /// <param name="IsSuperseded">A later plan has started on one of its nodes.</param>
 internal sealed record PromiseTerms(
-    IReadOnlyList<Pledge> Pledges, DateTimeOffset? EndedAt, DateTimeOffset DueAt, DateTimeOffset Until, bool IsSuperseded);
+    IReadOnlyList<Pledge> Pledges, DateTimeOffset? EndedAt, DateTimeOffset DueAt, DateTimeOffset Until, bool IsSuperseded)
+{
+    /// <summary>The segments that it moved for their load, and the CPU from which that load has come.</summary>
+    public (IReadOnlyList<int> Segments, double Millicores) Load { get; init; } = ([], 0);
+}
 
 /// <summary>The cluster as it is measured now.</summary>
 /// <param name="Board">Only its map, members and limits are read.</param>
@@ -52,6 +59,9 @@ internal static class PromiseCheck
 
     /// <summary>A cause has changed when it has stayed away for this many settling times, ten minutes by default.</summary>
     private const int SettlingsToClear = 10;
+
+    /// <summary>An estimate of this multiple of the measured load is implausible.</summary>
+    private const double Implausible = 1.5;
 
     public static PromiseState Begin(PromiseSample sample)
     {
@@ -86,19 +96,32 @@ internal static class PromiseCheck
         var measured = promise with { MeasuredAt = now, Nodes = [.. nodes.Take(MostNodes)] };
         if (nodes.Exists(node => node.Miss is not null))
         {
-            return state.DisputedSince is not { } since ? state with { DisputedSince = now }
-                : now - since < sample.Settling ? state
-                : new(measured with { Verdict = PromiseVerdict.Missed }, state.Costs);
+            if (state.DisputedSince is not { } since)
+            {
+                return state with { DisputedSince = now };
+            }
+
+            return now - since < sample.Settling ? state : new(measured with { Verdict = PromiseVerdict.Missed }, state.Costs);
         }
 
-        // A promise is about the peak, so the sample with the highest demand stands.
-        double Demand(IEnumerable<NodePromise> all) => all.Take(MostNodes).Select(node => node.Expected).DefaultIfEmpty().Max();
+        state = state.DisputedSince is null ? state : state with { DisputedSince = null };
+        var involved = terms.Pledges.Where(pledge => pledge.IsInvolved).Select(pledge => nodes.Find(n => n.Node == pledge.Node)).ToList();
+        if (!hasMoved || involved.Contains(null))
+        {
+            return state;
+        }
 
+        if (!involved.TrueForAll(node => IsProven(node!)))
+        {
+            return WithoutProof(state, measured, sample);
+        }
+
+        state = state.UnprovenSince is null ? state : state with { UnprovenSince = null };
         var isSettled = now - ended >= sample.Settling && now - terms.DueAt >= sample.Settling;
-        var isComplete = hasMoved && terms.Pledges.All(pledge => !pledge.IsInvolved || nodes.Exists(node => node.Node == pledge.Node));
-        return isSettled && isComplete && (promise.MeasuredAt is null || Demand(nodes) > Demand(promise.Nodes) + PlanLimits.Margin)
+        var hasLoadCome = terms.Load.Segments.Sum(segment => sample.Cpu.Of(LoadRole.Lead, segment) ?? 0) >= terms.Load.Millicores;
+        return isSettled && hasLoadCome && IsHigher(measured, promise)
             ? new(measured with { Verdict = PromiseVerdict.Kept }, state.Costs)
-            : state.DisputedSince is null ? state : state with { DisputedSince = null };
+            : state;
     }
 
     /// <summary>Ends a miss's hold on policies.</summary>
@@ -127,14 +150,40 @@ internal static class PromiseCheck
                let member = members.GetValueOrDefault(pledge.Node)
                where member is { Alive: true, Use: not null, Member.Capacity.CpuMillicores: > 0 }
                let capacity = member.Member.Capacity.CpuMillicores
-               let expected = (member.BaseMillicores + sample.Hosted[pledge.Node].Sum(CpuOf)) / capacity
+               let expected = (member.BaseMillicores + member.PassingMillicores + sample.Hosted[pledge.Node].Sum(CpuOf)) / capacity
                select new NodePromise(pledge.Node, member.Member.Name, pledge.After, expected, member.Use!.CpuMillicores / capacity, null),
         ];
 
         // The cost of a request drifts on all nodes alike. That must not turn a small relief into a miss.
         var drift = Math.Max(0, nodes.Select(node => node.Measured - node.Expected).Order().ElementAtOrDefault((nodes.Count - 1) / 2));
         var pledges = terms.Pledges.ToDictionary(pledge => pledge.Node);
-        return nodes.ConvertAll(node => node with { Miss = MissOf(pledges[node.Node], node, drift, sample.Board.ComfortZone) });
+        return nodes.ConvertAll(node => node with
+        {
+            Miss = MissOf(pledges[node.Node], node, drift, sample.Board.ComfortZone),
+            IsImplausible = node.Expected > Math.Max(Implausible * node.Measured, node.Measured + PlanLimits.Far),
+            IsOverloaded = pledges[node.Node].IsInvolved && node.Measured > PlanLimits.Hot * sample.Board.ComfortZone,
+        });
+    }
+
+    // A node at or below its promise needs no estimate to show that.
+    private static bool IsProven(NodePromise node) =>
+        !node.IsOverloaded && (!node.IsImplausible || node.Measured <= node.Promised + PlanLimits.Margin);
+
+    // A promise is about the peak, so the sample with the highest load stands.
+    private static bool IsHigher(PlanPromise sample, PlanPromise stored) =>
+        stored.Nodes.Count == 0 || sample.Nodes.Max(n => n.Measured) > stored.Nodes.Max(n => n.Measured) + PlanLimits.Margin;
+
+    private static PromiseState WithoutProof(PromiseState state, PlanPromise measured, PromiseSample sample)
+    {
+        if (state.UnprovenSince is not { } since)
+        {
+            return state with { UnprovenSince = sample.Now };
+        }
+
+        var isNews = state.Promise.Verdict != PromiseVerdict.Unknown || IsHigher(measured, state.Promise);
+        return isNews && sample.Now - since >= sample.Settling
+            ? state with { Promise = measured with { Verdict = PromiseVerdict.Unknown } }
+            : state;
     }
 
     private static PromiseMiss? MissOf(Pledge pledge, NodePromise node, double drift, double comfortZone)
@@ -154,10 +203,21 @@ internal static class PromiseCheck
 
         var missed = state.Promise.Nodes.Where(node => node.Miss is not null).ToList();
         var hasNewLoad = missed.TrueForAll(then => nodes.Exists(n => n.Node == then.Node && n.Expected > then.Expected + PlanLimits.Far));
-        return hasNewLoad ? Clear(state, sample.Now, null)
-            : !missed.TrueForAll(HasChanged) ? (state.DisputedSince is null ? state : state with { DisputedSince = null })
-            : state.DisputedSince is not { } since ? state with { DisputedSince = sample.Now }
-            : sample.Now - since >= SettlingsToClear * sample.Settling ? Clear(state, sample.Now, null)
-            : state;
+        if (hasNewLoad)
+        {
+            return Clear(state, sample.Now, null);
+        }
+
+        if (!missed.TrueForAll(HasChanged))
+        {
+            return state.DisputedSince is null ? state : state with { DisputedSince = null };
+        }
+
+        if (state.DisputedSince is not { } since)
+        {
+            return state with { DisputedSince = sample.Now };
+        }
+
+        return sample.Now - since >= SettlingsToClear * sample.Settling ? Clear(state, sample.Now, null) : state;
     }
 }

@@ -25,8 +25,14 @@ internal sealed record Restraint(NodeId Node, string Name, string Plan, bool IsM
         MemberLoad node, DateTimeOffset? changedAt, DateTimeOffset plannedAt, bool isDisputed, PromiseSample sample)
     {
         var load = node.BaseMillicores + sample.Hosted[node.Member.Id].Sum(held => sample.Cpu.Of(held.Role, held.Segment) ?? 0);
+        return isDisputed || IsSettling(node, load, sample.Now - changedAt, sample.Now - plannedAt, sample.Settling);
+    }
+
+    /// <param name="load">The node's measured millicores.</param>
+    public static bool IsSettling(MemberLoad node, double load, TimeSpan? sinceChange, TimeSpan? sincePlan, TimeSpan settling)
+    {
         var isFull = node.Member.Capacity.CpuMillicores is > 0 and var capacity && load > PlanLimits.Full * capacity;
-        var wait = sample.Settling < LongestWait ? sample.Settling : LongestWait;
-        return isDisputed || sample.Now - changedAt < (isFull ? FullNodeShare * wait : wait) || (!isFull && sample.Now - plannedAt < wait);
+        var wait = settling < LongestWait ? settling : LongestWait;
+        return isFull ? sinceChange < FullNodeShare * wait : sinceChange < wait || sincePlan < wait;
     }
 }

@@ -36,9 +36,10 @@ internal sealed class ResizeCase
         Fits = [.. facts.Fits.Skip(outdated - 1), new SizeFit(now, fit) { Surprise = surprise }];
 
         // A scale-out must not count on a scale-in that comes before it.
-        var advice = SizeSchedule.Of(facts.Steps, bounds);
+        var sustained = facts.SustainedSteps ?? facts.Steps;
+        var advice = SizeSchedule.Of(sustained, bounds);
         Schedule = facts.Settings.ScaleIn && !(advice.Changes.FirstOrDefault()?.To < present) ? advice
-            : SizeSchedule.Of(facts.Steps, bounds with { ShrinksFrom = DateTimeOffset.MaxValue });
+            : SizeSchedule.Of(sustained, bounds with { ShrinksFrom = DateTimeOffset.MaxValue });
         ScaleOut = Schedule.Changes.FirstOrDefault();
         if (IsAboveMaximum)
         {

@@ -13,6 +13,9 @@ internal sealed record ResizeFacts(
 {
     public NodeNouns Nouns { get; init; } = NodeNouns.Of(hasPrimaries: true);
 
+    /// <summary>The steps without bursts and assumed demand, from which a scale-out follows; null if they are the same.</summary>
+    public IReadOnlyList<StepDemand>? SustainedSteps { get; init; }
+
     /// <summary>The steps rest on a forecast from at least a day of history.</summary>
     public bool HasForecast { get; init; }
 

@@ -80,15 +80,15 @@ internal sealed class ControlLoop : IDisposable
     public double[] PredictedPeaks =>
         [.. fleet.Members.Select(member => scores.Newest?.Nodes.FirstOrDefault(n => n.Node == member.Id)?.PeakRatio ?? double.NaN)];
 
-    public async Task StartAsync(IReadOnlyCollection<FrameRow> past, DateTimeOffset now, EventInput? announced)
+    public async Task StartAsync(IReadOnlyCollection<FrameRow> past, DateTimeOffset now, EventInput? announced, AutoApplyPolicy? policy)
     {
         Assert.Null(database.Folder.Bind(fleet.Genesis.ClusterId, Topology.Segments));
         await intake.StartAsync(Topology.Segments, ReportSeconds, default);
         await history.WriteSourceAsync(past, default);
         await TrainedModels.InstallAsync(past, history, new ForecastOptions(), database.Folder, now);
         await threshold.UpdateAsync(default);
-        AutoApplyPolicy all = new("all", Enabled: true, MaxMoves: 1024, MaxBytes: long.MaxValue, MinConfidence: 0, MinGainMinutes: 0);
-        Assert.True((await settings.ChangeAsync(now => (now.Values with { Policies = [all] }, null), "root", "", null, default)).Done);
+        policy ??= new("all", Enabled: true, MaxMoves: 1024, MaxBytes: long.MaxValue, MinConfidence: 0, MinGainMinutes: 0);
+        Assert.True((await settings.ChangeAsync(now => (now.Values with { Policies = [policy] }, null), "root", "", null, default)).Done);
         Assert.Equal(0.84 * Topology.NodeMillicores / fleet.Options.ShardsPerNode, settings.Now.Values.ThresholdMillicores, 0.5);
         if (announced is not null)
         {

@@ -28,6 +28,15 @@ internal sealed record Scenario(string Name, TenantLoad Load, int HistoryDays, i
     /// <summary>The first node's CPU that belongs to no key, by minute. Its reports charge that to its segments, as Valkey's do.</summary>
     public Func<double, double> Keyless { get; init; } = _ => 0;
 
+    /// <summary>CPU that is reported without a key, by node index and minute, up to the node's capacity.</summary>
+    public Func<int, double, double>? Scan { get; init; }
+
+    /// <summary>Null for one that approves everything.</summary>
+    public AutoApplyPolicy? Policy { get; init; }
+
+    /// <summary>Its load changes within seconds, so no report may be skipped.</summary>
+    public bool IsBursty { get; init; }
+
     /// <summary>The minute at which an operator acknowledges every missed promise.</summary>
     public int? AcknowledgesAt { get; init; }
 

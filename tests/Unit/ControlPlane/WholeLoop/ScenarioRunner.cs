@@ -47,7 +47,7 @@ internal sealed class ScenarioRunner : IDisposable
     public async Task<RunLog> RunAsync()
     {
         await loop.StartAsync(
-            workload.History(Now.AddDays(-scenario.HistoryDays), Now, scenario.Cluster.Replicas > 1), Now, scenario.Event);
+            workload.History(Now.AddDays(-scenario.HistoryDays), Now, scenario.Cluster.Replicas > 1), Now, scenario.Event, scenario.Policy);
         log.AddOwners(fleet.State.Map.Owners);
         log.WorstAtStart = Utilisation(workload.Expected(Now)).Max();
         while (Minute < scenario.To)
@@ -83,7 +83,7 @@ internal sealed class ScenarioRunner : IDisposable
     {
         var soon = Now.AddSeconds(QuietReportSeconds);
         var (before, after) = (Utilisation(workload.Expected(Now.AddMinutes(-2))), Utilisation(workload.Expected(soon)));
-        return !IsRolloutBusy && scenario.Keyless(Minute) == 0
+        return !IsRolloutBusy && !scenario.IsBursty && scenario.Keyless(Minute) == 0
             && !plans.Any(p => p.State is PlanState.Approved or PlanState.Running || (p.State == PlanState.Scheduled && p.StartAt <= soon))
             && after.Max() < 0.68
             && before.Zip(after, (a, b) => Math.Abs(a - b)).Max() < 0.1;
@@ -130,6 +130,12 @@ internal sealed class ScenarioRunner : IDisposable
             if (!isSilent)
             {
                 var charged = WithKeyless(report, node == 0 ? scenario.Keyless(Minute) : 0);
+                if (scenario.Scan?.Invoke(node, Scenario.MinuteOf(start)) is > 0 and var share)
+                {
+                    var cpu = Math.Min(Topology.NodeMillicores, report.Status.Use.CpuMillicores + (share * Topology.NodeMillicores));
+                    charged = report with { Status = report.Status with { Use = report.Status.Use with { CpuMillicores = cpu } } };
+                }
+
                 await loop.AcceptAsync(charged with { Boot = boot, Sequence = sequence + 1 });
             }
         }

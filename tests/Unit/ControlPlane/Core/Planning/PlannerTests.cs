@@ -365,7 +365,7 @@ public sealed class PlannerTests
         Assert.Equal(FindingBasis.Measured, result.Findings[0].Basis);
         Assert.Equal(60, result.Figures.MinutesOverBefore);
         Assert.Equal(ClusterCase.Now, result.Figures.SuggestedStart);
-        Assert.Equal(0.3, result.Figures.Confidence, 1e-6);
+        Assert.Equal(1, result.Figures.Confidence, 1e-6);
     }
 
     [Fact]

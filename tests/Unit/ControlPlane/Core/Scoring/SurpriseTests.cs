@@ -1,8 +1,6 @@
 using ShardConsole.ControlPlane.Core.Planning;
-using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Unit.ControlPlane.Core.Planning;
-using ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Scoring;
 
@@ -72,20 +70,5 @@ public sealed class SurpriseTests
         var input = Case.Input();
 
         Assert.Empty(Scorer.Run(input with { Measured = new MeasuredLoad([float.NaN, 60, 5], []) }, Limits).MeasuredOverloads);
-    }
-
-    [Fact]
-    public void On_paper_a_policy_with_a_blind_forecast_reacts_like_the_reactive_one()
-    {
-        // The forecast knows nothing of the step that comes after an hour.
-        var calm = PaperCase.Constant(240, 100, 100, 100);
-        var loads = PaperCase.Of(120, m => m < 60 ? [100, 100, 100] : [400, 400, 100]);
-        var scoring = new ScoringOptions { ThresholdMillicores = 1e6 };
-
-        var blind = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, new PlannedPolicy(scoring, new PlanningOptions(), 60, m => Foresight.Of(calm, m.Now)));
-        var reactive = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, PlannedPolicy.Reactive(scoring, new PlanningOptions()));
-
-        Assert.Equal(reactive.OverloadNodeMinutes, blind.OverloadNodeMinutes);
-        Assert.Equal(reactive.Moves, blind.Moves);
     }
 }

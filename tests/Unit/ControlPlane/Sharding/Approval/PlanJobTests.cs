@@ -81,10 +81,32 @@ public sealed class PlanJobTests : IDisposable
         Assert.Equal([isEnabled ? PlanState.Approved : PlanState.Proposed], (await world.Plans.ListAsync(default)).Select(p => p.State));
     }
 
+    [Fact]
+    public async Task A_missed_promise_is_found_however_many_plans_followed_it()
+    {
+        var plans = new PlanStore(world.Database, new() { MaxListed = 1 }, world.Audit);
+        var old = await world.ProposeAsync(PlanWorld.Of("old", 0));
+        await plans.CarriedOutAsync(old, TestClock.Start, "ann", default);
+        var miss = new PlanPromise(PromiseVerdict.Missed) { Nodes = [new(Reports.N1, "n1", 0.6, 0.9, 1, PromiseMiss.NotRelieved)] };
+        await plans.UpdateFindingsAsync(
+            old.Id, found => found with { Nodes = [new($"{Reports.N1}", 0.9, 0.6)], Promise = new(miss, new byte[8]) }, null, default);
+        await plans.NothingToDoAsync(TestClock.Start.AddMinutes(1), 1, "newer", old.Findings, "ann", default);
+        await MeasureAsync();
+        using var promises = new PromiseMonitor(plans, world.Intake, world.Clock);
+
+        await promises.UpdateAsync(world.Scores.Score()!, default);
+
+        Assert.Equal([old.Id], promises.Missed!.Keys);
+    }
+
     private async Task MeasureAsync()
     {
         await world.Intake.StartAsync(world.Fleet.State.Map.SegmentCount, default);
-        await world.Intake.AcceptAsync(Reports.Report(Reports.N1, 1, TestClock.Start, [.. hot.Select(s => Reports.Load(s, 1000, 0, 70_000))]), default);
+        for (var second = 0; second <= 120; second++)
+        {
+            var at = TestClock.Start.AddSeconds(second - 120);
+            await world.Intake.AcceptAsync(Reports.Report(Reports.N1, second + 1, at, [.. hot.Select(s => Reports.Load(s, 1000, 0, 70_000))]), default);
+        }
     }
 
     private async Task TurnAsync()

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
 

@@ -18,7 +18,6 @@ public sealed class PromiseCheckTests
 
     [Theory]
     [InlineData(600, 630, 500, 540, null, null)]
-    [InlineData(950, 980, 800, 830, null, null)]
     [InlineData(600, 880, 500, 250, PromiseMiss.NotRelieved, null)]
     [InlineData(600, 300, 500, 1000, null, PromiseMiss.AbovePromise)]
     [InlineData(300, 690, 250, 690, null, null)]
@@ -43,6 +42,25 @@ public sealed class PromiseCheckTests
         Assert.Equal(isMissed, nodes[0].Miss is not null);
     }
 
+    [Theory]
+    [InlineData(950, 980, PromiseVerdict.Unknown, false)]
+    [InlineData(2240, 1070, PromiseVerdict.Unknown, true)]
+    [InlineData(2240, 690, PromiseVerdict.Unknown, true)]
+    [InlineData(2240, 450, PromiseVerdict.Kept, true)]
+    internal void Neither_an_overloaded_node_nor_an_implausible_estimate_proves_a_promise(
+        float traffic, float cpu, PromiseVerdict verdict, bool isImplausible)
+    {
+        var promise = Observe(90, (traffic, cpu), (500, 500));
+
+        Assert.Equal((verdict, isImplausible), (promise.Verdict, promise.Nodes[0].IsImplausible));
+    }
+
+    [Theory]
+    [InlineData(100, PromiseVerdict.Pending)]
+    [InlineData(450, PromiseVerdict.Kept)]
+    internal void A_promise_is_not_kept_before_its_load_has_come(float load, PromiseVerdict verdict) => Assert.Equal(
+        verdict, PromiseCheck.Next(state, Terms with { Load = ([1], 250) }, Sample(90, (load, load), (load, load))).Promise.Verdict);
+
     [Fact]
     public void A_short_spike_is_no_miss()
     {
@@ -63,14 +81,14 @@ public sealed class PromiseCheckTests
 
     [Fact]
     public void Traffic_that_is_unknown_is_not_taken_for_none() =>
-        Assert.Equal(PromiseVerdict.Kept, Observe(90, (float.NaN, 880), (500, 500)).Verdict);
+        Assert.Equal(PromiseVerdict.Unknown, Observe(90, (float.NaN, 880), (500, 500)).Verdict);
 
     [Fact]
     public void A_bulk_load_before_the_plan_causes_no_miss()
     {
         state = PromiseCheck.Begin(Sample(0, (600, 600), (500, 500)) with { Traffic = [(60_000, 600), (500, 500)] });
 
-        Assert.Equal(PromiseVerdict.Kept, Observe(90, (900, 900), (500, 500)).Verdict);
+        Assert.Equal(PromiseVerdict.Unknown, Observe(90, (900, 900), (500, 500)).Verdict);
     }
 
     [Theory]

@@ -94,7 +94,7 @@ public sealed class RebalanceWatchTests : IDisposable
         (move.Outcome, move.EndedAt) = (MoveOutcome.Done, world.Clock.GetUtcNow());
         await world.Plans.SaveMoveAsync(move, null, default);
 
-        Assert.Single((await world.Plans.PastAsync(DateTimeOffset.UnixEpoch, default)).Moves);
+        Assert.Equal(MoveOutcome.Done, (await world.FindAsync(plan.Plan)).Moves[0].Outcome);
         Assert.Empty((await world.Inputs.InputAsync(world.Settings.Now.Scoring, null, default))!.Past);
     }
 

@@ -2,6 +2,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Load.Intake;

@@ -123,6 +123,28 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    public async Task A_scale_out_that_is_due_but_not_approved_hides_no_peak_from_the_planner()
+    {
+        await using var loop = await StartAsync(0, 3, _ => 2400);
+        await loop.ChangeAsync(values => values with { Policies = [] });
+
+        await loop.RunAsync(TimeSpan.FromMinutes(3));
+
+        Assert.Equal(PlanState.Proposed, (await ResizesAsync(loop))[0].State);
+        Assert.Null(loop.Plane.Get<IScalingStatus>().GrowthAt);
+    }
+
+    [Fact]
+    public async Task A_burst_of_a_minute_buys_no_server()
+    {
+        await using var loop = await StartAsync(0, 3, at => (at - Start).TotalMinutes is >= 6 and < 7 ? 3300 : 1400);
+
+        await loop.RunAsync(TimeSpan.FromMinutes(9));
+
+        Assert.Empty(await ResizesAsync(loop));
+    }
+
+    [Fact]
     public async Task A_rejected_scale_in_does_not_delay_a_scale_out()
     {
         var surgeAt = DateTimeOffset.MaxValue;

@@ -139,14 +139,19 @@ public sealed class PaperRunTests
     [InlineData(100)]
     [InlineData(700)]
     [InlineData(790)]
-    public void A_clock_twenty_times_as_fast_makes_every_copy_twenty_times_as_long(float source)
+    public void A_twentieth_of_every_rate_makes_a_copy_twenty_times_as_long(float source)
     {
         // At the node's limit, at what its clients leave, and at the least that nodes always copy.
         var options = new PaperOptions { CopyMillisecondsPerMegabyte = 10, Queue = new QueueModel(1, Math.Log(100) / 0.19), SecondsPerMove = 2 };
         double Seconds(PaperOptions limits) => (Assert.Single(PaperCase.Run(
             PaperCase.Cluster(2, [1, 2]), PaperCase.Constant(3, source, 100), PaperCase.Given((0, 1, 2)), limits).Moves).EndedAt!.Value - PaperCase.Start).TotalSeconds;
 
-        Assert.Equal(20 * Seconds(options), Seconds(options.AtClock(20)), 4);
+        var slow = options with
+        {
+            NodeBytesPerSecond = options.NodeBytesPerSecond / 20, LeastBytesPerSecond = options.LeastBytesPerSecond / 20,
+            SecondsPerMove = 40, CopyMillisecondsPerMegabyte = 200,
+        };
+        Assert.Equal(20 * Seconds(options), Seconds(slow), 4);
     }
 
     [Theory]

@@ -2,9 +2,10 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
 
-namespace ShardConsole.Unit.ControlPlane.Core.Planning.Steering;
+namespace ShardConsole.Unit.ControlPlane.Sharding.WhatIf;
 
 /// <summary>Steering beside the planner, minute by minute: three nodes with room for 700 mcore, each of which holds all of six shards.</summary>
 public sealed class SteeringOnPaperTests
@@ -46,6 +47,6 @@ public sealed class SteeringOnPaperTests
             return exact with { Cpu = exact.Cpu with { Risk = new ForecastRisk([.. exact.Cpu.Frame.Mean.Select(c => Array.ConvertAll(c, v => spread * v))], []) } };
         }
 
-        return PaperCase.Run(Cluster, came, new PlannedPolicy(Scoring, new PlanningOptions { ExactAssignments = 0 }, 300, Forecast) { Steers = steers });
+        return PaperCase.Run(Cluster, came, new ControlReplay(Scoring, new PlanningOptions { ExactAssignments = 0 }, 300, Forecast) { Steers = steers });
     }
 }

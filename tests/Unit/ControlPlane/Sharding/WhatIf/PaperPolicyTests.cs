@@ -1,9 +1,11 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
 
-namespace ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
+namespace ShardConsole.Unit.ControlPlane.Sharding.WhatIf;
 
 /// <summary>What the policies do on paper, and what holds whatever they do.</summary>
 public sealed class PaperPolicyTests
@@ -13,13 +15,13 @@ public sealed class PaperPolicyTests
     [Fact]
     public void Reactive_relieves_an_overload_after_it_was_seen()
     {
-        // From minute 10 on n1 bears 800: seen at minute 11, moved within that minute, relieved from minute 12 on.
+        // From minute 10 on n1 bears 800: confirmed at minute 12, moved within that minute, relieved from minute 13 on.
         var loads = PaperCase.Of(30, m => m < 10 ? [100, 100, 100] : [400, 400, 100]);
 
-        var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, PlannedPolicy.Reactive(Scoring, new PlanningOptions()));
+        var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
-        Assert.Equal(PaperCase.Start.AddMinutes(11), Assert.Single(result.Moves).AskedAt);
-        Assert.Equal(2, result.OverloadNodeMinutes, 9);
+        Assert.Equal(PaperCase.Start.AddMinutes(12), Assert.Single(result.Moves).AskedAt);
+        Assert.Equal(3, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
@@ -28,10 +30,10 @@ public sealed class PaperPolicyTests
         // n1 leads shards 1 and 3 with 400 each, and n2, which follows both, has room for one of them.
         var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
 
-        var result = PaperCase.Run(cluster, PaperCase.Of(30, _ => [400, 100, 400], followRatio: 0.1), PlannedPolicy.Reactive(Scoring, new PlanningOptions()));
+        var result = PaperCase.Run(cluster, PaperCase.Of(30, _ => [400, 100, 400], followRatio: 0.1), ControlReplay.Reactive(Scoring, new PlanningOptions()));
 
         Assert.Equal((1, 0), (result.Transfers, result.Moves.Count));
-        Assert.Equal(1, result.OverloadNodeMinutes, 9);
+        Assert.Equal(2, result.OverloadNodeMinutes, 9);
     }
 
     [Fact]
@@ -40,7 +42,7 @@ public sealed class PaperPolicyTests
         // Shards 1 and 2 take turns at being hot, ten minutes each, and shard 3 fits only beside the one that is not.
         var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
         var loads = PaperCase.Of(60, m => m / 10 % 2 == 0 ? [500, 50, 300] : [50, 500, 300], followRatio: 0.1);
-        PaperResult Run(double minutes) => PaperCase.Run(cluster, loads, PlannedPolicy.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = minutes, ReturnTransferMinutes = minutes }));
+        PaperResult Run(double minutes) => PaperCase.Run(cluster, loads, ControlReplay.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = minutes, ReturnTransferMinutes = minutes }));
 
         // With the cooldown, each shard changes its leader once at most.
         Assert.Equal(6, Run(1).Transfers);
@@ -54,21 +56,21 @@ public sealed class PaperPolicyTests
         var cluster = PaperCase.Cluster(2, [1, 2, 3], shards: 3, replication: 2);
         var foreseen = PaperCase.Of(180, m => m < 10 ? [200, 50, 300] : [450, 50, 300], followRatio: 0.1);
         var loads = PaperCase.Of(15, m => m < 10 ? [200, 50, 300] : [200, 550, 300], followRatio: 0.1);
-        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(foreseen, m.Now))
+        var policy = new ControlReplay(Scoring, new PlanningOptions(), 300, m => Foresight.Of(foreseen, m.Now))
         {
             Pinned = Enumerable.Range(0, 3).Select(s => new SegmentId((ushort)s)).ToHashSet(),
         };
 
         var result = PaperCase.Run(cluster, loads, policy);
 
-        Assert.Equal((2, 1.0), (result.Transfers, result.OverloadNodeMinutes));
+        Assert.Equal((2, 2.0), (result.Transfers, result.OverloadNodeMinutes));
     }
 
     [Fact]
     public void Foresight_moves_before_the_overload()
     {
         var loads = PaperCase.Of(120, m => m < 60 ? [100, 100, 100] : [400, 400, 100]);
-        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
+        var policy = new ControlReplay(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
 
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, policy);
 
@@ -79,13 +81,13 @@ public sealed class PaperPolicyTests
     [Theory]
     [InlineData(1)]
     [InlineData(60)]
-    public void Foresight_moves_in_time_at_any_clock(double clock)
+    public void Foresight_moves_in_time_however_slow_the_copy_is(double slowness)
     {
-        // The copy takes 200 real seconds, which is more than three hours at 60 times the pace.
+        // The copy takes 200 seconds, or more than three hours at a sixtieth of the rate.
         var loads = PaperCase.Of(1200, m => m < 600 ? [100, 100, 100] : [400, 400, 100]);
-        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
+        var policy = new ControlReplay(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
 
-        var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2], bytes: 2_400_000_000), loads, policy, new PaperOptions { CopyMillisecondsPerMegabyte = 0 }.AtClock(clock));
+        var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2], bytes: 2_400_000_000), loads, policy, new PaperOptions { CopyMillisecondsPerMegabyte = 0, NodeBytesPerSecond = 12e6 / slowness });
 
         Assert.Single(result.Moves);
         Assert.Equal(0, result.OverloadNodeMinutes);
@@ -96,7 +98,7 @@ public sealed class PaperPolicyTests
     {
         var loads = PaperCase.Of(120, m => m < 60 ? [100, 100, 100] : [400, 400, 100]);
         var frozen = new FrozenTime(PaperCase.Start.AddMinutes(20), PaperCase.Start.AddMinutes(100));
-        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
+        var policy = new ControlReplay(Scoring, new PlanningOptions(), 300, m => Foresight.Of(loads, m.Now));
 
         var result = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, policy, new PaperOptions { CopyMillisecondsPerMegabyte = 0, Frozen = [frozen] });
 
@@ -108,7 +110,7 @@ public sealed class PaperPolicyTests
     public void A_pinned_segment_stays()
     {
         var loads = PaperCase.Constant(30, 700, 100, 100);
-        var policy = new PlannedPolicy(Scoring, new PlanningOptions(), 60, null) { Pinned = new HashSet<SegmentId> { new(0), new(1) } };
+        var policy = new ControlReplay(Scoring, new PlanningOptions(), 60, null) { Pinned = new HashSet<SegmentId> { new(0), new(1) } };
 
         Assert.Empty(PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, policy).Moves);
     }
@@ -123,8 +125,8 @@ public sealed class PaperPolicyTests
         var (cluster, loads) = Drawn(new Random(seed), minutes: 240);
         var options = new PaperOptions { MovesAtOnce = 2, MovesPerNode = 1, CopyMillisecondsPerMegabyte = 0 };
 
-        var result = PaperCase.Run(cluster, loads, PlannedPolicy.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = 5 }), options);
-        var again = PaperCase.Run(cluster, loads, PlannedPolicy.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = 5 }), options);
+        var result = PaperCase.Run(cluster, loads, ControlReplay.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = 5 }), options);
+        var again = PaperCase.Run(cluster, loads, ControlReplay.Reactive(Scoring, new PlanningOptions { CoolDownMinutes = 5 }), options);
 
         Assert.NotEmpty(result.Moves);
         Assert.Equal(result.Moves, again.Moves);
@@ -155,10 +157,25 @@ public sealed class PaperPolicyTests
         var (cluster, loads) = Drawn(new Random(7), minutes: 240);
         var changed = loads with { Lead = [.. loads.Lead.Select((c, m) => m < 120 ? c : [.. c.Reverse()])] };
         PaperMove[] Before(PaperLoads all) =>
-            [.. PaperCase.Run(cluster, all, PlannedPolicy.Reactive(Scoring, new PlanningOptions())).Moves.Where(m => m.AskedAt <= PaperCase.Start.AddMinutes(120) && m.EndedAt is not null)];
+            [.. PaperCase.Run(cluster, all, ControlReplay.Reactive(Scoring, new PlanningOptions())).Moves.Where(m => m.AskedAt <= PaperCase.Start.AddMinutes(120) && m.EndedAt is not null)];
 
         Assert.NotEmpty(Before(loads));
         Assert.Equal(Before(loads), Before(changed));
+    }
+
+    [Fact]
+    public void On_paper_a_policy_with_a_blind_forecast_reacts_like_the_reactive_one()
+    {
+        // The forecast knows nothing of the step that comes after an hour.
+        var calm = PaperCase.Constant(240, 100, 100, 100);
+        var loads = PaperCase.Of(120, m => m < 60 ? [100, 100, 100] : [400, 400, 100]);
+        var scoring = new ScoringOptions { ThresholdMillicores = 1e6 };
+
+        var blind = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, new ControlReplay(scoring, new PlanningOptions(), 60, m => Foresight.Of(calm, m.Now)));
+        var reactive = PaperCase.Run(PaperCase.Cluster(2, [1, 1, 2]), loads, ControlReplay.Reactive(scoring, new PlanningOptions()));
+
+        Assert.Equal(reactive.OverloadNodeMinutes, blind.OverloadNodeMinutes);
+        Assert.Equal(reactive.Moves, blind.Moves);
     }
 
     // Four nodes, eight shards, 32 segments that swing with different phases; the first node carries more than the others.

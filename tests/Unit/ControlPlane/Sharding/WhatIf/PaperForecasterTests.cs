@@ -1,8 +1,10 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Simulation;
 using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
 
-namespace ShardConsole.Unit.ControlPlane.Core.Planning.Simulation;
+namespace ShardConsole.Unit.ControlPlane.Sharding.WhatIf;
 
 /// <summary>Forecasts beside a paper run: from the past only, and shared out where segments are pooled.</summary>
 public sealed class PaperForecasterTests
@@ -75,8 +77,8 @@ public sealed class PaperForecasterTests
         var forecaster = new PaperForecaster(loads, from, TimeSpan.FromMinutes(60), 64, default);
 
         var none = Run(new NoMovesPolicy());
-        var reactive = Run(PlannedPolicy.Reactive(scoring, new PlanningOptions()));
-        var planned = Run(new PlannedPolicy(scoring, new PlanningOptions(), 300, m => forecaster.Of(m.Now)));
+        var reactive = Run(ControlReplay.Reactive(scoring, new PlanningOptions()));
+        var planned = Run(new ControlReplay(scoring, new PlanningOptions(), 300, m => forecaster.Of(m.Now)));
 
         Assert.Equal(240, none.OverloadNodeMinutes, 6);
         Assert.InRange(reactive.OverloadNodeMinutes, 1, 10);

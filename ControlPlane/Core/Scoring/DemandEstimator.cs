@@ -1,0 +1,259 @@
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Core.Scoring;
+
+/// <summary>The only place that combines forecast and measurement. Each view of demand is a list of the same stages.</summary>
+/// <remarks>
+/// A forecast is corrected but never replaced while it reaches beyond now. The previous day and the current load are members of its
+/// ensemble, so neither would do better.
+/// </remarks>
+internal sealed class DemandEstimator
+{
+    private const float TrustWithoutForecast = 0.3f;
+
+    /// <summary>The share of values that the 10 to 90 % interval should cover.</summary>
+    private const double NominalCoverage = 0.8;
+
+    /// <summary>A measurement that exceeds the forecast by less than this share of the lowest CPU limit is noise.</summary>
+    private const double Noise = 0.05;
+
+    private readonly ScoreInput input;
+    private readonly ScoringOptions options;
+    private readonly ForecastGap? gap;
+    private readonly OwnedSegments owned;
+    private readonly IReadOnlySet<NodeId> alive;
+    private readonly int[][] ledByNode;
+    private readonly TimeSpan lasts;
+    private readonly double noiseMillicores;
+
+    public DemandEstimator(ScoreInput input, ScoringOptions options)
+    {
+        (this.input, this.options, gap) = (input, options, GapOf(input));
+        (owned, alive) = (OwnedSegments.Of(input.Map), Placement.Alive(input.Members));
+        ledByNode = [.. input.Map.Shards.GroupBy(LeaderOf).Select(led => led.SelectMany(shard => owned.Of(shard.Id)).ToArray())];
+        lasts = TimeSpan.FromMinutes(options.ReactiveHorizonMinutes);
+        var comfortZones = input.Members.Select(m => options.ComfortZone * m.Member.Capacity.CpuMillicores).Where(limit => limit > 0);
+        noiseMillicores = Noise * comfortZones.Append(options.ThresholdMillicores).Min();
+    }
+
+    /// <summary>What charts show and plans are sized for. It follows a measurement at once.</summary>
+    public Outlook Expected()
+    {
+        var measured = AddUnservedDemand();
+        if (gap is not null)
+        {
+            return AddResources(Extrapolate(measured));
+        }
+
+        var outlook = ReadForecast();
+        ForgetEndedLoad(outlook.Field, measured);
+        var peaks = PeakCorrection.Apply(outlook.Field, input with { Measured = measured }, owned, noiseMillicores);
+        var raised = RaiseToMeasured(outlook.Field, peaks.Measured, peaks.Peaking);
+        return AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered });
+    }
+
+    /// <summary>What a size is advised from, and what confirms a hot spot. It has no burst and no assumed demand.</summary>
+    public (Outlook Outlook, MeasuredLoad Measured) Sustained()
+    {
+        var measured = input.Measured with
+        {
+            Cpu = SustainedLoad(LoadRole.Lead, input.Measured.Cpu),
+            FollowerCpu = SustainedLoad(LoadRole.Follow, input.Measured.FollowerCpu),
+            LatestCpu = [],
+            Saturated = [],
+        };
+        if (gap is not null)
+        {
+            return (AddResources(Extrapolate(measured)), measured);
+        }
+
+        var outlook = ReadForecast();
+        ForgetEndedLoad(outlook.Field, measured);
+        var peaks = PeakCorrection.Apply(outlook.Field, input, owned, noiseMillicores);
+        RemoveAssumedDemand(outlook.Field);
+        CountMisplacedPeakOnce(outlook.Field, measured, peaks.Peaking);
+        var raised = measured.Window is { IsComplete: false } ? [] : RaiseToMeasured(outlook.Field, measured, peaks.Peaking);
+        return (AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered }), measured);
+    }
+
+    /// <summary>The load that is served now, as if it lasted. Only a segment that was not measured keeps its expected load.</summary>
+    public Outlook Served(Outlook expected)
+    {
+        var field = Flat((role, segment) => input.Measured.Unbatched(role, segment) ?? expected.Field.Means(role, segment)[0]);
+        return AddResources(new Outlook(field, gap, [.. input.Map.Shards.Select(shard => shard.Id)], expected.Trust, []));
+    }
+
+    /// <summary>The next five minutes, for leader balancing.</summary>
+    public Nowcast NextMinutes() => Nowcast.Of(input, options.ForecastMaxAgeMinutes);
+
+    private static ForecastGap? GapOf(ScoreInput input)
+    {
+        if (input.Cpu?.Frame is not { } frame)
+        {
+            return ForecastGap.NotYetMade;
+        }
+
+        if (frame.Starts[^1] + frame.Spans[^1] <= input.Now)
+        {
+            return ForecastGap.Expired;
+        }
+
+        return frame.Mean[0].Length == input.Map.SegmentCount ? null : ForecastGap.OtherSegments;
+    }
+
+    private static float TrustOf(ScoreInput input, int segment)
+    {
+        var coverage = input.Cpu!.Coverage[segment];
+        var held = float.IsNaN(coverage) ? NominalCoverage : Math.Min(1, coverage / NominalCoverage);
+        return (float)(held * Math.Min(1, 0.5 + (0.5 * input.Cpu.HistoryDays)));
+    }
+
+    private NodeId LeaderOf(ShardInfo shard) => Placement.LeaderOf(shard, alive);
+
+    private LoadField Flat(Func<LoadRole, int, double> load) =>
+        LoadField.Certain([input.Now], [lasts], input.Map.SegmentCount, (role, segment, _) => load(role, segment));
+
+    private MeasuredLoad AddUnservedDemand()
+    {
+        var factors = new Dictionary<int, float>();
+        foreach (var saturated in ledByNode.Select(led => Array.FindAll(led, input.Measured.IsSaturated)).Where(led => led.Length > 0))
+        {
+            if (LoadRise.DemandFactor(input.Measured, saturated) is { } factor)
+            {
+                Array.ForEach(saturated, segment => factors[segment] = (float)factor);
+            }
+        }
+
+        return input.Measured with { DemandFactors = factors };
+    }
+
+    private float[] SustainedLoad(LoadRole role, float[] mean)
+    {
+        if (input.Measured.Window is not { } window)
+        {
+            return mean;
+        }
+
+        float[] sustained = [.. mean];
+        foreach (var segments in input.Map.Shards.Select(shard => owned.Of(shard.Id)))
+        {
+            var sample = window.ReachedFor(window.Lasting, sample => sample.Sum(role, segments));
+            var (level, values) = (sample.Sum(role, segments), sample.Of(role));
+
+            // Where the two agree, the moving mean has less noise than one sample.
+            if (Math.Abs(segments.Sum(segment => input.Measured.Of(role, segment) ?? 0) - level) > Noise * level)
+            {
+                Array.ForEach(segments, segment => sustained[segment] = float.IsNaN(values[segment]) ? mean[segment] : values[segment]);
+            }
+        }
+
+        return sustained;
+    }
+
+    private Outlook Extrapolate(MeasuredLoad measured)
+    {
+        var field = Flat((role, segment) => measured.Estimate(role, segment).Within(lasts));
+        ResplitSampledNodes(field);
+        return new Outlook(field, gap, [], [.. Enumerable.Repeat(TrustWithoutForecast, field.SegmentCount)], []);
+    }
+
+    private Outlook ReadForecast()
+    {
+        var field = ForecastField.Of(input, owned, options);
+        ResplitSampledNodes(field);
+        float[] trust = [.. Enumerable.Range(0, field.SegmentCount).Select(segment => TrustOf(input, segment))];
+        Array.ForEach(ledByNode, led => FieldEdits.CapSpread(field, led, options.MostVague, input.Now, trust));
+        return new Outlook(field, null, [], trust, []);
+    }
+
+    private void ResplitSampledNodes(LoadField field)
+    {
+        var sampled = input.Members.Where(member => member.Split == LoadSplit.Sample).Select(member => member.Member.Id).ToHashSet();
+        foreach (var shard in input.Map.Shards.Where(shard => sampled.Contains(LeaderOf(shard))))
+        {
+            FieldEdits.Resplit(field, owned.Of(shard.Id), input.Measured);
+        }
+    }
+
+    // A forecast carries on the load of its last bucket. If that load came and went, it is no peak that may still be late.
+    private void ForgetEndedLoad(LoadField field, MeasuredLoad measured)
+    {
+        for (var segment = 0; segment < field.SegmentCount; segment++)
+        {
+            if (measured.IsSaturated(segment) || measured.Of(LoadRole.Lead, segment) is not { } now)
+            {
+                continue;
+            }
+
+            var ((usual, last), predicted) = (measured.LastHour(segment), field.Means(LoadRole.Lead, segment)[0]);
+            var level = Math.Max(Math.Max(now, measured.Latest(segment)), usual);
+            var hasComeAndGone = last > 2 * level && predicted < PeakCorrection.Sharp * last;
+            if (hasComeAndGone && predicted - level > noiseMillicores / 4)
+            {
+                FieldEdits.RemoveExcess(field, segment, level);
+            }
+        }
+    }
+
+    // History holds the assumed demand of saturated time, so the forecast repeats it once a saturation has lasted.
+    private void RemoveAssumedDemand(LoadField field)
+    {
+        foreach (var led in ledByNode.Where(led => Array.Exists(led, input.Measured.IsSaturated)))
+        {
+            var served = led.Sum(segment => input.Measured.Of(LoadRole.Lead, segment) ?? 0);
+            if (!(Saturation.DemandFactor * led.Sum(segment => input.Measured.LastHour(segment).Last) > served))
+            {
+                continue;
+            }
+
+            var forecast = LoadSum.Of(field, LoadRole.Lead, led);
+            for (var step = 0; step < field.StepCount && forecast.Mean(step) > served; step++)
+            {
+                var factor = Math.Max(served / forecast.Mean(step), 1 / Saturation.DemandFactor);
+                Array.ForEach(led, segment => FieldEdits.Scale(field, segment, step, factor));
+            }
+        }
+    }
+
+    // A peak that was announced for the wrong tenants needs servers for one peak, not for two.
+    private void CountMisplacedPeakOnce(LoadField field, MeasuredLoad sustained, IReadOnlySet<int> peaking)
+    {
+        double Usual(int segment) => sustained.LastHour(segment).Median;
+        var absent = peaking.Where(segment => input.Measured.Present(segment) <= PeakCorrection.Sharp * Usual(segment)).ToList();
+        var missing = absent.Sum(segment => Math.Max(0, field.Means(LoadRole.Lead, segment)[0] - Usual(segment)));
+        var risen = Enumerable.Range(0, field.SegmentCount).Where(segment => sustained.Present(segment) > 2 * Usual(segment))
+            .Sum(segment => sustained.Present(segment) - Usual(segment));
+        if (risen > noiseMillicores && missing > noiseMillicores)
+        {
+            absent.ForEach(segment => FieldEdits.RemoveExcess(field, segment, Usual(segment), Math.Min(1, risen / missing)));
+        }
+    }
+
+    private List<ShardId> RaiseToMeasured(LoadField field, MeasuredLoad measured, IReadOnlySet<int> peaking)
+    {
+        var (raised, until) = (new List<ShardId>(), input.Now + lasts);
+        var read = input.Members.Where(member => member is { IsPrimary: false, ReadShare: > 0 }).Select(m => m.Member.Id).ToHashSet();
+        foreach (var shard in input.Map.Shards)
+        {
+            // A predicted peak that has not come must not hide a real one on the shard's other segments.
+            int[][] parts = [.. owned.Of(shard.Id).GroupBy(peaking.Contains).Select(part => part.ToArray())];
+            var isLeaderRaised = FieldEdits.MaybeRaise(field, parts, measured, until, noiseMillicores);
+
+            // Clients' reads on a replica rise and fall without its primary's load.
+            var isReplicaRaised = shard.Replicas.Any(read.Contains)
+                && FieldEdits.MaybeRaise(field, [owned.Of(shard.Id)], measured, until, noiseMillicores, LoadRole.Follow);
+            if (isLeaderRaised || isReplicaRaised)
+            {
+                raised.Add(shard.Id);
+            }
+        }
+
+        return raised;
+    }
+
+    private Outlook AddResources(Outlook outlook)
+    {
+        (var resources, outlook.Field.Beside) = ResourceOutlook.Of(input, outlook.Field, alive, options.ComfortZone);
+        return outlook with { Resources = resources, MeasuredLasts = lasts };
+    }
+}

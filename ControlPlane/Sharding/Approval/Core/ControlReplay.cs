@@ -1,0 +1,207 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Checks;
+using ShardConsole.ControlPlane.Core.Planning.Simulation;
+using ShardConsole.ControlPlane.Core.Planning.Steering;
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
+
+/// <summary>
+/// Drives the <see cref="ControlStep"/> and the rollout's check on a paper cluster, as if every plan were approved when it is due.
+/// </summary>
+/// <param name="everySeconds">How often the step gets a new forecast.</param>
+/// <param name="forecasts">The newest forecast at a moment; null to react only.</param>
+internal sealed class ControlReplay(
+    ScoringOptions scoring, PlanningOptions planning, int everySeconds, Func<PaperMoment, PaperForecast?>? forecasts) : IPaperPolicy
+{
+    private static readonly TimeSpan Settling = TimeSpan.FromMinutes(1);
+
+    // Nobody reads a replay's refusals, and finding them takes as long as planning.
+    private readonly SettingsSnapshot settings = new(
+        0, null, "", "", new() { AutoApply = true, Policies = [new("replay", true, int.MaxValue, long.MaxValue, 0, 0)] },
+        scoring with { ForecastMaxAgeMinutes = Math.Max(new ScoringOptions().ForecastMaxAgeMinutes, everySeconds / 60.0) },
+        planning with { MaxRefusals = 0 });
+
+    private readonly List<Approved> approved = [];
+    private DateTimeOffset nextForecast, nextLook, nextSteering;
+    private (ImmutableArray<ShardInfo> Shards, PaperBurden Burden)? known;
+    private bool isWaiting;
+
+    /// <summary>Whether leader balancing runs before the step.</summary>
+    public bool Steers { get; init; }
+
+    /// <inheritdoc cref="PlanningInput.LeadersStay"/>
+    public bool LeadersStay { get; init; }
+
+    public IReadOnlySet<SegmentId> Pinned { get; init; } = new HashSet<SegmentId>();
+
+    public IReadOnlySet<NodeId> Excluded { get; init; } = new HashSet<NodeId>();
+
+    public IReadOnlyList<PlanConstraint> Constraints { get; init; } = [];
+
+    public static ControlReplay Reactive(ScoringOptions scoring, PlanningOptions planning) => new(scoring, planning, 0, null);
+
+    public PaperOrders Decide(PaperMoment moment)
+    {
+        // Scores take longer than all else, so they are made only when something may be due.
+        var input = new Lazy<PlanningInput>(() => InputOf(moment));
+        var steered = Steer(moment, input);
+        if (IsDue(moment))
+        {
+            Step(moment, input.Value with { TransfersUnderWay = [.. steered.Select(t => new TransferUnderWay(t.Shard, t.To))] });
+        }
+
+        var orders = approved.ConvertAll(plan => Start(plan, moment.Now, input));
+        approved.RemoveAll(plan => plan.Left.Count == 0);
+        var transfers = orders.SelectMany(order => order.Transfers).ExceptBy(steered.Select(t => t.Shard), t => t.Shard);
+        return new PaperOrders([.. orders.SelectMany(order => order.Moves)], [.. steered, .. transfers]);
+    }
+
+    private static PlanningInput Counting(PlanningInput input, IEnumerable<Approved> plans) => input with
+    {
+        UnderWay = [.. input.UnderWay, .. plans.SelectMany(plan => plan.Moves).Select(m => new MoveUnderWay(m.Segment, m.From, m.To))],
+        TransfersUnderWay =
+            [.. input.TransfersUnderWay, .. plans.SelectMany(plan => plan.Transfers).Select(t => new TransferUnderWay(t.Shard, t.To))],
+    };
+
+    private WantedTransfer[] Steer(PaperMoment moment, Lazy<PlanningInput> input)
+    {
+        if (!Steers || moment.Now < nextSteering)
+        {
+            return [];
+        }
+
+        nextSteering = moment.Now.AddSeconds(planning.LookSeconds);
+        var nowcast = new DemandEstimator(Measured(moment), scoring).NextMinutes();
+        if (!new NodeRisks(nowcast, moment.Map, moment.Members, scoring.ComfortZone).AtRisk().Any())
+        {
+            return [];
+        }
+
+        var transfers = SteeringPlanner.Run(input.Value, settings.Planning)?.Plan!.Transfers ?? [];
+        return [.. transfers.Select(transfer => new WantedTransfer(transfer.Shard, transfer.To, TransferCause.Steering))];
+    }
+
+    private bool IsDue(PaperMoment moment)
+    {
+        if (forecasts is not null && moment.Now >= nextForecast)
+        {
+            nextForecast = moment.Now.AddSeconds(everySeconds);
+            return true;
+        }
+
+        return moment.Now >= nextLook && (isWaiting || IsOverNow(moment));
+    }
+
+    private void Step(PaperMoment moment, PlanningInput input)
+    {
+        var open = approved.ConvertAll(one => one.Left.Count == one.Plan.ActionCount
+            ? new OpenPlan(one.Plan.Hash, PlanState.Scheduled, one.Plan, IsDeferredByPolicy: true)
+            : new OpenPlan(one.Plan.Hash, PlanState.Running, one.Plan));
+        var decision = ControlStep.Decide(new PlanFacts(PlanOccasion.Due, Counting(input, approved), settings, open, Restraints(moment)));
+        approved.RemoveAll(one => decision.Withdrawn.Any(withdrawn => withdrawn.Plan == one.Plan.Hash));
+        if (decision is PlanDecision.Propose { Approval: not null, Result.Plan: { } plan })
+        {
+            approved.Add(new Approved(plan, decision.Result.Basis, [.. Enumerable.Range(1, plan.ActionCount)]));
+        }
+
+        isWaiting = decision.HotSpots.Any(spot => spot.Action == HotSpotAction.Wait);
+        nextLook = moment.Now.AddSeconds(planning.LookSeconds);
+    }
+
+    private PaperOrders Start(Approved one, DateTimeOffset now, Lazy<PlanningInput> input)
+    {
+        var moves = one.Moves.Where(move => !(move.StartAt > now)).ToList();
+        var transfers = one.Transfers.Where(transfer => !(transfer.StartAt > now)).ToList();
+        if (moves.Count + transfers.Count == 0)
+        {
+            return PaperOrders.None;
+        }
+
+        var dropped = SecondLook.At(Counting(input.Value, approved.Where(other => other != one)), planning, one.Plan, one.Left, one.Basis);
+        one.Left.ExceptWith(moves.Select(move => move.Number).Concat(transfers.Select(transfer => transfer.Number)));
+        var cause = one.Basis.IsMeasured ? TransferCause.Measured : TransferCause.Forecast;
+        return new PaperOrders(
+            [.. moves.Where(m => !dropped.ContainsKey(m.Number)).Select(m => new WantedMove(m.Segment, m.From, m.To))],
+            [.. transfers.Where(t => !dropped.ContainsKey(t.Number)).Select(t => new WantedTransfer(t.Shard, t.To, cause))]);
+    }
+
+    // On paper the load moves exactly with its segments, so no promise is ever missed.
+    private List<Restraint> Restraints(PaperMoment moment)
+    {
+        NodeId? Leader(ShardId shard) => moment.Map.Find(shard)?.PreferredLeader;
+        var changes = moment.Past.Where(move => moment.Now - move.EndedAt < Settling)
+            .SelectMany(move => new[] { move.From, move.To }, (move, shard) => (Node: Leader(shard), Ago: moment.Now - move.EndedAt))
+            .Concat(moment.UnderWay.Select(move => (Node: Leader(move.From), Ago: TimeSpan.Zero)))
+            .ToLookup(change => change.Node, change => (TimeSpan?)change.Ago);
+        var sincePlan = moment.UnderWay.Count == 0 ? changes.Min(node => node.Min()) : null;
+        var loads = BurdenOf(moment).Of(moment.Measured, moment.Map.Owners);
+        return
+        [
+            .. moment.Members.Where((node, n) => Restraint.IsSettling(node, loads[n], changes[node.Member.Id].Min(), sincePlan, Settling))
+                .Select(node => new Restraint(node.Member.Id, node.Member.Name, "", IsMiss: false)),
+        ];
+    }
+
+    private ScoreInput Measured(PaperMoment moment)
+    {
+        var forecast = forecasts?.Invoke(moment);
+        var primaries = moment.Map.Shards.Select(shard => shard.PreferredLeader).ToHashSet();
+        var members = LeadersStay
+            ? [.. moment.Members.Select(m => m with { IsPrimary = primaries.Contains(m.Member.Id) })] : moment.Members;
+        return new ScoreInput(moment.Now, moment.Map, members, moment.Measured, forecast?.Cpu, forecast?.FollowerCpu);
+    }
+
+    private PlanningInput InputOf(PaperMoment moment) => new(moment.Now, Scorer.Run(Measured(moment), scoring), moment.SegmentBytes)
+    {
+        UnderWay = moment.UnderWay,
+        Past = moment.Past,
+        PastTransfers = moment.PastTransfers,
+        Pinned = Pinned,
+        Excluded = Excluded,
+        Constraints = Constraints,
+        LeadersStay = LeadersStay,
+        Frozen = moment.Limits.Frozen,
+        MovesAtOnce = moment.Limits.MovesAtOnce,
+        MovesPerNode = moment.Limits.MovesPerNode,
+        NodeBytesPerSecond = moment.Limits.NodeBytesPerSecond,
+        ClusterBytesPerSecond = moment.Limits.ClusterBytesPerSecond,
+    };
+
+    // Moves under way count as done.
+    private bool IsOverNow(PaperMoment moment)
+    {
+        var (burden, owners) = (BurdenOf(moment), moment.Map.Owners.ToBuilder());
+        foreach (var move in moment.UnderWay)
+        {
+            owners[move.Segment.Value] = move.To;
+        }
+
+        var loads = burden.Of(moment.Measured, owners.ToImmutable());
+        var limits = moment.Members.Select(node => scoring.ComfortZone * node.Member.Capacity.CpuMillicores);
+        return burden.Led.Any(load => load > scoring.ThresholdMillicores) || limits.Where((max, n) => max > 0 && loads[n] > max).Any();
+    }
+
+    private PaperBurden BurdenOf(PaperMoment moment)
+    {
+        if (known?.Shards != moment.Map.Shards)
+        {
+            known = (moment.Map.Shards, new PaperBurden(moment.Map, moment.Members, Placement.Alive(moment.Members)));
+        }
+
+        return known.Value.Burden;
+    }
+
+    /// <param name="Left">The numbers of the actions that have not started.</param>
+    private sealed record Approved(Plan Plan, PlanBasis Basis, HashSet<int> Left)
+    {
+        public IEnumerable<Move> Moves => Plan.Moves.Where(move => Left.Contains(move.Number));
+
+        public IEnumerable<LeaderTransfer> Transfers => Plan.Transfers.Where(transfer => Left.Contains(transfer.Number));
+    }
+}

@@ -1,0 +1,42 @@
+using ShardConsole.ControlPlane.Administration.Settings;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
+
+/// <summary>A plan that waits or runs.</summary>
+/// <param name="IsDeferredByPolicy">A policy has scheduled it for a later time.</param>
+internal sealed record OpenPlan(string Id, PlanState State, Plan Plan, bool IsDeferredByPolicy = false)
+{
+    public bool IsLowPriority => Plan.Kind == RebalancePlanner.Kind;
+}
+
+/// <summary>Why the planner runs.</summary>
+internal enum PlanOccasion
+{
+    /// <summary>It is due by itself. Only then may a policy approve the plan.</summary>
+    Due,
+
+    Requested,
+
+    /// <summary>Imbalance has lasted, so only a low-priority plan is wanted.</summary>
+    Rebalance,
+
+    /// <summary>A low-priority plan is recomputed on request, unless a hot spot needs a plan.</summary>
+    Recompute,
+}
+
+/// <summary>Everything that a decision rests on.</summary>
+/// <param name="Open">Oldest first.</param>
+/// <param name="IsEstimated">The history's split among the slots is estimated.</param>
+internal sealed record PlanFacts(
+    PlanOccasion Occasion, PlanningInput Input, SettingsSnapshot Settings, IReadOnlyList<OpenPlan> Open,
+    IReadOnlyList<Restraint> Restraints, bool IsEstimated = false)
+{
+    public FleetState Cluster { get; init; } = FleetState.Unknown;
+
+    /// <inheritdoc cref="PolicyFacts.SpentBytes"/>
+    public IReadOnlyDictionary<string, long>? SpentBytes { get; init; }
+}
