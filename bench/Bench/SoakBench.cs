@@ -41,6 +41,7 @@ internal static partial class SoakBench
             // Without enumeration the runner does not see the trait of a single row.
             .. new[] { "Unit.NodeAgent", "Simulation", "EndToEnd" }.Select(suite => new Part("scenarios", 1, suite, ["-preEnumerateTheories", "-trait", "Tier=Soak"], [])),
             new("loop", loops, "Unit.ControlPlane", OfClass("WrongForecastTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops)]),
+            new("loop", loops / 5, "Unit.ControlPlane", OfClass("OrdinaryDayTests"), [("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("loop", loops / 5, "Unit.ControlPlane", OfClass("UntidyScalingTests"), [("SHARDCONSOLE_SOAK_LOOP_FIRST", seed), ("SHARDCONSOLE_SOAK_LOOP_CASES", loops / 5)]),
             new("scaling", 2, "Bench", ["scale", "--engine", "valkey", "--days", "2"], []),
             new("scaling", 1, "Bench", ["scale", "--engine", "valkey", "--noise"], []),
