@@ -13,9 +13,7 @@ namespace ShardConsole.EndToEnd.FirstDay;
 public sealed class KeyGroupTests
 {
     private const int HotSlot = 4128;
-
-    // A starved machine looks like a CPU limit, which operators do state in millicores.
-    private const string OwnNodeWords = @"(?i)segment|\bs-\d\d|(?<!limit of about \d+ )millicore|sharding|shadowing|membership|\bleader";
+    private const string OwnNodeWords = @"(?i)segment|\bs-\d\d|millicore|sharding|shadowing|membership|\bleader";
 
     private static readonly string Hostile = $"{{<img src=x onerror=alert(1)>\u001b[2J{new string('A', 50_000)}}}";
     private static readonly string HotTag = EngineCluster.Key(HotSlot).Split(':')[0];

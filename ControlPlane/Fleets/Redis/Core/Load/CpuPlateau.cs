@@ -41,7 +41,15 @@ internal sealed class CpuPlateau
 
         // Slow commands make a probe wait as often as the server runs. Elapsed time beyond its CPU time shows that it was held.
         var explained = Math.Clamp((2 * cores) - busy, 0, cores);
-        return slowShare - explained >= LeastSlow && cores <= Flat * Math.Min(early, late) && 1000 * cores >= LeastMillicores
-            ? (int)Math.Round(1000 * cores) : null;
+        if (!(slowShare - explained >= LeastSlow) || cores > Flat * Math.Min(early, late) || 1000 * cores < LeastMillicores)
+        {
+            return null;
+        }
+
+        // On a busy machine a server misses some of its quota, so its best stretch comes closest.
+        var stretches = from start in polls
+                        from end in polls.Where(poll => poll.At - start.At >= Window / 3).Take(1)
+                        select (end.CpuSeconds - start.CpuSeconds) / (end.At - start.At).TotalSeconds;
+        return (int)Math.Round(1000 * stretches.Max());
     }
 }

@@ -18,20 +18,26 @@ public sealed class ThrottlingTests
     public void Only_slow_answers_at_a_plateau_are_a_limit(
         string @case, double cores, double busy, double slow, double othersSlow, double growth, int? expected)
     {
-        var (random, trips, plateau) = (new Random(1), new RoundTrips(), new CpuPlateau());
-        double Ms(double share) => 30 + (random.NextDouble() < share ? 20 + (70 * random.NextDouble()) : random.NextDouble());
-        for (var second = 0.0; second <= 40; second += 0.5)
-        {
-            trips.Add(
-                Start.AddSeconds(second),
-                new Dictionary<string, double> { ["a"] = Ms(slow), ["b"] = Ms(othersSlow), ["c"] = Ms(othersSlow) });
-            if (second % 5 == 0)
-            {
-                plateau.Add(Poll(second, cores * second * (1 + (growth * second)), busy * second), isContinuous: true);
-            }
-        }
+        var probes = Probe(new Random(1), slow, othersSlow, hasQuota: true);
 
-        Assert.Equal((@case, expected), (@case, plateau.Millicores(trips.SlowShare("a", Start.AddSeconds(40) - CpuPlateau.Window))));
+        Assert.Equal((@case, expected), (@case, Plateau(cores, busy, growth).Millicores(probes)));
+    }
+
+    [Fact]
+    public void A_server_that_waits_for_a_core_has_no_limit() => Assert.All(Enumerable.Range(1, 100), seed =>
+        Assert.Null(Plateau(0.033, 0.4, 0).Millicores(Probe(new Random(seed), seed / 100.0, 0, hasQuota: false))));
+
+    [Fact]
+    public void The_probers_own_quota_is_not_the_servers() =>
+        Assert.Null(Plateau(0.05, 0.05, 0).Millicores(Probe(new Random(1), 0.7, 0, hasQuota: true, sendsWithinMs: 15)));
+
+    [Fact]
+    public void A_busy_machine_lowers_neither_a_stated_quota_nor_a_measured_one()
+    {
+        var measured = CpuCeiling.Next(null, 148, 148, 1000, "run", Start);
+
+        Assert.Null(CpuCeiling.Next(null, 111, 111, 150, "run", Start));
+        Assert.Equal(148, CpuCeiling.Next(measured, 111, 111, 1000, "run", Start.AddMinutes(1))!.Millicores);
     }
 
     [Fact]
@@ -60,6 +66,33 @@ public sealed class ThrottlingTests
 
     [Fact]
     public void A_plateau_at_the_stated_capacity_is_no_ceiling() => Assert.Null(CpuCeiling.Next(null, 95, 95, 100, "run", Start));
+
+    private static double? Probe(Random random, double slow, double othersSlow, bool hasQuota, int sendsWithinMs = 100)
+    {
+        var trips = new RoundTrips();
+        for (var ms = 0; ms <= 40_000; ms += 500)
+        {
+            var phase = sendsWithinMs * random.NextDouble();
+            double Wait() => hasQuota ? 200 - phase + (8 * random.NextDouble()) : 10 - (40 * Math.Log(1 - random.NextDouble()));
+            double Ms(double share) => 30 + (random.NextDouble() < share ? Wait() : random.NextDouble());
+
+            var round = new Dictionary<string, double> { ["a"] = Ms(slow), ["b"] = Ms(othersSlow), ["c"] = Ms(othersSlow) };
+            trips.Add(Start.AddMilliseconds(ms + phase + round.Values.Max()), round);
+        }
+
+        return trips.SlowShare("a", Start.AddSeconds(40) - CpuPlateau.Window);
+    }
+
+    private static CpuPlateau Plateau(double cores, double busy, double growth)
+    {
+        var plateau = new CpuPlateau();
+        for (var second = 0; second <= 40; second += 5)
+        {
+            plateau.Add(Poll(second, cores * second * (1 + (growth * second)), busy * second), isContinuous: true);
+        }
+
+        return plateau;
+    }
 
     private static NodeSnapshot Poll(double second, double cpu, double busy) => new(
         new ServerAddress("127.0.0.1", 1), Start.AddSeconds(second),
