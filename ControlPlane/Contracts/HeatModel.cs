@@ -37,6 +37,10 @@ internal enum CauseKind
     /// <summary>Slots whose load is not known one by one.</summary>
     [JsonStringEnumMemberName("unknown")]
     Unknown,
+
+    /// <summary>CPU that neither requests nor any counter of the server explain.</summary>
+    [JsonStringEnumMemberName("unexplained")]
+    Unexplained,
 }
 
 /// <summary>One reason why a server is busy.</summary>
@@ -45,6 +49,23 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
 {
     /// <summary>The server has measured this share. Otherwise it is an estimate.</summary>
     public bool Measured { get; init; }
+
+    /// <summary>The least that its share may be; null unless pipelining makes it uncertain, as is the next.</summary>
+    public double? ShareLow { get; init; }
+
+    public double? ShareHigh { get; init; }
+
+    /// <summary>It is one of several causes, any of which may be the first.</summary>
+    public bool Tied { get; init; }
+
+    /// <summary>Its usual load, as a share of the server's present CPU; null if unknown.</summary>
+    public double? UsualShare { get; init; }
+
+    /// <summary>A weighted mean of its excess over its usual load and over the server's peers, as a share of the present CPU.</summary>
+    public double? Excess { get; init; }
+
+    /// <summary>When it rose; null if it is as usual.</summary>
+    public DateTimeOffset? Since { get; init; }
 
     /// <summary>The hash tag, prefix or key; null if it is unknown.</summary>
     public string? Name { get; init; }
@@ -74,7 +95,7 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
 
 /// <summary>Why a server is as busy as it is.</summary>
 /// <param name="Utilisation">Its CPU as a ratio of its capacity; null if it is unknown.</param>
-/// <param name="Causes">A CPU limit first, then the largest share.</param>
+/// <param name="Causes">A CPU limit first, then the largest excess.</param>
 /// <param name="Unknown">What could not be found out, and how to change that.</param>
 internal sealed record ServerExplanation(
     string Node, double? Utilisation, NodeCapacity Capacity, IReadOnlyList<HeatCause> Causes, IReadOnlyList<string> Unknown)
@@ -89,6 +110,12 @@ internal sealed record ServerExplanation(
     public RoundTrip? RoundTrip { get; init; }
 
     public LoadSplit Split { get; init; }
+
+    /// <summary>What rose, and when, in per cent of the capacity; null if the first cause is as usual.</summary>
+    public string? Change { get; init; }
+
+    /// <summary>Null on ShardConsole's own nodes, and while the server does not report it.</summary>
+    public MemoryExplanation? Memory { get; init; }
 
     /// <inheritdoc cref="ServerAccount.IsMostlyKeyless"/>
     internal bool IsMostlyKeyless { get; init; }

@@ -7,10 +7,29 @@ internal static class HeatText
 {
     public const string MonitorWindow = "a MONITOR window (the Hot keys page, or POST /api/v1/patterns/monitor)";
 
-    public static string Subject(HeatCause cause)
+    /// <summary>The load without a key that is no command.</summary>
+    private static readonly Dictionary<string, (string Subject, string Remedy)> Named = new()
+    {
+        [CommandLoad.Connections] = ("new connections", "No move changes that. Let the clients keep their connections open."),
+        [CommandLoad.Scripts] = (
+            "scripts without a shebang", "The server does not say which slots they use. Begin each script with #!lua."),
+        [CommandLoad.Redirects] = (
+            "requests that are redirected with MOVED or ASK", "No move changes that. Turn on cluster mode in the client that sends them."),
+        [CommandLoad.Rejected] = ("requests that are refused", "No move changes that. INFO errorstats and ACL LOG say why."),
+        [CommandLoad.Expiry] = ("the expiry of keys", "It ends when they are gone. Add jitter to TTLs, or lower active-expire-effort."),
+        [CommandLoad.Eviction] = ("the eviction of keys", "Raise maxmemory, or find what fills the memory."),
+        [CommandLoad.Defrag] = ("active defragmentation", "It ends by itself. Lower active-defrag-cycle-max to slow it down."),
+        [CommandLoad.Fork] = ("a fork for a save or an AOF rewrite", "It ends by itself. Save on a replica, or less often."),
+        [CommandLoad.Sync] = ("a full sync or a slot migration", "It ends by itself. If syncs repeat, raise repl-backlog-size."),
+        [CommandLoad.ClusterBus] = ("the cluster bus", "No move changes that. PUBLISH reaches every server; SPUBLISH does not."),
+        [CommandLoad.Unexplained] = (
+            "unexplained work", "No request or counter accounts for it, so plans leave it here. Check its modules, its log and its host."),
+    };
+
+    public static string Subject(HeatCause cause, bool isBrief = false)
     {
         var (command, slot) = (cause.Command?.Replace('|', ' ').ToUpperInvariant(), cause.Slot is { } n ? $" in slot {n}" : "");
-        var longest = cause.LongestMs is { } ms ? $", which takes up to {Words.Number(ms)} ms" : "";
+        var longest = cause.LongestMs is { } ms && !isBrief ? $", which takes up to {Words.Number(ms)} ms" : "";
         return cause switch
         {
             { Kind: CauseKind.Tenant } => $"{cause.Name ?? "the keys"}{slot}",
@@ -19,8 +38,9 @@ internal static class HeatText
             { Kind: CauseKind.BigKey } =>
                 $"{(command is null ? "" : $"{command} of ")}the big key {cause.Name} ({Words.Bytes(cause.Bytes ?? 0)}){slot}{longest}",
             { Kind: CauseKind.SlowCommand } => $"the slow command {command}{(cause.Name is null ? "" : $" on {cause.Name}")}{longest}",
-            { Command: CommandLoad.Connections } => "new connections",
-            { Command: CommandLoad.Scripts } => "scripts without a shebang",
+            { Kind: CauseKind.Unexplained } => Named[CommandLoad.Unexplained].Subject,
+            { Command: { } name } when Named.TryGetValue(name, out var text) => text.Subject,
+            { Kind: CauseKind.Keyless } when isBrief && command is not null => command,
             { Kind: CauseKind.Keyless } => command is null ? "the server's own work" : $"{command}, which belongs to no key",
             { Kind: CauseKind.CpuLimit } => $"a CPU limit of about {cause.Millicores} millicores",
             { Kind: CauseKind.Replication } => "replication",
@@ -33,17 +53,18 @@ internal static class HeatText
     {
         { Kind: CauseKind.Tenant, MoveHelps: false } => "No primary can carry it alone. Spread its keys over several hash tags.",
         { Kind: CauseKind.Tenant } => "A plan can move it, or its neighbours, to another primary.",
-        { Kind: CauseKind.HotKey, Name: null } => $"Open {MonitorWindow} to name it.",
+        { Kind: CauseKind.HotKey, Name: null } => $"If no name follows within seconds, open {MonitorWindow}.",
+        { Kind: CauseKind.HotKey, MoveHelps: true } => "A plan can move it whole. Or cache it in the clients, or read it from replicas.",
         { Kind: CauseKind.HotKey } => "No move can split one key. Cache it in the clients, read it from replicas, or split it.",
         { Kind: CauseKind.BigKey } => "It stalls whichever server holds it. Split the key, or read it in parts, as HSCAN and LRANGE can.",
         { Kind: CauseKind.SlowCommand } => "It stalls whichever server runs it. Use a cheaper command, or smaller ranges.",
-        { Command: CommandLoad.Connections } => "No move changes that. Let the clients keep their connections open.",
-        { Command: CommandLoad.Scripts } => "The server does not say which slots they use. Begin each script with #!lua.",
+        { Kind: CauseKind.Unexplained } => Named[CommandLoad.Unexplained].Remedy,
+        { Command: { } name } when Named.TryGetValue(name, out var text) => text.Remedy,
         { Command: "cluster|nodes" or "cluster|slots" or "cluster|shards" } =>
             "No move changes that. Let the clients refresh the topology less often; CLIENT LIST shows who sends it.",
-        { Command: "cluster|slot-stats" or "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage" } =>
+        { Command: "cluster|slot-stats" or "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage" or "object|idletime" } =>
             "ShardConsole's own polls send it. It costs no more under load, and less with a longer Redis:PollMs.",
-        { Kind: CauseKind.Keyless, Command: null } => "No move changes that. Timers, expiry and the cluster bus take this.",
+        { Kind: CauseKind.Keyless, Command: null } => "No move changes that. Timers, rehashing and occasional commands take this.",
         { Kind: CauseKind.Keyless } => "No move changes that. Send it less often; CLIENT LIST shows who sends it.",
         { Kind: CauseKind.CpuLimit } => "Raise the limit of its container. Or state it under Settings, Servers, so that plans can use "
             + "the server up to it.",
@@ -52,15 +73,50 @@ internal static class HeatText
         _ => $"Open {MonitorWindow}, or turn slot statistics on.",
     };
 
-    /// <summary>"64 %", or "about 64 %" for an estimate.</summary>
-    public static string Share(HeatCause cause) =>
-        cause.Share is { } share ? $"{(cause.Measured ? "" : "about ")}{Words.Percent(share)}" : "";
+    /// <summary>"64 %"; "about 64 %" or "30 % to 70 %" for an estimate.</summary>
+    public static string Share(HeatCause cause) => cause switch
+    {
+        { ShareLow: { } low, ShareHigh: { } high } => $"{Words.Percent(low)} to {Words.Percent(high)}",
+        { Share: { } share } => $"{(cause.Measured ? "" : "about ")}{Words.Percent(share)}",
+        _ => "",
+    };
+
+    /// <summary>"four keys rose from 0 % to 40 % of the capacity at 14:02 UTC"; null if the first cause is as usual.</summary>
+    public static string? Change(IReadOnlyList<HeatCause> causes, double utilisation)
+    {
+        if (causes is not [{ Since: not null } first, ..])
+        {
+            return null;
+        }
+
+        List<HeatCause> risen = first.Slot is null ? [first] : [.. causes.Where(cause => cause is { Slot: not null, Since: not null })];
+        var several = $"{Show.Word(risen.Count)} {(risen.Exists(cause => cause.Kind == CauseKind.Tenant) ? "slots" : "keys")}";
+        var (from, to) = (utilisation * risen.Sum(cause => cause.UsualShare ?? 0), utilisation * risen.Sum(cause => cause.Share ?? 0));
+        var subject = risen.Count > 1 ? several : Subject(first, isBrief: true);
+        return $"{subject} rose from {Words.Percent(from)} to {Words.Percent(to)} of the capacity at "
+            + FormattableString.Invariant($"{risen.Min(cause => cause.Since)?.UtcDateTime:HH:mm} UTC");
+    }
 
     /// <summary>The first cause for an alert or a plan, with a space before it; empty if there is none.</summary>
     /// <param name="withRemedy">No plan helps, so the text says what does.</param>
-    public static string MainCause(ServerExplanation? server, bool withRemedy) => server?.Causes is not [var cause, ..] ? ""
-        : $" Main cause: {cause.Summary}{(cause.Share is null ? "" : $", with {Share(cause)} of the server's CPU")}."
-            + (withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {cause.Remedy}" : "");
+    public static string MainCause(ServerExplanation? server, bool withRemedy)
+    {
+        if (server?.Causes is not [var cause, ..])
+        {
+            return "";
+        }
+
+        if (cause.Tied)
+        {
+            var tied = server.Causes.Where(other => other.Tied).Take(3).Select(other => $"{other.Summary} ({Share(other)})");
+            return $" Main cause: {string.Join(" or ", tied)}.";
+        }
+
+        var share = cause.Share is null ? "" : $", with {Share(cause)} of the server's CPU";
+        var change = server.Change is null ? "" : $" What changed: {server.Change}.";
+        var remedy = withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {cause.Remedy}" : "";
+        return $" Main cause: {cause.Summary}{share}.{change}{remedy}";
+    }
 
     /// <summary>"CPU 100 millicores (stated), memory 4 GB (maxmemory), network 1.3 GB/s (assumed)".</summary>
     public static string Limits(ServerExplanation server)
@@ -74,11 +130,11 @@ internal static class HeatText
         return $"CPU {has.CpuMillicores} millicores{Of(from?.Cpu)}, memory {memory}, network {network}";
     }
 
-    /// <summary>"slots 31 %, without a key 64 %, replication 1 %" of its capacity.</summary>
+    /// <summary>"slots 31 %, without a key 64 %, replication 1 %, unexplained 0 %" of its capacity.</summary>
     public static string? Parts(ServerExplanation server) =>
         (server.Cpu, (double)server.Capacity.CpuMillicores) is ({ } cpu, > 0 and var all)
-        ? $"slots {Words.Percent(cpu.Slots / all)}, without a key {Words.Percent(cpu.Keyless / all)}, "
-            + $"replication {Words.Percent(cpu.Replication / all)}" : null;
+        ? $"slots {Words.Percent(cpu.Slots / all)}, without a key {Words.Percent((cpu.Keyless - cpu.Unexplained) / all)}, "
+            + $"replication {Words.Percent(cpu.Replication / all)}, unexplained {Words.Percent(cpu.Unexplained / all)}" : null;
 
     public static string? Of(RoundTrip? trip) =>
         trip is null ? null : $"{Words.Number(trip.MeanMs)} ms on average, {Words.Number(trip.MaxMs)} ms at most, in the last minute";

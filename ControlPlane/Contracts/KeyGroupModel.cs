@@ -5,7 +5,7 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <summary>The keys with one hash tag or one prefix. A key can be in one group of each kind.</summary>
 /// <param name="Kind">"tag" or "prefix".</param>
 /// <param name="Name">"{tenant-3}" or "session:". It is cut at 64 characters, and unprintable bytes are written as \xNN.</param>
-/// <param name="Millicores">Its current CPU load.</param>
+/// <param name="Millicores">Its current CPU load; unknown for a prefix of which no request was seen.</param>
 /// <param name="ShareOfLoad">Its share of the whole cluster's load, 0..1.</param>
 /// <param name="Bytes">Its memory.</param>
 internal sealed record KeyGroup(
@@ -30,6 +30,9 @@ internal sealed record KeyGroup(
 
     /// <summary>The same for its memory.</summary>
     public bool MemoryMeasured { get; init; }
+
+    /// <summary>The requests of many slots are unknown, so the load of this prefix is a lower bound.</summary>
+    public bool LoadPartial { get; init; }
 }
 
 /// <summary>A slot with its current load.</summary>
@@ -51,6 +54,9 @@ internal sealed record HotSlot(
 
     /// <summary>It is far hotter than slots of keys without a tag get, so it probably has one hot key. A MONITOR window names it.</summary>
     public bool HidesHotKey { get; init; }
+
+    /// <summary>Null if it is not followed.</summary>
+    internal Baseline? Usual { get; init; }
 
     /// <summary>"{tenant-3}, slot 4128".</summary>
     internal string Label => (Name is null ? "" : $"{Name}, ") + (Slot is null ? $"segment {Segment}" : $"slot {Slot}");

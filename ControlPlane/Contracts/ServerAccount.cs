@@ -42,8 +42,14 @@ internal sealed record LimitSources(LimitSource Cpu, LimitSource Memory, LimitSo
 /// <param name="Replication">Feeding replicas, or applying the primary's writes. It follows the slots that are written.</param>
 internal sealed record CpuParts(double Slots, double Keyless, double Replication)
 {
+    /// <summary>The part of the keyless CPU that neither requests nor any counter of the server explain.</summary>
+    public double Unexplained { get; init; }
+
     public double Total => Slots + Keyless + Replication;
 }
+
+/// <summary>The bounds of an estimated load, as multiples of it.</summary>
+internal readonly record struct LoadRange(double Low, double High);
 
 /// <summary>The CPU that one command takes.</summary>
 /// <param name="Name">As in INFO commandstats, such as "cluster|nodes".</param>
@@ -54,6 +60,16 @@ internal sealed record CommandLoad(string Name, double Millicores)
 
     /// <summary>Stands for scripts that the server charges to no slot.</summary>
     public const string Scripts = "(scripts)";
+
+    /// <summary>Stand for requests that were answered with MOVED or ASK, and for those that were refused with another error.</summary>
+    public const string Redirects = "(redirects)", Rejected = "(rejected)";
+
+    /// <summary>Stand for the server's own work.</summary>
+    public const string Expiry = "(expiry)", Eviction = "(eviction)", Defrag = "(defrag)", Fork = "(fork)", Sync = "(sync)",
+        ClusterBus = "(cluster-bus)";
+
+    /// <summary>Stands for CPU that nothing explains.</summary>
+    public const string Unexplained = "(unexplained)";
 }
 
 /// <summary>A key that is large, or whose commands are slow. No value is ever kept.</summary>
@@ -94,6 +110,21 @@ internal sealed record ServerAccount(string Host, LimitSources Limits)
 
     /// <summary>The millicores of a replica's busiest slots.</summary>
     public IReadOnlyDictionary<int, double> ReadSlots { get; init; } = new Dictionary<int, double>();
+
+    /// <summary>The slots whose load is uncertain, because it is not known which clients pipeline.</summary>
+    public IReadOnlyDictionary<int, LoadRange> SlotRanges { get; init; } = new Dictionary<int, LoadRange>();
+
+    /// <summary>Of all slots together, with their replication.</summary>
+    public Baseline? UsualSlots { get; init; }
+
+    /// <summary>By the name of the command.</summary>
+    public IReadOnlyDictionary<string, Baseline> UsualKeyless { get; init; } = new Dictionary<string, Baseline>();
+
+    /// <summary>Null if the server does not report its memory.</summary>
+    public MemoryExplanation? Memory { get; init; }
+
+    /// <summary>Why its hot keys cannot be named; null if nothing is known against it.</summary>
+    public string? NoHotKeys { get; init; }
 
     /// <summary>Why the slow log is not read; null if it is.</summary>
     public string? NoSlowLog { get; init; }

@@ -35,7 +35,7 @@ public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
     /// <summary>More is known about how the load divides among the slots, so the earlier division is obsolete.</summary>
     public bool IsResplit { get; init; }
 
-    /// <summary>The slots of a primary, outside the gaps; empty for a replica.</summary>
+    /// <summary>The slots of a primary, outside the gaps; empty for a replica, and if their counters were not read.</summary>
     public ImmutableArray<SlotLoad> Slots { get; init; } = [];
 }
 

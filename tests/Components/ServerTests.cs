@@ -32,10 +32,13 @@ public sealed class ServerTests : ConsoleContext
     public void A_hostile_key_name_stays_text()
     {
         HeatCause cause = new(CauseKind.BigKey, 0.7) { Name = "<img src=x>", Command = "hgetall", Bytes = 10_700_000 };
+        MemoryCause leak = new(MemoryKind.Prefix, 9_000_000) { Name = "<img>:", BytesPerSecond = 50_000 };
+        var server = new ServerExplanation("a:1", 0.9, new(100, 0, 0, 0), [cause], []) { Memory = new(1, null, null, null, [leak]) };
 
-        var list = Render<HeatCauseList>(p => p.Add(x => x.Of, new ServerExplanation("a:1", 0.9, new(100, 0, 0, 0), [cause], [])));
+        var list = Render<HeatCauseList>(p => p.Add(x => x.Of, server));
 
         Assert.Contains("HGETALL of the big key <img src=x> (10.7 MB)", list.Find("tbody").TextContent, StringComparison.Ordinal);
+        Assert.Matches(@"MB/min\s*keys with the prefix <img>:", list.Find("#memory-causes").TextContent);
         Assert.Empty(list.FindAll("img"));
     }
 }

@@ -26,11 +26,19 @@ internal static class ExplainCommand
         print.Fields(
         [
             ("Server", server.Node), ("CPU", server.Utilisation is { } ratio ? Show.Percent(ratio) + parts : "unknown"),
+            ("Change", server.Change), ("Memory", server.Memory is null ? null : MemoryText.Totals(server.Memory)),
             ("Limits", HeatText.Limits(server)), ("Round trip", HeatText.Of(server.RoundTrip)),
         ]);
         print.Table(
             ["SHARE", "REASON"],
             server.Causes.Select(cause => new Cell[] { HeatText.Share(cause), $"{cause.Summary}. {cause.Remedy}" }));
+        if (server.Memory is { } memory)
+        {
+            print.Table(
+                ["MEMORY", "GROWTH", "REASON"],
+                memory.Causes.Select(c => new Cell[] { MemoryText.Size(c), MemoryText.Growth(c), $"{c.Summary}. {c.Remedy}" }));
+        }
+
         server.Unknown.ToList().ForEach(print.Note);
     }
 }

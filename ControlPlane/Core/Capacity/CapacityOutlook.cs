@@ -9,6 +9,12 @@ internal static class CapacityOutlook
     /// <summary>Servers cost more than a copy, so a size has this share of a placement's margin. It turns q90 into q80.</summary>
     private const double MarginShare = 2 / 3.0;
 
+    /// <summary>The share of the comfort zone that load without a key may claim. More primaries do not divide that load.</summary>
+    private const double MostBaseShare = 0.1;
+
+    /// <summary>Data that would fill the cluster this many times within the outlook is a leak, which no size holds for long.</summary>
+    private const double LeakFactor = 2;
+
     /// <summary>One for each step, for an even split; empty if no primary is up. All primaries count as the median one.</summary>
     /// <param name="memoryBase">The bytes that a node's process takes without data.</param>
     /// <param name="isSplitByCount">The present placement is such a split, and ShardConsole cannot change it.</param>
@@ -38,6 +44,13 @@ internal static class CapacityOutlook
             return room > 0 ? spread?.Over(demand) ?? demand : null;
         }
 
+        var held = unseen * primaries.Sum(member => Math.Max(0, (member.Use?.MemoryBytes ?? 0) - memoryBase)) / (1 + followers);
+        var outgrows = board.Field.StepCount > 0 && held > 0
+            && Other(NodeResource.Memory, CapacityLimit.Memory, board.Field.StepCount - 1, null) is { } last
+            && OutgrowsAnySize(board, last, Math.Max(held, primaries.Count * last.Room / (1 + followers)));
+        Demand? Memory(int step) => Other(NodeResource.Memory, CapacityLimit.Memory, step, data) is { } demand
+            ? demand with { Total = outgrows ? Math.Min(demand.Total, held) : demand.Total } : null;
+
         StepDemand Step(int step)
         {
             var load = new Spread(
@@ -47,7 +60,7 @@ internal static class CapacityOutlook
             [
                 load.Over(CpuOf(board, primaries, followers, step)),
                 ReplicasOf(board, step, isSplitByCount),
-                Other(NodeResource.Memory, CapacityLimit.Memory, step, data) ?? CacheOf(primaries),
+                Memory(step) ?? CacheOf(primaries),
                 Other(NodeResource.Network, CapacityLimit.Network, step, load),
                 Other(NodeResource.Disk, CapacityLimit.Disk, step, null),
             ];
@@ -56,6 +69,29 @@ internal static class CapacityOutlook
 
         return [.. Enumerable.Range(0, board.Field.StepCount).Select(Step)];
     }
+
+    // A leak, or growth that is mostly in segments that no primary will hold.
+    private static bool OutgrowsAnySize(ScoreBoard board, Demand last, double present)
+    {
+        if (board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory)?.Field is not { } sizes)
+        {
+            return false;
+        }
+
+        double growth = 0, oversized = 0;
+        for (var segment = 0; segment < sizes.SegmentCount; segment++)
+        {
+            var bytes = sizes.Means(LoadRole.Lead, segment)[..sizes.StepCount];
+            growth += bytes[^1] - bytes[0];
+            oversized += bytes[^1] > last.Room ? bytes[^1] - bytes[0] : 0;
+        }
+
+        return growth > 0 && (oversized > growth / 2 || last.Total > LeakFactor * present);
+    }
+
+    // A process whose overhead alone fills its comfort zone would ask for endless primaries.
+    private static double RoomOf(List<MemberLoad> nodes, double comfort) =>
+        comfort - Math.Min(Median(nodes.Select(node => node.BaseMillicores)), comfort * (nodes[0].IsPrimary is null ? 0.5 : MostBaseShare));
 
     private static Demand CpuOf(ScoreBoard board, List<MemberLoad> primaries, int followers, int step)
     {
@@ -78,9 +114,7 @@ internal static class CapacityOutlook
         var shardsPerPrimary = Math.Max(1, Math.Round((double)board.Map.Shards.Length / primaries.Count));
         var byThreshold = board.ThresholdMillicores * shardsPerPrimary * (1 + Ratio(following));
         var comfort = board.ComfortZone * TypicalCpu(primaries);
-
-        // A process whose overhead alone fills its comfort zone would ask for endless primaries.
-        var byComfort = comfort > 0 ? Math.Max(comfort / 2, comfort - Median(primaries.Select(m => m.BaseMillicores))) : byThreshold;
+        var byComfort = comfort > 0 ? RoomOf(primaries, comfort) : byThreshold;
         return new Demand(CapacityLimit.Cpu, Math.Min(byComfort, byThreshold), total)
         {
             Followers = Ratio(following),
@@ -101,7 +135,7 @@ internal static class CapacityOutlook
 
         int[] segments = [.. Enumerable.Range(0, board.Field.SegmentCount)];
         var means = Array.ConvertAll(segments, segment => board.Field.Means(LoadRole.Follow, segment)[step]);
-        var room = Math.Max(comfort / 2, comfort - Median(replicas.Select(replica => replica.BaseMillicores)));
+        var room = RoomOf(replicas, comfort);
         var variance = segments.Sum(segment => board.Field.OwnVariances(LoadRole.Follow, segment)[step]);
         var shared = Enumerable.Range(step * board.Field.FactorCount, board.Field.FactorCount)
             .Sum(at => Math.Pow(segments.Sum(segment => board.Field.Loadings(LoadRole.Follow, segment)[at]), 2));

@@ -78,6 +78,15 @@ internal sealed class FleetForecaster
             [.. Enumerable.Repeat(columns.Length, columns.Length == 0 ? 0 : columns[0].Length)],
             s => Array.ConvertAll(columns, column => column[s]), now, options, cancellation);
 
+    /// <summary>Spares the training of each segment whose history has only changed by a factor; see <see cref="Rescaling"/>.</summary>
+    /// <param name="trained">Of as many segments. It is not changed.</param>
+    /// <param name="isCut">The history begins later only because its oldest part has aged out.</param>
+    public void Rescale(FleetForecaster trained, bool isCut, CancellationToken cancellation)
+    {
+        var dropped = isCut ? (int)((From - trained.From) / ForecastInput.Bucket) : 0;
+        Each(states.Length, options, cancellation, (s, worker) => worker.MaybeRescale(states[s], trained.states[s], dropped));
+    }
+
     /// <summary>Learns segments that wait for it, until that is enough.</summary>
     /// <param name="isEnough">Asked before each segment, from any thread.</param>
     /// <param name="progress">Called with the number of segments done in all, from any thread.</param>

@@ -56,6 +56,36 @@ internal sealed class SegmentWorker(Cadence cadence, StreamOptions options)
         Packer.Pack(state, series);
     }
 
+    /// <summary>Gives an untrained series the models of its earlier version, if the two differ only by a factor.</summary>
+    /// <param name="dropped">The steps that have left the history since.</param>
+    public void MaybeRescale(PackedSeries series, PackedSeries trained, int dropped)
+    {
+        var skipped = series.First - trained.First;
+        var shared = (int)(trained.Length - skipped);
+        if (!series.Waits || !trained.HasLoad || trained.Waits || skipped < 0 || skipped > dropped || shared <= 0 || shared > series.Length)
+        {
+            return;
+        }
+
+        var values = Packer.Unpack(series).Values[..series.Length];
+        var state = Packer.Unpack(trained);
+        if (Rescaling.FactorOf(state.Values.AsSpan((int)skipped, shared), values) is not { } factor)
+        {
+            return;
+        }
+
+        Rescaling.Apply(state, factor);
+        values.AsSpan(0, shared).CopyTo(state.Values.AsSpan((int)skipped));
+        state.Largest = series.Largest;
+        foreach (var value in values.AsSpan(shared))
+        {
+            Core.Append(state, float.IsNegative(value) ? float.NaN : value);
+            ShortFloats.Round(state.Issued);
+        }
+
+        Packer.Pack(state, series);
+    }
+
     /// <summary>Appends a segment's value of each column.</summary>
     /// <param name="next">The number of the first column's step.</param>
     public void Advance(PackedSeries series, IReadOnlyList<float[]> columns, int segment, long next)

@@ -46,6 +46,9 @@ internal sealed class CostModel(int segments)
 
     private const double Clip = 2;
 
+    /// <summary>Less traffic than this, in bytes a second, says nothing about a segment's cost.</summary>
+    private const float LeastTraffic = 10;
+
     private readonly double[,] gram = new double[Terms, Terms];
     private readonly double[] cross = new double[Terms];
     private readonly double[] prices = [.. Assumed];
@@ -54,6 +57,10 @@ internal sealed class CostModel(int segments)
     private double usual;
     private double weight;
     private int unsolved;
+
+    /// <summary>The CPU that a segment was charged for each byte of its traffic, on any engine; NaN if unknown.</summary>
+    public static float PerByte(float millicores, float bytesPerSecond) =>
+        bytesPerSecond >= LeastTraffic ? millicores / bytesPerSecond : float.NaN;
 
     /// <summary>Takes what a segment did and what it cost.</summary>
     /// <param name="cpuMicros">Measured CPU, µs, at least 0.</param>
@@ -98,6 +105,13 @@ internal sealed class CostModel(int segments)
         Solve();
         var factor = (spent[segment] + Shrinkage) / (expected[segment] + Shrinkage);
         return new OperationPrices(prices[0] * factor, prices[1] * factor, prices[2] * factor, prices[3] * factor, factor);
+    }
+
+    /// <summary>The prices without a segment's own factor.</summary>
+    public OperationPrices Common()
+    {
+        Solve();
+        return new OperationPrices(prices[0], prices[1], prices[2], prices[3], 1);
     }
 
     private double Price(double[] x) => (prices[0] * x[0]) + (prices[1] * x[1]) + (prices[2] * x[2]) + (prices[3] * x[3]);

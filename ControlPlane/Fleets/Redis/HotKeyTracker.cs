@@ -2,6 +2,7 @@ using System.Text;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -31,11 +32,25 @@ internal sealed class HotKeyTracker(ClusterClient client)
 
     /// <summary>The hot keys of all primaries, hottest first; null if none tracks them.</summary>
     /// <param name="reports">The latest report of each node, by id.</param>
-    public async Task<IReadOnlyList<ServerHotKey>?> TurnAsync(ClusterView view, IReadOnlyDictionary<string, LoadReport> reports)
+    public async Task<IReadOnlyList<ServerHotKey>?> TurnAsync(
+        ClusterView view, IReadOnlyDictionary<string, LoadReport> reports, Func<Server, IReadOnlyList<BusySlot>> busiest)
     {
+        async Task<Run> NextAsync(Server primary)
+        {
+            // A slot that has turned hot ends the pause after our own run.
+            List<int> hottest = [.. busiest(primary).Select(slot => slot.Slot)];
+            var run = runs.GetValueOrDefault(primary.Id);
+            if (run?.Due > view.At && !(run.IsOurs && hottest.Take(1).Except(run.Busy).Any()))
+            {
+                return run;
+            }
+
+            var next = await StepAsync(primary, view, reports.GetValueOrDefault(primary.Id));
+            return next with { Busy = next.IsOurs ? run!.Busy : hottest };
+        }
+
         var primaries = view.Shards.Select(s => s.Primary).Where(p => p.Now is { Info.IsValkey: false, Self.Slots.Count: > 0 });
-        runs = (await Task.WhenAll(primaries.Select(async p => (p.Id, runs.GetValueOrDefault(p.Id) is { } run && run.Due > view.At
-            ? run : await StepAsync(p, view, reports.GetValueOrDefault(p.Id)))))).ToDictionary();
+        runs = (await Task.WhenAll(primaries.Select(async p => (p.Id, await NextAsync(p))))).ToDictionary();
         return runs.Values.Any(r => r.Found is not null)
             ? [.. runs.Values.SelectMany(r => r.Found ?? []).OrderByDescending(k => k.ShareOfNode)] : null;
     }
@@ -82,6 +97,7 @@ internal sealed class HotKeyTracker(ClusterClient client)
                     ? Read(result, primary, view, report) : [])
                 {
                     ReadMs = startedMs,
+                    IsOurs = isOurs,
                 };
             }
 
@@ -103,5 +119,11 @@ internal sealed class HotKeyTracker(ClusterClient client)
     {
         /// <summary>The start of the run whose results were read.</summary>
         public long? ReadMs { get; init; }
+
+        /// <summary>Those results were of our own run.</summary>
+        public bool IsOurs { get; init; }
+
+        /// <summary>The slots that were hot during it.</summary>
+        public IReadOnlyList<int> Busy { get; init; } = [];
     }
 }

@@ -5,13 +5,14 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Reports the difference between two polls of each server to the sink. One caller at a time.</summary>
 internal sealed partial class LoadPoller(
-    ILoadSink sink, KeySizes sizes, KeyNameSampler names, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs,
-    Prober prober, RedisOptions options, IntakeOptions intake, ILogger<LoadPoller> log)
+    ILoadSink sink, KeySampler keys, HotKeyFinder finder, HotKeyTracker hotKeys, MonitorWindow monitor, SlowLogReader slowLogs,
+    KeyGroupCache groups, Prober prober, RedisOptions options, IntakeOptions intake, ILogger<LoadPoller> log)
 {
     private const int MostAlerts = 3;
 
@@ -32,15 +33,18 @@ internal sealed partial class LoadPoller(
             await sink.StartAsync(view.Map.SegmentCount, (options.PollMs + 999) / 1000, cancellation);
         }
 
-        await sizes.SampleAsync(view);
+        await keys.SampleAsync(view);
         await slowLogs.ReadAsync(view);
         var polled = view.Shards.SelectMany(s => s.Servers.Where(n => n.Now is not null).Select(n => (Shard: s, Server: n))).ToList();
         meters = polled.ToDictionary(p => p.Server.Id, p => meters.GetValueOrDefault(p.Server.Id) ?? new ServerMeter(intake.LiveSeconds));
         polls++;
+        polled.ForEach(p => meters[p.Server.Id].Measure(p.Server.Now!, disturbed.Contains(p.Server.Id)));
         foreach (var (shard, server) in polled)
         {
-            var hints = new SlotHints(sizes.For(server.Now!), monitor.Sample, slowLogs.KeysOf(server));
-            if (meters[server.Id].Take(server, shard, view, hints, disturbed.Contains(server.Id)) is { } report && await sink.AcceptAsync(
+            var hints = new SlotHints(keys.SizesOf(server), monitor.Sample);
+            var peers = polled.Where(p => p.Server.Id != server.Id && p.Server.Line.IsPrimary == server.Line.IsPrimary)
+                .Select(p => meters[p.Server.Id].Quote).OfType<PriceQuote>();
+            if (meters[server.Id].Settle(server, shard, view, hints, [.. peers]) is { } report && await sink.AcceptAsync(
                 report with { ClusterId = clusterId, Boot = boot, Sequence = polls, Samples = monitor.TakeSamples(server.Id) },
                     cancellation)
                 is { Verdict: not IntakeVerdict.Taken } refused)
@@ -50,9 +54,11 @@ internal sealed partial class LoadPoller(
         }
 
         disturbed.Clear();
-        await names.SampleAsync(view);
+        await finder.TurnAsync(view, Busiest, cancellation);
+        var stored = groups.Stored();
+        polled.ForEach(p => meters[p.Server.Id].Memory.Add(p.Server, [.. stored[p.Shard.Primary.Name]]));
         var reports = meters.Where(m => m.Value.Report is not null).ToDictionary(m => m.Key, m => m.Value.Report!);
-        return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports))
+        return new LoadReadings(reports, await hotKeys.TurnAsync(view, reports, Busiest))
         {
             Servers = polled.ToDictionary(p => p.Server.Id, p => ReadingOf(p.Server, view.At)),
             Alerts =
@@ -60,10 +66,13 @@ internal sealed partial class LoadPoller(
         };
     }
 
+    private IReadOnlyList<BusySlot> Busiest(Server server) => meters[server.Id].Busiest;
+
     private ServerReading ReadingOf(Server server, DateTimeOffset now) => new(
         meters[server.Id].Cpu, meters[server.Id].Split,
         meters[server.Id].Plateau.Millicores(prober.SlowShare(server.Id, now - CpuPlateau.Window)),
-        prober.Since(server.Id, now - RoundTrips.Kept), slowLogs.KeysOf(server), slowLogs.WhyUnread(server));
+        prober.Since(server.Id, now - RoundTrips.Kept), slowLogs.KeysOf(server), slowLogs.WhyUnread(server),
+        meters[server.Id].Memory.Latest, finder.WhyUnnamed(server));
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The load of {Node} was not recorded: {Reason}")]
     private static partial void NotTaken(ILogger logger, string node, string reason);

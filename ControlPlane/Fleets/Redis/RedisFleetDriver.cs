@@ -23,6 +23,9 @@ internal sealed partial class RedisFleetDriver(
 {
     private const int Segments = 1024;
 
+    /// <summary>With a server above this, a plan may be needed soon, so every poll reads all slots.</summary>
+    private const double BusyUtilisation = 0.65;
+
     /// <summary>While moves are open the cluster is polled this often per dozen nodes.</summary>
     private static readonly TimeSpan MoveTick = TimeSpan.FromMilliseconds(200);
 
@@ -79,6 +82,8 @@ internal sealed partial class RedisFleetDriver(
     {
         var hasMoves = fleet.Ledger?.Open.Any() == true;
         var depth = (withLoad ? PollDepth.Load : 0) | (hasMoves ? PollDepth.Jobs : 0);
+        var isBusy = fleet.State.Nodes.Any(node => node.Use.CpuMillicores > BusyUtilisation * node.Member.Capacity.CpuMillicores);
+        depth |= hasMoves || isBusy ? 0 : PollDepth.Sparing;
         if (await client.SurveyAsync(fleet.Ledger?.Record.Nodes ?? [], depth, stopping) is not { } topology)
         {
             fleet.ShowUnreachable(client.Problem);

@@ -14,9 +14,9 @@ internal static class RedisRegistration
         .AddSingleton(options)
         .AddSingleton(provider => new RedisAccess(
             options, TimeSpan.FromMilliseconds(fleet.TimeoutMs), TimeProvider.System, provider.GetService<TlsCertificates>()))
-        .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySizes>()
+        .AddSingleton<ClusterClient>().AddSingleton<RedisJournal>().AddSingleton<MonitorWindow>().AddSingleton<KeySampler>()
         .AddSingleton<HotKeyTracker>().AddSingleton<LoadPoller>().AddSingleton<MoveDriver>()
-        .AddSingleton<KeyNameSampler>().AddSingleton<ClientPoller>().AddSingleton<SlowLogReader>().AddSingleton<PodLimits>()
+        .AddSingleton<HotKeyFinder>().AddSingleton<ClientPoller>().AddSingleton<SlowLogReader>().AddSingleton<PodLimits>()
         .AddSingleton(_ => new Punctuality(TimeProvider.System)).AddSingleton<Prober>()
         .AddSingleton<RedisFleet>().AddSingleton<IFleet>(provider => provider.GetRequiredService<RedisFleet>())
         .AddSingleton<IMembership, RedisMembership>().AddSingleton<IJoinDesk, RedisJoin>().AddHostedService<RedisFleetDriver>()

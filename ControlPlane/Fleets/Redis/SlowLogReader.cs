@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis;
@@ -26,20 +27,27 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
         await Task.WhenAll(view.Servers.Where(server => server.Now is not null && !options.NoKeyNames).Select(s => ReadAsync(s, view.At)));
     }
 
-    public IReadOnlyList<CostlyKey> KeysOf(Server server) => servers.GetValueOrDefault(server.Id)?.Found.Keys ?? [];
+    public IReadOnlyList<CostlyKey> KeysOf(Server server) =>
+        [.. servers.GetValueOrDefault(server.Id)?.Found.Keys.Where(key => SlowLog.IsCredible(key, server.Latest!.Info)) ?? []];
 
     /// <summary>Why a server's slow log is not read; null if it is.</summary>
     public string? WhyUnread(Server server) =>
         options.NoKeyNames ? IntakeOptions.KeyNamesOff : servers.GetValueOrDefault(server.Id)?.Slow.Refusal;
 
-    /// <summary>Takes the size of a key from a sample of the stored ones. Safe for concurrent use.</summary>
-    public void Weigh(Server server, KeyName name, long bytes, DateTimeOffset now)
+    /// <summary>Takes the sizes from a sample of a slot's keys. Safe for concurrent use.</summary>
+    public void Weigh(Server server, SlotCounters slot, List<SampledKey> sample, DateTimeOffset now)
     {
         if (servers.GetValueOrDefault(server.Id) is { } logs)
         {
             lock (logs.Found)
             {
-                logs.Found.Weigh(name, bytes, now);
+                // A key that a whole slot lacks was deleted.
+                foreach (var known in logs.Found.Keys.Where(key => key.Name.Slot == slot.Slot && sample.Count >= slot.Keys))
+                {
+                    logs.Found.Weigh(known.Name, 0, now);
+                }
+
+                sample.ForEach(key => logs.Found.Weigh(key.Name, key.Bytes, now));
             }
         }
     }

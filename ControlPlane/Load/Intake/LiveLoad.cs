@@ -26,10 +26,8 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     private readonly float[] scanned = [.. Enumerable.Repeat(float.NaN, segments)];
     private readonly float[] latestCpu = [.. Enumerable.Repeat(float.NaN, segments)];
     private readonly HotKeySketch?[] hotKeys = new HotKeySketch?[segments];
-    private readonly OperationCost cost = new();
-    private readonly BatchingGain batching = new(segments);
-    private readonly CostModel prices = new(segments);
     private readonly SampleRecorder samples = new(options.LiveSeconds);
+    private readonly OperationCost cost = new(segments);
     private readonly Dictionary<NodeId, NodeUse> uses = [];
     private readonly Dictionary<NodeId, NodeBase> bases = [];
     private readonly Dictionary<NodeId, Saturation> detectors = [];
@@ -56,7 +54,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
     {
         lock (gate)
         {
-            return prices.Of(segment.Value);
+            return cost.PricesOf(segment.Value);
         }
     }
 
@@ -131,12 +129,12 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
-    /// <summary>Per segment, its <see cref="BatchingGain"/>; 1 unless its leader is saturated.</summary>
+    /// <summary>Per segment, its <see cref="OperationCost.BatchingGain"/>; 1 unless its leader is saturated.</summary>
     public float[] BatchingGains()
     {
         lock (gate)
         {
-            return [.. marks.Select((mark, s) => mark.IsSet ? batching.Of(s, Of(LoadMetric.Cpu)[s], TrafficOf(s)) : 1)];
+            return [.. marks.Select((mark, s) => mark.IsSet ? cost.BatchingGain(s, Of(LoadMetric.Cpu)[s], TrafficOf(s)) : 1)];
         }
     }
 
@@ -267,7 +265,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
             {
                 if (isSaturated && !marks[segment].IsSet)
                 {
-                    batching.Saturated(segment, Of(LoadMetric.Cpu)[segment], TrafficOf(segment));
+                    cost.Saturated(segment, Of(LoadMetric.Cpu)[segment], TrafficOf(segment));
                 }
 
                 weights[segment] = marks[segment].Update(isSaturated, reportMs, weight);
@@ -303,14 +301,7 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
 
         total = (total.Requests + read + written, total.CpuMicros + micros);
-        cost.Add(read, written, micros);
-        foreach (var load in report.Segments)
-        {
-            if (load.Segment.Value < segments)
-            {
-                prices.Add(load.Segment.Value, new Operations(load.Reads, load.Writes, (load.BytesIn + load.BytesOut) / 1024.0, load.ScannedKeys), load.CpuMicros);
-            }
-        }
+        cost.Add(report.Segments);
 
         var writes = Of(LoadMetric.Writes);
         double followed = 0, spent = 0;

@@ -1,10 +1,13 @@
+using ShardConsole.ControlPlane.Core.Scoring;
+using ShardConsole.Shared.Contracts;
+
 namespace ShardConsole.ControlPlane.Load.Intake;
 
 /// <summary>
-/// CPU cost of a read and of a write, and of a write for each follower, microseconds, learnt from the reports: least squares over
-/// cpu = a × reads + b × writes, drawn towards the defaults while little was seen. Not safe for concurrent use.
+/// What a request costs, in microseconds, for everything above the fleet. It fits nothing itself: on our nodes <see cref="CostModel"/>
+/// tells reads from writes, and a polled server's requests cost what its fleet has charged them. Not safe for concurrent use.
 /// </summary>
-internal sealed class OperationCost
+internal sealed class OperationCost(int segments)
 {
     /// <summary>Assumed until measured, µs.</summary>
     public const double DefaultRead = 20;
@@ -32,49 +35,98 @@ internal sealed class OperationCost
 
     private const double MaxBusyWeight = 4;
 
-    private double readRead = Prior, readWrite, writeWrite = Prior, readCpu = Prior * DefaultRead, writeCpu = Prior * DefaultWrite;
+    private const double LeastMicros = 0.5;
+
+    /// <summary>A larger fall of the cost under saturation is more likely a change in the kind of requests.</summary>
+    private const float MostBatchingGain = 1.5f;
+
+    private readonly CostModel model = new(segments);
+    private readonly float[] unsaturated = [.. Enumerable.Repeat(float.NaN, segments)];
+
+    // Decayed sums, in which each report is weighted by its requests.
+    private double reads, writes, kib, cpu;
+    private bool isMixed;
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
     /// <summary>Whether recent requests outweigh the defaults by far. On an idle cluster the costs drift back to the defaults.</summary>
-    public bool IsMeasured => Math.Max(readRead, writeWrite) >= 50 * Prior;
+    public bool IsMeasured => reads + writes + Prior >= 50 * Prior;
 
-    /// <summary>Adds the totals of one report.</summary>
-    public void Add(double reads, double writes, double cpuMicros)
+    /// <summary>Adds the report of one of our nodes.</summary>
+    public void Add(IReadOnlyList<SegmentLoad> loads)
     {
-        // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
-        var weight = reads + writes > 0 ? Math.Clamp(cpuMicros / (reads + writes) / CostlyMicros, 1, MaxWeight) : 1;
-        weight *= weight > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
-        (reads, writes, cpuMicros) = (weight * reads, weight * writes, weight * cpuMicros);
-        readRead = Decay(readRead, Prior) + (reads * reads);
-        readWrite = (readWrite * Keep) + (reads * writes);
-        writeWrite = Decay(writeWrite, Prior) + (writes * writes);
-        readCpu = Decay(readCpu, Prior * DefaultRead) + (reads * cpuMicros);
-        writeCpu = Decay(writeCpu, Prior * DefaultWrite) + (writes * cpuMicros);
+        static double Kib(SegmentLoad load) => (load.BytesIn + load.BytesOut) / 1024.0;
+
+        foreach (var load in loads.Where(load => load.Segment.Value < segments))
+        {
+            model.Add(load.Segment.Value, new Operations(load.Reads, load.Writes, Kib(load), load.ScannedKeys), load.CpuMicros);
+        }
+
+        Add(new Operations(loads.Sum(l => l.Reads), loads.Sum(l => l.Writes), loads.Sum(Kib)), loads.Sum(l => l.CpuMicros), Keep);
     }
 
     /// <summary>Adds commands that are not told apart, so reads and writes both get their mean cost.</summary>
     public void AddMixed(double commands, double cpuMicros)
     {
-        Add(commands, 0, cpuMicros);
-        Add(0, commands, cpuMicros);
+        // Polls are rarer than our nodes' reports.
+        Add(new Operations(commands, 0, 0), cpuMicros, Keep * Keep);
+        isMixed = true;
     }
 
     /// <summary>Adds what the followers of one moment spent on a number of writes.</summary>
-    public void AddFollower(double writes, double cpuMicros)
+    public void AddFollower(double count, double cpuMicros)
     {
-        followWrites = Decay(followWrites, 1000) + writes;
+        followWrites = Decay(followWrites, 1000) + count;
         followCpu = Decay(followCpu, 1000 * DefaultFollow) + cpuMicros;
     }
 
     /// <summary>The costs as they stand, each at least 0.5 µs.</summary>
     public (double Read, double Write, double Follow) Current()
     {
-        var determinant = (readRead * writeWrite) - (readWrite * readWrite);
-        var read = ((readCpu * writeWrite) - (writeCpu * readWrite)) / determinant;
-        var write = ((writeCpu * readRead) - (readCpu * readWrite)) / determinant;
-        return (Math.Max(0.5, read), Math.Max(0.5, write), Math.Max(0.5, followCpu / followWrites));
+        var (requests, follow, prices) = (reads + writes, Math.Max(LeastMicros, followCpu / followWrites), model.Common());
+        if (requests < 1)
+        {
+            return (DefaultRead, DefaultWrite, follow);
+        }
+
+        // The model gives the proportions. It ignores outliers, so the level comes from the measured CPU.
+        var ofBytes = prices.Kib * kib / requests;
+        var read = Math.Max(LeastMicros, prices.Read + ofBytes);
+        var write = isMixed ? read : Math.Max(LeastMicros, prices.Write + ofBytes);
+        var level = cpu / ((reads * read) + (writes * write));
+        double Drawn(double assumed, double price, double seen) =>
+            Math.Max(LeastMicros, double.Lerp(assumed, level * price, seen / (seen + Prior)));
+
+        return (Drawn(DefaultRead, read, reads), Drawn(DefaultWrite, write, isMixed ? requests : writes), follow);
     }
 
-    // The prior decays like the rest but is never wholly forgotten, so that the equations stay solvable.
+    /// <inheritdoc cref="CostModel.Of"/>
+    public OperationPrices PricesOf(int segment) => model.Of(segment);
+
+    /// <summary>Remembers what a segment's traffic cost just before its node saturated.</summary>
+    public void Saturated(int segment, float millicores, float bytesPerSecond) =>
+        unsaturated[segment] = CostModel.PerByte(millicores, bytesPerSecond);
+
+    /// <summary>
+    /// That cost as a multiple of the present one; 1 if either is unknown. A saturated server works through its queue in batches, so its
+    /// segments look lighter than they will be after a move.
+    /// </summary>
+    public float BatchingGain(int segment, float millicores, float bytesPerSecond) =>
+        unsaturated[segment] / CostModel.PerByte(millicores, bytesPerSecond) is var gain && float.IsFinite(gain)
+            ? Math.Clamp(gain, 1, MostBatchingGain) : 1;
+
+    private void Add(Operations done, double cpuMicros, double keep)
+    {
+        // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
+        var requests = done.Reads + done.Writes;
+        var boost = requests > 0 ? Math.Clamp(cpuMicros / requests / CostlyMicros, 1, MaxWeight) : 1;
+        boost *= boost > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
+        var weight = boost * boost * requests;
+        reads = (keep * reads) + (weight * done.Reads);
+        writes = (keep * writes) + (weight * done.Writes);
+        kib = (keep * kib) + (weight * done.Kib);
+        cpu = (keep * cpu) + (weight * cpuMicros);
+    }
+
+    // The prior decays like the rest but is never wholly forgotten.
     private static double Decay(double value, double prior) => (value * Keep) + (prior * (1 - Keep));
 }

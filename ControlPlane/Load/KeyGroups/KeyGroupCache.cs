@@ -19,32 +19,58 @@ internal sealed class KeyGroupCache
 {
     private const int RequestsPerCell = 32;
 
+    /// <summary>A sample stands for other slots until its server's data has changed by this share.</summary>
+    private const double RecentChange = 0.03;
+
     private static readonly TimeSpan RequestsKept = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SampleKept = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan RecentFor = TimeSpan.FromMinutes(1), HotKept = TimeSpan.FromMinutes(2.5);
 
     private readonly Lock gate = new();
     private readonly Dictionary<int, Cell> cells = [];
     private readonly KeptAnswer<KeyGroupReport> report;
+    private readonly KeptAnswer<List<KeyCell>> snapshot;
+    private readonly KeptAnswer<List<HotSlot>> hottest;
+    private readonly KeptAnswer<ILookup<string, MemoryCause>> stored;
+    private readonly Dictionary<NodeId, long> countedUntil = [];
     private readonly LoadIntake intake;
     private readonly IFleet fleet;
     private readonly IntakeOptions options;
     private readonly TimeProvider time;
     private volatile string? refusal;
 
+    /// <summary>Replaced whenever a cell changes.</summary>
+    private volatile object version = new();
+
     public KeyGroupCache(LoadIntake intake, IFleet fleet, IntakeOptions options, TimeProvider time)
     {
         (this.intake, this.fleet, this.options, this.time, report) = (intake, fleet, options, time, new(time, TimeSpan.FromSeconds(2)));
+        (snapshot, hottest, stored) = (new(time, RecentFor), new(time, RecentFor), new(time, RecentFor));
         intake.Taken += Take;
     }
 
     /// <summary>Why a server gives no key names; null if all do.</summary>
     public string? Refusal { get => refusal; set => refusal = value; }
 
+    /// <inheritdoc cref="KeyGroupReport.Unknown"/>
+    public string? Unknown => (fleet.Capabilities.ServesClients, options.NoKeyNames) switch
+    {
+        (false, _) => "A simulated cluster has no keys.",
+        (_, true) => IntakeOptions.KeyNamesOff,
+        _ => refusal,
+    };
+
     private bool HasSlots => fleet.Capabilities.HasPrimaries;
 
-    public KeyGroupReport Report() => report.Get([], () => !fleet.Capabilities.ServesClients
-        ? KeyGroupReport.Empty with { Unknown = "A simulated cluster has no keys." }
-        : KeyGroupTable.Of(Snapshot()) with { Unknown = options.NoKeyNames ? IntakeOptions.KeyNamesOff : refusal });
+    public KeyGroupReport Report() => report.Get([], () => KeyGroupTable.Of(Snapshot()) with { Unknown = Unknown });
+
+    /// <summary>The slots that can explain a node's load. It is far cheaper than the whole report.</summary>
+    public IReadOnlyList<HotSlot> Hottest() => hottest.Get([Snapshot(), fleet.State], () =>
+        KeyGroupTable.Hottest(Snapshot(), fleet.State.Nodes.SelectMany(node => node.Account?.ReadSlots.Keys ?? []).ToHashSet()));
+
+    /// <summary>The largest prefixes and keys, by the name of their primary.</summary>
+    public ILookup<string, MemoryCause> Stored() => stored.Get([Snapshot()], () => Snapshot().GroupBy(cell => cell.Node)
+        .SelectMany(node => StoredKeys.Of([.. node]), (node, part) => (node.Key, part)).ToLookup(found => found.Key, found => found.part));
 
     /// <summary>The cells of each node whose sample is missing, old or of a much smaller size: the busiest, then the largest.</summary>
     public ILookup<string, int> Due(int perNode)
@@ -65,15 +91,35 @@ internal sealed class KeyGroupCache
             .ToLookup(cell => cell.Node, cell => cell.Slot ?? cell.Segment);
     }
 
-    /// <summary>Replaces a cell's sample of stored keys.</summary>
-    public void Record(int number, IReadOnlyCollection<SampledKey> sample)
+    /// <summary>Replaces a segment's sample of stored keys.</summary>
+    public void Record(int segment, IReadOnlyCollection<SampledKey> sample) =>
+        Record(segment, sample, intake.Live?.Levels.TryGet(segment, out var keys, out _) == true ? keys : 0, 0);
+
+    /// <summary>Replaces a slot's sample of stored keys.</summary>
+    /// <param name="keys">All of the slot's.</param>
+    /// <param name="dataset">The bytes of all data on its server.</param>
+    public void Record(int number, IReadOnlyCollection<SampledKey> sample, long keys, long dataset)
     {
         var mix = KeyMix.Of(sample);
         lock (gate)
         {
             var cell = At(number);
-            var keys = HasSlots ? cell.Load.Keys : intake.Live?.Levels.TryGet(number, out var count, out _) == true ? count : 0;
-            (cell.Stored, cell.SampledAt, cell.SampledKeys) = (mix, time.GetUtcNow(), keys);
+            (cell.Stored, cell.SampledAt, cell.SampledKeys, cell.SampledDataset) = (mix, time.GetUtcNow(), keys, dataset);
+            version = new object();
+        }
+    }
+
+    /// <summary>Takes the keys that get most of a slot's requests. Without any, the former ones stay until they expire.</summary>
+    public void RecordHot(int slot, IReadOnlyList<KeyName> keys)
+    {
+        lock (gate)
+        {
+            var cell = At(slot);
+            if (keys.Count > 0)
+            {
+                (cell.Hot, cell.HotAt) = (KeyMix.Of([.. keys.Select(key => new SampledKey(key, 0))]), time.GetUtcNow());
+                version = new object();
+            }
         }
     }
 
@@ -81,16 +127,13 @@ internal sealed class KeyGroupCache
 
     private void Take(LoadReport taken)
     {
-        var (state, weight) = (fleet.State, 1 - Math.Exp(-taken.BucketMs / 1000.0 / options.LiveSeconds));
+        var state = fleet.State;
         lock (gate)
         {
-            foreach (var slot in (taken.Polled?.Slots ?? []).Where(s => s.Keys > 0 || s.Millicores > 0 || cells.ContainsKey(s.Slot)))
+            version = taken is { Polled.Slots: [], Samples: [] } ? version : new object();
+            if (taken.Polled is { Slots: [_, ..] } polled)
             {
-                var isNew = !cells.ContainsKey(slot.Slot);
-                var cell = At(slot.Slot);
-                var ofNew = isNew || taken.Polled!.IsResplit ? 1 : weight;
-                cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, ofNew) };
-                cell.Stored = slot.Keys > 0 ? cell.Stored : [];
+                TakeSlots_NeedsLock(taken, polled);
             }
 
             // A name that was cut or is not UTF-8 hashes to another slot.
@@ -105,24 +148,56 @@ internal sealed class KeyGroupCache
         }
     }
 
-    private List<KeyCell> Snapshot()
+    private void TakeSlots_NeedsLock(LoadReport taken, PolledLoad polled)
+    {
+        var end = taken.BucketUnixMs + taken.BucketMs;
+        var isFirst = !countedUntil.TryGetValue(taken.Node, out var start);
+        var seconds = (isFirst ? taken.BucketMs : Math.Max(1, end - start)) / 1000.0;
+        var (weight, now) = (1 - Math.Exp(-seconds / options.LiveSeconds), DateTimeOffset.FromUnixTimeMilliseconds(end));
+        foreach (var slot in polled.Slots.Where(s => s.Keys > 0 || s.Millicores > 0 || cells.ContainsKey(s.Slot)))
+        {
+            // The first division is its own baseline. A slot that appears later had no load before.
+            var cell = At(slot.Slot);
+            var startsAnew = polled.IsResplit || (isFirst && cell.Usual is null);
+            cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, startsAnew ? 1 : weight) };
+            cell.Usual = startsAnew ? new Baseline(slot.Millicores)
+                : cell.Usual.GetValueOrDefault().After(cell.Load.Millicores, taken.Status.Use.CpuMillicores, seconds, now);
+            cell.Stored = slot.Keys > 0 ? cell.Stored : [];
+        }
+
+        countedUntil[taken.Node] = end;
+        foreach (var gone in countedUntil.Keys.Where(node => fleet.State.Find(node) is null).ToList())
+        {
+            countedUntil.Remove(gone);
+        }
+    }
+
+    private List<KeyCell> Snapshot() => snapshot.Get([version], TakeSnapshot);
+
+    private List<KeyCell> TakeSnapshot()
     {
         var (state, now) = (fleet.State, time.GetUtcNow());
-        if (intake.Live is not { } live || state.Map.SegmentCount != live.Segments)
+        if (!fleet.Capabilities.ServesClients || intake.Live is not { } live || state.Map.SegmentCount != live.Segments)
         {
             return [];
         }
 
         var leaders = state.Map.Shards.ToDictionary(shard => shard.Id, shard => state.Find(state.LeaderOf(shard.Id))?.Member);
+        var newest = new Dictionary<ShardId, Cell>();
         KeyCell Of(int? slot, int segment, double millicores, long keys, long bytes, Cell? cell)
         {
             var node = leaders.GetValueOrDefault(state.Map.Owners[segment]);
+            var last = newest.GetValueOrDefault(state.Map.Owners[segment]);
             return new KeyCell(slot, segment, node?.Name ?? "", node?.Capacity.CpuMillicores ?? 0, millicores, keys, bytes)
             {
                 LoadMeasured = cell?.Load.LoadMeasured == true,
                 MemoryMeasured = cell?.Load.MemoryMeasured == true,
                 Stored = cell?.Stored ?? [],
-                Requested = now - cell?.RequestedAt < RequestsKept ? cell!.Requested : [],
+                Requested = cell?.EvidenceAt(now) ?? [],
+                Usual = cell?.Usual,
+                IsStale = slot is not null && keys != cell!.SampledKeys,
+                IsRecent = last is null || (last.SampledAt - cell!.SampledAt < RecentFor
+                    && Math.Abs(last.SampledDataset - cell.SampledDataset) <= RecentChange * last.SampledDataset),
             };
         }
 
@@ -137,6 +212,13 @@ internal sealed class KeyGroupCache
 
         lock (gate)
         {
+            foreach (var (slot, cell) in HasSlots ? cells : [])
+            {
+                var owner = state.Map.OwnerOf(state.Layout.SegmentOf(slot));
+                ref var last = ref CollectionsMarshal.GetValueRefOrAddDefault(newest, owner, out _);
+                last = last?.SampledAt > cell.SampledAt ? last : cell;
+            }
+
             var all = !HasSlots ? Enumerable.Range(0, live.Segments).Select(OfSegment) : cells.Select(c =>
                 Of(c.Key, state.Layout.SegmentOf(c.Key).Value, c.Value.Load.Millicores, c.Value.Load.Keys, c.Value.Load.Bytes, c.Value));
             return
@@ -162,7 +244,26 @@ internal sealed class KeyGroupCache
 
         public DateTimeOffset RequestedAt { get; private set; }
 
-        public KeyMix[] Requested => requested ??= KeyMix.Of(requests ?? []);
+        public long SampledDataset { get; set; }
+
+        public Baseline? Usual { get; set; }
+
+        public KeyMix[] Hot { get; set; } = [];
+
+        public DateTimeOffset HotAt { get; set; }
+
+        /// <summary>Whose its requests are, by the newer of a search and a sample of requests.</summary>
+        public KeyMix[] EvidenceAt(DateTimeOffset now)
+        {
+            if (HotAt > RequestedAt && now - HotAt < HotKept)
+            {
+                return Hot;
+            }
+
+            // Requests from well before a rise do not say what rose.
+            var isValid = now - RequestedAt < RequestsKept && !(Usual?.Since - RequestedAt > RecentFor);
+            return isValid ? requested ??= KeyMix.Of(requests ?? []) : [];
+        }
 
         public void Request(KeyName name, DateTimeOffset now)
         {

@@ -28,5 +28,5 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
 
     private ServerExplanation? Explain(string name) => fleet.State is var state
         && (state.Nodes.FirstOrDefault(n => n.Member.Name == name) ?? state.Nodes.FirstOrDefault(n => n.Aliases.Contains(name))) is { } node
-            ? HeatCauses.Of(node, groups.Report(), state.HotKeys ?? []) : null;
+            ? HeatCauses.Of(node, state, groups.Hottest(), groups.Unknown) : null;
 }

@@ -69,9 +69,15 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
         {
             progress(0);
 
-            // The old state must not stay in memory beside the history and the new one.
+            // Unless it may be rescaled, the old state must not stay in memory beside the history and the new one.
+            var trained = known is not null && MayRescale(known, from, now) ? known.Fleet : null;
             (known, fleet) = (null, null!);
             fleet = FleetForecaster.Take([.. await QuietAsync(from, now, events, cancellation)], now, streams, cancellation);
+            if (trained is not null)
+            {
+                fleet.Rescale(trained, isCut: oldest < from, cancellation);
+            }
+
             known = new LearntState(fleet, new LearntEvents(fleet.SegmentCount, events), streams.Forced, sources);
             unsaved = SaveEvery;
         }
@@ -94,6 +100,10 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
     // Catching up cannot be interrupted, and takes minutes after days of downtime. Retraining gives a forecast after LearningTime.
     private static bool IsTooFarBehind(int segments, TimeSpan gap) => gap.TotalDays > 1 && segments * gap.TotalDays > MaxCatchUpSegmentDays;
+
+    private bool MayRescale(LearntState known, DateTimeOffset from, DateTimeOffset now) =>
+        known.Model == streams.Forced && known.Fleet.SegmentCount == history.SegmentCount && known.Fleet.From <= from
+        && (now - known.Fleet.End).TotalHours is >= 0 and <= 1;
 
     private async Task<LearntState> FollowAsync(LearntState known, DateTimeOffset from, DateTimeOffset now, IReadOnlyList<FleetEvent> events, Action<double> progress, CancellationToken cancellation)
     {

@@ -44,10 +44,10 @@ internal sealed class TenantLoad : IDisposable
         running.GetAwaiter().GetResult();
     }
 
-    private static string Encode(string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(w => $"${w.Length}\r\n{w}\r\n"))}";
+    public static string Encode(string[] words) => $"*{words.Length}\r\n{string.Concat(words.Select(w => $"${w.Length}\r\n{w}\r\n"))}";
 
     /// <summary>Skips one reply, and returns the port of a redirect.</summary>
-    private static int? Skip(StreamReader reader, char[] scratch)
+    public static int? Skip(StreamReader reader, char[] scratch)
     {
         var line = reader.ReadLine() ?? throw new EndOfStreamException();
         var count = line[0] is '$' or '*' ? int.Parse(line.AsSpan(1), CultureInfo.InvariantCulture) : -1;

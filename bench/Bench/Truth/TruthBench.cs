@@ -18,7 +18,9 @@ internal static class TruthBench
 
     public static Command Create()
     {
-        var only = Given.Only("One mix, or idle: the cost of watching", [.. Mix.All.Select(mix => mix.Name), "idle"]);
+        var only = Given.Only(
+            "One mix or situation, or idle: the cost of watching",
+            [.. Mix.All.Select(mix => mix.Name), .. Situation.All.Select(situation => situation.Name), "idle"]);
         var engine = Given.Text("--engine", "", "Only Valkey or only Redis").AcceptOnlyFromAmong("valkey", "redis");
         var command =
             new Command("truth", "The model of a server, and the promises of plans, against the kernel's CPU time.") { only, engine };
@@ -36,13 +38,19 @@ internal static class TruthBench
             return 1;
         }
 
-        var (results, watching) = (new List<Result>(), new List<double>());
+        var (results, watching, runs) = (new List<Result>(), new List<double>(), new List<SituationRun>());
         foreach (var engine in engines)
         {
             foreach (var mix in Mix.All.Where(mix => mix.Name == (only ?? mix.Name)))
             {
                 Console.WriteLine($"\n{engine.Name}, {mix.Name}");
                 results.Add(await RunAsync(engine, mix));
+            }
+
+            foreach (var situation in Situation.All.Where(situation => situation.Name == (only ?? situation.Name)))
+            {
+                Console.WriteLine($"\n{engine.Name}, {situation.Name}");
+                runs.Add(await SituationRun.RunAsync(engine, situation));
             }
 
             watching.AddRange(only is null or "idle" ? [await WatchCostAsync(engine)] : []);
@@ -53,8 +61,12 @@ internal static class TruthBench
             $"RESULT truth attribution_error={results.Max(r => (double?)r.AttributionError):0} "
             + $"promise_error={results.Max(r => r.PromiseError):0} "
             + $"harmful_plans={harmful} plans={results.Count(r => r.PromiseError is not null)} "
+            + $"wrong_causes={runs.Count(r => r.IsWrong)} unnamed={runs.Count(r => r.NamedAfter is null)} "
+            + $"needless_plans={runs.Count(r => r.HasNeedlessPlan)} "
+            + $"viral_named_s={runs.Where(r => r.Situation.Name == "viral").Max(r => r.NamedAfter):0} "
             + $"watch_percent={watching.Max(w => (double?)w):0.00}");
-        return harmful == 0 && watching.TrueForAll(percent => percent < 1) ? 0 : 1;
+        var isTrue = runs.TrueForAll(run => run is { NamedAfter: not null, HasNeedlessPlan: false });
+        return isTrue && harmful == 0 && watching.TrueForAll(percent => percent < 1) ? 0 : 1;
     }
 
     private static async Task<Result> RunAsync(Engine engine, Mix mix)
@@ -139,7 +151,7 @@ internal static class TruthBench
         return plan;
     }
 
-    /// <summary>Per cent of a core, for idle servers with keys in all slots. That is more than a busy one pays.</summary>
+    /// <summary>Per cent of a core, with keys in all slots, and two hot slots of 4,000 and a million keys.</summary>
     private static async Task<double> WatchCostAsync(Engine engine)
     {
         using var cleanup = new Cleanup();
@@ -147,6 +159,13 @@ internal static class TruthBench
         await using (var client = await new PeakCluster(cluster.Servers, cluster.Ports, []).ConnectAsync())
         {
             await Task.WhenAll(Enumerable.Range(0, 60_000).Select(key => client.GetDatabase().StringSetAsync($"key:{key}", key)));
+        }
+
+        var stage = cleanup.Add(new Stage(cluster));
+        foreach (var (key, neighbours) in Stage.Keys("key:").Zip([4000, 1_000_000]))
+        {
+            stage.Run(Situation.Fill(key, neighbours));
+            stage.Send(50, _ => ["GET", key]);
         }
 
         var without = await cluster.MeasureAsync(MeasureSeconds);

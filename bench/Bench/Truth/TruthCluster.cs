@@ -14,7 +14,10 @@ internal sealed class TruthCluster
         (this.cleanup, Ports) = (cleanup, [.. Peer.FreePorts(2 * Primaries)]);
         var busPorts = Peer.FreePorts(Ports.Length);
         string[] options =
-            ["--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes", "--maxmemory", "1gb", "--repl-diskless-sync-delay", "0"];
+        [
+            "--cluster-enabled", "yes", "--cluster-slot-stats-enabled", "yes", "--maxmemory", "1gb", "--repl-diskless-sync-delay", "0",
+            "--enable-debug-command", "local",
+        ];
         Servers = [.. Ports.Select((port, i) => cleanup.Add(engine.Start(port, [.. options, "--cluster-port", $"{busPorts[i]}"], null)))];
         string Run(int server, params string[] command) => Peer.Run(engine.Cli, ["-p", $"{Ports[server]}", .. command]).Trim();
         void Wait(int server, string command, string reply) =>

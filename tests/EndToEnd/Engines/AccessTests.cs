@@ -15,7 +15,7 @@ public sealed class AccessTests
 
     /// <summary>As docs/operations/redis-and-valkey.md lists them.</summary>
     private const string WatchRights = "+ping +info +cluster|info +cluster|nodes +cluster|slot-stats +cluster|countkeysinslot "
-        + "+cluster|getkeysinslot +memory|usage %R~* +config|get +slowlog|get";
+        + "+cluster|getkeysinslot +memory|usage %R~* +config|get +slowlog|get +object|idletime +object|freq";
 
     private static readonly string[] Secured =
         ["user default off", $"masteruser {EngineServer.Admin}", $"masterauth {EngineServer.AdminPassword}"];

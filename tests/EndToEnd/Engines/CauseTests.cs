@@ -78,13 +78,41 @@ public sealed class CauseTests
         Assert.DoesNotContain("secret", JsonSerializer.Serialize(explained), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("allkeys-lru")]
+    [InlineData("allkeys-lfu")]
+    public async Task A_key_that_turns_hot_is_named_without_MONITOR(string policy)
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, [$"maxmemory-policy {policy}"], c => c.A.RunAsync("SET 06S value"));
+        await scene.Steering.ReportsAsync(scene.Cluster.A, 2);
+
+        await using var reads = new Requests(scene.Cluster.A, 20, "GET 06S");
+
+        await CauseAsync(scene, scene.Cluster.A, cause => cause is { Kind: CauseKind.HotKey, Name: "06S" });
+        Assert.DoesNotContain("monitor", (await scene.Cluster.A.InfoAsync()).Commands);
+    }
+
     [Fact]
-    public async Task A_hot_key_is_not_put_down_to_its_neighbours_and_a_window_names_it()
+    public async Task A_key_that_grows_among_small_ones_is_found_and_counted_once()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, prepare: cluster => cluster.FillAsync([300], keysPerSlot: 100));
+        var (steering, key) = (scene.Steering, EngineCluster.Key(300, 999));
+        await using var writes = new Requests(scene.Cluster.A, 1, $"XADD {key} * field {new string('v', 20_000)}");
+
+        await steering.UntilAsync(
+            "the key is named",
+            _ => steering.Explain(scene.Cluster.A).Memory is { FullAt: not null, Causes: [{ BytesPerSecond: > 0 } first, ..] } memory
+                && first.Name == key && steering.Get<KeyGroupCache>().Report().Largest.Sum(slot => slot.Bytes) < memory.UsedBytes,
+            () => JsonSerializer.Serialize(steering.Explain(scene.Cluster.A).Memory));
+    }
+
+    [Fact]
+    public async Task Without_the_right_a_hot_key_is_not_put_down_to_its_neighbours_and_a_window_names_it()
     {
         // "06S" is in slot 0, beside keys of another prefix.
         var keys = Enumerable.Range(0, 200_000).Select(n => $"cart:{n}").Where(key => Shared.Cluster.KeyName.Of(
             System.Text.Encoding.ASCII.GetBytes(key)).Slot is > 15 and < 80 or 0).ToList();
-        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
+        await using var cluster = await EngineCluster.StartAsync(Engine.Valkey, ["user default on nopass ~* +@all -object"]);
         using var connection = await cluster.A.ConnectAsync();
         foreach (var key in keys.Append("06S"))
         {
@@ -96,7 +124,8 @@ public sealed class CauseTests
 
         await CauseAsync(steering, cluster.A, cause => cause is { Kind: CauseKind.HotKey, Slot: 0, Name: null });
         await steering.UntilAsync(
-            "no prefix has its load", _ => steering.Get<KeyGroupCache>().Report().Groups is [{ Name: "cart:", ShareOfLoad: < 0.1 }]);
+            "no prefix has its load", _ => steering.Get<KeyGroupCache>().Report().Groups is [{ Name: "cart:", ShareOfLoad: double.NaN }]);
+        await steering.UntilAsync("the right is named", _ => steering.Explain(cluster.A).Unknown.Any(t => t.Contains("+object|idletime")));
 
         await steering.Fleet.CaptureAsync(new MonitorLimits(2, 50_000), default);
         await CauseAsync(steering, cluster.A, cause => cause is { Kind: CauseKind.HotKey, Name: "06S" });
@@ -124,8 +153,11 @@ public sealed class CauseTests
         static bool IsLimited(FleetState state) => state.Nodes.Any(node => node.Account?.Limits.Cpu == LimitSource.Measured);
         await using (new Requests(server, 200, $"LPOS {EngineCluster.Key(2)} missing", depth: 4))
         {
-            using var throttle = new Throttle(server, millicores: 60);
-            var state = await steering.UntilAsync("the limit is found", IsLimited);
+            using var throttle = new Throttle(server, millicores: 40);
+
+            // While the machine withholds more than the quota does, there is rightly no limit to find.
+            var state = steering.State;
+            await Eventually.TrueAsync("the limit is found", () => Task.FromResult(IsLimited(state = steering.State)));
 
             Assert.Contains(state.Alerts, alert => alert is { Impact: Impact.Degraded } && alert.Title == $"CPU limit on {server.Name}");
         }

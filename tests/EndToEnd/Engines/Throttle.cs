@@ -25,7 +25,12 @@ internal sealed class Throttle : IDisposable
         while (!ending.Wait(1))
         {
             var periods = 1 + (Elapsed() / PeriodMs);
-            if (server.CpuMs - start > periods * PeriodMs * millicores / 1000.0)
+            var quota = PeriodMs * millicores / 1000.0;
+            var left = (periods * quota) - (server.CpuMs - start);
+
+            // Time that was not used is lost with its period.
+            start -= Math.Max(0, left - quota);
+            if (left < 0)
             {
                 server.Stall();
                 ending.Wait((int)(PeriodMs - (Elapsed() % PeriodMs)));

@@ -17,7 +17,7 @@ public sealed class WatchTests
     [
         "ping", "auth", "quit", "info", "config|get", "memory|usage", "hotkeys|get", "hotkeys|start", "cluster|info", "cluster|nodes",
         "cluster|slot-stats", "cluster|countkeysinslot", "cluster|getkeysinslot", "cluster|getslotmigrations", "cluster|migration",
-        "config|resetstat", "acl|list", "slowlog|get", "commandlog|get",
+        "config|resetstat", "acl|list", "slowlog|get", "commandlog|get", "object|idletime", "object|freq",
     ];
 
     [Theory]

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -15,6 +16,9 @@ internal enum PollDepth
 
     /// <summary>Rights that polls do not use.</summary>
     Rights = 4,
+
+    /// <summary>With <see cref="Load"/>: the slots of a calm server may be skipped.</summary>
+    Sparing = 8,
 }
 
 /// <summary>Polls the server at one address, and reconnects to it. One caller at a time.</summary>
@@ -28,6 +32,8 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private readonly CancellationTokenSource closing = new();
     private Task<ServerConnection>? connecting;
     private NodeSnapshot? last;
+    private CounterSchedule schedule = new();
+    private SlotSet countedSlots = SlotSet.Empty;
     private DateTimeOffset setupAt;
     private DateTimeOffset usersAt;
     private DateTimeOffset uncountedAt;
@@ -46,7 +52,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         {
             Error = connecting!.Exception?.InnerException as ServerException ?? Error;
             Connection?.Dispose();
-            (connecting, last) = (null, null);
+            (connecting, last, schedule) = (null, null, new CounterSchedule());
         }
 
         connecting ??= ServerConnection.OpenAsync(address, access, closing.Token);
@@ -129,21 +135,18 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         }
 
         var owned = view.FirstOrDefault(line => line.Id == (self.PrimaryId ?? self.Id))?.Slots ?? SlotSet.Empty;
-        var countsKeys = time.GetUtcNow() - uncountedAt > RefusalKept;
-
-        // INFO comes last, so that a reset of the counters while they are read shows in it.
-        var counted = depth.HasFlag(PollDepth.Load)
-            ? await SlotStatsReader.ReadAsync(server, setup.Stats, owned, countsKeys, time) : null;
-        var at = time.GetUtcNow();
-        uncountedAt = countsKeys && counted is { Slots: null } ? at : uncountedAt;
-        var info = new ServerInfo((await server.AskAsync("INFO", "all")).ToString());
+        var maySkip = depth.HasFlag(PollDepth.Sparing) && setup.Stats == SlotStats.Enabled && owned == countedSlots && Error is null
+            && last?.Self.PrimaryId == self.PrimaryId && schedule.MaySkip(self.IsPrimary, time.GetUtcNow());
+        var (counted, info, at) = await ReadLoadAsync(server, depth.HasFlag(PollDepth.Load) ? owned : null, setup, maySkip, clusterInfo);
         setup = counted is not null && counted.Stats != setup.Stats ? setup with { Stats = counted.Stats } : setup;
         setup = setup with { IsManaged = server.IsManaged = ManagedService.Runs(setup, info, self, access.User, users is not null) };
-        var snapshot = new NodeSnapshot(address, at, info, clusterInfo["cluster_state"] == "ok", view, setup)
+        var snapshot = new NodeSnapshot(address, at, info, info["cluster_state"] == "ok", view, setup)
         {
             Jobs = jobs,
             Users = users,
             Counters = counted?.OrEven(owned, info.Keys),
+            Footprints = counted is null ? [] : server.TakeFootprints(),
+            IsCalm = depth.HasFlag(PollDepth.Load) && schedule.Add(info, at, counted is not null),
             PollError = (await server.AskAsync("PING").OrErrorAsync()).Error?.PollError ?? PollError.None,
             Errors = last?.Errors.Next(last.Info, info, at) ?? RecentErrors.None,
         };
@@ -153,10 +156,36 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         };
     }
 
-    private static async Task<ServerInfo> ClusterInfoAsync(ServerConnection server) =>
+    /// <param name="owned">Null if the poll is not one of the load.</param>
+    private async Task<(SlotReading? Slots, ServerInfo Info, DateTimeOffset At)> ReadLoadAsync(
+        ServerConnection server, SlotSet? owned, NodeSetup setup, bool maySkip, string clusterInfo)
+    {
+        // CLUSTER INFO has the counters of the cluster bus.
+        async Task<ServerInfo> InfoAsync() => new($"{await server.AskAsync("INFO", "all")}\n{clusterInfo}");
+
+        var at = time.GetUtcNow();
+        if (owned is not { } slots)
+        {
+            return (null, await InfoAsync(), at);
+        }
+
+        if (maySkip && await InfoAsync() is var info && schedule.IsCalm(info, at))
+        {
+            return (null, info, at);
+        }
+
+        // INFO comes last, so that a reset of the counters while they are read shows in it.
+        var countsKeys = at - uncountedAt > RefusalKept;
+        var counted = await SlotStatsReader.ReadAsync(server, setup.Stats, slots, countsKeys, time);
+        (at, countedSlots) = (time.GetUtcNow(), slots);
+        uncountedAt = countsKeys && counted.Slots is null ? at : uncountedAt;
+        return (counted, await InfoAsync(), at);
+    }
+
+    private static async Task<string> ClusterInfoAsync(ServerConnection server) =>
         await server.AskAsync("CLUSTER", "INFO").OrErrorAsync() switch
         {
-            ({ } reply, _) => new ServerInfo(reply.ToString()),
+            ({ } reply, _) => reply.ToString(),
             (_, { } e) when e.Fault == ServerFault.UnknownCommand
                 || e.Message.Contains("cluster support disabled", StringComparison.Ordinal) =>
                 throw new ServerException(

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.Shared.Cluster;
 using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
@@ -25,6 +26,8 @@ internal sealed class ServerConnection : IDisposable
     private readonly ConnectionMultiplexer multiplexer;
     private readonly IServer server;
     private readonly string user;
+    private readonly Lock gate = new();
+    private Dictionary<int, Footprint> footprints = [];
     private volatile bool isBroken;
 
     private ServerConnection(ConnectionMultiplexer multiplexer, string user)
@@ -98,7 +101,13 @@ internal sealed class ServerConnection : IDisposable
 
         try
         {
-            return await server.ExecuteAsync(Aliases.GetValueOrDefault(command, command), arguments, CommandFlags.NoRedirect);
+            var reply = await server.ExecuteAsync(Aliases.GetValueOrDefault(command, command), arguments, CommandFlags.NoRedirect);
+            if (command is "MEMORY" or "OBJECT" && arguments is [_, RedisValue key, ..])
+            {
+                AddFootprint((byte[]?)key ?? [], [command, .. arguments]);
+            }
+
+            return reply;
         }
         catch (RedisServerException e) when (e.Message.StartsWith("NOPERM", StringComparison.Ordinal))
         {
@@ -133,10 +142,33 @@ internal sealed class ServerConnection : IDisposable
         }
     }
 
+    /// <summary>The commands about keys since the last call, by slot. The server counts them as load of those slots.</summary>
+    public Dictionary<int, Footprint> TakeFootprints()
+    {
+        lock (gate)
+        {
+            var taken = footprints;
+            footprints = [];
+            return taken;
+        }
+    }
+
     public void Dispose()
     {
         multiplexer.Close(allowCommandsToComplete: false);
         multiplexer.Dispose();
+    }
+
+    private void AddFootprint(byte[] key, object[] words)
+    {
+        static int Framed(int length) => $"${length}\r\n\r\n".Length + length;
+
+        var (slot, bytes) = (Slot.Of(key), "*3\r\n".Length + words.Sum(word => Framed(word is RedisValue ? key.Length : $"{word}".Length)));
+        lock (gate)
+        {
+            var known = footprints.GetValueOrDefault(slot);
+            footprints[slot] = new Footprint(known.Calls + 1, known.BytesIn + bytes);
+        }
     }
 
     private static ServerException Silent() =>
@@ -146,7 +178,7 @@ internal sealed class ServerConnection : IDisposable
     private static string RightOf(string command, object[] arguments, string error) =>
         error.Contains("to access", StringComparison.Ordinal)
             ? error.Contains("database", StringComparison.Ordinal) ? Diagnosis.AllDatabases : Diagnosis.KeyAccess
-        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG"
+        : command is "CLUSTER" or "CONFIG" or "MEMORY" or "OBJECT" or "FUNCTION" or "SLOWLOG" or "COMMANDLOG"
             ? $"{command}|{arguments[0]}".ToLowerInvariant()
         : command.ToLowerInvariant();
 #pragma warning restore CA1308

@@ -82,6 +82,8 @@ internal static class SetupProbe
             (await server.AskAsync("CLUSTER", "COUNTKEYSINSLOT", 0).OrErrorAsync()).Error,
             (await server.AskAsync("CLUSTER", "GETKEYSINSLOT", 0, 0).OrErrorAsync()).Error,
             (await server.AskAsync("MEMORY", "USAGE", "shardconsole-probe").OrErrorAsync()).Error,
+            (await server.AskAsync("OBJECT", "IDLETIME", "shardconsole-probe").OrErrorAsync()).Error,
+            (await server.AskAsync("OBJECT", "FREQ", "shardconsole-probe").OrErrorAsync()).Error,
             (await server.AskAsync("HOTKEYS", "GET").OrErrorAsync()).Error,
             (await server.AskAsync("SLOWLOG", "GET", 0).OrErrorAsync()).Error,
             (await server.AskAsync("COMMANDLOG", "GET", 0, "large-reply").OrErrorAsync()).Error,

@@ -28,7 +28,8 @@ internal sealed record LoadReadings(IReadOnlyDictionary<string, LoadReport> Repo
 /// <summary>What the polls and probes have found out about one server.</summary>
 /// <param name="Plateau">The millicores at which it is throttled now; null if it is not.</param>
 internal sealed record ServerReading(
-    CpuAccount? Cpu, LoadSplit? Split, int? Plateau, RoundTrip? RoundTrip, IReadOnlyList<CostlyKey> Keys, string? NoSlowLog);
+    CpuAccount? Cpu, LoadSplit? Split, int? Plateau, RoundTrip? RoundTrip, IReadOnlyList<CostlyKey> Keys, string? NoSlowLog,
+    MemoryExplanation? Memory, string? NoHotKeys);
 
 /// <summary>Translates a view and a ledger into the state behind the port.</summary>
 internal static class FleetStates
@@ -108,6 +109,11 @@ internal static class FleetStates
         SlowCommands = CpuAccount.Ranked(reading?.Cpu?.Slow),
         CostlyKeys = reading?.Keys ?? [],
         ReadSlots = reading?.Cpu?.ReadSlots ?? ImmutableDictionary<int, double>.Empty,
+        SlotRanges = reading?.Cpu?.Ranges ?? ImmutableDictionary<int, LoadRange>.Empty,
+        UsualSlots = reading?.Cpu?.UsualSlots,
+        UsualKeyless = reading?.Cpu?.UsualKeyless ?? ImmutableDictionary<string, Baseline>.Empty,
+        Memory = reading?.Memory,
+        NoHotKeys = reading?.NoHotKeys,
         NoSlowLog = reading?.NoSlowLog,
         Spins = server.Latest?.Info.Spins == true,
         RoundTrip = reading?.RoundTrip,

@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Core.Scoring;
 
 namespace ShardConsole.ControlPlane.Load.KeyGroups.Core;
 
-/// <summary>Ranks what a node's CPU is spent on.</summary>
+/// <summary>Lists what a node's CPU is spent on.</summary>
 internal static class HeatCauses
 {
     private const int MostSlots = 8;
@@ -16,11 +16,19 @@ internal static class HeatCauses
     /// <summary>A key or a command with this share of a slot's load stands for the slot.</summary>
     private const double Majority = 0.5;
 
-    public static ServerExplanation Of(FleetNode node, KeyGroupReport keys, IReadOnlyList<ServerHotKey> hotKeys)
+    /// <summary>A share is shown as a range if that is this wide.</summary>
+    private const double LeastRange = 0.1;
+
+    /// <param name="slots">The hottest of all nodes.</param>
+    /// <param name="noKeys">Why key names are missing; null if they are read.</param>
+    public static ServerExplanation Of(FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, string? noKeys)
     {
         var (account, capacity) = (node.Account, node.Member.Capacity);
-        var total = node.Health != NodeHealth.Alive ? null : account is null ? node.Use.CpuMillicores : account.Cpu?.Total;
-        var causes = total > 0 ? CausesOf(node, total.Value, keys, hotKeys).Where(cause => cause.Share >= LeastShare) : [];
+        var total = TotalOf(node);
+        NodeCauses Of(FleetNode any) => new(TotalOf(any)!.Value, CausesOf(any, TotalOf(any)!.Value, slots, state.HotKeys ?? []));
+
+        var peers = state.Nodes.Where(peer => peer.Id != node.Id && TotalOf(peer) > 0 && IsPrimary(peer) == IsPrimary(node));
+        var causes = total > 0 ? CauseRanking.Of(Of(node), [.. peers.Select(Of)]) : [];
         HeatCause[] limit = account?.Limits.Cpu != LimitSource.Measured ? []
             : [new(CauseKind.CpuLimit, null) { Millicores = capacity.CpuMillicores, MoveHelps = true }];
         string?[] unknown =
@@ -29,14 +37,18 @@ internal static class HeatCauses
             account?.Split == LoadSplit.Guess ? $"The load of its slots is unknown. Open {HeatText.MonitorWindow}." : null,
             account?.Split == LoadSplit.Learning ? "Some clients pipeline. The shares are rough until a few more polls show which." : null,
             account?.Spins == true ? "Its main thread spins while it waits for I/O threads, so its CPU is overstated." : null,
-            account?.NoSlowLog is { } why && why != keys.Unknown ? $"The keys of slow commands are unknown. {why}" : null,
-            keys.Unknown,
+            account?.NoSlowLog is { } why && why != noKeys ? $"The keys of slow commands are unknown. {why}" : null,
+            account?.NoHotKeys is { } reason && noKeys is null ? $"A hot key may go unnamed. {reason}" : null,
+            causes is [{ Tied: true }, ..] ? "Some clients pipeline, and the load is too steady to tell which slot costs most." : null,
+            noKeys,
         ];
         return new ServerExplanation(
             node.Member.Name, capacity.CpuMillicores > 0 ? total / capacity.CpuMillicores : null, capacity,
-            [.. limit, .. causes.OrderByDescending(cause => cause.Share)], [.. unknown.OfType<string>()])
+            [.. limit, .. causes], [.. unknown.OfType<string>()])
         {
             Cpu = total is null ? null : account?.Cpu,
+            Memory = account?.Memory,
+            Change = capacity.CpuMillicores > 0 ? HeatText.Change(causes, total / capacity.CpuMillicores ?? 0) : null,
             Limits = account?.Limits,
             Host = account?.Host,
             RoundTrip = account?.RoundTrip,
@@ -45,20 +57,39 @@ internal static class HeatCauses
         };
     }
 
-    private static List<HeatCause> CausesOf(FleetNode node, double total, KeyGroupReport keys, IReadOnlyList<ServerHotKey> hotKeys)
+    private static bool IsPrimary(FleetNode node) => node.Replicas.Any(FleetNode.Leads);
+
+    private static double? TotalOf(FleetNode node) => node switch
     {
-        var (account, isPrimary) = (node.Account, node.Replicas.Any(FleetNode.Leads));
+        { Health: not NodeHealth.Alive } => null,
+        { Account: { } account } => account.Cpu?.Total,
+        _ => node.Use.CpuMillicores,
+    };
+
+    private static List<HeatCause> CausesOf(FleetNode node, double total, IReadOnlyList<HotSlot> hot, IReadOnlyList<ServerHotKey> hotKeys)
+    {
+        var (account, isPrimary) = (node.Account, IsPrimary(node));
         var isKnown = account?.Split != LoadSplit.Guess && (isPrimary || account?.Split != LoadSplit.Sample);
-        var slots = !isKnown ? [] : isPrimary ? keys.HotSlots.Where(slot => slot.Node == node.Member.Name)
+        var slots = !isKnown ? [] : isPrimary ? hot.Where(slot => slot.Node == node.Member.Name)
             : from read in account?.ReadSlots ?? new Dictionary<int, double>()
-              let known = keys.HotSlots.Concat(keys.Largest).FirstOrDefault(slot => slot.Slot == read.Key)
+              let known = hot.FirstOrDefault(slot => slot.Slot == read.Key)
               select new HotSlot(read.Key, known?.Segment ?? -1, known?.Name, node.Member.Name, read.Value, 0, 0, 0, 0, false);
 
         // A primary's slots include the cost of replicating their writes.
         var ofSlots = account?.Cpu is { } cpu ? cpu.Slots + (isPrimary ? cpu.Replication : 0) : total;
         var costly = account?.CostlyKeys ?? [];
+
+        // What has no baseline of its own is taken to have changed as all slots have.
+        var usual = account?.UsualSlots;
+        HeatCause InStep(HeatCause cause) => cause with
+        {
+            UsualShare = cause.Share * usual?.Usual / Math.Max(1e-9, account?.Cpu?.Slots + account?.Cpu?.Replication ?? 0),
+            Since = usual?.Since,
+        };
+        HeatCause Dated(HeatCause cause, Baseline? own) => own is null ? InStep(cause) : With(cause, own, total);
+
         var causes = slots.Where(slot => slot.Millicores >= LeastShare * total).OrderByDescending(slot => slot.Millicores).Take(MostSlots)
-            .Select(slot => OfSlot(slot, Math.Min(1, slot.Millicores / total), node, costly, hotKeys)).ToList();
+            .Select(slot => Dated(OfSlot(slot, Math.Min(1, slot.Millicores / total), node, costly, hotKeys), slot.Usual)).ToList();
         var rest = Math.Max(0, (ofSlots / total) - causes.Sum(cause => cause.Share!.Value));
 
         // Where the slots' load is unknown, the logs still name some of it.
@@ -68,13 +99,22 @@ internal static class HeatCauses
             .Select(command => new HeatCause(CauseKind.SlowCommand, Math.Min(1, command.Millicores / total)) { Command = command.Name });
         List<HeatCause> commands = [.. logged, .. slow];
         rest -= isKnown ? 0 : commands.Sum(cause => cause.Share!.Value);
-        return
+        var spread = InStep(new HeatCause(isKnown ? CauseKind.Spread : CauseKind.Unknown, rest) { MoveHelps = isKnown });
+        if (isKnown && isPrimary && usual is { } all)
+        {
+            spread = spread with { UsualShare = Math.Max(0, (all.Usual / total) - causes.Sum(cause => cause.UsualShare ?? 0)) };
+        }
+
+        List<HeatCause> found =
         [
-            .. causes, .. commands, new(isKnown ? CauseKind.Spread : CauseKind.Unknown, rest) { MoveHelps = isKnown },
-            .. account?.Cpu is { } parts ? WithoutKey(account, parts) : [],
-            new(CauseKind.Replication, isPrimary ? 0 : account?.Cpu?.Replication / total) { MoveHelps = true },
+            .. causes, .. commands.Select(InStep), spread, .. account?.Cpu is { } parts ? WithoutKey(account, parts) : [],
+            InStep(new(CauseKind.Replication, isPrimary ? 0 : account?.Cpu?.Replication / total) { MoveHelps = true }),
         ];
+        return found.FindAll(cause => cause.Share >= LeastShare);
     }
+
+    private static HeatCause With(HeatCause cause, Baseline? usual, double total) =>
+        cause with { UsualShare = usual?.Usual / total, Since = usual?.Since };
 
     private static HeatCause OfSlot(
         HotSlot slot, double share, FleetNode node, IReadOnlyList<CostlyKey> costly, IReadOnlyList<ServerHotKey> hotKeys)
@@ -82,14 +122,19 @@ internal static class HeatCauses
         var key = slot.Key ?? hotKeys.FirstOrDefault(hot => hot.Slot == slot.Slot && hot.ShareOfSegment > Majority)?.Key;
         var culprit = costly.FirstOrDefault(known => known.Name.Slot == slot.Slot
             && (known.Millicores >= Majority * slot.Millicores
-                || (known.IsBig && (key == known.Name.Key || (key is null && slot.HidesHotKey)))));
+                || (known is { IsBig: true, Command: not null } && (key == known.Name.Key || (key is null && slot.HidesHotKey)))));
         var cause = culprit is not null ? OfKey(culprit, share)
             : new HeatCause(key is not null || slot.HidesHotKey ? CauseKind.HotKey : CauseKind.Tenant, share)
             {
-                Name = key ?? slot.Name,
+                Name = slot.HidesHotKey ? key : key ?? slot.Name,
                 Slot = slot.Slot,
                 MoveHelps = slot.Millicores <= PlanLimits.ThresholdShare * (node.ConfiguredCapacity ?? node.Member.Capacity).CpuMillicores,
             };
+        if (node.Account?.SlotRanges.GetValueOrDefault(slot.Slot ?? -1) is { } range && share * (range.High - range.Low) >= LeastRange)
+        {
+            return cause with { ShareLow = share * range.Low, ShareHigh = Math.Min(1, share * range.High) };
+        }
+
         return cause with { Measured = slot.LoadMeasured && cause.Kind == CauseKind.Tenant };
     }
 
@@ -105,7 +150,11 @@ internal static class HeatCauses
     private static IEnumerable<HeatCause> WithoutKey(ServerAccount account, CpuParts cpu)
     {
         var named = account.KeylessCommands.Where(command => command.Millicores >= LeastShare * cpu.Total).ToList();
-        return named.Select(command => new HeatCause(CauseKind.Keyless, command.Millicores / cpu.Total) { Command = command.Name })
+        HeatCause Of(CommandLoad command) => command.Name == CommandLoad.Unexplained
+            ? new(CauseKind.Unexplained, command.Millicores / cpu.Total)
+            : new(CauseKind.Keyless, command.Millicores / cpu.Total) { Command = command.Name };
+
+        return named.Select(command => With(Of(command), account.UsualKeyless.GetValueOrDefault(command.Name), cpu.Total))
             .Append(new HeatCause(CauseKind.Keyless, (cpu.Keyless - named.Sum(command => command.Millicores)) / cpu.Total));
     }
 }

@@ -11,71 +11,100 @@ internal static class KeyGroupTable
 
     private const double Majority = 0.5;
 
+    /// <summary>With requests known for less of the load than this, a prefix's load is a lower bound.</summary>
+    private const double KnownShare = 0.9;
+
     /// <summary>Keys without a tag spread evenly. A slot of them with this share of its node's load has one that is hot.</summary>
-    private const double HotKeyShare = 0.1;
+    private const double HotKeyShare = 0.03;
 
     /// <summary>A node has to have this many slots with keys for that to stand out.</summary>
     private const int LeastSlots = 50;
 
+    /// <summary>It also has to have this multiple of their mean load.</summary>
+    private const double HotKeyFactor = 5;
+
     public static KeyGroupReport Of(IReadOnlyList<KeyCell> cells)
     {
-        var nodeLoads = cells.GroupBy(cell => cell.Node).ToDictionary(node => node.Key, node => node.Sum(cell => cell.Millicores));
-        var counts = cells.CountBy(cell => cell.Node).ToDictionary();
-        bool HidesHotKey(KeyCell cell) => cell is { Slot: not null, Keys: > 1, Requested: [], Stored: [_, ..] }
-            && cell.Stored.All(mix => mix.Name.Tag is null) && counts[cell.Node] >= LeastSlots
-            && cell.Millicores > HotKeyShare * nodeLoads[cell.Node];
-
-        var parts = cells.SelectMany(cell => PartsOf(cell, HidesHotKey(cell))).ToList();
+        var nodes = NodesOf(cells);
         var (load, bytes) = (Math.Max(1e-9, cells.Sum(cell => cell.Millicores)), Math.Max(1.0, cells.Sum(cell => cell.Bytes)));
         double Weight(double millicores, double size) => (millicores / load) + (size / bytes);
 
-        var slots = parts.GroupBy(part => (part.Cell.Segment, part.Slot))
-            .Select(slot => SlotOf([.. slot], nodeLoads, part => Weight(part.Millicores, part.Bytes))).ToList();
-        var dominant = slots.GroupBy(slot => slot.Segment)
-            .Select(all => (Top: all.MaxBy(s => Weight(s.Millicores, s.Bytes))!, Total: all.Sum(s => Weight(s.Millicores, s.Bytes))))
-            .Where(s => s.Top.Slot is not null && s.Total > 0 && Weight(s.Top.Millicores, s.Top.Bytes) >= Majority * s.Total);
+        // Dividing all 16,384 slots would take a tenth of a second, and few of them are listed.
+        var segments = cells.AggregateBy(c => c.Segment, 0.0, (sum, cell) => sum + Weight(cell.Millicores, cell.Bytes)).ToDictionary();
+        bool Dominates(int segment, double weight) => weight > 0 && weight >= Majority * segments[segment];
+        IEnumerable<HotSlot> Top(Func<KeyCell, double> size, bool byLoad) =>
+            cells.Where(cell => size(cell) > 0).OrderByDescending(size).Take(MostRows).SelectMany(cell => SlotsOf(cell, nodes, byLoad));
+
+        var dominant = cells.Where(cell => Dominates(cell.Segment, Weight(cell.Millicores, cell.Bytes)))
+            .SelectMany(cell => SlotsOf(cell, nodes, byLoad: Weight(cell.Millicores, 0) >= Weight(0, cell.Bytes)))
+            .Where(slot => slot.Slot is not null && Dominates(slot.Segment, Weight(slot.Millicores, slot.Bytes)));
+        var tagged = cells.Where(cell => cell.Stored.Concat(cell.Requested).Any(mix => mix.Name.Tag is not null)).SelectMany(PartsOf);
         return new KeyGroupReport(
-            [.. Largest(Tags(parts, load)).Concat(Largest(Prefixes(parts, load))).OrderByDescending(g => (g.Millicores, g.Bytes))],
-            [.. slots.Where(slot => slot.Millicores > 0).OrderByDescending(slot => slot.Millicores).Take(MostRows)],
-            [.. slots.Where(slot => slot.Bytes > 0).OrderByDescending(slot => slot.Bytes).Take(MostRows)],
-            dominant.ToDictionary(segment => segment.Top.Segment, segment => segment.Top));
+            [.. Largest(Tags(tagged, load)).Concat(Largest(Prefixes(cells, load))).OrderByDescending(g => (g.Millicores, g.Bytes))],
+            [.. Top(c => c.Millicores, byLoad: true).Where(s => s.Millicores > 0).OrderByDescending(s => s.Millicores).Take(MostRows)],
+            [.. Top(c => c.Bytes, byLoad: false).Where(s => s.Bytes > 0).OrderByDescending(s => s.Bytes).Take(MostRows)],
+            dominant.DistinctBy(slot => slot.Segment).ToDictionary(slot => slot.Segment));
     }
 
-    // Requests tell whose the load is. Without a sample of them, every key counts as equally busy.
-    private static IEnumerable<Part> PartsOf(KeyCell cell, bool hidesHotKey)
+    /// <summary>The slots with a hundredth of their node's load, and some others.</summary>
+    public static List<HotSlot> Hottest(IReadOnlyList<KeyCell> cells, IReadOnlySet<int> others)
     {
-        var busy = cell.Requested.Count > 0 || hidesHotKey ? cell.Requested : cell.Stored;
+        var nodes = NodesOf(cells);
         return
         [
-            .. busy.Count == 0 ? [new Part(cell, null, cell.Millicores, 0, 0) { IsHotKey = hidesHotKey }]
-                : busy.Select(mix => new Part(cell, mix.Name, cell.Millicores * mix.OfKeys, 0, 0)),
+            .. cells.Where(cell => 100 * cell.Millicores > nodes[cell.Node].Load || others.Contains(cell.Slot ?? -1))
+                .SelectMany(cell => SlotsOf(cell, nodes, byLoad: true)),
+        ];
+    }
+
+    private static Dictionary<string, (double Load, int Cells)> NodesOf(IReadOnlyList<KeyCell> cells) =>
+        cells.AggregateBy(c => c.Node, (Load: 0.0, Cells: 0), (sum, cell) => (sum.Load + cell.Millicores, sum.Cells + 1)).ToDictionary();
+
+    // Only requests tell whose the load is. A tag is the exception: it is what brings its keys' requests to this slot.
+    private static IEnumerable<Part> PartsOf(KeyCell cell)
+    {
+        var tagged = cell.Stored.Where(mix => mix.Name.Tag is not null);
+        var busy = cell.Requested.Count > 0 ? cell.Requested
+            : [.. tagged.Select(m => m with { Name = m.Name with { Prefix = null, Key = null } })];
+        var unnamed = Math.Round(1 - busy.Sum(mix => mix.OfKeys), 6);
+        return
+        [
+            .. busy.Select(mix => new Part(cell, mix.Name, cell.Millicores * mix.OfKeys, 0, 0)),
+            new Part(cell, null, cell.Millicores * unnamed, 0, 0),
             .. cell.Stored.Count == 0 ? [new Part(cell, null, 0, cell.Keys, cell.Bytes)]
                 : cell.Stored.Select(mix => new Part(cell, mix.Name, 0, cell.Keys * mix.OfKeys, cell.Bytes * mix.OfBytes)),
         ];
     }
 
-    private static HotSlot SlotOf(List<Part> parts, Dictionary<string, double> nodeLoads, Func<Part, double> weight)
-    {
-        string? Most(Func<KeyName, string?> name) => parts.Where(part => part.Name is { } known && name(known) is not null)
-            .GroupBy(part => name(part.Name!.Value)).FirstOrDefault(same => same.Sum(weight) > Majority * parts.Sum(weight))?.Key;
+    /// <param name="byLoad">They are named after their requests, and not after their memory.</param>
+    private static IEnumerable<HotSlot> SlotsOf(KeyCell cell, Dictionary<string, (double Load, int Cells)> nodes, bool byLoad) =>
+        PartsOf(cell).GroupBy(part => part.Slot).Select(slot => SlotOf([.. slot], nodes[cell.Node], byLoad));
 
-        var (cell, millicores) = (parts[0].Cell, parts.Sum(part => part.Millicores));
-        var hidesHotKey = parts.Exists(part => part.IsHotKey);
+    private static HotSlot SlotOf(List<Part> parts, (double Load, int Cells) node, bool byLoad)
+    {
+        var (cell, millicores, bytes) = (parts[0].Cell, parts.Sum(part => part.Millicores), parts.Sum(part => part.Bytes));
+        string? Most(Func<KeyName, string?> name, bool ofLoad) => parts.Where(part => part.Name is { } known && name(known) is not null)
+            .GroupBy(part => name(part.Name!.Value))
+            .FirstOrDefault(same => (ofLoad ? same.Sum(p => p.Millicores) / millicores : same.Sum(p => p.Bytes) / bytes) > Majority)?.Key;
+
+        var name = Most(n => n.Tag, byLoad && millicores > 0) ?? Most(n => n.Key, byLoad)
+            ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*", byLoad);
+        var standsOut = node.Cells >= LeastSlots && millicores > node.Load * Math.Max(HotKeyShare, HotKeyFactor / node.Cells);
+        var key = Most(n => n.Key, ofLoad: true);
         return new HotSlot(
-            parts[0].Slot, cell.Segment,
-            hidesHotKey ? null : Most(n => n.Tag) ?? Most(n => n.Key) ?? Most(n => n.Prefix is null ? null : $"{n.Prefix}*"),
-            cell.Node, millicores, Utilisation(millicores, cell), millicores / Math.Max(1e-9, nodeLoads[cell.Node]),
-            Whole(parts.Sum(part => part.Keys)), Whole(parts.Sum(part => part.Bytes)), cell.LoadMeasured)
+            parts[0].Slot, cell.Segment, name, cell.Node, millicores, Utilisation(millicores, cell), millicores / Math.Max(1e-9, node.Load),
+            Whole(parts.Sum(part => part.Keys)), Whole(bytes), cell.LoadMeasured)
         {
             MemoryMeasured = cell is { Slot: not null, MemoryMeasured: true },
-            HidesHotKey = hidesHotKey,
-            Key = cell.Requested.Count == 0 && cell.Keys > 1 ? null : parts.Where(part => part.Name?.Key is not null)
-                .GroupBy(part => part.Name!.Value.Key).FirstOrDefault(same => same.Sum(p => p.Millicores) > Majority * millicores)?.Key,
+            HidesHotKey = standsOut && key is null && cell is { Slot: not null } and ({ Stored: [_, ..] } or { Keys: 0 })
+                && Most(n => n.Tag, ofLoad: true) is null,
+            Key = key,
+            Usual = cell.Usual,
         };
     }
 
     // Tags that are equal only after they were cut have different slots.
-    private static IEnumerable<KeyGroup> Tags(List<Part> parts, double load) =>
+    private static IEnumerable<KeyGroup> Tags(IEnumerable<Part> parts, double load) =>
         parts.Where(part => part.Name?.Tag is not null).GroupBy(part => (part.Name!.Value.Tag, part.Slot)).Select(tag =>
         {
             var (cell, group) = (tag.First().Cell, Sum(KeyGroup.Tag, tag.Key.Tag!, tag, load));
@@ -91,22 +120,18 @@ internal static class KeyGroupTable
             };
         });
 
-    // Keys without a tag spread evenly over the slots, so the cells that await their sample have the mix of those that had one.
-    private static IEnumerable<KeyGroup> Prefixes(List<Part> parts, double load)
+    private static IEnumerable<KeyGroup> Prefixes(IReadOnlyList<KeyCell> cells, double load)
     {
-        var (untagged, unknown) = (parts.FindAll(part => part.Name is { Tag: null }), parts.FindAll(p => p.Name is null && !p.IsHotKey));
-        var (keys, bytes) = (untagged.Sum(part => part.Keys), untagged.Sum(part => part.Bytes));
-        var rest = keys <= 0 || bytes <= 0 || keys < Majority * parts.Where(part => part.Name is not null).Sum(part => part.Keys)
-            ? default : (Load: unknown.Sum(p => p.Millicores) / keys, Keys: unknown.Sum(p => p.Keys) / keys,
-                Bytes: unknown.Sum(p => p.Bytes) / bytes);
-        return parts.Where(part => part.Name?.Prefix is not null)
-            .Select(p => p.Name!.Value.Tag is not null ? p : p with
-            {
-                Millicores = p.Millicores + (rest.Load * p.Keys),
-                Keys = p.Keys * (1 + rest.Keys),
-                Bytes = p.Bytes * (1 + rest.Bytes),
-            })
-            .GroupBy(part => part.Name!.Value.Prefix!, (prefix, same) => Sum(KeyGroup.Prefix, prefix, same, load));
+        var stored = cells.GroupBy(cell => cell.Node).SelectMany(StoredKeys.ByPrefix).ToLookup(sum => sum.Key, sum => sum.Value);
+        var requested = cells.SelectMany(cell => cell.Requested, (cell, mix) => (mix.Name.Prefix, Load: cell.Millicores * mix.OfKeys))
+            .ToLookup(part => part.Prefix, part => part.Load);
+        var isPartial = requested.Sum(prefix => prefix.Sum()) < KnownShare * load;
+        return stored.Select(prefix => prefix.Key).Union(requested.Select(prefix => prefix.Key).OfType<string>()).Select(prefix =>
+        {
+            var millicores = requested.Contains(prefix) ? requested[prefix].Sum() : double.NaN;
+            var (keys, bytes) = (Whole(stored[prefix].Sum(sum => sum.Keys)), Whole(stored[prefix].Sum(sum => sum.Bytes)));
+            return new KeyGroup(KeyGroup.Prefix, prefix, millicores, millicores / load, keys, bytes) { LoadPartial = isPartial };
+        });
     }
 
     private static KeyGroup Sum(string kind, string name, IEnumerable<Part> parts, double load)
@@ -129,9 +154,6 @@ internal static class KeyGroupTable
     /// <param name="Name">Null for the part of a cell that has no sample.</param>
     private readonly record struct Part(KeyCell Cell, KeyName? Name, double Millicores, double Keys, double Bytes)
     {
-        /// <summary>It is the load of a key whose name is unknown, and belongs to none of the sampled ones.</summary>
-        public bool IsHotKey { get; init; }
-
         public int? Slot => Cell.Slot ?? Name?.Slot;
     }
 }

@@ -54,9 +54,6 @@ internal static class PromiseCheck
 {
     private const int MostNodes = 50;
 
-    /// <summary>Less traffic than this, in bytes a second, says nothing about a segment's cost.</summary>
-    private const float LeastTraffic = 10;
-
     /// <summary>A cause has changed when it has stayed away for this many settling times, ten minutes by default.</summary>
     private const int SettlingsToClear = 10;
 
@@ -65,8 +62,7 @@ internal static class PromiseCheck
 
     public static PromiseState Begin(PromiseSample sample)
     {
-        float Cost(int segment, float bytes) =>
-            bytes >= LeastTraffic && sample.Cpu.Of(LoadRole.Lead, segment) is { } cpu ? cpu / bytes : float.NaN;
+        float Cost(int segment, float bytes) => CostModel.PerByte(sample.Cpu.Of(LoadRole.Lead, segment) ?? float.NaN, bytes);
 
         float[] costs = [.. sample.Traffic.SelectMany((bytes, segment) => new[] { Cost(segment, bytes.In), Cost(segment, bytes.Out) })];
         return new PromiseState(new PlanPromise(PromiseVerdict.Pending), MemoryMarshal.AsBytes(costs.AsSpan()).ToArray());

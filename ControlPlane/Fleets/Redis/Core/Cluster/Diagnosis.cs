@@ -141,7 +141,7 @@ internal static class Diagnosis
     private static FindingLevel LevelOf(string right, NodeSetup setup) => right switch
     {
         "cluster|countkeysinslot" when setup.Stats is SlotStats.Denied or SlotStats.Unsupported => FindingLevel.Watching,
-        "hotkeys" or "config|get" or "slowlog|get" or "commandlog|get" => FindingLevel.Note,
+        "hotkeys" or "config|get" or "slowlog|get" or "commandlog|get" or "object|idletime" or "object|freq" => FindingLevel.Note,
         _ => FindingLevel.Moves,
     };
 }

@@ -27,8 +27,14 @@ internal sealed record NodeSnapshot(
     /// <summary>Its atomic migrations, ended ones too. Current only in polls that read them.</summary>
     public ImmutableArray<EngineJob> Jobs { get; init; } = [];
 
-    /// <summary>Its shard's slots, ascending; null in polls without load.</summary>
+    /// <summary>Its shard's slots, ascending; null in polls without load, and in some while it is calm.</summary>
     public ImmutableArray<SlotCounters>? Counters { get; init; }
+
+    /// <summary>INFO shows the same load as when the counters were last read.</summary>
+    public bool IsCalm { get; init; }
+
+    /// <summary>What ShardConsole's own commands have added to the counters since they were last read, by slot.</summary>
+    public IReadOnlyDictionary<int, Footprint> Footprints { get; init; } = ImmutableDictionary<int, Footprint>.Empty;
 
     /// <summary>Its command-line client, with the flags that it needs to connect. No password is printed.</summary>
     public string Program => $"{Info.Cli}{(Setup.UsesTls ? " --tls" : "")}{(Setup.RequiresAuth ? " --askpass" : "")}";
@@ -92,6 +98,9 @@ internal enum SlotStats
     Unsupported,
 }
 
+/// <summary>Commands about a slot's keys, with the bytes of their requests.</summary>
+internal readonly record struct Footprint(int Calls, long BytesIn);
+
 /// <summary>A slot's key count and cumulative counters. Without slot statistics the counters are 0.</summary>
 /// <param name="MemoryBytes">Null unless the server tracks it.</param>
 internal readonly record struct SlotCounters(int Slot, long Keys, long CpuMicros, long BytesIn, long BytesOut, long? MemoryBytes = null)
@@ -101,4 +110,7 @@ internal readonly record struct SlotCounters(int Slot, long Keys, long CpuMicros
 
     /// <summary>In the difference of two readings: the interval of INFO over that of these counters.</summary>
     public double Stretch { get; init; } = 1;
+
+    /// <summary>In the difference of two readings: time that was taken out of its commands, because the process was held.</summary>
+    public long StallMicros { get; init; }
 }

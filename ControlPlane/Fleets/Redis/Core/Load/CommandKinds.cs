@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
@@ -15,10 +16,16 @@ internal static class CommandKinds
 
     /// <summary>Its cost stays on the server when slots leave. A search index spans all of them.</summary>
     public static bool IsKeyless(string command) =>
-        Keyless.Contains(command.Split('|')[0]) || command.StartsWith("ft.", StringComparison.OrdinalIgnoreCase);
+        Keyless.Contains(command.Split('|')[0]) || IsBatched(command) || command.StartsWith("ft.", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>ShardConsole's own polls send it in large batches.</summary>
-    public static bool IsBatched(string command) => command is "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage";
+    public static bool IsBatched(string command) =>
+        command is "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage" or "object|idletime" or "object|freq";
+
+    /// <summary>The number of commands with keys between two replies to INFO.</summary>
+    public static long KeyedCalls(ServerInfo before, ServerInfo after) => Math.Max(
+        0, after.Number("total_commands_processed") - before.Number("total_commands_processed")
+            - after.CallsSince(before).Where(command => IsKeyless(command.Name)).Sum(command => command.Calls));
 
     /// <summary>It moves slots key by key.</summary>
     public static bool IsMigration(string command) => command is "migrate" or "restore-asking" or "cluster|setslot";

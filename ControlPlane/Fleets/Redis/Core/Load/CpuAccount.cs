@@ -12,8 +12,18 @@ internal sealed record CpuAccount(
     /// <summary>An entry below this share of the server's CPU is dropped.</summary>
     private const double LeastShare = 0.01;
 
-    /// <summary>The keyless commands that will go on. While slots move key by key, all of them may be that tool's.</summary>
-    public double LastingKeyless => Keyless.Keys.Any(CommandKinds.IsMigration) ? 0 : Keyless.Values.Sum();
+    /// <summary>The load without a key that will go on. While slots move key by key, all of it may be that tool's.</summary>
+    public double LastingKeyless => Keyless.Keys.Any(CommandKinds.IsMigration) ? 0
+        : Keyless.Where(entry => entry.Key is not (CommandLoad.Fork or CommandLoad.Sync)).Sum(entry => entry.Value);
+
+    /// <inheritdoc cref="ServerAccount.SlotRanges"/>
+    public IReadOnlyDictionary<int, LoadRange> Ranges { get; init; } = new Dictionary<int, LoadRange>();
+
+    /// <inheritdoc cref="ServerAccount.UsualSlots"/>
+    public Baseline UsualSlots { get; init; }
+
+    /// <inheritdoc cref="ServerAccount.UsualKeyless"/>
+    public IReadOnlyDictionary<string, Baseline> UsualKeyless { get; init; } = new Dictionary<string, Baseline>();
 
     /// <param name="before">Null at the first interval.</param>
     /// <param name="readSlots">The microseconds of a replica's slots.</param>
@@ -26,7 +36,10 @@ internal sealed record CpuAccount(
         var (slots, parts) = (split.Slots.Sum(), before?.Parts);
         parts = new CpuParts(
             Mean(parts?.Slots, slots - split.Replication), Mean(parts?.Keyless, Math.Max(0, split.Total - slots)),
-            Mean(parts?.Replication, split.Replication));
+            Mean(parts?.Replication, split.Replication))
+        {
+            Unexplained = Mean(parts?.Unexplained, split.Keyless[CommandLoad.Unexplained]),
+        };
         Dictionary<T, double> Means<T>(IReadOnlyDictionary<T, double>? old, IReadOnlyDictionary<T, double> micros)
             where T : notnull => micros.Keys.Union(old?.Keys ?? [])
             .Select(key => (key, Millicores: Mean(old?.GetValueOrDefault(key), micros.GetValueOrDefault(key))))
@@ -35,7 +48,23 @@ internal sealed record CpuAccount(
 
         return new CpuAccount(
             parts, Means(before?.Keyless, split.Keyless), Means(before?.Slow, split.Slow),
-            Means(before?.ReadSlots, readSlots.ToDictionary()));
+            Means(before?.ReadSlots, readSlots.ToDictionary()))
+        {
+            Ranges = split.Ranges,
+        };
+    }
+
+    /// <summary>The same with the baselines of an earlier account, brought up to date. The first account is its own baseline.</summary>
+    public CpuAccount WithBaselines(CpuAccount? before, double seconds, DateTimeOffset now)
+    {
+        Baseline Next(Baseline? old, double load) => old?.After(load, Parts.Total, seconds, now) ?? new Baseline(load);
+
+        return this with
+        {
+            UsualSlots = Next(before?.UsualSlots, Parts.Slots + Parts.Replication),
+            UsualKeyless = Keyless.Keys.Union(before?.UsualKeyless.Keys ?? []).Take(2 * MostEntries)
+                .ToDictionary(name => name, name => Next(before?.UsualKeyless.GetValueOrDefault(name), Keyless.GetValueOrDefault(name))),
+        };
     }
 
     public static IReadOnlyList<CommandLoad> Ranked(IReadOnlyDictionary<string, double>? commands) =>

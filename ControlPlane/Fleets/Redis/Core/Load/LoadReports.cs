@@ -19,52 +19,25 @@ internal sealed record RequestSample(DateTimeOffset At, IReadOnlyDictionary<int,
 /// <summary>What the counters of a server cannot tell about its slots.</summary>
 /// <param name="BytesOf">The memory that a slot takes.</param>
 /// <param name="Sample">Null before the first window.</param>
-internal sealed record SlotHints(Func<SlotCounters, long> BytesOf, RequestSample? Sample, IReadOnlyList<CostlyKey> Keys);
+internal sealed record SlotHints(Func<SlotCounters, long> BytesOf, RequestSample? Sample);
 
 /// <summary>Turns two polls of a server into a load report.</summary>
 internal static class LoadReports
 {
-    /// <summary>Slots that left with more than this share of a server's traffic make its whole interval a gap.</summary>
-    private const double NegligibleShare = 0.02;
-
     /// <summary>A slot's load counts as measured if this share of it is time inside its commands, or if it has this share of all.</summary>
     private const double MeasuredShare = 0.8;
 
-    /// <summary>The growth of each slot's counters. Null if the interval is a gap.</summary>
-    public static SlotCounters[]? Deltas(NodeSnapshot before, NodeSnapshot after)
-    {
-        if (before.Counters is not { } old || after.Counters is not { } counters
-            || Milliseconds(before, after) is < 1 or > LoadReport.LongestBucketMs || !IsContinuous(before, after))
-        {
-            return null;
-        }
-
-        var left = old.ToDictionary(c => c.Slot);
-        var deltas = counters.Select(c => left.Remove(c.Slot, out var was)
-            ? c with
-            {
-                CpuMicros = c.CpuMicros - was.CpuMicros,
-                BytesIn = c.BytesIn - was.BytesIn,
-                BytesOut = c.BytesOut - was.BytesOut,
-                Stretch = c.ReadAt > was.ReadAt && was.ReadAt != default ? (after.At - before.At) / (c.ReadAt - was.ReadAt) : 1,
-            }
-            : c).ToArray();
-
-        // If busy slots left, their part of the server's CPU would be charged to the others.
-        static double Traffic(SlotCounters c) => c.BytesIn + c.BytesOut;
-        return deltas.Any(d => d.CpuMicros < 0 || d.BytesIn < 0 || d.BytesOut < 0)
-            || left.Values.Sum(Traffic) > NegligibleShare * old.Sum(Traffic) ? null : deltas;
-    }
-
+    /// <param name="hadSlots">The counters from which the deltas were taken.</param>
     public static LoadReport Of(
-        NodeSnapshot before, Server server, RedisShard shard, ClusterView view, SlotHints hints, SlotCounters[] deltas, CpuSplit cpu)
+        NodeSnapshot before, Server server, RedisShard shard, ClusterView view, SlotHints hints, SlotCounters[] deltas, CpuSplit cpu,
+        IEnumerable<SlotCounters> hadSlots)
     {
         var (after, isPrimary) = (server.Now!, shard.Primary.Id == server.Id);
         long Growth(string counter) => after.Info.Number(counter) - before.Info.Number(counter);
 
         var (milliseconds, bytesIn, bytesOut) =
-            (Milliseconds(before, after), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
-        var (all, costly) = (cpu.Slots.Sum(), hints.Keys.ToLookup(key => key.Name.Slot));
+            (SlotDeltas.Milliseconds(before, after), Growth("total_net_input_bytes"), Growth("total_net_output_bytes"));
+        var all = cpu.Slots.Sum();
         var uses = after.Setup.Stats == SlotStats.Enabled
             ? deltas.Zip(cpu.Slots, (d, micros) => new SlotUse(d, micros, d.BytesIn, d.BytesOut)
             {
@@ -72,39 +45,64 @@ internal static class LoadReports
             })
             : deltas.Zip(Shares(deltas, hints.Sample), (d, share) => new SlotUse(d, share * all, share * bytesIn, share * bytesOut));
 
-        // A sample of a slot's keys can miss a large one that the logs have named.
-        long BytesOf(SlotCounters slot) => Math.Max(hints.BytesOf(slot), slot.Keys > 0 ? costly[slot.Slot].Sum(key => key.Bytes ?? 0) : 0);
-
         // A segment counts only if this server had all of its slots for the whole interval.
-        var steady = before.Counters!.Value.Select(c => c.Slot).Intersect(deltas.Select(c => c.Slot)).ToHashSet();
+        var readings = new byte[Slot.Count];
+        foreach (var slot in hadSlots.Concat(deltas))
+        {
+            readings[slot.Slot]++;
+        }
+
         var gaps = Enumerable.Range(0, Slot.Count)
-            .Where(slot => view.SlotShards[slot] == shard.Id && view.Topology.SlotOwners[slot] is not null && !steady.Contains(slot))
+            .Where(slot => view.SlotShards[slot] == shard.Id && view.Topology.SlotOwners[slot] is not null && readings[slot] < 2)
             .Select(view.Layout.SegmentOf).ToHashSet();
-        var own = uses.Where(u => view.SlotShards[u.Of.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(u.Of.Slot))).ToList();
-        var slots = own.Where(_ => isPrimary).Select(u =>
-            new SlotLoad(u.Of.Slot, u.CpuMicros / milliseconds, u.Of.Keys, BytesOf(u.Of), u.IsMeasured, u.Of.MemoryBytes is not null));
+        var own = uses.Where(u => view.SlotShards[u.Of.Slot] == shard.Id && !gaps.Contains(view.Layout.SegmentOf(u.Of.Slot)));
+        var slots = own.TakeWhile(_ => isPrimary).Select(u => new SlotLoad(
+            u.Of.Slot, u.CpuMicros / milliseconds, u.Of.Keys, hints.BytesOf(u.Of), u.IsMeasured, u.Of.MemoryBytes is not null));
         var segments = own.GroupBy(u => view.Layout.SegmentOf(u.Of.Slot))
             .Select(g => isPrimary
                 ? new SegmentLoad(
                     g.Key, 0, 0, (long)g.Sum(u => u.BytesIn), (long)g.Sum(u => u.BytesOut), (long)g.Sum(u => u.CpuMicros), 0, 0, 0,
-                    g.Sum(u => u.Of.Keys), g.Sum(u => BytesOf(u.Of)))
+                    g.Sum(u => u.Of.Keys), g.Sum(u => hints.BytesOf(u.Of)))
                 : new SegmentLoad(g.Key, 0, 0, 0, 0, 0, (long)g.Sum(u => u.CpuMicros), 0, 0, -1, -1));
-        var use = new NodeUse(cpu.Total / milliseconds, after.Info.UsedMemory, 0, 1000.0 * (bytesIn + bytesOut) / milliseconds);
-        var status = new NodeStatus(
-            view.Map.Epoch, 0, use, after.Info.Number("connected_clients"), default, false, [RoleOf(server, shard)], []);
-        var commands = Growth("total_commands_processed")
-            - after.Info.CallsSince(before.Info).Where(command => CommandKinds.IsKeyless(command.Name)).Sum(command => command.Calls);
-        return new LoadReport("", server.NodeId, 0, 0, before.At.ToUnixTimeMilliseconds(), (int)milliseconds, [.. segments], [], status)
+        return Of(before, server, shard, view, segments, new PolledLoad(0, gaps) { Slots = [.. slots] });
+    }
+
+    /// <summary>The report of a calm interval: the division of another one, in proportion to the commands with keys.</summary>
+    public static LoadReport Like(LoadReport model, NodeSnapshot before, Server server, RedisShard shard, ClusterView view)
+    {
+        var after = server.Now!;
+        var traffic = CommandKinds.KeyedCalls(before.Info, after.Info) / Math.Max(1.0, model.Polled!.Commands);
+        var cpu = Math.Min(traffic, MicrosOf(before, after) / Math.Max(1, model.Segments.Sum(s => s.CpuMicros + s.FollowerCpuMicros)));
+        var segments = model.Segments.Select(s => s with
         {
-            Polled = new PolledLoad(Math.Max(0, commands), gaps) { Slots = [.. slots] },
-        };
+            BytesIn = (long)(traffic * s.BytesIn),
+            BytesOut = (long)(traffic * s.BytesOut),
+            CpuMicros = (long)(cpu * s.CpuMicros),
+            FollowerCpuMicros = (long)(cpu * s.FollowerCpuMicros),
+        });
+        return Of(before, server, shard, view, segments, model.Polled);
     }
 
     public static ReplicaStatus RoleOf(Server server, RedisShard shard) =>
         new(shard.Id, shard.Primary.Id == server.Id ? ReplicaRole.Leader : ReplicaRole.Follower, 0, shard.Primary.NodeId, 0, 0, 0, 0);
 
-    private static long Milliseconds(NodeSnapshot before, NodeSnapshot after) =>
-        after.At.ToUnixTimeMilliseconds() - before.At.ToUnixTimeMilliseconds();
+    private static double MicrosOf(NodeSnapshot before, NodeSnapshot after) => 1e6 * (after.Info.CpuSeconds - before.Info.CpuSeconds) ?? 0;
+
+    private static LoadReport Of(
+        NodeSnapshot before, Server server, RedisShard shard, ClusterView view, IEnumerable<SegmentLoad> segments, PolledLoad polled)
+    {
+        static long Bytes(NodeSnapshot poll) => poll.Info.Number("total_net_input_bytes") + poll.Info.Number("total_net_output_bytes");
+
+        var (after, milliseconds) = (server.Now!, SlotDeltas.Milliseconds(before, server.Now!));
+        var use = new NodeUse(
+            MicrosOf(before, after) / milliseconds, after.Info.UsedMemory, 0, 1000.0 * (Bytes(after) - Bytes(before)) / milliseconds);
+        var status = new NodeStatus(
+            view.Map.Epoch, 0, use, after.Info.Number("connected_clients"), default, false, [RoleOf(server, shard)], []);
+        return new LoadReport("", server.NodeId, 0, 0, before.At.ToUnixTimeMilliseconds(), (int)milliseconds, [.. segments], [], status)
+        {
+            Polled = polled with { Commands = CommandKinds.KeyedCalls(before.Info, after.Info) },
+        };
+    }
 
     // Without slot statistics, the server's totals are divided by the sampled requests, or else by key counts.
     private static IEnumerable<double> Shares(SlotCounters[] slots, RequestSample? sample)
@@ -112,16 +110,6 @@ internal static class LoadReports
         var weights = Array.ConvertAll(slots, slot => sample?.Weights.GetValueOrDefault(slot.Slot) ?? slot.Keys);
         var sum = Math.Max(double.Epsilon, weights.Sum());
         return weights.Select(weight => weight / sum);
-    }
-
-    // Counters return to 0 on a restart, a change of role and CONFIG RESETSTAT. A server that reports no CPU has only gaps.
-    private static bool IsContinuous(NodeSnapshot before, NodeSnapshot after)
-    {
-        string[] counters = ["total_commands_processed", "total_net_input_bytes", "total_net_output_bytes", "total_connections_received"];
-        return before.Info["run_id"] == after.Info["run_id"] && before.Info["master_replid2"] == after.Info["master_replid2"]
-            && before.Self.PrimaryId == after.Self.PrimaryId && before.Setup.Stats == after.Setup.Stats
-            && before.Info.CountsActiveTime == after.Info.CountsActiveTime && after.Info.CpuSeconds >= before.Info.CpuSeconds
-            && counters.All(name => after.Info.Number(name) >= before.Info.Number(name));
     }
 
     private readonly record struct SlotUse(SlotCounters Of, double CpuMicros, double BytesIn, double BytesOut)

@@ -28,22 +28,35 @@ internal sealed class RoundTripFit
     /// <summary>With more reads per request than this, no client pipelines enough to matter.</summary>
     private const double Unpipelined = 0.7;
 
+    /// <summary>The width of a range, in standard deviations. The counters' own errors make the fit surer than it should be.</summary>
+    private const double Deviations = 3;
+
     private readonly Queue<Poll> polls = [];
 
     /// <summary>Some clients pipeline, and there were too few polls to tell which.</summary>
-    public bool IsLearning => polls.Count < LeastPolls && polls.Sum(poll => poll.Reads) < Unpipelined * polls.Sum(poll => poll.Requests);
+    public bool IsLearning => polls.Count < LeastPolls && IsPipelined;
 
-    /// <summary>Takes a poll, and divides its reads.</summary>
-    public double[] Divide(double reads, IReadOnlyList<Work> work)
+    /// <summary>By how many reads the last division may be wrong, by the index of the work. Empty unless clients pipeline.</summary>
+    public IReadOnlyDictionary<int, (double Fewer, double More)> Doubts { get; private set; } = new Dictionary<int, (double, double)>();
+
+    private bool IsPipelined => polls.Sum(poll => poll.Reads) < Unpipelined * polls.Sum(poll => poll.Requests);
+
+    /// <summary>Divides the reads of a poll.</summary>
+    /// <param name="learns">The poll is added to the regression.</param>
+    public double[] Divide(double reads, IReadOnlyList<Work> work, bool learns)
     {
+        Doubts = new Dictionary<int, (double, double)>();
         var requests = work.Sum(w => w.Signal > 0 ? w.Requests : 0);
         if (requests <= 0 || reads <= 0)
         {
             return new double[work.Count];
         }
 
-        _ = polls.Count == Polls && polls.TryDequeue(out _);
-        polls.Enqueue(new Poll(reads, requests, [.. work.Where(w => w.Signal > 0 && w.Requests >= LeastShare * requests)]));
+        if (learns || polls.Count == 0)
+        {
+            _ = polls.Count == Polls && polls.TryDequeue(out _);
+            polls.Enqueue(new Poll(reads, requests, [.. work.Where(w => w.Signal > 0 && w.Requests >= LeastShare * requests)]));
+        }
 
         // The estimate of a slot's requests is noisy, so the regression uses its exact bytes at the window's mean size of a request.
         var busiest = polls.SelectMany(poll => poll.Busy).GroupBy(w => w.Id)
@@ -64,18 +77,32 @@ internal sealed class RoundTripFit
             }
         }
 
-        var perRequest = Solve(rows, totals);
+        var (perRequest, errors) = Solve(rows, totals);
         double[] weights =
         [
-            .. work.Select(w => w.Signal <= 0 ? 0
+            .. work.Select(w => w.Signal <= 0 || w.Requests <= 0 ? 0
                 : busiest.TryGetValue(w.Id, out var own) ? perRequest[own.Column] * own.PerSignal * w.Signal : perRequest[^1] * w.Requests),
         ];
         var sum = weights.Sum();
-        return Array.ConvertAll(weights, weight => reads * weight / sum);
+        var divided = Array.ConvertAll(weights, weight => reads * weight / sum);
+        (double, double) DoubtOf(int index)
+        {
+            // No request takes more than one read.
+            var (own, error) = (work[index].Requests, Deviations * errors[busiest[work[index].Id].Column] * work[index].Requests);
+            var (least, most) = (Math.Max(0, reads - (requests - own)), Math.Min(reads, own));
+            return (Math.Clamp(divided[index] - least, 0, error), Math.Clamp(most - divided[index], 0, error));
+        }
+
+        if (IsPipelined)
+        {
+            Doubts = Enumerable.Range(0, work.Count).Where(i => busiest.ContainsKey(work[i].Id)).ToDictionary(i => i, DoubtOf);
+        }
+
+        return divided;
     }
 
     // Ridge regression towards the mean. The noise is estimated from the residuals, so a poor fit stays near the mean.
-    private static double[] Solve(Matrix<double> rows, Vector<double> totals)
+    private static (double[] PerRequest, double[] Errors) Solve(Matrix<double> rows, Vector<double> totals)
     {
         var mean = totals.Sum() / rows.RowSums().Sum();
         var (gram, excess) = (rows.TransposeThisAndMultiply(rows), totals - (mean * rows.RowSums()));
@@ -89,7 +116,10 @@ internal sealed class RoundTripFit
             noise = free < 1 ? noise : least + (residuals.DotProduct(residuals) / free);
         }
 
-        return [.. change.Select(difference => Math.Max(0.01 * mean, mean + difference))];
+        var precision = gram + Matrix<double>.Build.DenseDiagonal(rows.ColumnCount, noise / (PriorSpread * PriorSpread));
+        return (
+            [.. change.Select(difference => Math.Max(0.01 * mean, mean + difference))],
+            [.. precision.Inverse().Diagonal().Select(variance => Math.Sqrt(noise * Math.Abs(variance)))]);
     }
 
     private sealed record Poll(double Reads, double Requests, Work[] Busy);

@@ -20,16 +20,31 @@ internal static class ScriptTime
     private const double AlertShare = 0.2;
     private const double AlertMillicores = 10;
 
+    /// <summary>A call of a script with a key is longer than this, and most requests without a key are shorter.</summary>
+    private const double RequestBytes = 64;
+
+    /// <summary>The slots are read before INFO, so their sums differ from its totals by this share for no reason.</summary>
+    private const double Skew = 0.15;
+
     /// <param name="keyed">The commands with keys between two polls.</param>
     /// <param name="slots">The growth of each slot's counters between them.</param>
-    public static double Unattributed(IReadOnlyList<CommandCalls> keyed, IReadOnlyList<SlotCounters> slots)
+    /// <param name="received">The bytes that clients sent.</param>
+    public static CommandCalls Unattributed(
+        IReadOnlyList<CommandCalls> keyed, IReadOnlyList<SlotCounters> slots, double received, long keylessCalls)
     {
-        double Growth(Func<string, bool> matches) => keyed.Where(command => matches(command.Name)).Sum(command => command.Micros);
-        var scripts = Growth(IsScript);
+        var scripts = keyed.Where(command => IsScript(command.Name)).ToList();
+        var (calls, micros) = (scripts.Sum(command => command.Calls), scripts.Sum(command => command.Micros));
+        if (micros == 0)
+        {
+            return default;
+        }
 
-        // Such a script leaves only reply bytes in its slot. Without that sign, all of the slots' time may be the scripts'.
-        var others = slots.Any(slot => slot is { BytesIn: 0, BytesOut: > 0 }) ? Growth(name => !IsScript(name)) : 0;
-        return Math.Max(0, Math.Min(scripts, scripts + others - slots.Sum(slot => (double)slot.CpuMicros)));
+        // Such a script leaves only reply bytes in its slot. Without a sign of that, all of the slots' time may be the scripts'.
+        var missing = received - slots.Sum(slot => slot.Stretch * slot.BytesIn) - (RequestBytes * keylessCalls);
+        var isSeen = missing > Skew * received || slots.Any(slot => slot is { BytesIn: 0, BytesOut: > 0 });
+        var inCommands = isSeen ? keyed.Sum(command => command.Micros) : micros;
+        var unattributed = Math.Clamp(inCommands - slots.Sum(slot => slot.CpuMicros + slot.StallMicros), 0, micros);
+        return new CommandCalls(CommandLoad.Scripts, isSeen ? (long)((double)calls * unattributed / micros) : 0, unattributed);
     }
 
     /// <summary>Null while the unattributed part is too small to mislead.</summary>

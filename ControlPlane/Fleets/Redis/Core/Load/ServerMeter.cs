@@ -10,7 +10,10 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 internal sealed class ServerMeter(double meanSeconds)
 {
     private readonly RoundTripFit fit = new();
-    private NodeSnapshot? last;
+    private RequestPrice price = new();
+    private NodeSnapshot? last, counted;
+    private Interval? pending;
+    private Division? latest;
     private RequestSample? sample;
 
     /// <summary>The latest one; null before the first, as are the next two.</summary>
@@ -24,33 +27,110 @@ internal sealed class ServerMeter(double meanSeconds)
 
     public CpuPlateau Plateau { get; } = new();
 
-    /// <summary>The report since the previous poll, without its cluster id, boot and sequence. Null if the interval is a gap.</summary>
+    public MemoryMeter Memory { get; } = new();
+
+    /// <summary>For judging its peers; null if its last interval says nothing about the price of a request.</summary>
+    public PriceQuote? Quote { get; private set; }
+
+    /// <summary>The slots that stood out at the last reading of the counters, the hottest first.</summary>
+    public IReadOnlyList<BusySlot> Busiest { get; private set; } = [];
+
+    /// <summary>Takes a poll. All servers do that before any is <see cref="Settle"/>d, so that each can be judged by the others.</summary>
     /// <param name="isDisturbed">The server's CPU includes a copy of slots.</param>
-    public LoadReport? Take(Server server, RedisShard shard, ClusterView view, SlotHints hints, bool isDisturbed)
+    public void Measure(NodeSnapshot now, bool isDisturbed)
     {
-        var (before, now) = (last, last = server.Now!);
-        var deltas = before is null || isDisturbed ? null : LoadReports.Deltas(before, now);
-        Plateau.Add(now, deltas is not null && !before!.Info.HasFork && !now.Info.HasFork);
-        if (deltas is null)
+        var (before, start) = (last, counted);
+        var isMeasured = before is not null && !isDisturbed && SlotDeltas.IsReportable(before, now);
+        Plateau.Add(now, isMeasured && !before!.Info.HasFork && !now.Info.HasFork);
+        price = before?.Self.PrimaryId == now.Self.PrimaryId && before?.Info["run_id"] == now.Info["run_id"] ? price : new RequestPrice();
+        pending = isMeasured && start is not null ? IntervalOf(start, before!, now) : null;
+        last = now;
+        if (now.Counters is not null || pending is null)
+        {
+            counted = now;
+            Quote = pending?.Reading is { } reading ? price.Quote(reading.Work) : null;
+            latest = null;
+        }
+    }
+
+    /// <summary>The report since the previous poll, without its cluster id, boot and sequence. Null if the interval is a gap.</summary>
+    /// <param name="peers">The quotes of the other servers in its role.</param>
+    public LoadReport? Settle(Server server, RedisShard shard, ClusterView view, SlotHints hints, IReadOnlyList<PriceQuote> peers)
+    {
+        var interval = pending;
+        pending = null;
+        if (interval?.Reading is { } reading)
+        {
+            var report = Divide(reading, server, shard, view, hints, peers);
+            latest = new Division(report with { Polled = report.Polled! with { Slots = [], IsResplit = false } }, reading.Deltas);
+            var coversOnePoll = ReferenceEquals(reading.From, interval.Before);
+            return Report = coversOnePoll ? report : LoadReports.Like(report, interval.Before, server, shard, view);
+        }
+
+        // A new map may have regrouped the slots.
+        if (interval is null || latest?.Report.Status.Epoch != view.Map.Epoch)
         {
             return null;
         }
 
+        return Report = LoadReports.Like(latest.Report, interval.Before, server, shard, view);
+    }
+
+    private Interval? IntervalOf(NodeSnapshot start, NodeSnapshot before, NodeSnapshot now)
+    {
+        if (now.Counters is null)
+        {
+            return new Interval(before, null);
+        }
+
+        if (SlotDeltas.Between(start, now) is not { } deltas)
+        {
+            return null;
+        }
+
+        var from = start;
+        if (!now.IsCalm && before.At > start.At && latest is not null)
+        {
+            deltas = SlotDeltas.AfterCalm(deltas, latest.Deltas, (before.At - start.At).TotalMilliseconds / latest.Report.BucketMs);
+            from = before;
+        }
+
+        var slots = now.Setup.Stats == SlotStats.Enabled ? deltas : null;
+        var work = new CpuWork(from.Info, now.Info, (now.At - from.At).TotalSeconds, slots, fit, isExact: ReferenceEquals(from, start));
+        return new Interval(before, new Reading(start, from, deltas, work));
+    }
+
+    private LoadReport Divide(
+        Reading reading, Server server, RedisShard shard, ClusterView view, SlotHints hints, IReadOnlyList<PriceQuote> peers)
+    {
+        var (now, deltas) = (server.Now!, reading.Deltas);
         var hasCounters = now.Setup.Stats == SlotStats.Enabled;
-        var cpu = CpuSplit.Of(before!.Info, now.Info, hasCounters ? deltas : null, fit);
+        var cpu = CpuSplit.Of(reading.Work, price.Settle(reading.Work, peers, now.At));
         var isSampled = !hasCounters && hints.Sample is { } window && deltas.Any(slot => window.Weights.ContainsKey(slot.Slot));
-        var report = LoadReports.Of(before, server, shard, view, isSampled ? hints : hints with { Sample = null }, deltas, cpu);
+        var report = LoadReports.Of(
+            reading.From, server, shard, view, isSampled ? hints : hints with { Sample = null }, deltas, cpu, reading.Start.Counters!);
         var isResplit = Split == LoadSplit.Learning || (isSampled && !ReferenceEquals(hints.Sample, sample));
-        report = report with { Polled = report.Polled! with { IsResplit = isResplit } };
 
         var read = cpu.Slots.Sum() is > 0 and var all ? 1 - (cpu.Replication / all) : 0;
         var readSlots = deltas.Zip(cpu.Slots, (slot, micros) => (slot.Slot, Micros: read * micros))
             .Where(slot => hasCounters && !server.Line.IsPrimary && slot.Micros > 0);
-        Cpu = CpuAccount.After(Cpu, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-report.BucketMs / 1000.0 / meanSeconds));
+        var seconds = (now.At - reading.Start.At).TotalSeconds;
+        Cpu = CpuAccount.After(Cpu, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-seconds / meanSeconds))
+            .WithBaselines(Cpu, seconds, now.At);
         Split = hasCounters ? fit.IsLearning ? LoadSplit.Learning : LoadSplit.Counters
             : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;
         Scripts = Scripts.After(report.Status.Use.CpuMillicores, cpu.Keyless[CommandLoad.Scripts] / report.BucketMs);
+        Busiest = hasCounters ? BusySlot.Of(deltas, reading.Work, cpu) : [];
         sample = hints.Sample;
-        return Report = report;
+        return report with { Polled = report.Polled! with { IsResplit = isResplit } };
     }
+
+    /// <param name="Reading">Null if the counters were not read.</param>
+    private sealed record Interval(NodeSnapshot Before, Reading? Reading);
+
+    /// <param name="Start">The previous poll with counters.</param>
+    /// <param name="From">The poll from which the deltas count.</param>
+    private sealed record Reading(NodeSnapshot Start, NodeSnapshot From, SlotCounters[] Deltas, CpuWork Work);
+
+    private sealed record Division(LoadReport Report, SlotCounters[] Deltas);
 }

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 
@@ -6,7 +7,10 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <summary>Estimates each slot's memory from sampled key sizes, and decides which slots to sample next.</summary>
 internal sealed class SlotSizes
 {
-    private const int SlotsPerPoll = 64;
+    private const int SlotsPerPoll = 64, KeysPerSlot = 8, LeastKeyBytes = 32;
+
+    /// <summary>The further keys that a poll may weigh on one server, to find those that a sample misses.</summary>
+    private const int SearchedKeys = 2048;
 
     // A smaller change of a server's dataset is allocator noise.
     private const double NoiseShare = 0.01;
@@ -16,61 +20,153 @@ internal sealed class SlotSizes
     private const double KeyShare = 0.95;
     private const long BaseBytes = 2 << 20;
 
-    private static readonly TimeSpan MaxAge = TimeSpan.FromHours(6);
+    /// <summary>The allocator and the samples' errors explain a dataset of up to this multiple of the estimates.</summary>
+    private const double MostFactor = 1.25;
+
+    /// <summary>A big key with this multiple of its sample's median says nothing about the other keys.</summary>
+    private const int Outlier = 16;
+
+    /// <summary>A slot with this share of the bytes that a server has received may hide what the estimates lack.</summary>
+    private const double SuspectShare = 0.2;
+
+    /// <summary>A request can add this multiple of its length to the memory.</summary>
+    private const double StoredPerByte = 2;
+
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(30);
 
     private readonly Sample?[] samples = new Sample?[Slot.Count];
 
     /// <summary>
-    /// The slots to sample in this poll: those whose sample is missing, old or of another key count, and, if the server's dataset has
-    /// changed since their sample, those that received bytes. Unsampled slots come first, the probably largest among them, and
-    /// then those that received the most.
+    /// The slots to sample in this poll, each with its number of keys: those whose sample is missing, old or of another key count, and, if
+    /// the server's data has changed since their sample, those that received bytes. Where bytes arrive, or while the estimates fall short
+    /// of the dataset, whole slots are weighed.
     /// </summary>
-    public List<SlotCounters> Due(ServerInfo info, IReadOnlyList<SlotCounters> slots, DateTimeOffset now)
+    public List<(SlotCounters Slot, int Keys)> Due(ServerInfo info, IReadOnlyList<SlotCounters> slots, DateTimeOffset now)
     {
-        var dataset = Dataset(info);
+        var (dataset, evicted) = (Dataset(info), info.Number("evicted_keys"));
         var mean = dataset / Math.Max(1.0, slots.Sum(c => c.Keys));
         var hasByteCounters = slots.Any(c => c.BytesIn > 0);
+        var isShort = !info.HasOtherDatabases && Floor(info) > MostFactor * slots.Sum(Estimates(info, slots, []));
 
-        // A shrunken dataset counts too: the old size would hide all growth below it.
-        bool MayHaveGrown(SlotCounters c, Sample s) =>
-            Math.Abs(dataset - s.Dataset) > Math.Max(NoiseBytes, NoiseShare * dataset) && (!hasByteCounters || Received(c, s) > 0);
-        bool IsDue(SlotCounters c) =>
-            samples[c.Slot] is not { } s || now - s.At > MaxAge || c.Keys > 2 * s.Keys || 2 * c.Keys < s.Keys || MayHaveGrown(c, s);
+        // A shrunken dataset counts too: the old size would hide all growth below it. A full cache changes at a constant size.
+        bool MayHaveChanged(SlotCounters c, Sample s) =>
+            (Math.Abs(dataset - s.Dataset) > Noise(dataset) || evicted != s.Evicted) && (!hasByteCounters || Received(c) > 0);
+        bool IsDue(SlotCounters c) => samples[c.Slot] is not { } s || now - s.At > MaxAge || c.Keys > 2 * s.Keys || 2 * c.Keys < s.Keys
+            || MayHaveChanged(c, s) || (isShort && !s.IsSearched);
+        bool MayHide(SlotCounters c) => samples[c.Slot] is { } s
+            && (s.OutlierBytes > 0 || (Received(c) > NoiseBytes && dataset - s.Dataset > Noise(dataset)));
 
-        return
-        [
-            .. slots.Where(c => c is { Keys: > 0, MemoryBytes: null } && IsDue(c))
-                .OrderByDescending(c => samples[c.Slot] is { } s ? Received(c, s) : long.MaxValue).ThenBy(c => samples[c.Slot]?.At)
-                .ThenByDescending(c => (c.Keys * mean) + c.BytesIn).Take(SlotsPerPoll),
-        ];
+        var due = slots.Where(c => c.Keys > 0 && IsDue(c));
+        var receiving = due.OrderByDescending(c => (MayHide(c), isShort ? c.BytesIn : Received(c))).Take(SlotsPerPoll / 4);
+        var oldest = due.OrderBy(c => samples[c.Slot]?.At).ThenByDescending(c => c.MemoryBytes ?? (c.Keys * mean) + c.BytesIn);
+        var (chosen, budget) = (new List<(SlotCounters, int)>(), SearchedKeys);
+        foreach (var slot in receiving.Concat(oldest.Take(SlotsPerPoll)).DistinctBy(c => c.Slot).Take(SlotsPerPoll))
+        {
+            var keys = (int)Math.Min(slot.Keys, SearchedKeys);
+            if (keys <= budget && (isShort || MayHide(slot) || (slot.MemoryBytes >= CostlyKey.BigBytes && keys < SearchedKeys)))
+            {
+                chosen.Add((slot, Math.Max(keys, KeysPerSlot)));
+                budget -= keys;
+            }
+            else if (!(samples[slot.Slot]?.OutlierBytes > 0))
+            {
+                chosen.Add((slot, KeysPerSlot));
+            }
+        }
+
+        return chosen;
     }
 
     /// <summary>Stores a slot's sample. Calls for different slots may be concurrent.</summary>
-    /// <param name="bytesPerKey">Null if the slot had no keys any more.</param>
-    public void Record(ServerInfo info, SlotCounters slot, DateTimeOffset now, double? bytesPerKey) =>
-        samples[slot.Slot] = new Sample(now, slot.Keys, slot.BytesIn, Dataset(info), bytesPerKey);
+    /// <param name="sizes">The memory of each sampled key.</param>
+    public void Record(ServerInfo info, SlotCounters slot, DateTimeOffset now, IReadOnlyList<long> sizes)
+    {
+        var limit = Math.Max(CostlyKey.BigBytes, Outlier * sizes.Order().ElementAtOrDefault((sizes.Count - 1) / 2));
+        var perKey = sizes.Where(size => size < limit).Average(size => (double?)size);
+        samples[slot.Slot] = new Sample(now, slot.Keys, slot.BytesIn, Dataset(info), info.Number("evicted_keys"), perKey)
+        {
+            OutlierBytes = sizes.Where(size => size >= limit).Sum(size => size - perKey ?? 0),
+            IsWhole = sizes.Count >= slot.Keys,
+            IsSearched = sizes.Count >= slot.Keys || sizes.Count > KeysPerSlot,
+        };
+    }
 
     /// <summary>
-    /// The bytes of a slot of this server. Without a sample, its keys count as the server's average key. A sample can miss the large
-    /// keys, so the estimates are scaled up where their sum falls short of the dataset.
+    /// The bytes of a slot of this server. What the estimates lack of the dataset goes to the slots where bytes have arrived, as far as
+    /// those bytes explain it. The rest belongs to no slot.
     /// </summary>
-    public Func<SlotCounters, long> For(ServerInfo info, IReadOnlyList<SlotCounters> slots)
+    /// <param name="logged">The keys that the server's logs have named. A sample can miss them.</param>
+    public Func<SlotCounters, long> For(ServerInfo info, IReadOnlyList<SlotCounters> slots, IReadOnlyList<CostlyKey> logged)
     {
-        var mean = Dataset(info) / Math.Max(1.0, slots.Sum(c => c.Keys));
-        double Estimate(SlotCounters slot) => slot.Keys * (samples[slot.Slot]?.BytesPerKey ?? mean);
+        var estimate = Estimates(info, slots, logged);
+        var (estimated, dataset) = (slots.Sum(estimate), Dataset(info));
+        if (estimated <= 0 || info.HasOtherDatabases || slots.Any(c => c.MemoryBytes is not null))
+        {
+            return slot => (long)estimate(slot);
+        }
 
         // The factor rises gradually from 1: a jump at a threshold would be forecast as growth.
-        var estimated = slots.Where(c => c.MemoryBytes is null).Sum(Estimate);
-        var floor = (KeyShare * Dataset(info)) - BaseBytes - slots.Sum(c => c.MemoryBytes ?? 0);
-        var factor = estimated > 0 && !info.HasOtherDatabases ? Math.Max(1, floor / estimated) : 1;
-        return slot => slot.MemoryBytes ?? (long)(factor * Estimate(slot));
+        var factor = Math.Clamp(Floor(info) / estimated, 1, MostFactor);
+        var received = slots.Sum(c => c.BytesIn);
+        double Hidden(SlotCounters c) => c.BytesIn > SuspectShare * received && samples[c.Slot]?.IsWhole != true ? c.BytesIn : 0;
+        double Arrived(SlotCounters c)
+        {
+            if (samples[c.Slot] is not { } s)
+            {
+                return received > 0 ? c.BytesIn : estimate(c);
+            }
+
+            var bytes = received > 0 ? Received(c) : Math.Max(0, c.Keys - s.Keys) * NoiseBytes;
+            return dataset - s.Dataset > Noise(dataset) ? bytes : 0;
+        }
+
+        var (added, missing) = (new Dictionary<int, double>(), Floor(info) - (factor * estimated));
+        foreach (var claim in new[] { Hidden, Arrived }.TakeWhile(_ => missing >= 1))
+        {
+            var perByte = Math.Min(StoredPerByte, missing / Math.Max(1, slots.Where(c => c.Keys > 0).Sum(claim)));
+            foreach (var slot in slots.Where(c => c.Keys > 0))
+            {
+                added[slot.Slot] = added.GetValueOrDefault(slot.Slot) + (perByte * claim(slot));
+                missing -= perByte * claim(slot);
+            }
+        }
+
+        return slot => (long)((factor * estimate(slot)) + added.GetValueOrDefault(slot.Slot));
     }
 
     private static long Dataset(ServerInfo info) => info.Number("used_memory_dataset");
 
-    // The counter restarts with the server, and when the slot moves.
-    private static long Received(SlotCounters slot, Sample sample) =>
-        slot.BytesIn >= sample.BytesIn ? slot.BytesIn - sample.BytesIn : slot.BytesIn;
+    private static double Floor(ServerInfo info) => (KeyShare * Dataset(info)) - BaseBytes;
 
-    private sealed record Sample(DateTimeOffset At, long Keys, long BytesIn, long Dataset, double? BytesPerKey);
+    private static double Noise(long dataset) => Math.Max(NoiseBytes, NoiseShare * dataset);
+
+    // Keys without a sample share what the others leave of the dataset, unless that makes them far larger than the sampled ones.
+    private Func<SlotCounters, double> Estimates(ServerInfo info, IReadOnlyList<SlotCounters> slots, IReadOnlyList<CostlyKey> logged)
+    {
+        var named = logged.GroupBy(key => key.Name.Slot).ToDictionary(slot => slot.Key, slot => slot.Sum(key => key.Bytes ?? 0));
+        double Estimate(SlotCounters c, double perKey) => c.Keys == 0 ? 0 : c.MemoryBytes ?? Math.Max(
+            (c.Keys * (samples[c.Slot]?.BytesPerKey ?? perKey)) + (samples[c.Slot]?.OutlierBytes ?? 0), named.GetValueOrDefault(c.Slot));
+
+        var unsampled = slots.Sum(c => samples[c.Slot]?.BytesPerKey is null ? c.Keys : 0);
+        var mean = (Dataset(info) - slots.Sum(c => Estimate(c, 0))) / Math.Max(1, unsampled);
+        var sampled = slots.Average(c => samples[c.Slot]?.BytesPerKey);
+        mean = Math.Min(Math.Max(mean, LeastKeyBytes), 2 * sampled ?? double.MaxValue);
+        return slot => Estimate(slot, mean);
+    }
+
+    // The counter restarts with the server, and when the slot moves.
+    private long Received(SlotCounters slot) =>
+        samples[slot.Slot] is { } sample && slot.BytesIn >= sample.BytesIn ? slot.BytesIn - sample.BytesIn : slot.BytesIn;
+
+    /// <param name="BytesPerKey">Null if the slot had no keys any more.</param>
+    private sealed record Sample(DateTimeOffset At, long Keys, long BytesIn, long Dataset, long Evicted, double? BytesPerKey)
+    {
+        /// <summary>What its few big keys add.</summary>
+        public double OutlierBytes { get; init; }
+
+        public bool IsWhole { get; init; }
+
+        /// <summary>As many of its keys were weighed as ever will be.</summary>
+        public bool IsSearched { get; init; }
+    }
 }

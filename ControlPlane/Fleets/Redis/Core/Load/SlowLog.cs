@@ -1,5 +1,6 @@
 using System.Text;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -37,12 +38,20 @@ internal sealed class SlowLog
     /// <summary>Any command is logged when the server is held during it. A small key has to be logged this often.</summary>
     private const int LeastEntries = 3;
 
+    /// <summary>A command is cheap if its mean and its 99.9th percentile are below these.</summary>
+    private const double CheapMicros = 100, CheapTailMicros = 1000;
+
     private static readonly TimeSpan Kept = TimeSpan.FromMinutes(30);
 
     private Dictionary<KeyName, Entry> entries = [];
 
     /// <summary>The costliest first.</summary>
     public IReadOnlyList<CostlyKey> Keys => [.. entries.Values.Where(e => e.Key.IsBig || e.Count >= LeastEntries).Select(e => e.Key)];
+
+    /// <summary>False for a cheap command on a small key. A quota holds the server most often during those of its hottest key.</summary>
+    public static bool IsCredible(CostlyKey key, ServerInfo info) => key.IsBig || key.LongestMs is null
+        || info.Part($"cmdstat_{key.Command}", "usec_per_call") is null or >= CheapMicros
+        || info.Part($"latency_percentiles_usec_{key.Command}", "p99.9") >= CheapTailMicros;
 
     /// <summary>Takes what was logged in an interval.</summary>
     /// <param name="slow">Each with the number of entries for which it stands, as <paramref name="large"/> has.</param>

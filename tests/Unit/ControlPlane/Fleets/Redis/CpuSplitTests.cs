@@ -60,7 +60,7 @@ public sealed class CpuSplitTests
         }
 
         var polls = Enumerable.Range(1, 12).Select(poll => Poll(5000 * poll)).ToList();
-        var splits = polls.Zip(polls.Skip(1), (old, now) => CpuSplit.Of(old.Info, now.Info, LoadReports.Deltas(old, now), fit)).ToList();
+        var splits = polls.Zip(polls.Skip(1), (old, now) => Split(old.Info, now.Info, SlotDeltas.Between(old, now), fit)).ToList();
 
         // Its 456 round trips and 7,300 requests weigh a quarter of the whole.
         Assert.InRange(splits[^1].Slots[0] / splits[^1].Slots.Sum(), 0.2, 0.36);
@@ -156,6 +156,12 @@ public sealed class CpuSplitTests
     [InlineData("used_cpu_user:NaN used_cpu_sys:1")]
     public void A_missing_CPU_time_is_unknown(string fields) => Assert.Null(Info(fields).CpuSeconds);
 
+    private static CpuSplit Split(ServerInfo before, ServerInfo after, IReadOnlyList<SlotCounters>? slots, RoundTripFit fit)
+    {
+        var work = new CpuWork(before, after, 5, slots, fit, isExact: true);
+        return CpuSplit.Of(work, new RequestPrice().Settle(work, [], default));
+    }
+
     private static ServerInfo Info(string fields) => new(fields.Replace(' ', '\n'));
 
     private static CpuSplit Split(double micros, long reads, IReadOnlyList<SlotCounters>? slots, string commands, RoundTripFit? fit = null)
@@ -164,6 +170,6 @@ public sealed class CpuSplitTests
         var calls = Info(lines).CallsSince(Info("")).Sum(command => command.Calls);
         var after = Info(FormattableString.Invariant(
             $"used_cpu_user:{micros / 1e6} used_cpu_sys:0 total_reads_processed:{reads} total_commands_processed:{calls} {lines}"));
-        return CpuSplit.Of(Info("used_cpu_user:0 used_cpu_sys:0"), after, slots, fit ?? new RoundTripFit());
+        return Split(Info("used_cpu_user:0 used_cpu_sys:0"), after, slots, fit ?? new RoundTripFit());
     }
 }

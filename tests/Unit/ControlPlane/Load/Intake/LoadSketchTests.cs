@@ -43,12 +43,12 @@ public sealed class LoadSketchTests
     [Fact]
     public void Costs_of_reads_and_writes_are_told_apart()
     {
-        var cost = new OperationCost();
+        var cost = new OperationCost(1);
         Assert.Equal((OperationCost.DefaultRead, OperationCost.DefaultWrite, OperationCost.DefaultFollow), cost.Current());
         for (var i = 0; i < 2000; i++)
         {
-            double reads = 1000 + (i % 7 * 300), writes = 200 + (i % 5 * 100);
-            cost.Add(reads, writes, (reads * 12) + (writes * 90));
+            int reads = 1000 + (i % 7 * 300), writes = 200 + (i % 5 * 100);
+            cost.Add([Reports.Load(0, reads, writes, (reads * 12) + (writes * 90))]);
             cost.AddFollower(writes, writes * 25);
         }
 

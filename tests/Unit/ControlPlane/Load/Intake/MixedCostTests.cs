@@ -11,7 +11,7 @@ public sealed class MixedCostTests
     public void Nine_polls_price_costly_or_frequent_commands_but_not_those_of_an_idle_server(
         int commands, double micros, double least, double most)
     {
-        var cost = new OperationCost();
+        var cost = new OperationCost(1);
         for (var poll = 0; poll < 9; poll++)
         {
             cost.AddMixed(commands, commands * micros);
@@ -23,10 +23,10 @@ public sealed class MixedCostTests
     [Fact]
     public void Ten_reports_of_a_node_price_a_few_costly_reads()
     {
-        var cost = new OperationCost();
+        var cost = new OperationCost(1);
         for (var report = 0; report < 10; report++)
         {
-            cost.Add(50, 1, 50 * 1000);
+            cost.Add([Reports.Load(0, 50, 1, 50 * 1000)]);
         }
 
         Assert.InRange(cost.Current().Read, 350, 1000);
@@ -35,10 +35,10 @@ public sealed class MixedCostTests
     [Fact]
     public void A_quarter_of_a_minute_of_few_costly_requests_overrules_the_default()
     {
-        var cost = new OperationCost();
+        var cost = new OperationCost(1);
         for (var report = 0; report < 45; report++)
         {
-            cost.Add(20, 0, 20 * 1800);
+            cost.Add([Reports.Load(0, 20, 0, 20 * 1800)]);
         }
 
         Assert.InRange(cost.Current().Read, 0.97 * 1800, 1800);

@@ -32,12 +32,36 @@ public sealed class KeyGroupTableTests
     {
         var groups = KeyGroupTable.Of([Cell(1, 10, 100, "session:1", "cart:1"), Cell(2, 30, 300)]).Groups;
 
-        Assert.Equal([("cart:", 20, 200), ("session:", 20, 200)], groups.Select(g => (g.Name, g.Millicores, g.Bytes)).Order());
+        Assert.Equal(
+            [("cart:", double.NaN, 200), ("session:", double.NaN, 200)], groups.Select(g => (g.Name, g.Millicores, g.Bytes)).Order());
     }
 
     [Fact]
     public void A_slot_without_a_sample_is_listed_without_a_name() =>
         Assert.Equal("slot 9", Assert.Single(KeyGroupTable.Of([Cell(9, 50, 10)]).HotSlots).Label);
+
+    [Fact]
+    public void Only_requests_name_a_hot_slot_and_give_a_prefix_its_load()
+    {
+        KeyCell[] cells = [Cell(1, 60, 100, "user:1") with { Keys = 1 }, Cell(2, 40, 100, "user:2")];
+        cells[1] = cells[1] with { Requested = Cell(2, 0, 0, "post:7").Stored };
+
+        var report = KeyGroupTable.Of(cells);
+
+        Assert.Equal([null, "post:7"], report.HotSlots.Select(slot => slot.Name));
+        Assert.Equal(
+            [("post:", 0.4, true), ("user:", double.NaN, true)], report.Groups.Select(g => (g.Name, g.ShareOfLoad, g.LoadPartial)));
+    }
+
+    [Fact]
+    public void Slots_that_have_grown_since_their_sample_get_the_mix_of_the_recent_ones()
+    {
+        var old = Enumerable.Range(1, 9).Select(slot => Cell(slot, 0, 400, "user:1") with { IsStale = true, IsRecent = false });
+
+        var parts = StoredKeys.Of([.. old, Cell(10, 0, 400, "user:1", "job:1", "job:2", "job:3")]);
+
+        Assert.Equal([("job:", 3000), ("user:", 1000)], parts.Select(part => (part.Name, part.Bytes)));
+    }
 
     private static KeyCell Cell(int slot, double millicores, long bytes, params string[] keys) =>
         new(slot, slot / 16, "10.0.0.1:6379", 1000, millicores, 100, bytes)

@@ -104,6 +104,33 @@ public sealed class MetricLearnerTests : IDisposable
         Assert.Equal(Bands(await Learner(other, new StreamOptions()).TurnAsync(Now, Oldest, [], _ => { }, default)), Bands(second));
     }
 
+    [Theory]
+    [InlineData(0.2)]
+    [InlineData(3.7)]
+    public async Task A_new_price_of_an_import_gives_the_retrained_forecast_without_training(double price)
+    {
+        await BeginAsync();
+        var learner = Learner(database, new StreamOptions());
+        await learner.TurnAsync(Now, Oldest, [], _ => { }, default);
+        await new FrameTable(database).WriteScalesAsync(new() { [1] = new SourceScale(price, 1, 1) }, default);
+        var trained = new ConcurrentBag<double>();
+
+        var rescaled = await learner.TurnAsync(Now, Oldest, [], trained.Add, default);
+
+        var retrained = await Learner(other, new StreamOptions()).TurnAsync(Now, Oldest, [], _ => { }, default);
+        Assert.Equal((0, 0), (trained.Max(), rescaled.Fleet.Waiting));
+        Assert.InRange(TenOf(rescaled, Early) / price, 340, 460);
+        Assert.All(Bands(rescaled).Zip(Bands(retrained)), band => Assert.Equal(1, band.First / band.Second, 0.02));
+    }
+
+    [Theory]
+    [InlineData(1.25, 5f, 5f, 5f, 4f)]
+    [InlineData(null, 20f, 20f, 20f, 4f)]
+    [InlineData(null, 5f, 6f, 5f, 5f)]
+    [InlineData(null, 5f, 5f, 5f, -4f)]
+    public void Only_a_history_that_differs_by_one_factor_is_rescaled(double? factor, params float[] values) =>
+        Assert.Equal(factor, Rescaling.FactorOf([4, 4, 4, 4], values));
+
     // No time to spare: each turn learns one batch anew.
     private MetricLearner Learner(TestDatabase folder, StreamOptions streams, TimeProvider? time = null) => new(
         LoadMetric.Cpu, history, new ForecastOptions(), streams, new ForecastStateFile(folder.Folder, NullLogger<ForecastStateFile>.Instance), time ?? real, TimeSpan.Zero);

@@ -1,0 +1,48 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>Divides a server's memory by its own counters, and its data by the sampled keys.</summary>
+internal static class MemoryAccount
+{
+    private const double TroubleShare = 0.25;
+
+    private static readonly string[] Buffers =
+    [
+        "mem_aof_buffer", "mem_replicas_repl_buffer", "mem_replica_full_sync_buffer", "mem_cluster_slot_import", "mem_cluster_slot_export",
+        "mem_cluster_slot_migration_output_buffer", "mem_cluster_slot_migration_input_buffer",
+    ];
+
+    /// <param name="stored">The prefixes and big keys of its shard.</param>
+    public static List<MemoryCause> Of(ServerInfo info, IReadOnlyList<MemoryCause> stored)
+    {
+        var (used, clients, scripts) = (info.Number("used_memory"), info.Number("mem_clients_normal"), info.Number("used_memory_scripts"));
+        var replication = info.Number("mem_replication_backlog") + info.Number("mem_clients_slaves") + Buffers.Sum(info.Number);
+        var process = info.Number("used_memory_startup") + info.Number("mem_cluster_links");
+        var data = Math.Max(0, used - clients - scripts - replication - process);
+        var scale = Math.Min(1, data / Math.Max(1.0, stored.Sum(part => part.Bytes)));
+        var named = stored.Select(part => part with { Bytes = (long)(scale * part.Bytes) }).ToList();
+
+        // The Lua heap and the program's code are resident, but are no part of the used memory.
+        var outside = Math.Max(0, info.Number("used_memory_rss") - used);
+        var heap = Math.Clamp(info.Number("used_memory_vm_total"), 0, outside);
+        var code = Math.Clamp(info.Number("rss_overhead_bytes") - heap, 0, outside - heap);
+        return
+        [
+            .. named, new(MemoryKind.Data, data - named.Sum(part => part.Bytes)), new(MemoryKind.ClientBuffers, clients),
+            new(MemoryKind.Replication, replication), new(MemoryKind.Scripts, scripts + heap),
+            new(MemoryKind.Fork, info.Number("current_cow_size")), new(MemoryKind.Fragmentation, outside - heap - code),
+            new(MemoryKind.Other, process + code),
+        ];
+    }
+
+    /// <summary>The cause and the remedy if client buffers hold much of maxmemory; otherwise null.</summary>
+    public static string? BufferTrouble(ServerInfo info)
+    {
+        var (buffers, limit) = (new MemoryCause(MemoryKind.ClientBuffers, info.Number("mem_clients_normal")), info.Number("maxmemory"));
+        return limit > 0 && buffers.Bytes >= TroubleShare * limit
+            ? $"Client buffers hold {Words.Bytes(buffers.Bytes)} of its maxmemory of {Words.Bytes(limit)}. {buffers.Remedy}" : null;
+    }
+}

@@ -1,0 +1,101 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>
+/// Follows the parts of one server's memory. A part grows if it grew in each of three consecutive intervals, so a move or a bulk load,
+/// which is one step, does not count. Not safe for concurrent use.
+/// </summary>
+internal sealed class MemoryMeter
+{
+    private const int Intervals = 3;
+
+    /// <summary>A smaller part, or a smaller gain, is not shown.</summary>
+    private const double LeastShare = 0.01, LeastGainBytes = 512 << 10;
+
+    /// <summary>Samples are noisy. A prefix has to gain this share of what all data gains, or the second share of all data.</summary>
+    private const double ShareOfGain = 0.4, ShareOfData = 0.15;
+
+    /// <summary>The lengths of the intervals that are tried, in polls.</summary>
+    private static readonly int[] Strides = [2, 12, 120];
+
+    private static readonly TimeSpan Horizon = TimeSpan.FromDays(7);
+
+    private readonly List<Reading>[] past = [.. Strides.Select(_ => new List<Reading>())];
+    private long polls;
+
+    /// <summary>Null if the server does not report its memory.</summary>
+    public MemoryExplanation? Latest { get; private set; }
+
+    /// <param name="stored">The prefixes and big keys of its shard.</param>
+    public void Add(Server server, IReadOnlyList<MemoryCause> stored)
+    {
+        var info = server.Now!.Info;
+        var now = new Reading(polls++, server.Now.At, info.UsedMemory, info.Number("used_memory_rss"), MemoryAccount.Of(info, stored));
+        var windows = new List<Reading[]>();
+        foreach (var (readings, stride) in past.Zip(Strides))
+        {
+            windows.Add([.. readings.Where(old => 2 * (now.Poll - old.Poll) >= stride).TakeLast(Intervals), now]);
+            if (now.Poll % stride == 0)
+            {
+                readings.Add(now);
+                readings.RemoveRange(0, Math.Max(0, readings.Count - Intervals - 1));
+            }
+        }
+
+        windows.RemoveAll(window => window.Length <= Intervals);
+        Latest = now.Used > 0 ? Explain(server, now, windows) : null;
+    }
+
+    private static MemoryExplanation Explain(Server server, Reading now, List<Reading[]> windows)
+    {
+        static long? Known(long bytes) => bytes > 0 ? bytes : null;
+        double? First(Func<Reading[], double?> rate) => windows.Select(rate).FirstOrDefault(found => found is not null);
+
+        var info = server.Now!.Info;
+        var maxMemory = Known(info.Number("maxmemory"));
+        var parts = now.Parts.Where(part => part.Bytes >= LeastShare * now.Used)
+            .Select(part => part with { BytesPerSecond = IsBacklog(part, info) ? null : First(window => RateOf(window, part)) });
+
+        // Fixed overhead comes last. So does what maxmemory does not count, unless the container is the nearer limit.
+        var isUsedNearer = (double)now.Used / maxMemory > ((double)now.Resident / server.Resident?.Limit ?? 0);
+        bool ComesLast(MemoryCause part) => IsBacklog(part, info) || part is { Kind: MemoryKind.Other, BytesPerSecond: null }
+            || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork);
+
+        var ranked = parts.OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
+        double?[] seconds =
+        [
+            (maxMemory - now.Used) / First(window => RateOf(window, reading => reading.Used)),
+            (server.Resident?.Limit - now.Resident) / First(window => RateOf(window, reading => reading.Resident)),
+        ];
+        return new MemoryExplanation(now.Used, Known(now.Resident), maxMemory, server.Stated.MemoryBytes, [.. ranked])
+        {
+            FullAt = seconds.Min() is { } left && left < Horizon.TotalSeconds ? now.At.AddSeconds(Math.Max(0, left)) : null,
+        };
+    }
+
+    // The backlog fills once, up to its size.
+    private static bool IsBacklog(MemoryCause part, ServerInfo info) =>
+        part.Kind == MemoryKind.Replication && part.Bytes < LeastGainBytes + info.Number("repl_backlog_size");
+
+    private static double? RateOf(Reading[] window, MemoryCause part)
+    {
+        double Size(Reading reading) => reading.Parts.Find(known => (known.Kind, known.Name) == (part.Kind, part.Name))?.Bytes ?? 0;
+        static double Data(Reading reading) => reading.Parts.Where(known => known.MoveHelps).Sum(known => known.Bytes);
+
+        var gain = Size(window[^1]) - Size(window[0]);
+        var leads = RateOf(window, Data) is not null && gain >= ShareOfGain * (Data(window[^1]) - Data(window[0]));
+        return !part.MoveHelps || leads || gain >= ShareOfData * Data(window[^1]) ? RateOf(window, Size) : null;
+    }
+
+    private static double? RateOf(Reading[] window, Func<Reading, double> size)
+    {
+        var gain = size(window[^1]) - size(window[0]);
+        var rates = window.Zip(window.Skip(1), (from, to) => (size(to) - size(from)) / (to.At - from.At).TotalSeconds).Order().ToList();
+        var isSteady = rates[0] > gain / (window[^1].At - window[0].At).TotalSeconds / 10;
+        return isSteady && gain >= Math.Max(LeastGainBytes, LeastShare * window[^1].Used) ? rates[rates.Count / 2] : null;
+    }
+
+    private sealed record Reading(long Poll, DateTimeOffset At, long Used, long Resident, List<MemoryCause> Parts);
+}

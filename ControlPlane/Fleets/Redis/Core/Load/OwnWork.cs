@@ -1,0 +1,40 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+/// <summary>Work that a server does outside its commands. Few counters are times, so each kind has bounds, in microseconds.</summary>
+internal readonly record struct OwnWork(string Name, double Least, double Most)
+{
+    /// <summary>It comes and goes, and no counter bounds its cost. An interval with it says nothing about the cost of requests.</summary>
+    public bool IsPassing => double.IsInfinity(Most);
+
+    /// <summary>What the counters show between two replies to INFO, in the order in which they may claim unexplained CPU.</summary>
+    public static List<OwnWork> Between(ServerInfo before, ServerInfo after)
+    {
+        double Growth(string counter) => Math.Max(0, after.Number(counter) - before.Number(counter));
+        static OwnWork Passing(string name, bool isSeen) => new(name, 0, isSeen ? double.PositiveInfinity : 0);
+
+        var expiry = 1000 * Growth("expire_cycle_cpu_milliseconds");
+        var expired = Growth("expired_keys") + Growth("expired_fields") + Growth("expired_subkeys");
+        var defragged = Growth("active_defrag_hits") + Growth("active_defrag_misses");
+        var messages = Growth("cluster_stats_messages_sent") + Growth("cluster_stats_messages_received");
+        var isSyncing = Growth("sync_full") > 0 || IsSyncing(before) || IsSyncing(after);
+        OwnWork[] all =
+        [
+            new(CommandLoad.Expiry, expiry, Math.Max(expiry, 10 * expired)),
+            Passing(CommandLoad.Sync, isSyncing || after.ShowsMigrationSince(before)),
+
+            // After a fork, the first write to each page copies it.
+            Passing(CommandLoad.Fork, Growth("total_forks") > 0 || before.HasFork),
+            new(CommandLoad.Eviction, 0, 30 * Growth("evicted_keys")),
+            new(CommandLoad.Defrag, 0.05 * defragged, 2 * defragged),
+            new(CommandLoad.ClusterBus, 2 * messages, 60 * messages),
+        ];
+        return [.. all.Where(work => work.Most > 0)];
+    }
+
+    private static bool IsSyncing(ServerInfo info) =>
+        info.Number("master_sync_in_progress") + info.Number("loading") + info.Number("async_loading") > 0
+        || info.Number("connected_slaves") > info.ResponsiveReplicas;
+}

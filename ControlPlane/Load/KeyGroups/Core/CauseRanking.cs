@@ -1,0 +1,61 @@
+using ShardConsole.ControlPlane.Contracts;
+
+namespace ShardConsole.ControlPlane.Load.KeyGroups.Core;
+
+/// <summary>The causes of a node, whose shares are of <paramref name="Millicores"/>.</summary>
+internal sealed record NodeCauses(double Millicores, IReadOnlyList<HeatCause> Causes);
+
+/// <summary>Ranks causes by their excess over their usual load and over the same cause on the node's peers.</summary>
+internal static class CauseRanking
+{
+    /// <summary>What has changed counts three times as much as what only sets a node apart.</summary>
+    private const double ChangeWeight = 0.75;
+
+    /// <summary>With less excess in all, nothing stands out, and the largest share comes first.</summary>
+    private const double LeastExcess = 0.05;
+
+    private const double Noise = 0.01;
+
+    public static List<HeatCause> Of(NodeCauses node, IReadOnlyList<NodeCauses> peers)
+    {
+        // A slot that has only kept pace with all the others is not what changed.
+        var spread = node.Causes.FirstOrDefault(IsEven);
+        var pace = spread is { UsualShare: > 0 } && HasRisen(spread, 1) ? spread.Share!.Value / spread.UsualShare.Value : 1;
+        var causes = node.Causes.Select(c => Judge(c, c.Slot is null ? 1 : pace, OnPeers(c, peers) / node.Millicores)).ToList();
+
+        // Many slots together have to outweigh all that can be named, or a few hot keys would each lose to them.
+        var (even, named) = (causes.Where(IsEven).Sum(c => c.Excess), causes.Where(c => !IsEven(c)).Sum(c => c.Excess));
+        var standsOut = even >= LeastExcess || named >= LeastExcess;
+        double? Rank(HeatCause cause) => !standsOut || cause.Excess < Noise || (IsEven(cause) && even <= named) ? 0 : cause.Excess;
+
+        return WithTies([.. causes.OrderByDescending(Rank).ThenByDescending(cause => cause.Share)]);
+    }
+
+    private static bool IsEven(HeatCause cause) => cause.Kind is CauseKind.Spread or CauseKind.Unknown;
+
+    private static bool HasRisen(HeatCause cause, double pace) =>
+        cause.Since is not null && cause.Share > Baseline.Rise * pace * cause.UsualShare;
+
+    private static HeatCause Judge(HeatCause cause, double pace, double onPeers)
+    {
+        var (share, hasRisen) = (cause.Share!.Value, HasRisen(cause, pace));
+        var overUsual = hasRisen ? share - (pace * cause.UsualShare!.Value) : 0;
+
+        // Even load that has not risen yields to anything that stands out, however idle the peers are.
+        var overPeers = IsEven(cause) && !hasRisen ? 0 : Math.Max(0, share - onPeers);
+        return cause with { Excess = double.Lerp(overPeers, overUsual, ChangeWeight), Since = hasRisen ? cause.Since : null };
+    }
+
+    // The median, in millicores.
+    private static double OnPeers(HeatCause cause, IReadOnlyList<NodeCauses> peers) => peers
+        .Select(peer => peer.Millicores * peer.Causes
+            .Where(same => (same.Kind, same.Command, same.Slot) == (cause.Kind, cause.Command, cause.Slot)).Sum(same => same.Share ?? 0))
+        .Order().ElementAtOrDefault((peers.Count - 1) / 2);
+
+    private static List<HeatCause> WithTies(List<HeatCause> ranked)
+    {
+        bool Overlaps(HeatCause cause) => cause.ShareHigh >= ranked[0].ShareLow && (cause.Since is null) == (ranked[0].Since is null);
+
+        return ranked.Count(Overlaps) > 1 ? ranked.ConvertAll(cause => cause with { Tied = Overlaps(cause) }) : ranked;
+    }
+}

@@ -1,0 +1,66 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
+
+namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
+
+/// <summary>A server with a maxmemory of 200 MB, and 50 MB of "user:" keys.</summary>
+public sealed class MemoryMeterTests
+{
+    private const long Megabyte = 1_000_000;
+
+    private readonly MemoryMeter meter = new();
+    private readonly Random random = new(1);
+    private int polls;
+
+    [Fact]
+    public void A_small_prefix_that_grows_comes_first_with_the_time_of_the_limit()
+    {
+        var memory = Enumerable.Range(0, 11).Select(poll => Poll(jobs: 2 * poll)).ToList()[^1];
+
+        var growing = Assert.Single(memory.Causes, cause => cause.BytesPerSecond > 0);
+        Assert.Equal(("job:", growing), (growing.Name, memory.Causes[0]));
+        Assert.Equal(50 + (125 / 0.4), (memory.FullAt!.Value - DateTimeOffset.UnixEpoch).TotalSeconds, 1.0);
+    }
+
+    [Fact]
+    public void Neither_a_bulk_load_nor_noisy_samples_are_growth() => Assert.All(Enumerable.Range(0, 400), poll =>
+        Assert.DoesNotContain(Poll(jobs: poll < 100 ? 0 : 40).Causes, cause => cause.BytesPerSecond > 0));
+
+    [Fact]
+    public void Client_buffers_are_named_and_no_move_is_advised()
+    {
+        var memory = Poll(buffers: 120);
+
+        Assert.Equal((MemoryKind.ClientBuffers, false), (memory.Causes[0].Kind, memory.Causes[0].MoveHelps));
+        Assert.Contains("CLIENT LIST", MemoryAccount.BufferTrouble(new("maxmemory:64\nmem_clients_normal:50")), StringComparison.Ordinal);
+        Assert.Null(MemoryAccount.BufferTrouble(new("maxmemory:64\nmem_clients_normal:5")));
+    }
+
+    [Theory]
+    [InlineData(200, "Fragmentation")]
+    [InlineData(4000, "Prefix")]
+    public void Fragmentation_comes_first_only_where_the_container_is_the_nearer_limit(long container, string first)
+    {
+        var memory = Poll(gaps: 130, container: container);
+
+        Assert.Equal((first, 185 * Megabyte), ($"{memory.Causes[0].Kind}", memory.Causes.Sum(cause => cause.Bytes)));
+    }
+
+    private MemoryExplanation Poll(long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000)
+    {
+        var used = Megabyte * (55 + jobs + buffers);
+        var info = new ServerInfo(
+            $"maxmemory:{200 * Megabyte}\nused_memory:{used}\nused_memory_rss:{used + (Megabyte * gaps)}\n"
+            + $"mem_clients_normal:{Megabyte * buffers}");
+        var lines = NodeEntry.ParseAll($"{new string('a', 40)} :0@0 myself,master - 0 0 0 connected");
+        var now = new NodeSnapshot(new("a", 1), DateTimeOffset.UnixEpoch.AddSeconds(5 * polls++), info, true, lines, new(default, default));
+        MemoryCause[] stored =
+        [
+            new(MemoryKind.Prefix, Megabyte * random.Next(48, 53)) { Name = "user:" },
+            new(MemoryKind.Prefix, Megabyte * jobs) { Name = "job:" },
+        ];
+        meter.Add(new Server(lines[0], "a:1", now) { Stated = new("*") { MemoryBytes = Megabyte * container } }, stored);
+        return meter.Latest!;
+    }
+}

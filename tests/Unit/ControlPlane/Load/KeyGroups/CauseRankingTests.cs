@@ -1,0 +1,57 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Load.KeyGroups.Core;
+
+namespace ShardConsole.Unit.ControlPlane.Load.KeyGroups;
+
+public sealed class CauseRankingTests
+{
+    private static readonly DateTimeOffset Rise = new(2026, 3, 2, 14, 2, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(0, "four keys rose from 0 % to 40 % of the capacity at 14:02 UTC")]
+    [InlineData(0.1, null)]
+    public void Four_hot_keys_come_before_the_larger_even_load(double usual, string? change)
+    {
+        var ranked =
+            Rank([Cause(CauseKind.Spread, 0.6, 0.6), .. Enumerable.Range(1, 4).Select(s => Cause(CauseKind.HotKey, 0.1, usual, s))]);
+
+        Assert.Equal([1, 2, 3, 4, null], ranked.Select(cause => cause.Slot));
+        Assert.Equal(change, HeatText.Change(ranked, 1));
+    }
+
+    [Fact]
+    public void When_all_traffic_doubles_the_hottest_key_is_not_the_cause() => Assert.Equal(
+        [(CauseKind.Spread, Rise), (CauseKind.HotKey, null)],
+        Rank([Cause(CauseKind.HotKey, 0.5, 0.25, 1), Cause(CauseKind.Spread, 0.5, 0.25)]).Select(cause => (cause.Kind, cause.Since)));
+
+    [Fact]
+    public void New_work_comes_before_a_larger_tenant_that_is_as_usual() =>
+        Assert.Equal(CauseKind.Keyless, Rank([Cause(CauseKind.Tenant, 0.7, 0.7, 1), Cause(CauseKind.Keyless, 0.3, 0)])[0].Kind);
+
+    [Fact]
+    public void What_the_peers_have_too_comes_after_what_they_lack()
+    {
+        var everywhere = Cause(CauseKind.Keyless, 0.6, 0.6);
+
+        Assert.Equal(1, Rank([everywhere, Cause(CauseKind.Tenant, 0.4, 0.4, 1)], new NodeCauses(100, [everywhere]))[0].Slot);
+    }
+
+    [Fact]
+    public void Of_two_causes_whose_ranges_overlap_neither_is_the_main_one()
+    {
+        var ranked = Rank(
+        [
+            Cause(CauseKind.Tenant, 0.54, 0.54, 1) with { ShareLow = 0.3, ShareHigh = 0.8 },
+            Cause(CauseKind.Tenant, 0.46, 0.46, 2) with { ShareLow = 0.2, ShareHigh = 0.7 },
+        ]);
+
+        Assert.Equal(
+            " Main cause: the keys in slot 1 (30 % to 80 %) or the keys in slot 2 (20 % to 70 %).",
+            HeatText.MainCause(new ServerExplanation("a:1", 1, new(100, 0, 0, 0), ranked, []), withRemedy: true));
+    }
+
+    private static List<HeatCause> Rank(HeatCause[] causes, params NodeCauses[] peers) => CauseRanking.Of(new(100, causes), peers);
+
+    private static HeatCause Cause(CauseKind kind, double share, double usual, int? slot = null) =>
+        new(kind, share) { Slot = slot, UsualShare = usual, Since = new Baseline(usual).After(share, 1, 5, Rise).Since };
+}
