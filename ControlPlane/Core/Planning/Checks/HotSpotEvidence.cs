@@ -7,8 +7,8 @@ namespace ShardConsole.ControlPlane.Core.Planning.Checks;
 /// <summary>What the forecast and the last minutes of measurement say about each hot spot. Not safe for concurrent use.</summary>
 internal sealed class HotSpotEvidence
 {
-    /// <summary>Below this confidence, a forecast's safety margin alone justifies no move.</summary>
-    private const double MinConfidence = 0.5;
+    /// <summary>A forecast is unreliable below this confidence, or above this relative error.</summary>
+    private const double MinConfidence = 0.5, MaxError = 0.1;
 
     /// <summary>Saturation by an even rise has to last this share of the usual wait. Such bursts are mostly retries or deploys.</summary>
     private const double EvenWaitShare = 1 / 3.0;
@@ -106,9 +106,20 @@ internal sealed class HotSpotEvidence
     public bool IsClusterWide(Subject spot) =>
         IsMeasured(spot) && expected.Model.NodeOf(spot) is { } node && !HasRoomBeside(node) && isEven.Value;
 
-    /// <summary>Whether only the safety margin of an unreliable forecast exceeds the limit.</summary>
-    public bool IsDoubtful(Subject spot) => spot.Resource is null && ConfidenceOf(spot) < MinConfidence
-        && Enumerable.Range(0, board.Field.StepCount).All(step => expected.SumOf(spot).Mean(step) <= spot.Limit);
+    /// <summary>Whether it rests on an unreliable forecast, and is mild enough to wait for a better one or for a measurement.</summary>
+    public bool IsDoubtful(Subject spot)
+    {
+        var (load, near) = (expected.SumOf(spot), board.Field.StepsBefore(board.MadeAt + Planner.Near));
+        bool IsDoubtfulIn(int step)
+        {
+            var tolerated = step < near ? spot.Limit : (1 + PlanLimits.Far) * spot.Limit;
+            var isUnreliable = ConfidenceOf(spot) < MinConfidence || load.Sd(step) > MaxError * load.Mean(step);
+            return isUnreliable && load.Mean(step) <= tolerated;
+        }
+
+        return spot.Resource is null
+            && Enumerable.Range(0, board.Field.StepCount).Where(step => expected.Likely(spot, step) > spot.Limit).All(IsDoubtfulIn);
+    }
 
     private static Subject? In(Evaluation other, Subject spot) =>
         Array.Find(other.Model.Subjects, s => (s.IsNode, s.Owner, s.Resource) == (spot.IsNode, spot.Owner, spot.Resource));

@@ -63,7 +63,9 @@ internal static class HotSpotChecks
             (_, evidence, spot) => evidence.IsKeyless(spot)),
         new(HotSpotState.ClusterWide, NoMove, "all traffic has risen alike, and no other node has room",
             (_, evidence, spot) => evidence.IsClusterWide(spot)),
-        new(HotSpotState.Doubtful, NoMove, "only the safety margin of a forecast with under 50 % confidence exceeds the limit",
+        new(HotSpotState.Doubtful, NoMove,
+            "its forecast errs by over 10 % or has under 50 % confidence, and the mean is within the limit. Beyond two hours, the mean "
+            + "may be 15 % above it",
             (_, evidence, spot) => evidence.IsDoubtful(spot)),
         new(HotSpotState.Missed, AskPerson, "an earlier plan missed its promise on the node",
             (facts, evidence, spot) => facts.Restraints.Any(restraint => restraint.Node == evidence.NodeOf(spot))),

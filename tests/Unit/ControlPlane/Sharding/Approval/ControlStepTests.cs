@@ -129,6 +129,22 @@ public sealed class ControlStepTests
         Assert.Contains(moves, move => move.Segment.Value < 2);
     }
 
+    [Theory]
+    [InlineData(690, 0.08, 3, HotSpotState.Predicted)]
+    [InlineData(690, 0.2, 3, HotSpotState.Doubtful)]
+    [InlineData(760, 0.2, 3, HotSpotState.Predicted)]
+    [InlineData(760, 0.2, 20, HotSpotState.Doubtful)]
+    [InlineData(900, 0.2, 20, HotSpotState.Predicted)]
+    internal void A_mild_overload_in_an_unreliable_forecast_gets_no_plan(double peak, double error, int step, HotSpotState state)
+    {
+        var input = new ClusterCase { Threshold = 2000, Spread = error, Correlation = 1, Shape = k => k >= step ? peak / 400 : 1 }
+            .With(1, 100, 100, 100, 100).With(2, 50).Plan();
+
+        var decision = ControlStep.Decide(new(PlanOccasion.Due, input, People, [], []));
+
+        Assert.Equal((state, state == HotSpotState.Predicted), (Assert.Single(decision.HotSpots).State, decision is PlanDecision.Propose));
+    }
+
     private static Restraint On(int node, bool isMiss) => new(ClusterCase.Node(node), $"n{node}", "abcdef", isMiss);
 
     private static PlanDecision Decide(PlanOccasion occasion, params Restraint[] restraints) =>
