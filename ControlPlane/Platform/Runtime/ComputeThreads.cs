@@ -13,6 +13,8 @@ internal sealed partial class ComputeThreads : TaskScheduler
 {
     private const int Nicer = 5;
 
+    private static readonly ComputeThreads Reserved = new(1);
+
     private readonly BlockingCollection<Task> tasks = [];
 
     /// <param name="count">Number of threads; they yield to the one that starts them.</param>
@@ -38,6 +40,10 @@ internal sealed partial class ComputeThreads : TaskScheduler
     /// <inheritdoc cref="RunAsync{T}(Func{Task{T}}, CancellationToken)"/>
     public static Task<T> RunAsync<T>(Func<T> work, CancellationToken cancellation) =>
         Task.Factory.StartNew(work, cancellation, TaskCreationOptions.DenyChildAttach, Shared);
+
+    /// <summary>Runs work that must not queue behind a forecast, which holds all shared threads for as long as it trains.</summary>
+    public static Task<T> RunUrgentAsync<T>(Func<T> work, CancellationToken cancellation) =>
+        Task.Factory.StartNew(work, cancellation, TaskCreationOptions.DenyChildAttach, Reserved);
 
     /// <inheritdoc/>
     protected override void QueueTask(Task task) => tasks.Add(task);

@@ -116,7 +116,7 @@ internal sealed class PlanMaker(
                     Cluster = fleet.State,
                     SpentBytes = await plans.SpentByPoliciesAsync(inForce.Values, input.Now, cancellation),
                 };
-                var decision = await ComputeThreads.RunAsync(() => Worded(ControlStep.Decide(facts), facts), cancellation);
+                var decision = await ComputeThreads.RunUrgentAsync(() => Worded(ControlStep.Decide(facts), facts), cancellation);
                 foreach (var (id, why) in decision.Withdrawn)
                 {
                     var plan = open.First(plan => plan.Id == id);

@@ -42,7 +42,7 @@ internal sealed class RebalanceWatch(PlanMaker maker, PlanningInputs inputs, Pla
         }
 
         var isWatched = neededSince is not null;
-        var isNeeded = await ComputeThreads.RunAsync(() => RebalancePlanner.IsNeeded(input, isWatched), cancellation);
+        var isNeeded = await ComputeThreads.RunUrgentAsync(() => RebalancePlanner.IsNeeded(input, isWatched), cancellation);
         neededSince = isNeeded ? neededSince ?? now : null;
         if (neededSince is not { } since || (now - since).TotalHours < inForce.Planning.RebalanceAfterHours
             || await IsPausedAsync(now, cancellation))

@@ -35,7 +35,7 @@ internal sealed class SteeringDesk(IFleet fleet, ScoreKeeper scores, PlanningInp
             return;
         }
 
-        var result = await ComputeThreads.RunAsync(
+        var result = await ComputeThreads.RunUrgentAsync(
             () => SteeringPlanner.Run(input, inForce.Planning) is { } found ? PlanVerifier.WithoutBrokenPlan(input, found, inForce.Planning) : null, cancellation);
         if (result?.Plan is { } plan
             && AutoApply.Decide(inForce.Values, PolicyFacts.Of(plan, 0, result.Figures.Confidence, result.Figures.GainMinutes), input.Now) is { Approves: true } verdict)
