@@ -83,6 +83,7 @@ internal static class ApiRegistration
         PeerEndpoints.Map(api);
         LoadEndpoints.Map(api);
         MapHistoryEndpoints.Map(api);
+        IncidentEndpoints.Map(api);
         CapacityEndpoints.Map(api);
         KeyGroupEndpoints.Map(api);
         ClientEndpoints.Map(api);

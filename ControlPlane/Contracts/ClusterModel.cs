@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -157,9 +158,18 @@ internal sealed record ShardRow(
     internal IReadOnlyList<double> PerStepAfterPlan { get; init; } = [];
 }
 
-/// <summary>An item that requires action. Kind: "outage", "alert", "plan", "promise", "hot-key", "node", "threshold", "comfort", "memory", "integrity", "import", "event", "key".</summary>
+/// <summary>
+/// An item that requires action. Kind: "outage", "data-loss", "alert", "plan", "promise", "hot-key", "node", "threshold", "comfort",
+/// "memory", "integrity", "import", "event", "key".
+/// </summary>
 internal sealed record NeedsYou(string Kind, string Title, string Detail, string Link, string Action, DateTimeOffset? Until)
 {
+    /// <summary>Id of its incident; null for a plan or a notice.</summary>
+    public long? Incident { get; init; }
+
+    /// <summary>The server that it is mainly about; null for the cluster.</summary>
+    public string? Server { get; init; }
+
     /// <summary>Id of the plan to approve; null for other kinds.</summary>
     public string? Plan { get; init; }
 
@@ -223,6 +233,12 @@ internal sealed record Overview(
 {
     /// <summary>What allowing more would have brought; null if ShardConsole moves the cluster's slots.</summary>
     public SimulatedWeek? SimulatedWeek { get; init; }
+
+    /// <summary>For a past time, the servers as recorded, the busiest first. Empty in a gap, and for the present.</summary>
+    public IReadOnlyList<PastServer> Servers { get; init; } = [];
+
+    /// <summary>For a past time, the incidents that were going on.</summary>
+    public IReadOnlyList<Incident> Incidents { get; init; } = [];
 }
 
 /// <summary>A segment in detail.</summary>

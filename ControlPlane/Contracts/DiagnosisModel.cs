@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Contracts;
@@ -42,7 +43,16 @@ internal sealed record Finding(FindingLevel Level, string Problem, string? Fix =
 internal sealed record NodeDiagnosis(string Node, string Role, string Version, IReadOnlyList<Finding> Findings);
 
 /// <summary>A problem of the cluster that needs an operator. It lasts as long as its cause.</summary>
-internal sealed record FleetAlert(string Title, string Detail, Impact Impact = Impact.None);
+internal sealed record FleetAlert(string Title, string Detail, Impact Impact = Impact.None)
+{
+    /// <summary>Null if it only sums up the problems of nodes, or if its source implies the rule.</summary>
+    internal ConditionRule? Rule { get; init; }
+
+    /// <summary>A server's name; empty for the cluster.</summary>
+    internal string Subject { get; init; } = "";
+
+    internal Condition As(ConditionRule rule, PageLink? page) => rule.On(Subject, Title, Detail) with { Instance = Title, Page = page };
+}
 
 /// <summary>A hot key as the server itself measured it.</summary>
 /// <param name="ShareOfNode">Of the time that the node spent in commands, 0..1.</param>

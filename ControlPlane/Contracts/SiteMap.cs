@@ -26,6 +26,7 @@ internal static class SiteMap
         new("Monitor", "Shards and nodes", Urls.Fleet, Icons.Material.Outlined.Dns, "f") { Aliases = ["members", "zones", "replicas"] },
         new("Monitor", "Hot keys", Urls.Patterns, Icons.Material.Outlined.LocalFireDepartment, "t") { Aliases = ["hotkeys", "access patterns", "co-access groups", "key groups", "hash tags"] },
         new("Monitor", "Clients", Urls.Clients, Icons.Material.Outlined.Speed, "l") { Aliases = ["latency", "errors", "evictions"] },
+        new("Monitor", "Timeline", Urls.Timeline, Icons.Material.Outlined.History, "w") { Aliases = ["incidents", "silences"] },
         new("Rebalance", "Plans", Urls.Plans, Icons.Material.Outlined.ListAlt, "p"),
         new("Rebalance", "Migrations", Urls.Migrations, Icons.Material.Outlined.SwapHoriz, "m") { Aliases = ["moves"] },
         new("Forecast", "Capacity", Urls.Capacity, Icons.Material.Outlined.StackedLineChart, "k") { Aliases = ["scaling", "sizing"] },

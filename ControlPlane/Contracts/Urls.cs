@@ -11,6 +11,7 @@ internal static class Urls
     public const string Fleet = "fleet";
     public const string Shards = "fleet?view=shards";
     public const string Clients = "clients";
+    public const string Timeline = "timeline";
     public const string Clusters = "clusters";
     public const string Plans = "plans";
     public const string WhatIf = "what-if";
@@ -60,7 +61,15 @@ internal static class Urls
     public static string Plan(string id) => $"{Plans}/{Uri.EscapeDataString(id)}";
 
     /// <summary>The overview as it was at a past moment, model time.</summary>
-    public static string OverviewAt(DateTimeOffset at) => $"{Overview}?at={at.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture)}";
+    public static string OverviewAt(DateTimeOffset at) => $"{Overview}?at={Time(at)}";
+
+    public static string TimelineOf(DateTimeOffset from, DateTimeOffset to) => $"{Timeline}?from={Time(from)}&to={Time(to)}";
+
+    /// <summary>The timeline, opened at an incident.</summary>
+    public static string Incident(long id) => $"{Timeline}?incident={id}";
+
+    /// <summary>A time in an address.</summary>
+    public static string Time(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture);
 
     /// <summary>What would have been without a plan, with its moves, and otherwise.</summary>
     public static string WhatIfOf(string plan) => $"{Plan(plan)}/what-if";

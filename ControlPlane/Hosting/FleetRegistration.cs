@@ -16,6 +16,7 @@ using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Queries;
+using ShardConsole.ControlPlane.Sharding.Timeline;
 using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Hosting;
@@ -52,6 +53,7 @@ internal static class FleetRegistration
         services.AddSingleton<HealthMonitor>().AddHostedService(provider => provider.GetRequiredService<HealthMonitor>());
         services.AddSingleton<MapRecorder>().AddSingleton<IMapHistory>(provider => provider.GetRequiredService<MapRecorder>())
             .AddHostedService(provider => provider.GetRequiredService<MapRecorder>());
+        services.AddTimeline().AddSingleton<ActionList>();
         return services.AddMembers().AddHostedService<ScoreRefresher>().AddHostedService<ClusterWatch>();
     }
 

@@ -10,6 +10,10 @@ public sealed record NodeProblem(string Title, string Detail, bool IsFault = fal
 {
     /// <summary>What it means for the cluster's status. A fault degrades it at least.</summary>
     public Impact Impact { get; init; }
+
+    /// <summary>Its row in the control plane's table of conditions, for a server that is polled. Never on the wire.</summary>
+    [JsonIgnore]
+    public string? Kind { get; init; }
 }
 
 /// <summary>What a problem means for clients.</summary>

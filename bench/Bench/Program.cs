@@ -27,6 +27,7 @@ var all = new RootCommand("Benchmarks: bench/run NAME [options]. Each prints a t
     CycleBench.Create(),
     IrregularBench.Create(),
     ScoreBench.Create(),
+    TimelineBench.Create(),
     EventBench.Create(),
     PatternBench.Create(),
     PlanBench.Create(),

@@ -37,8 +37,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_cluster_alerts{instance="bad"}', values: '2x60'}
-      - {series: 'shardconsole_cluster_alerts{instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleAlertShown", alertstate="firing"})
         eval_time: 30m
@@ -159,8 +159,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_cluster_time_to_memory_full_seconds{node="n1",instance="bad"}', values: '1200-60x10'}
-      - {series: 'shardconsole_cluster_time_to_memory_full_seconds{node="n1",instance="good"}', values: '36000-60x10'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="memory-runs-out",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleMemoryRunsOut", alertstate="firing"})
         eval_time: 5m
@@ -235,8 +235,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_plans_missed_promise{instance="bad"}', values: '0x20 1x40'}
-      - {series: 'shardconsole_plans_missed_promise{instance="good"}', values: '1x10 0x50'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsolePromiseMissed", alertstate="firing"})
         eval_time: 30m

@@ -1,5 +1,6 @@
 # Prometheus alert rules. Test them with: promtool test rules alerts.test.yaml
 # "runbook" is a path in ShardConsole's repository.
+# Rules on shardconsole_condition have no "for": the control plane has applied the hold times of its table, and its silences.
 groups:
   - name: shardconsole-cluster
     rules:
@@ -31,12 +32,9 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-process-cannot-be-scraped
 
       - alert: ShardConsoleAlertShown
-        expr: shardconsole_cluster_alerts > 0
-        for: 15m
-        labels:
-          severity: warning
+        expr: count without (server) (shardconsole_condition{kind!~"memory-runs-out|promise-missed"})
         annotations:
-          summary: "The console shows an alert that needs an operator."
+          summary: "The cluster has an open incident: {{ $labels.kind }}."
           runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
 
       - alert: ShardConsoleControlPlaneUnhealthy
@@ -142,12 +140,11 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
 
       - alert: ShardConsoleMemoryRunsOut
-        expr: shardconsole_cluster_time_to_memory_full_seconds < 4 * 3600
-        for: 2m
+        expr: label_replace(shardconsole_condition{kind="memory-runs-out"}, "node", "$1", "server", "(.*)")
         labels:
           severity: warning
         annotations:
-          summary: "The memory of {{ $labels.node }} is predicted to be full within four hours."
+          summary: "The memory of {{ $labels.node }} is predicted to be full."
           runbook: docs/operations/troubleshooting.md#memory-runs-out
 
       - alert: ShardConsoleForecastStale
@@ -185,7 +182,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
       - alert: ShardConsolePromiseMissed
-        expr: shardconsole_plans_missed_promise > 0
+        expr: shardconsole_condition{kind="promise-missed"}
         labels:
           severity: warning
         annotations:

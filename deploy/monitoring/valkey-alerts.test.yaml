@@ -31,8 +31,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_up{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '0x60'}
-      - {series: 'shardconsole_server_up{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="server-down",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="bad"}', values: '0x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="good"}', values: '0x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyServerDown", alertstate="firing"})
         eval_time: 45m
@@ -41,8 +43,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_cpu_ratio{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '0.95x60'}
-      - {series: 'shardconsole_server_cpu_ratio{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0.8x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="saturated",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPrimarySaturated", alertstate="firing"})
         eval_time: 45m
@@ -51,8 +55,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_predicted_cpu_ratio{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '1.2x60'}
-      - {series: 'shardconsole_server_predicted_cpu_ratio{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0.8x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload-predicted",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyOverloadPredicted", alertstate="firing"})
         eval_time: 45m
@@ -61,8 +67,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_time_to_memory_full_seconds{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '3600x60'}
-      - {series: 'shardconsole_server_time_to_memory_full_seconds{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '86400x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="memory-runs-out",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyMemoryRunsOut", alertstate="firing"})
         eval_time: 45m
@@ -83,8 +91,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_rejected_connections_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '2x60'}
-      - {series: 'shardconsole_server_rejected_connections_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="connection-limit",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_server_up{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyConnectionsRejected", alertstate="firing"})
         eval_time: 45m
@@ -115,10 +125,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_cluster_alerts{instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_alerts{instance="good"}', values: '0x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyAlertShown", alertstate="firing"})
         eval_time: 45m
@@ -165,10 +173,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_plans_missed_promise{instance="bad"}', values: '0x20 1x40'}
-      - {series: 'shardconsole_plans_missed_promise{instance="good"}', values: '1x10 0x50'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPromiseMissed", alertstate="firing"})
         eval_time: 30m

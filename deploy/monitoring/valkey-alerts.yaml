@@ -1,5 +1,6 @@
 # Prometheus alert rules for a Valkey or Redis Cluster, in place of alerts.yaml. Every alert has the cluster's name as a label.
 # Test them with: promtool test rules valkey-alerts.test.yaml. "runbook" is a path in ShardConsole's repository.
+# Rules on shardconsole_condition have no "for": the control plane has applied the hold times of its table, and its silences.
 groups:
   - name: shardconsole-valkey
     rules:
@@ -26,8 +27,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#the-cluster-is-degraded
 
       - alert: ValkeyServerDown
-        expr: shardconsole_server_up == 0
-        for: 1m
+        expr: shardconsole_server_up and on (job, instance, server) shardconsole_condition{kind="server-down"}
         labels:
           severity: warning
         annotations:
@@ -35,30 +35,27 @@ groups:
           runbook: docs/operations/troubleshooting.md#the-cluster-is-degraded
 
       - alert: ValkeyPrimarySaturated
-        expr: shardconsole_server_cpu_ratio{role="primary"} > 0.9
-        for: 5m
+        expr: shardconsole_server_up and on (job, instance, server) shardconsole_condition{kind="saturated"}
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.server }} of {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its CPU."
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} is saturated, and no plan is relieving it."
           runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
 
       - alert: ValkeyOverloadPredicted
-        expr: shardconsole_server_predicted_cpu_ratio{role="primary"} > 0.9
-        for: 15m
+        expr: shardconsole_server_up and on (job, instance, server) shardconsole_condition{kind="overload-predicted"}
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.server }} of {{ $labels.cluster }} is predicted to need {{ $value | humanizePercentage }} of its CPU."
+          summary: "{{ $labels.server }} of {{ $labels.cluster }} is predicted to be overloaded, and no plan relieves it."
           runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
 
       - alert: ValkeyMemoryRunsOut
-        expr: shardconsole_server_time_to_memory_full_seconds{role="primary"} < 4 * 3600
-        for: 2m
+        expr: shardconsole_server_up and on (job, instance, server) shardconsole_condition{kind="memory-runs-out"}
         labels:
           severity: warning
         annotations:
-          summary: "The memory of {{ $labels.server }} of {{ $labels.cluster }} is predicted to be full within four hours."
+          summary: "The memory of {{ $labels.server }} of {{ $labels.cluster }} is predicted to be full."
           runbook: docs/operations/troubleshooting.md#memory-runs-out
 
       - alert: ValkeyErrorsHigh
@@ -73,8 +70,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#clients-get-errors
 
       - alert: ValkeyConnectionsRejected
-        expr: shardconsole_server_rejected_connections_per_second > 0
-        for: 1m
+        expr: shardconsole_server_up and on (job, instance, server) shardconsole_condition{kind="connection-limit"}
         labels:
           severity: warning
         annotations:
@@ -102,12 +98,11 @@ groups:
           runbook: docs/operations/troubleshooting.md#capacity-runs-out
 
       - alert: ValkeyAlertShown
-        expr: (shardconsole_cluster_alerts > 0) * on (job, instance) group_left (cluster) shardconsole_cluster_info
-        for: 15m
-        labels:
-          severity: warning
+        expr: >-
+          count without (server) (shardconsole_condition{
+          kind!~"server-down|saturated|overload-predicted|memory-runs-out|connection-limit|promise-missed"})
         annotations:
-          summary: "The console of {{ $labels.cluster }} shows an alert that needs an operator."
+          summary: "{{ $labels.cluster }} has an open incident: {{ $labels.kind }}."
           runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
 
       - alert: ValkeyPlanFailed
@@ -121,9 +116,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
       - alert: ValkeyPromiseMissed
-        expr: >-
-          (shardconsole_plans_missed_promise > 0)
-          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        expr: shardconsole_condition{kind="promise-missed"}
         labels:
           severity: warning
         annotations:

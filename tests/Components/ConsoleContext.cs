@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Dashboard.Live;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
@@ -19,6 +20,7 @@ using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.ControlPlane.Load.AccessLog;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Unit.ControlPlane.Api;
 using ShardConsole.Unit.Support;
@@ -73,6 +75,9 @@ public abstract class ConsoleContext : BunitContext
             var (real, summary) = (provider.GetRequiredService<TimeProvider>(), Cluster.Summary());
             return new ModelClock(real, ModelClockAnchor.Fresh(real.GetUtcNow(), summary.ClockFactor) with { Model = summary.Now });
         });
+        var past = new FakePast();
+        Services.AddSingleton(past).AddSingleton<ITimeline>(past).AddSingleton<IOpenIncidents>(past)
+            .AddSingleton<ISilences>(p => ActivatorUtilities.CreateInstance<SilenceStore>(p, Servers));
         Services.AddScoped<DisplayZone>();
         Services.AddScoped<LiveState>();
         Services.AddScoped<Attention>();

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Plans;
 
@@ -22,6 +23,20 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         gauges.Add(
             "shardconsole_cluster_time_to_memory_full_seconds", "Time until a node's memory is predicted to be full.", "node",
             nodes.Select(node => (node.Name, RealSeconds(node.Dimensions.Min(use => use.FullAt) - cluster.Now))));
+    }
+
+    /// <param name="open">Null while they are unknown.</param>
+    public void AddIncidents(IReadOnlyList<Incident>? open)
+    {
+        gauges.Add(
+            "shardconsole_incidents", "Open incidents that are not silenced.", ["cluster", "severity"],
+            Enum.GetValues<IncidentSeverity>().Select(severity => (
+                new[] { cluster.Name, Show.Word(severity) }, open?.Count(i => !i.Silenced && i.Severity == severity) ?? double.NaN)));
+        gauges.Add(
+            "shardconsole_condition", "1 for each condition of an open incident, unless it is silenced.",
+            ["cluster", "kind", "server", "severity"],
+            (open ?? []).SelectMany(incident => incident.Active).Where(condition => !condition.Silenced)
+                .Select(condition => (new[] { cluster.Name, condition.Kind, condition.Subject, Show.Word(condition.Severity) }, 1.0)));
     }
 
     /// <param name="interval">Model time between two forecasts.</param>

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Prometheus;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -13,7 +14,7 @@ namespace ShardConsole.ControlPlane.Api.Monitoring;
 internal sealed partial class MetricsExporter(
     IClusterQueries queries, IForecastReader forecasts, IForecastTrigger schedule, IDbContextFactory<ControlPlaneDb> databases,
     JobMetrics jobs, Readiness readiness, TlsCertificates certificates, IInstanceQueries instances, TimeProvider time,
-    ICapacityQueries capacity, IPromises promises, ILogger<MetricsExporter> log)
+    ICapacityQueries capacity, IPromises promises, IOpenIncidents incidents, ILogger<MetricsExporter> log)
 {
     public const string ContentType = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -29,6 +30,7 @@ internal sealed partial class MetricsExporter(
         var gauges = new Gauges(factory);
         var cluster = new ClusterGauges(gauges, queries.Summary());
         cluster.AddHealth(queries.Nodes());
+        cluster.AddIncidents(incidents.Open);
         cluster.AddForecast(forecasts.LatestResult(LoadMetric.Cpu)?.Skill, schedule.Interval);
         cluster.AddShards(queries.Shards());
         ServerGauges.Add(gauges, queries.Summary(), queries.Nodes(), queries.Clients(TimeSpan.Zero));

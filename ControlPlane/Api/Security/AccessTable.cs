@@ -26,6 +26,7 @@ internal static class AccessTable
         .. Of(
             Roles.Viewer, "GET /cluster", "GET /overview", "GET /map", "GET /nodes", "GET /shards", "GET /segments", "GET /segments/{id}", "GET /segments/{id}/score", "GET /search", "GET /load", "GET /forecasts", "GET /forecasts/quality", "GET /forecasts/horizons",
             "GET /forecasts/unusual", "GET /nodes/{name}/causes", "GET /map/history", "GET /map/changes",
+            "GET /incidents", "GET /incidents/{id}", "GET /timeline", "GET /silences",
             "GET /heatmap", "GET /plans", "GET /plans/{id}", "GET /plans/{id}/courses", "GET /migrations", "GET /migrations/rates", "GET /migrations/{id}", "GET /limits", "GET /halt", "GET /policies", "GET /policies/{name}",
             "GET /policies/{name}/dry-run", "GET /settings", "GET /settings/versions", "POST /settings/preview", "GET /query-logs", "GET /query-logs/{id}", "GET /forecasts/backtest",
             "GET /constraints", "GET /constraints/{name}", "GET /events", "GET /events/{id}", "GET /events/proposals", "GET /what-if", "GET /what-if/{id}",
@@ -42,6 +43,7 @@ internal static class AccessTable
             "DELETE /what-if/{id}", "DELETE /operations/{id}", "POST /operations/{id}/cancel",
             "POST /members", "POST /members/{id}/drain", "DELETE /members/{id}/drain", "POST /members/{id}/leave", "POST /members/{id}/remove", "POST /members/{id}/fill", "POST /members/{id}/plan",
             "POST /shards/{id}/leader", "POST /shards/{id}/replicas", "POST /replicas/{id}/cancel", "POST /integrity/comparisons", "POST /patterns/monitor",
+            "POST /incidents/{id}/acknowledge", "POST /silences", "DELETE /silences/{id}",
             "POST /plans/{id}/accept-fewer-copies", "POST /plans/{id}/acknowledge", "POST /plans/move", "POST /plans/move/preview"),
         .. Of(
             Roles.Administrator, "PUT /policies/{name}", "DELETE /policies/{name}", "PUT /settings", "POST /settings/versions/{version}/undo", "GET /tokens", "POST /tokens", "DELETE /tokens/{id}",

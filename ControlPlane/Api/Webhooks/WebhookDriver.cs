@@ -1,7 +1,9 @@
 using ShardConsole.ControlPlane.Administration.Audit;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Platform.Data;
@@ -9,13 +11,17 @@ using ShardConsole.ControlPlane.Platform.Election;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Incidents;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
 /// <summary>Looks for what is to tell and sends what is due. Each webhook has one attempt under way at most: it hears in order, and one that is slow delays no other.</summary>
 internal sealed partial class WebhookDriver(
     WebhookStore store, WebhookSender sender, IFleet fleet, HealthMonitor health, ForecastStore forecasts, WebhookOptions options, TimeProvider time, Random random, ILogger<WebhookDriver> log,
-    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null, IPromises? promises = null, AuditTrail? audit = null) : BackgroundService
+    LeaseTerm? term = null, ICapacityQueries? capacity = null, PlanMaker? plans = null, IPromises? promises = null,
+    AuditTrail? audit = null, IncidentMonitor? incidents = null, ISilences? silences = null, SettingsStore? settings = null)
+    : BackgroundService
 {
     private readonly Dictionary<long, Task> lines = [];
     private readonly ChangeGate gate = new(time);
@@ -24,7 +30,11 @@ internal sealed partial class WebhookDriver(
     /// <summary>One look: queues what came to be, and begins to send what is due. One caller at a time.</summary>
     public async Task TurnAsync(CancellationToken cancellation)
     {
-        await store.GatherAsync(Sight(), health.Settled, time.GetUtcNow(), cancellation);
+        // The status is held back while silences cover all of its causes.
+        var (muted, status) = (silences is null ? [] : await silences.ListAsync(cancellation), health.Settled);
+        var isSilenced = status is { Status: not ClusterStatus.Ok }
+            && status.Conditions.All(c => c.Impact == Impact.None || muted.Any(silence => silence.Covers(c.Subject)));
+        await store.GatherAsync(Sight(muted), isSilenced ? null : status, incidents?.Stored, time.GetUtcNow(), cancellation);
         foreach (var (webhook, delivery) in await store.HeadsAsync(time.GetUtcNow(), cancellation))
         {
             if (!lines.TryGetValue(webhook.Id, out var line) || line.IsCompleted)
@@ -49,7 +59,7 @@ internal sealed partial class WebhookDriver(
             {
                 try
                 {
-                    var isDue = awaitsRetry || gate.Opens((audit?.Version, health.Settled?.Reason));
+                    var isDue = awaitsRetry || gate.Opens((audit?.Version, health.Settled?.Reason, incidents?.Stored));
                     await (isDue ? TurnAsync(stopping) : Task.CompletedTask);
                 }
                 catch (Exception e) when (e is System.Data.Common.DbException or Microsoft.EntityFrameworkCore.DbUpdateException)
@@ -112,11 +122,17 @@ internal sealed partial class WebhookDriver(
     }
 
     // Before a node has answered nothing is known of any.
-    private WebhookSight? Sight()
+    private WebhookSight? Sight(IReadOnlyList<Silence> muted)
     {
         var state = fleet.State;
-        return state.AnsweredAt is null ? null
-            : new WebhookSight([.. state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name)], forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead, capacity?.Latest, plans?.Overload) { Missed = promises?.Missed };
+        var down = state.Nodes.Where(n => n.Health is NodeHealth.Dead or NodeHealth.Unknown).Select(n => n.Member.Name);
+        var skill = forecasts.LatestResult(LoadMetric.Cpu)?.Skill.HourAhead;
+        return state.AnsweredAt is null ? null : new WebhookSight([.. down], skill, capacity?.Latest, plans?.Overload)
+        {
+            Missed = promises?.Missed,
+            Silences = muted,
+            HasPolicies = settings?.Now.Values.Policies.Any(policy => policy.Enabled) == true,
+        };
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Webhook \"{Name}\": delivery of {Kind} failed permanently after {Attempts} attempts. {Error}")]

@@ -1,9 +1,12 @@
 using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
-using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
@@ -23,7 +26,9 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web);
 
     /// <summary>Looks at the audit and at how the cluster stands, and queues what came to be for the webhooks that want it. Answers how many deliveries it queued.</summary>
-    public async Task<int> GatherAsync(WebhookSight? sight, ClusterHealth? health, DateTimeOffset now, CancellationToken cancellation)
+    /// <param name="incidents">The open ones; null while they are unknown.</param>
+    public async Task<int> GatherAsync(
+        WebhookSight? sight, ClusterHealth? health, IReadOnlyList<Incident>? incidents, DateTimeOffset now, CancellationToken cancellation)
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var kept = await db.Settings.FirstOrDefaultAsync(s => s.Name == MemoryName, cancellation);
@@ -34,9 +39,12 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
             memory = memory with { Audit = await db.Audit.AnyAsync(cancellation) ? await db.Audit.MaxAsync(a => a.Id, cancellation) : 0 };
         }
 
+        // Earlier versions had one key for all overloads.
+        memory = memory with { Open = memory.Open.ToDictionary(e => OpenEvents.KeyOf(e.Value.Event) ?? e.Key, e => e.Value) };
         var seen = memory.Audit;
         var rows = await db.Audit.AsNoTracking().Where(a => a.Id > seen).OrderBy(a => a.Id).Take(AuditBatch).ToListAsync(cancellation);
-        var events = rows.Select(EventFinder.Of).OfType<WebhookEvent>().ToList();
+        var (events, read) = await EventsOfAsync(db, rows, sight?.HasPolicies == true, now, cancellation);
+        events.AddRange(IncidentEvents.New(incidents ?? [], memory.Open, now));
         if (health is not null && (health.Status != memory.Status || health.Causes.Take(MaxCauses).Except(memory.Causes).Any()))
         {
             events.Add(StatusEvents.Of(health, now));
@@ -56,10 +64,12 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
 
         var waiting = events.Concat(memory.Open.Values.Select(i => i.Event)).Any(e => e.Kind == WebhookKinds.PlanProposed)
             ? await db.Plans.Where(p => p.State == (byte)PlanState.Proposed).Select(p => p.Hash).ToListAsync(cancellation) : [];
-        (events, var open) = Incidents.Track(events, memory.Open, e => EventFinder.Holds(e, memory, sight, waiting), now);
+        bool? Holds(WebhookEvent e) =>
+            e.Incident is { } sent ? incidents?.Any(incident => incident.Id == sent.Id) : EventFinder.Holds(e, memory, sight, waiting);
+        (events, var open) = OpenEvents.Track(events, memory.Open, Holds, now);
         memory = memory with
         {
-            Audit = rows.Count > 0 ? rows[^1].Id : memory.Audit,
+            Audit = read > 0 ? rows[read - 1].Id : memory.Audit,
             Open = open,
             NeededPrimaries = open.ContainsKey(WebhookKinds.CapacityShort) ? memory.NeededPrimaries : 0,
         };
@@ -130,6 +140,39 @@ internal sealed class WebhookStore(IDbContextFactory<ControlPlaneDb> dbs, Webhoo
 
     /// <summary>The event of a delivery.</summary>
     public static WebhookEvent EventOf(WebhookDeliveryRow row) => JsonSerializer.Deserialize<WebhookEvent>(row.Event, Json)!;
+
+    /// <summary>A plan that a policy approves needs no approval. Reading stops at a plan for which that is not decided yet.</summary>
+    private static async Task<(List<WebhookEvent> Events, int Read)> EventsOfAsync(
+        ControlPlaneDb db, List<AuditRow> rows, bool hasPolicies, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var events = new List<WebhookEvent>();
+        foreach (var (read, row) in rows.Index())
+        {
+            if (EventFinder.Of(row) is not { } e)
+            {
+                continue;
+            }
+
+            if (e is { Kind: WebhookKinds.PlanProposed, By: PlanJob.By })
+            {
+                var decidedBy = await db.PlanLog.Where(step => step.PlanHash == e.Plan && step.State != (byte)PlanState.Proposed)
+                    .OrderBy(step => step.Id).Select(step => step.By).FirstOrDefaultAsync(cancellation);
+                if (decidedBy is null && hasPolicies && (now - row.At).Duration() < PlanConditions.PolicyTime)
+                {
+                    return (events, read);
+                }
+
+                if (decidedBy?.StartsWith(StoredPlan.PolicyPrefix, StringComparison.Ordinal) == true)
+                {
+                    continue;
+                }
+            }
+
+            events.Add(e);
+        }
+
+        return (events, rows.Count);
+    }
 
     private async Task<int> QueueAsync(ControlPlaneDb db, List<WebhookEvent> events, DateTimeOffset now, CancellationToken cancellation)
     {

@@ -11,10 +11,12 @@ internal static class ExplainCommand
     {
         var verb = new Verb("explain", "Ranks what a server's CPU is spent on, each cause with its share and its remedy.", host);
         var server = new Argument<string>("server") { Description = "HOST:PORT, or a name from \"nodes\"" };
-        verb.Command.Arguments.Add(server);
+        var at = new Option<string>("--at") { Description = "A past time, as ISO 8601. Without an offset it is UTC", HelpName = "time" };
+        verb.Command.With(server, at);
         return verb.Runs(async run =>
         {
-            var json = await run.GetAsync($"nodes/{Uri.EscapeDataString(run.Parsed.GetRequiredValue(server))}/causes");
+            var query = run.Parsed.GetValue(at) is { } time ? $"?at={Uri.EscapeDataString(time)}" : "";
+            var json = await run.GetAsync($"nodes/{Uri.EscapeDataString(run.Parsed.GetRequiredValue(server))}/causes{query}");
             run.Print.Result(json, () => Print(run.Print, json.Read<ServerExplanation>()));
             return ExitCodes.Ok;
         });

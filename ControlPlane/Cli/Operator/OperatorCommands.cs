@@ -14,6 +14,8 @@ internal static class OperatorCommands
         TopologyCommands.Shards(host),
         TopCommand.Create(host),
         ExplainCommand.Create(host),
+        IncidentCommands.Incidents(host),
+        IncidentCommands.Silences(host),
         CapacityCommand.Create(host),
         PlanCommands.Create(host),
         MoveCommand.Create(host),

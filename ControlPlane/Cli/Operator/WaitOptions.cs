@@ -16,7 +16,7 @@ internal sealed class WaitOptions(string until)
     {
         Description = "Wait at most this long, such as 90s, 10m or 2h. Default: no limit",
         HelpName = "duration",
-        CustomParser = Parse,
+        CustomParser = result => ParseDuration(result, "--timeout", MaxTimeout),
     };
 
     /// <param name="alwaysWaits">The command needs no --wait.</param>
@@ -36,7 +36,7 @@ internal sealed class WaitOptions(string until)
 
     public TimeSpan? Timeout(ParseResult parsed) => parsed.GetValue(timeout);
 
-    private static TimeSpan? Parse(ArgumentResult result)
+    public static TimeSpan? ParseDuration(ArgumentResult result, string flag, TimeSpan longest)
     {
         var text = result.Tokens[0].Value;
         var (number, unitSeconds) = text switch
@@ -47,12 +47,12 @@ internal sealed class WaitOptions(string until)
             _ => (text, 1),
         };
         if (double.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var value)
-            && value > 0 && value * unitSeconds <= MaxTimeout.TotalSeconds)
+            && value > 0 && value * unitSeconds <= longest.TotalSeconds)
         {
             return TimeSpan.FromSeconds(value * unitSeconds);
         }
 
-        result.AddError($"--timeout {text} is not a duration of up to {MaxTimeout.TotalHours}h, such as 90s, 10m or 2h.");
+        result.AddError($"{flag} {text} is not a duration of up to {longest.TotalHours}h, such as 90s, 10m or 2h.");
         return null;
     }
 }

@@ -131,6 +131,9 @@ internal sealed record FleetNode(
     /// <summary>Null for our nodes.</summary>
     public ServerAccount? Account { get; init; }
 
+    /// <summary>Null for our nodes, and while a server is down or loading.</summary>
+    public ServerVitals? Vitals { get; init; }
+
     /// <summary>The machine on which it runs, as far as that is known.</summary>
     public string Host => Account?.Host ?? Member.Addresses.Host;
 

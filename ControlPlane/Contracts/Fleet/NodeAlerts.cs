@@ -21,6 +21,6 @@ internal static class NodeAlerts
         string.Join(", ", nodes.Take(MostNames).Select(node => node.Member.Name))
         + (nodes.Count > MostNames ? $" and {nodes.Count - MostNames} more" : "");
 
-    private static Impact ImpactOf(NodeProblem problem) =>
+    public static Impact ImpactOf(NodeProblem problem) =>
         problem is { IsFault: true, Impact: Impact.None } ? Impact.Degraded : problem.Impact;
 }

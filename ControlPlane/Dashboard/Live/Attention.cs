@@ -12,7 +12,8 @@ internal sealed class Attention
     public event Action? Changed;
 
     /// <summary>Whether it cannot wait until somebody has time.</summary>
-    public static bool IsUrgent(NeedsYou need) => need.Kind is "outage" or "alert" or "plan" or "threshold" or "memory" or "node" or "integrity";
+    public static bool IsUrgent(NeedsYou need) =>
+        need.Kind is "outage" or "data-loss" or "alert" or "plan" or "threshold" or "memory" or "node" or "integrity";
 
     /// <summary>Takes the number of this moment.</summary>
     public void Take(int count)

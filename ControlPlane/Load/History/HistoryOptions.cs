@@ -9,10 +9,10 @@ internal sealed class HistoryOptions
     /// <summary>Retention at 10-second resolution, 1..720.</summary>
     public int TenSecondsHours { get; set; } = 6;
 
-    /// <summary>Retention at 1-minute resolution, 1..8760.</summary>
+    /// <summary>Retention at 1-minute resolution, also of the timeline, 1..8760.</summary>
     public int MinuteHours { get; set; } = 72;
 
-    /// <summary>Retention at 5-minute resolution, which forecasts are trained on, 15..3650.</summary>
+    /// <summary>Retention at 5-minute resolution, which forecasts are trained on, and of the timeline and incidents, 15..3650.</summary>
     public int FiveMinutesDays { get; set; } = 42;
 
     /// <summary>Retention at 1-hour resolution, 15..36500.</summary>

@@ -18,6 +18,10 @@ internal class ControlPlaneDb(DbContextOptions options) : DbContext(options)
 
     public DbSet<MapHistoryRow> MapHistory => Set<MapHistoryRow>();
 
+    public DbSet<ServerHistoryRow> ServerHistory => Set<ServerHistoryRow>();
+
+    public DbSet<IncidentRow> Incidents => Set<IncidentRow>();
+
     public DbSet<PlanRow> Plans => Set<PlanRow>();
 
     public DbSet<PlanLogRow> PlanLog => Set<PlanLogRow>();
@@ -75,6 +79,8 @@ internal class ControlPlaneDb(DbContextOptions options) : DbContext(options)
         modelBuilder.Entity<IntakeRow>().ToTable("intakes").HasKey(i => new { i.Node, i.Boot });
         modelBuilder.Entity<ForecastRow>().ToTable("forecasts").HasKey(f => new { f.Lead, f.Metric, f.Target });
         modelBuilder.Entity<MapHistoryRow>().ToTable("map_history").HasKey(m => m.At);
+        modelBuilder.Entity<ServerHistoryRow>().ToTable("server_history").HasKey(r => new { r.Minutes, r.Start });
+        modelBuilder.Entity<IncidentRow>().ToTable("incidents").Property(r => r.Id).ValueGeneratedNever();
         modelBuilder.Entity<PlanRow>(e =>
         {
             e.ToTable("plans").HasKey(p => p.Hash);

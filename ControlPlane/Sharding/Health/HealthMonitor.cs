@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
 
@@ -15,11 +16,15 @@ internal sealed partial class HealthMonitor(
     private long? started;
     private volatile ClusterHealth current = ClusterHealth.Unknown;
     private volatile bool isSettled;
+    private volatile IReadOnlyList<Condition> conditions = [];
 
     /// <summary>Raised when the status or its reason has changed. Handlers must not block.</summary>
     public event Action? Changed;
 
     public ClusterHealth Current => current;
+
+    /// <summary>Those of the latest check, without the delay of the status.</summary>
+    public IReadOnlyList<Condition> Conditions => conditions;
 
     /// <summary>Says when the control plane itself is the cause of a silence.</summary>
     public IReadOnlyList<FleetAlert> Alerts => punctuality?.HasExcused != true ? [] :
@@ -36,9 +41,10 @@ internal sealed partial class HealthMonitor(
     {
         var (state, before) = (fleet.State, current);
         var isResponding = time.GetUtcNow() - state.AnsweredAt <= TimeSpan.FromSeconds(options.AliveSeconds)
-            || (!before.IsTotalOutage && before != ClusterHealth.Unknown && punctuality?.Excuses() == true);
+            || (!before.IsTotalOutage && before.IsKnown && punctuality?.Excuses() == true);
         var seen = HealthCheck.Of(state, fleet.Capabilities, isResponding);
         var notifies = history.Observe(seen, time.GetElapsedTime(started ??= time.GetTimestamp()));
+        conditions = seen.Conditions;
         current = history.Current;
         isSettled = history.IsSettled;
         if (notifies)

@@ -1,9 +1,9 @@
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
-using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -11,9 +11,7 @@ using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Load.Prometheus;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
-using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Scores;
-using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.ControlPlane.Sharding.WhatIf;
@@ -25,10 +23,9 @@ namespace ShardConsole.ControlPlane.Sharding.Queries;
 /// <summary>Answers what console and REST ask about the cluster, from fleet, load, history, forecasts and scores. Safe for concurrent use.</summary>
 internal sealed class ClusterQueries(
     IFleet fleet, LoadIntake intake, IHistoryReader history, ForecastStore forecasts, IHorizonQueries horizons, IPatternQueries patterns, ScoreKeeper scores, IDbContextFactory<ControlPlaneDb> databases,
-    ControlPlaneOptions options, HealthMonitor monitor, PlanningOptions planning, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
-    TermsSource terms, ClientHistory clients, IMapHistory maps,
-    EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, IPromises? promises = null,
-    CurrentFindings? current = null, WeekSimulator? simulator = null) : IClusterQueries
+    ControlPlaneOptions options, HealthMonitor monitor, ModelClock clock, TimeProvider realTime, IScalingStatus scaling,
+    TermsSource terms, ClientHistory clients, IMapHistory maps, ActionList actions, ITimeline timeline,
+    EstimateWorker? estimates = null, ConfigurationStatus? configuration = null, WeekSimulator? simulator = null) : IClusterQueries
 {
     private static readonly TimeSpan FleetKept = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan YoungHistory = TimeSpan.FromHours(3);
@@ -121,15 +118,17 @@ internal sealed class ClusterQueries(
         var end = at + PastOverview.Side;
         async Task<double> RateAsync(LoadMetric metric) =>
             (await history.ReadAsync(metric, at - step, at, step, cancellation)).Values.Select(OverviewBuilder.Known).LastOrDefault(double.NaN);
-        return PastOverview.Of(
+        var past = PastOverview.Of(
             maps.Timeline, at, scores.Options.ThresholdMillicores,
             await history.ReadAsync(LoadMetric.Cpu, at - PastOverview.Side, end < now ? end : now, step, cancellation),
             await forecasts.ForecastOfThePastAsync(LoadMetric.Cpu, TimeSpan.FromHours(24), at, end, cancellation),
             (await RateAsync(LoadMetric.Reads), await RateAsync(LoadMetric.Writes), await RateAsync(LoadMetric.BytesOut)));
+        return PastOverview.WithRecord(
+            past, await timeline.ServersAtAsync(at, cancellation), await timeline.IncidentsAsync(at, at, cancellation));
     }
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<NeedsYou>> NeedsAsync(CancellationToken cancellation) => OnceAsync(needs, MakeNeedsAsync, cancellation);
+    public Task<IReadOnlyList<NeedsYou>> NeedsAsync(CancellationToken cancellation) => OnceAsync(needs, actions.ReadAsync, cancellation);
 
     // Made once for all browsers; who leaves meanwhile does not end it for the others.
     private static async Task<T> OnceAsync<T>(KeptAnswer<Task<T>> kept, Func<CancellationToken, Task<T>> make, CancellationToken cancellation)
@@ -246,37 +245,6 @@ internal sealed class ClusterQueries(
     // Nobody reports the load of an unavailable shard, so its moving mean would stay at the last value.
     private static ShardRow WithStatus(ShardRow row, ClusterHealth health) => health.Of(row.Id) is var status && status == ClusterStatus.Down
         ? row with { Status = status, OpsPerSecond = 0, Now = double.NaN } : row with { Status = status };
-
-    private async Task<IReadOnlyList<NeedsYou>> MakeNeedsAsync(CancellationToken cancellation)
-    {
-        await using var db = await databases.CreateDbContextAsync(cancellation);
-        var waiting = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Proposed).OrderByDescending(p => p.MadeAt).Take(5).ToListAsync(cancellation);
-        waiting.RemoveAll(p => PlanRecord.Contents(p).Plan.Kind == RebalancePlanner.Kind);
-        var found = waiting.ConvertAll(p => PlanNeed.Of(p, fleet.State, planning, clock.GetUtcNow(), current));
-        var running = await db.Plans.AsNoTracking().Where(p => p.State == (byte)PlanState.Running).ToListAsync(cancellation);
-        found.AddRange(running.Select(PlanNeed.OfRefused).OfType<NeedsYou>());
-        found.InsertRange(0, Needs.OfAlerts(fleet.State, Controls.Diagnoses));
-        found.AddRange(scaling.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Capacity, "View capacity", null)));
-        found.AddRange((configuration?.Alerts ?? []).Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Settings, "View settings", null)));
-        found.AddRange(monitor.Alerts.Select(alert => new NeedsYou("alert", alert.Title, alert.Detail, Urls.Fleet, "View nodes", null)));
-        found.InsertRange(0, Needs.OfPromises(promises));
-        var failed = await db.Imports.AsNoTracking().OrderByDescending(i => i.Id).FirstOrDefaultAsync(cancellation);
-        if (failed is { State: "failed" })
-        {
-            found.Add(new NeedsYou("import", $"The import of {failed.FileName} failed", failed.Error ?? "", Urls.Import, "View import", null));
-        }
-
-        found.AddRange(Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned: waiting.Count > 0 || scores.AfterPlan is not null || scaling.GrowthAt is not null || forecasts.Latest(LoadMetric.Cpu) is null, terms.Current));
-        var learned = db.EventProposals.AsNoTracking().Where(p => p.State == EventDesk.Open);
-        found.AddRange(Needs.OfEvents(await learned.CountAsync(cancellation), await learned.OrderByDescending(p => p.Id).FirstOrDefaultAsync(cancellation)));
-        var soon = realTime.GetUtcNow().AddDays(7);
-        found.AddRange((await db.ApiKeys.AsNoTracking().Where(k => k.ExpiresAt != null && k.ExpiresAt < soon && k.LastUsedAt != null).ToListAsync(cancellation))
-            .Where(k => k.ExpiresAt > realTime.GetUtcNow()).Select(Needs.OfKey));
-
-        // The outage names the nodes that are down.
-        return monitor.Settled is { Status: ClusterStatus.Down } outage
-            ? [new NeedsYou("outage", "The cluster is down", outage.Reason, Urls.Fleet, "View nodes", null), .. found.Where(n => n.Kind != "node")] : found;
-    }
 
     private sealed record PlanCounts(int Waiting, IReadOnlyList<(string Plan, int Move)> Unstarted);
 }

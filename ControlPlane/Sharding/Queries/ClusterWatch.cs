@@ -3,11 +3,14 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Incidents;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
 
 /// <summary>Gathers changes of the fleet, the load and the scores, refreshes what the queries answer from, and tells at most four times a second.</summary>
-internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, PlanStore plans, TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
+internal sealed partial class ClusterWatch(
+    IFleet fleet, ScoreKeeper scores, ClusterQueries queries, HealthMonitor health, IncidentMonitor incidents, PlanStore plans,
+    TimeProvider realTime, ILogger<ClusterWatch> log) : BackgroundService
 {
     private const int TicksPerSecond = 4;
 
@@ -22,6 +25,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, Clu
     {
         fleet.Changed += OnChanged;
         health.Changed += OnChanged;
+        incidents.Changed += OnChanged;
         scores.Refreshed += OnScores;
         try
         {
@@ -43,6 +47,7 @@ internal sealed partial class ClusterWatch(IFleet fleet, ScoreKeeper scores, Clu
         {
             fleet.Changed -= OnChanged;
             health.Changed -= OnChanged;
+            incidents.Changed -= OnChanged;
             scores.Refreshed -= OnScores;
         }
     }

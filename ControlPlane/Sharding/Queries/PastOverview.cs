@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Contracts.Maps;
 
 namespace ShardConsole.ControlPlane.Sharding.Queries;
@@ -9,7 +10,7 @@ internal static class PastOverview
     /// <summary>How far it looks to either side.</summary>
     public static readonly TimeSpan Side = TimeSpan.FromDays(1);
 
-    /// <summary>The overview. Balance, node peaks and latency are not kept: they are NaN. Nothing of the past needs anybody.</summary>
+    /// <summary>The overview from the load of the segments. Balance and latency are NaN, and nothing requires action.</summary>
     /// <param name="cpu">The leader's CPU from a day before <paramref name="at"/> to a day after it, columns of 5 min.</param>
     /// <param name="told">What had been forecast a day ahead for the day after <paramref name="at"/>.</param>
     /// <param name="traffic">Reads, writes and bytes out of the five minutes before it, each a second; NaN where nothing was measured.</param>
@@ -29,5 +30,13 @@ internal static class PastOverview
         return new Overview(
             double.NaN, double.NaN, "", double.NaN, null, operations, operations > 0 ? traffic.Reads / operations : double.NaN, traffic.BytesOut, double.NaN, double.NaN,
             fleet, strips, []);
+    }
+
+    /// <summary>Adds what was recorded of the servers. The peak is that of the busiest one at that time.</summary>
+    public static Overview WithRecord(Overview past, IReadOnlyList<PastServer> servers, IReadOnlyList<Incident> incidents)
+    {
+        past = past with { Servers = servers, Incidents = incidents };
+        return servers is [{ Figures.Cpu: { } cpu } busiest, ..]
+            ? past with { PeakNode = busiest.Figures.Server, PeakRatio = cpu, PeakAt = busiest.From } : past;
     }
 }

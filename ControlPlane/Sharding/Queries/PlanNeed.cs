@@ -33,12 +33,6 @@ internal static class PlanNeed
         };
     }
 
-    /// <summary>A running plan whose target refuses it. Other refusals pass by themselves, or come with an alert of their own.</summary>
-    public static NeedsYou? OfRefused(PlanRow row) =>
-        PlanRecord.Contents(row).Findings.Wait is { } wait && wait.Refusal == FleetAnswer.CodeOf(FleetRefusal.OverComfort)
-            ? new NeedsYou("alert", $"Plan {row.Hash[..4]} is blocked", Show.Sentence(wait.Detail), Urls.Plan(row.Hash[..4]), "View plan", null)
-            : null;
-
     private static string Actions(Plan plan)
     {
         string[] parts =

@@ -1,5 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using static ShardConsole.Unit.Manual.Markdown;
 
@@ -9,30 +9,47 @@ namespace ShardConsole.Unit.Manual;
 internal static class ChecksPage
 {
     private const string Moves = """
-        Every job passes these checks. One that lacks a right or a command fails, unless its row says otherwise. The doctor, the
+        On Valkey and Redis, every job passes these checks.
+        One that lacks a right or a command fails, unless its row says otherwise. The doctor, the
         Migrations page and `GET /api/v1/migrations/checks` show how those before a job would end now.
         [What no check can prevent](../operations/redis-and-valkey.md#what-a-move-does-not-carry-along) is listed separately.
         """;
 
     private const string Conditions = """
-        Each condition raises an alert with the server, the cause and the remedy, and sets the
-        [cluster status](../operations/monitoring.md#cluster-status). "Just" means within the last 20 s.
+        This table decides the [cluster status](../operations/monitoring.md#cluster-status), "Action required" and
+        [incidents](../operations/monitoring.md#incidents), on every kind of cluster. Times are real time. Whatever sets the status to
+        `down` is critical, and opens within 10 s. A notice is listed, but sends no message. "Just" means within the last 20 s.
         """;
 
-    public static string Generate() => new Markdown("Checks of Valkey and Redis servers")
+    public static string Generate() => new Markdown("Checks and conditions")
         .Add("## Moves").Add(Moves).Table(["id", "when", "check", "otherwise"], MoveChecks.All.Select(Row))
         .Add("## Server conditions").Add(Conditions)
-        .Table(["alert", "raised for a server if", "status"], ServerConditions.All.Select(c => new[] { c.Title, c.When, StatusOf(c.Harm) }))
+        .Table(["kind", "holds if", "status", "result", "after", "ends after", "group", "remedy"], ConditionTable.All.Select(Row))
         .ToString();
 
     private static string[] Row(MoveCheck check) =>
         [Code(check.Id), CheckWords.Of(check.Otherwise).When, check.Requirement, CheckWords.Of(check.Otherwise).Otherwise];
 
-    private static string StatusOf(Harm harm) => harm switch
+    private static string[] Row(ConditionRule rule) =>
+    [
+        Code(rule.Kind), rule.Evidence, StatusOf(rule.Harm), ResultOf(rule), Length(rule.Hold),
+        rule.Consequence == Consequence.Acknowledgement ? "acknowledgement" : Length(rule.Clear), Show.Word(rule.Group), rule.Remedy,
+    ];
+
+    private static string Length(TimeSpan time) => time is { Seconds: 0, Minutes: > 0 } ? $"{time.Minutes} min" : $"{time.TotalSeconds} s";
+
+    private static string ResultOf(ConditionRule rule) => rule.Consequence switch
     {
-        Harm.Fault => "`down` if it owns slots, else `degraded`",
-        Harm.Outage => "`down`",
-        Harm.Risk => "`degraded`",
+        Consequence.Notice => "notice",
+        Consequence.None => "no incident",
+        _ => Show.Word(rule.Severity),
+    };
+
+    private static string StatusOf(ClientHarm harm) => harm switch
+    {
+        ClientHarm.Fault => "`down` if it owns slots, else `degraded`",
+        ClientHarm.Outage => "`down`",
+        ClientHarm.Risk => "`degraded`",
         _ => "unchanged",
     };
 }

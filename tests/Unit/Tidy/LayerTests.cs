@@ -19,7 +19,7 @@ public sealed class LayerTests
             "Load.History", "Load.Intake", "Load.KeyGroups", "Load.Clients", "Load.AccessLog", "Load.Import", "Load.Prometheus",
             "Prediction.Calendar", "Prediction.Forecasts", "Prediction.Scores", "Prediction.Backtesting",
             "Sharding.Health", "Sharding.Members", "Sharding.Capacity", "Sharding.Approval", "Sharding.Rollout", "Sharding.Scaling",
-            "Sharding.WhatIf", "Sharding.Queries",
+            "Sharding.WhatIf", "Sharding.Incidents", "Sharding.Timeline", "Sharding.Queries",
             "Fleets.Provisioning", "Fleets.LocalCluster", "Fleets.Demo", "Fleets.Agents", "Fleets.Redis", "Fleets.Simulated",
             "Backup",
             "Peers",

@@ -1,6 +1,8 @@
 using System.Globalization;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.ControlPlane.Sharding.Scaling;
 
@@ -24,8 +26,8 @@ internal sealed record WebhookMemory(long Audit, IReadOnlyDictionary<string, Dat
 
     public DateTimeOffset NeededAt { get; init; }
 
-    /// <summary>By <see cref="Incidents.KeyOf"/>.</summary>
-    public IReadOnlyDictionary<string, OpenIncident> Open { get; init; } = new Dictionary<string, OpenIncident>();
+    /// <summary>By <see cref="OpenEvents.KeyOf"/>.</summary>
+    public IReadOnlyDictionary<string, OpenEvent> Open { get; init; } = new Dictionary<string, OpenEvent>();
 
     /// <summary>Before the first look.</summary>
     public static readonly WebhookMemory Fresh = new(-1, new Dictionary<string, DateTimeOffset>(), [], false);
@@ -38,6 +40,13 @@ internal sealed record WebhookSight(IReadOnlyList<string> Away, double? Skill, C
 {
     /// <inheritdoc cref="IPromises.Missed"/>
     public IReadOnlyDictionary<string, PlanPromise>? Missed { get; init; }
+
+    public IReadOnlyList<Silence> Silences { get; init; } = [];
+
+    /// <summary>A policy is enabled, so a new plan may need no person.</summary>
+    public bool HasPolicies { get; init; }
+
+    public bool IsSilenced(string subject) => Silences.Any(silence => silence.Covers(subject));
 }
 
 /// <summary>Finds what webhooks tell of: in the rows of the audit, and in how the cluster stands now against what was told before.</summary>
@@ -87,7 +96,8 @@ internal static class EventFinder
     {
         var events = new List<WebhookEvent>();
         var away = sight.Away.Distinct().Order(StringComparer.Ordinal).ToDictionary(n => n, n => before.Away.TryGetValue(n, out var since) ? since : now);
-        var lost = away.Where(n => before.Lost.Contains(n.Key) || now - n.Value >= TimeSpan.FromSeconds(options.NodeLostSeconds)).Select(n => n.Key).ToList();
+        var lost = away.Keys.Where(node => before.Lost.Contains(node)
+            || (now - away[node] >= TimeSpan.FromSeconds(options.NodeLostSeconds) && !sight.IsSilenced(node))).ToList();
         foreach (var node in lost.Except(before.Lost))
         {
             events.Add(new WebhookEvent(
@@ -95,7 +105,7 @@ internal static class EventFinder
         }
 
         var skillLost = before.SkillLost;
-        if (sight.Skill is { } skill && double.IsFinite(skill))
+        if (sight.Skill is { } skill && double.IsFinite(skill) && !sight.IsSilenced(""))
         {
             // Told again only after it was really better in between: a skill that hovers around the limit is one event.
             skillLost = before.SkillLost ? skill <= 0 : skill < -options.SkillMargin;
@@ -103,19 +113,19 @@ internal static class EventFinder
             {
                 events.Add(new WebhookEvent(
                     WebhookKinds.SkillLost, now, "The forecast is worse than the baseline",
-                    string.Create(CultureInfo.InvariantCulture, $"One hour ahead, its error exceeds that of the previous-day baseline (skill {skill:0.00}). Planning uses measured load until it recovers."),
+                    string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"One hour ahead, its error exceeds that of the previous-day baseline (skill {skill:0.00})."),
                     System, "forecast", "", Urls.Quality));
             }
         }
 
         // A lasting shortage is repeated daily, and at once if it grows.
-        if (sight.Capacity is { IsShort: true } capacity
+        if (sight.Capacity is { } capacity && PlanConditions.OfShortage(capacity) is { } shortage && !sight.IsSilenced("")
             && (capacity.PeakNeed > before.NeededPrimaries || now >= before.NeededAt.AddDays(1)))
         {
             events.Add(new WebhookEvent(
-                WebhookKinds.CapacityShort, now, $"The cluster needs {capacity.Nouns.Size(capacity.PeakNeed)}",
-                capacity.Summary, System,
-                $"{capacity.PeakNeed}", "", Urls.Capacity));
+                WebhookKinds.CapacityShort, now, shortage.Title, shortage.Cause, System, $"{capacity.PeakNeed}", "", Urls.Capacity));
             before = before with { NeededPrimaries = capacity.PeakNeed, NeededAt = now };
         }
 

@@ -1,4 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
@@ -6,13 +8,14 @@ namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 internal static class LoadEvents
 {
     /// <summary>Those whose incident is not open yet, or has become more severe.</summary>
-    public static IEnumerable<WebhookEvent> New(WebhookSight sight, IReadOnlyDictionary<string, OpenIncident> open, DateTimeOffset now) =>
-        Current(sight, now).Where(e => !(open.GetValueOrDefault(Incidents.KeyOf(e)!)?.Event.Severity >= e.Severity));
+    public static IEnumerable<WebhookEvent> New(WebhookSight sight, IReadOnlyDictionary<string, OpenEvent> open, DateTimeOffset now) =>
+        Current(sight, now).Where(e => !sight.IsSilenced(e.Subject))
+            .Where(e => !(open.GetValueOrDefault(OpenEvents.KeyOf(e)!)?.Event.Severity >= e.Severity));
 
     /// <summary>Whether the condition of such an event holds; null if that is unknown.</summary>
     public static bool? Holds(WebhookEvent e, WebhookSight sight) =>
         (e.Kind == WebhookKinds.Overload ? sight.Overload is null : sight.Capacity is null) ? null
-        : Current(sight, e.At).Any(current => Incidents.KeyOf(current) == Incidents.KeyOf(e));
+        : Current(sight, e.At).Any(current => OpenEvents.KeyOf(current) == OpenEvents.KeyOf(e));
 
     private static IEnumerable<WebhookEvent> Current(WebhookSight sight, DateTimeOffset now)
     {
@@ -26,27 +29,21 @@ internal static class LoadEvents
             };
         }
 
-        foreach (var (plan, promise) in sight.Missed ?? new Dictionary<string, PlanPromise>())
+        foreach (var missed in PlanConditions.OfPromises(sight.Missed))
         {
-            yield return new WebhookEvent(
-                WebhookKinds.PromiseMissed, now, PromiseText.Title(plan), PromiseText.Of(promise), "system", plan, plan, Urls.Plan(plan))
-            {
-                Severity = EventSeverity.Warning,
-            };
+            yield return Of(missed, now) with { Plan = missed.Instance, Page = Urls.Plan(missed.Instance) };
         }
 
-        foreach (var end in (sight.Capacity?.RunsOut ?? []).Where(end => end.At is not null))
+        foreach (var end in PlanConditions.OfGrowth(sight.Capacity))
         {
-            var resource = CapacityText.Of(end.Resource);
-            yield return new WebhookEvent(
-                WebhookKinds.CapacityRunsOut, now,
-                FormattableString.Invariant($"The cluster runs out of {resource} on {end.At:yyyy-MM-dd}"),
-                $"Its {sight.Capacity!.Nouns.Size(sight.Capacity.Present)} will then exceed the comfort zone. "
-                    + $"Add {sight.Capacity.Nouns.Primaries} before that day.",
-                "system", Show.Word(end.Resource), "", Urls.Capacity)
-            {
-                Severity = EventSeverity.Warning,
-            };
+            yield return Of(end, now);
         }
     }
+
+    // These events are named after their conditions.
+    private static WebhookEvent Of(Condition condition, DateTimeOffset now) =>
+        new(condition.Rule.Kind, now, condition.Title, condition.Evidence, "system", condition.Instance, "", condition.Page!.Url)
+        {
+            Severity = EventSeverity.Warning,
+        };
 }

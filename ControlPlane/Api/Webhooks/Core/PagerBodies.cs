@@ -11,7 +11,7 @@ internal static class PagerBodies
     private const int MaxSummary = 1024;
 
     // An open incident survives five missed repetitions, such as those of a restart.
-    private static readonly TimeSpan IncidentLasts = 6 * Incidents.RepeatEvery, NoticeLasts = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan IncidentLasts = 6 * OpenEvents.RepeatEvery, NoticeLasts = TimeSpan.FromMinutes(15);
 
     /// <param name="sentAt">An alert that has ended when it arrives notifies nobody, so its end counts from each attempt.</param>
     public static object Alertmanager(WebhookEvent e, string cluster, string link, DateTimeOffset sentAt) => new[]

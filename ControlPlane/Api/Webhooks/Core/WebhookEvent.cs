@@ -43,4 +43,7 @@ internal sealed record WebhookEvent(string Kind, DateTimeOffset At, string Title
 
     /// <summary>When its incident began; null for an event that has no end.</summary>
     public DateTimeOffset? Since { get; init; }
+
+    /// <summary>Set for the kind "incident".</summary>
+    public IncidentReference? Incident { get; init; }
 }

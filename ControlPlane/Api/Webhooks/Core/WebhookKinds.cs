@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Contracts.Incidents;
+
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
 /// <summary>The kinds of events that a webhook can ask for. Persisted and sent, append-only, never rename.</summary>
@@ -16,6 +18,7 @@ internal static class WebhookKinds
     public const string Overload = "overload";
     public const string CapacityRunsOut = "capacity-runs-out";
     public const string PromiseMissed = "promise-missed";
+    public const string Incident = "incident";
 
     /// <summary>The end of any other event that the webhook receives. Only the JSON format has to ask for it.</summary>
     public const string Resolved = "resolved";
@@ -26,6 +29,7 @@ internal static class WebhookKinds
     /// <summary>All that can be asked for, with words for people.</summary>
     public static readonly IReadOnlyList<(string Kind, string Words)> All =
     [
+        (Incident, "An incident opens or worsens"),
         (PlanProposed, "A plan is proposed"), (PlanStale, "A plan becomes stale"), (PlanApproved, "A plan is approved or scheduled"),
         (MigrationFailed, "A migration fails or is cancelled"), (NodeLost, "A node is down"), (SkillLost, "The forecast is worse than the "
             + "baseline"),
@@ -34,6 +38,19 @@ internal static class WebhookKinds
         (CapacityRunsOut, "CPU or memory runs out within four weeks"), (PromiseMissed, "A plan misses its promise"),
         (Resolved, "One of these conditions ends"),
     ];
+
+    /// <summary>What the console selects for a new webhook.</summary>
+    public static readonly IReadOnlyList<string> Default = [Incident, Resolved];
+
+    /// <summary>The condition of an event that ends only when that has stayed away; null for the others.</summary>
+    public static ConditionRule? RuleOf(string kind) => kind switch
+    {
+        Overload => ConditionTable.Unrelieved,
+        CapacityShort => ConditionTable.CapacityShort,
+        CapacityRunsOut => ConditionTable.CapacityRunsOut,
+        SkillLost => ConditionTable.SkillLost,
+        _ => null,
+    };
 
     /// <summary>Words of a kind; the kind itself where it is not known.</summary>
     public static string WordsOf(string kind) => kind == Test ? "Test event" : All.FirstOrDefault(k => k.Kind == kind).Words ?? kind;

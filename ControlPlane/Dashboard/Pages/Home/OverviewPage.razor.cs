@@ -20,6 +20,7 @@ public sealed partial class OverviewPage
     private Overview? overview;
     private List<NeedsYou> needs = [];
     private int later;
+    private int silenceChanges;
     private (string Value, string Tone, string Note) copies = (Show.Nothing, "", "");
     private IReadOnlyList<HotSpot> ranked = [];
     private ChartModel? spotChart;
@@ -143,8 +144,9 @@ public sealed partial class OverviewPage
 
     private void TakeNeeds()
     {
-        var all = overview!.Needs.OrderByDescending(n => n.Kind is "outage" or "alert").ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
-        needs = [.. all.Where(n => !Postponed.Rests(UserName, n.Title))];
+        var all = overview!.Needs.OrderByDescending(IsGrave).ThenByDescending(n => n.Kind == "alert")
+            .ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
+        needs = [.. all.Where(n => IsGrave(n) || !Postponed.Rests(UserName, n.Title))];
         later = all.Count - needs.Count;
     }
 
@@ -152,6 +154,12 @@ public sealed partial class OverviewPage
     {
         Postponed.Postpone(UserName, need.Title);
         TakeNeeds();
+    }
+
+    private async Task SilenceAsync(NeedsYou need)
+    {
+        await SilenceDialog.OpenAsync(Dialogs, need.Server, UserName);
+        silenceChanges++;
     }
 
     private void ShowPostponed()
@@ -220,6 +228,18 @@ public sealed partial class OverviewPage
 
     private static DimensionUse CpuOf(NodeRow node) =>
         node.Dimensions.FirstOrDefault(d => d.Name == "cpu") ?? new DimensionUse("cpu", double.NaN, double.NaN, null, double.NaN, 0.7);
+
+    private static bool IsGrave(NeedsYou need) => need.Kind is "outage" or "data-loss";
+
+    private static string ToneOf(NeedsYou need)
+    {
+        if (IsGrave(need))
+        {
+            return "err";
+        }
+
+        return Attention.IsUrgent(need) ? "warn" : "";
+    }
 
     private static string IconOf(string kind) => kind switch
     {

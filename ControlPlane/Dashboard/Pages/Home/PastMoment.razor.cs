@@ -44,8 +44,13 @@ public sealed partial class PastMoment
 
     private double PeakTold => overview!.Fleet.Q50.Where(double.IsFinite).DefaultIfEmpty(double.NaN).Max();
 
-    private string Words => strips?.Rows.MaxBy(MeasuredPeak) is { } hot && MeasuredPeak(hot) > 0
-        ? $"{(Can.HasPrimaries ? hot.Node : hot.Name)} was the hottest shard: {hot.Peak} its {Terms.Limit} at {hot.At}." : "";
+    private string Words => overview is { Servers: [{ Figures.Cpu: { } cpu } busiest, ..] }
+        ? $"{busiest.Figures.Server} was the busiest {Terms.Nouns.Server}, at {Show.Percent(cpu)} of its CPU."
+        : $"No {Terms.Nouns.Server}'s CPU was recorded at this time. {HottestShard}";
+
+    private string HottestShard => strips?.Rows.MaxBy(MeasuredPeak) is { } hot && MeasuredPeak(hot) > 0
+        ? $"In the day before, {(Can.HasPrimaries ? hot.Node : hot.Name)} was the hottest shard: "
+            + $"{hot.Peak} its {Terms.Limit} at {hot.At}." : "";
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -14,11 +15,13 @@ internal static class AccountAlerts
         if (account.Limits.Cpu == LimitSource.Measured)
         {
             var limit = new HeatCause(CauseKind.CpuLimit, null) { Millicores = capacity.CpuMillicores };
+            var rule = isThrottled ? ConditionTable.Throttled : ConditionTable.CpuLimit;
             yield return new NodeProblem(
                 "CPU limit", $"The server {(isThrottled ? "answers" : "answered")} slowly at {limit.Summary}. Plans take load off it, and "
                     + $"give it none. {limit.Remedy}", IsFault: false)
             {
-                Impact = isThrottled ? Impact.Degraded : Impact.None,
+                Impact = rule.ImpactOn(ownsSlots: false),
+                Kind = rule.Kind,
             };
         }
 
@@ -29,7 +32,10 @@ internal static class AccountAlerts
             yield return new NodeProblem(
                 "Load without a key",
                 $"About {Words.Percent(cause.Share!.Value)} of the server's CPU goes to {cause.Summary}. {cause.Remedy}",
-                IsFault: false);
+                IsFault: false)
+            {
+                Kind = ConditionTable.KeylessLoad.Kind,
+            };
         }
     }
 }

@@ -1,8 +1,8 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
-using ShardConsole.Shared.Contracts;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core;
@@ -16,7 +16,8 @@ internal static class FleetAlerts
     private static readonly TimeSpan RecentFor = TimeSpan.FromHours(1);
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(8);
 
-    public static FleetAlert Unreachable(string reason) => new("The cluster does not respond", reason, Impact.Outage);
+    public static FleetAlert Unreachable(string reason) =>
+        Alert(ConditionTable.ClusterUnreachable, "", "The cluster does not respond", reason);
 
     /// <summary>The worst first.</summary>
     /// <param name="nodes">With the problems of each server.</param>
@@ -25,18 +26,22 @@ internal static class FleetAlerts
             ? [Unreachable($"{view.Servers[0].Name}: {view.Servers[0].Error}")]
             : OfSilent(view).Concat(NodeAlerts.Of(nodes)).Concat(OfMoves(view, ledger, policy)).OrderByDescending(alert => alert.Impact);
 
+    private static FleetAlert Alert(ConditionRule rule, string subject, string title, string detail, bool ownsSlots = false) =>
+        new(title, detail, rule.ImpactOn(ownsSlots)) { Rule = rule, Subject = subject };
+
     // One lost poll raises no alert.
     private static IEnumerable<FleetAlert> OfSilent(ClusterView view) => view.Servers
         .Where(s => s is { Now: null, PollError: PollError.None } && (s.HasFailed || !(view.At - s.Earlier?.At < SilentFor)))
-        .Select(s => new FleetAlert(
-            s.HasFailed ? $"{s.Name} has failed" : $"ShardConsole cannot poll {s.Name}", $"{s.Name}: {s.Error}",
-            view.Topology.Owners.Contains(s.Id) ? Impact.Outage : Impact.Degraded))
+        .Select(s => Alert(
+            ConditionTable.ServerDown, s.Name, s.HasFailed ? $"{s.Name} has failed" : $"ShardConsole cannot poll {s.Name}",
+            $"{s.Name}: {s.Error}", view.Topology.Owners.Contains(s.Id)))
         .OrderByDescending(alert => alert.Impact).Take(MostPerKind);
 
     private static IEnumerable<FleetAlert> OfMoves(ClusterView view, Ledger ledger, MovePolicy policy)
     {
         IEnumerable<FleetAlert> PerNode(string title, Func<Server, Finding?> find) => view.Servers
-            .Select(s => find(s) is { } finding ? new FleetAlert($"{title} {s.Name}", Diagnosis.Describe(s, finding)) : null)
+            .Select(s => find(s) is { } finding
+                ? Alert(ConditionTable.MovesHindered, s.Name, $"{title} {s.Name}", Diagnosis.Describe(s, finding)) : null)
             .OfType<FleetAlert>().Take(MostPerKind);
         IEnumerable<SlotMove> Recent(Func<SlotMove, bool> matches) => ledger.Moves.Values
             .Where(m => matches(m) && m.Log[^1].UnixMs > (view.At - RecentFor).ToUnixTimeMilliseconds())
@@ -46,12 +51,14 @@ internal static class FleetAlerts
         return
         [
             .. Recent(m => m is { Phase: MigrationPhase.Aborted, Job.HandedOverUnixMs: > 0 })
-                .Select(m => new FleetAlert($"Slots {m.Job!.Slots.Brief()} moved, but a check failed", m.Log[^1].Reason)),
-            .. Recent(m => m.Job is { Evicted: > 0, MayEvict: 0 }).Select(m => new FleetAlert(
+                .Select(m =>
+                    Alert(ConditionTable.MoveHarm, "", $"Slots {m.Job!.Slots.Brief()} moved, but a check failed", m.Log[^1].Reason)),
+            .. Recent(m => m.Job is { Evicted: > 0, MayEvict: 0 }).Select(m => Alert(
+                ConditionTable.MoveHarm, view.NameOf(m.To),
                 $"{view.NameOf(m.To)} evicted keys during the move of slots {m.Job!.Slots.Brief()}",
                 $"{view.NameOf(m.To)} evicted {m.Job.Evicted} keys. Check its data, and raise its maxmemory before another move.")),
             .. ledger.Record.Halt is { IsAutomatic: true } halt
-                ? new[] { new FleetAlert("Rebalancing was paused automatically", halt.Reason) } : [],
+                ? new[] { Alert(ConditionTable.MovesPaused, "", "Rebalancing was paused automatically", halt.Reason) } : [],
             .. PerNode("A slot is open on", s => !policy.HasOwner || StaysOpen(s) ? Diagnosis.OpenSlot(s) : null),
             .. PerNode("A migration's fork is stuck on", StuckFork),
             .. PerNode("Slots cannot move from", s => willMove && s.Line.IsPrimary ? Diagnosis.Link(s, view.Topology) : null),

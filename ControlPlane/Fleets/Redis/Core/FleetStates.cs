@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -78,7 +79,11 @@ internal static class FleetStates
                 ? "The load of slots is estimated from their key counts, or from a MONITOR window. Plans for load wait for such a window. "
                     + Diagnosis.Describe(p, why) : null)
                 .FirstOrDefault(reason => reason is not null),
-            Alerts = [.. FleetAlerts.Of(view, nodes, ledger, policy), .. readings.Alerts],
+            Alerts =
+            [
+                .. FleetAlerts.Of(view, nodes, ledger, policy),
+                .. readings.Alerts.Select(alert => alert with { Rule = ConditionTable.KeylessLoad }),
+            ],
             HotKeys = readings.HotKeys,
         };
     }
@@ -137,7 +142,8 @@ internal static class FleetStates
             HasIoThreads = server.Latest?.Setup.IoThreads > 1 || info?.HasIoThreads == true,
             Aliases = server.Aliases,
             LacksMemoryLimit = !server.HasMemoryLimit,
-            Evicts = info?.Evicts == true && !server.IsCapped,
+            Vitals = server.Now?.Info.VitalsAt(server.Now.At),
+            Evicts = info?.IsFullByDesign == true && !server.IsCapped,
             RefusesPolls = server.PollError != PollError.None,
         };
     }

@@ -332,6 +332,29 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations
                     b.ToTable("imports", (string)null);
                 });
 
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.IncidentRow", b =>
+                {
+                    b.Property<long>("Id")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("TEXT");
+
+                    b.Property<bool>("MayNameKeys")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long?>("ResolvedAt")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("Since")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("Id");
+
+                    b.ToTable("incidents", (string)null);
+                });
+
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.IntakeRow", b =>
                 {
                     b.Property<string>("Node")
@@ -527,6 +550,30 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations
                     b.HasKey("Id");
 
                     b.ToTable("redis_cluster", (string)null);
+                });
+
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.ServerHistoryRow", b =>
+                {
+                    b.Property<int>("Minutes")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<long>("Start")
+                        .HasColumnType("INTEGER");
+
+                    b.Property<byte[]>("Causes")
+                        .IsRequired()
+                        .HasColumnType("BLOB");
+
+                    b.Property<byte[]>("Figures")
+                        .IsRequired()
+                        .HasColumnType("BLOB");
+
+                    b.Property<bool>("MayNameKeys")
+                        .HasColumnType("INTEGER");
+
+                    b.HasKey("Minutes", "Start");
+
+                    b.ToTable("server_history", (string)null);
                 });
 
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.SessionRow", b =>

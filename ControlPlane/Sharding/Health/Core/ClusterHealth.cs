@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -12,13 +13,19 @@ internal sealed record ClusterHealth(ClusterStatus Status, string Reason, int No
     public const string Recovered = "All nodes are up and all shards are fully replicated.";
 
     public static readonly ClusterHealth Unknown =
-        new(ClusterStatus.Down, "No node has responded yet.", 0, new Dictionary<ShardId, ClusterStatus>());
+        new(ClusterStatus.Down, "No node has responded yet.", 0, new Dictionary<ShardId, ClusterStatus>()) { IsKnown = false };
+
+    /// <summary>False until a node has responded.</summary>
+    public bool IsKnown { get; init; } = true;
 
     /// <summary>The cause and the remedy of the worst problem that a node reports; empty if none does.</summary>
     public string Remedy { get; init; } = "";
 
     /// <summary>The titles of the alerts behind the status.</summary>
     public IReadOnlyList<string> Causes { get; init; } = [];
+
+    /// <summary>The conditions of servers and shards. The worst one sets the status.</summary>
+    public IReadOnlyList<Condition> Conditions { get; init; } = [];
 
     /// <summary>No shard serves, so the last measured traffic and latency no longer hold.</summary>
     public bool IsTotalOutage { get; init; }

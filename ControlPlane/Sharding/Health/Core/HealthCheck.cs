@@ -13,7 +13,7 @@ internal static class HealthCheck
     {
         if (state.Map.SegmentCount == 0)
         {
-            return ClusterHealth.Unknown;
+            return ClusterHealth.Unknown with { Conditions = [HealthConditions.Unreachable(state)] };
         }
 
         var up = state.Nodes.Where(n => n.RefusesPolls || (isResponding && n.IsRunning)).ToDictionary(n => n.Id);
@@ -34,10 +34,16 @@ internal static class HealthCheck
             reasons.Add("The meta group has no leader, so migrations and membership changes wait.");
         }
 
+        var conditions = up.Count == 0 ? [HealthConditions.Unreachable(state)] : HealthConditions.Of(state, can, health, down);
         return health with
         {
-            Status = health.ShardsUnavailable > 0 || alerts.Exists(alert => alert.Impact == Impact.Outage) ? ClusterStatus.Down
-                : reasons.Count > 0 ? ClusterStatus.Degraded : ClusterStatus.Ok,
+            Conditions = conditions,
+            Status = conditions.Select(condition => condition.Impact).DefaultIfEmpty().Max() switch
+            {
+                Impact.Outage => ClusterStatus.Down,
+                Impact.Degraded => ClusterStatus.Degraded,
+                _ => ClusterStatus.Ok,
+            },
             Reason = string.Join(' ', reasons),
             Remedy = alerts.FirstOrDefault()?.Detail ?? "",
             Causes = [.. alerts.Select(alert => alert.Title)],

@@ -12,6 +12,7 @@ using ShardConsole.ControlPlane.Api.Security;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
@@ -21,6 +22,7 @@ using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Prediction.Backtesting;
 using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.ControlPlane.Sharding.WhatIf;
@@ -104,6 +106,8 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<IClusterDirectory, FakeDirectory>().AddSingleton(p => Configuration.ConfigApplierTests.DeskOf(
             World, new WebhookVault(p.GetRequiredService<Microsoft.AspNetCore.DataProtection.IDataProtectionProvider>())));
         builder.Services.AddSingleton<HeatmapSource>().AddSingleton<IMapHistory, FakeMaps>().AddSingleton(World.Database.Folder);
+        builder.Services.AddSingleton<ITimeline, FakePast>().AddSingleton<IOpenIncidents, FakePast>()
+            .AddSingleton<ISilences>(_ => new SilenceStore(World.Database, World.Audit, World.Fleet, World.Real));
         builder.Services.AddApi(Options);
         app = builder.Build();
         PathBase.Use(app, Prefix);

@@ -3,6 +3,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Fleets.Simulated;
 using ShardConsole.ControlPlane.Load.History;
@@ -13,7 +14,7 @@ using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
-using ShardConsole.ControlPlane.Sharding.Queries;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
@@ -123,11 +124,14 @@ internal sealed class ControlLoop : IDisposable
 
     public Task<IReadOnlyList<PlanSummary>> PlansAsync() => desk.ListAsync(default);
 
-    /// <summary>As on the overview, which leaves an overload to the planner while a plan is open or there is no forecast yet.</summary>
+    /// <summary>The conditions that hold, however briefly. While a plan is open, only memory that runs out counts for load.</summary>
     public IEnumerable<NeedsYou> Alerts(IEnumerable<PlanSummary> plans)
     {
         var isPlanned = plans.Any(p => PlanStates.Open.Contains(p.State)) || forecasts.Latest(LoadMetric.Cpu) is null;
-        return Needs.Of(fleet.State, intake.Live, scores.Newest, isPlanned).Concat(Needs.OfPromises(promises));
+        var ofLoad = scores.Newest is { } board
+            ? new LoadConditions(fleet.State, board, Relief.None, ClusterTerms.OwnNodes, _ => null).Find() : [];
+        return ofLoad.Where(condition => !isPlanned || condition.Rule == ConditionTable.MemoryRunsOut)
+            .Concat(PlanConditions.OfPromises(promises.Missed)).Select(condition => condition.ToItem());
     }
 
     public void Dispose()

@@ -1,97 +1,85 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
-/// <summary>What a condition means for a server's clients.</summary>
-internal enum Harm
-{
-    None,
-
-    /// <summary>Some requests fail, or one more failure would make them fail.</summary>
-    Risk,
-
-    /// <summary>Some keys are not served, whichever server is asked.</summary>
-    Outage,
-
-    /// <summary>The server refuses writes. As a replica, it holds no current copy.</summary>
-    Fault,
-}
-
 /// <summary>A state of a server that needs an operator.</summary>
 /// <param name="Title">Reads well before "on 10.0.0.1:6379".</param>
-/// <param name="When">For the manual.</param>
 /// <param name="Find">The cause and the remedy; null if the server is not in this state.</param>
-internal sealed record ServerCondition(string Title, Harm Harm, string When, Func<Server, Topology, string?> Find);
+internal sealed record ServerCondition(string Title, ConditionRule Rule, Func<Server, Topology, string?> Find);
 
-/// <summary>The one list of such states. The status, the alerts, the doctor, the checks of a move and the manual all use it.</summary>
+/// <summary>Finds the rows of the table of conditions that hold for a server. The doctor and the checks of a move use it too.</summary>
 internal static class ServerConditions
 {
     public static readonly ServerCondition DiskError = new(
-        "Disk error", Harm.Fault, "it answers `MISCONF`: the last save or an AOF write failed", (s, _) =>
+        "Disk error", ConditionTable.DiskError, (s, _) =>
             s.Now?.Info["aof_last_write_status"] == "err" ? PollError.DiskError.Explain() : Refuses(s, PollError.DiskError));
 
     public static readonly ServerCondition WritesPaused = new(
-        "Writes paused", Harm.Fault, "Valkey reports a pause in two polls, for `CLIENT PAUSE`, a failover or a shutdown", (s, _) =>
+        "Writes paused", ConditionTable.WritesPaused, (s, _) =>
             InTwoPolls(s, poll => poll.Info["paused_actions"] is "write" or "all" && poll.Info["paused_reason"] != SlotMigrationPause)
                 ? $"The server holds all writes ({s.Now!.Info["paused_reason"]}). End a client's pause with CLIENT UNPAUSE." : null);
 
     public static readonly ServerCondition PartialInfo = new(
-        "Incomplete INFO", Harm.Risk, "its `INFO` lacks a field that these checks need", (s, _) =>
+        "Incomplete INFO", ConditionTable.PartialInfo, (s, _) =>
             s.Now?.Info.Missing is { } field ? $"INFO has no valid {field}, so the server cannot be checked. Connect to it without a proxy."
                 : null);
 
     private const string SlotMigrationPause = "slot_migration_in_progress";
+    private const string ErrorsTitle = "Clients get errors";
 
     /// <summary>The worst first.</summary>
     public static readonly IReadOnlyList<ServerCondition> All =
     [
-        new("Cluster state \"fail\"", Harm.Fault, "it reports `cluster_state:fail`", (s, _) => s.Now is { IsClusterOk: false } now
+        new("Cluster state \"fail\"", ConditionTable.ClusterFail, (s, _) => s.Now is { IsClusterOk: false } now
             ? $"The server refuses commands with CLUSTERDOWN. Find the missing primary with: {now.Cli("check")}" : null),
         DiskError,
-        new("Memory full", Harm.Fault, "a primary that cannot evict is within 1 % of `maxmemory`", (s, _) =>
+        new("Memory full", ConditionTable.MemoryFull, (s, _) =>
             s is { Line.IsPrimary: true, Now.Info: { IsOutOfMemory: true } info }
                 ? $"The server uses {Words.Bytes(info.UsedMemory)} of its maxmemory of {Words.Bytes(info.MemoryLimit)} and cannot evict, "
-                    + "so it refuses writes with OOM. Raise maxmemory, delete keys, or move slots to another primary." : null),
-        new("Too few replicas for writes", Harm.Fault, "a primary has fewer good replicas than `min-replicas-to-write`", TooFewReplicas),
+                    + "so it refuses writes with OOM. "
+                    + (MemoryAccount.BufferTrouble(info) ?? "Raise maxmemory, delete keys, or move slots to another primary.") : null),
+        new("Too few replicas for writes", ConditionTable.TooFewReplicas, TooFewReplicas),
         WritesPaused,
-        new("Blocked by a script", Harm.Fault, "it answers `BUSY`", (s, _) => Refuses(s, PollError.Busy)),
-        new("Loading data", Harm.Fault, "it answers `LOADING`", (s, _) => Refuses(s, PollError.Loading)),
-        new("Replication link down", Harm.Fault, "a replica is not connected to its primary, or still syncing", (s, _) =>
+        new("Blocked by a script", ConditionTable.Busy, (s, _) => Refuses(s, PollError.Busy)),
+        new("Loading data", ConditionTable.Loading, (s, _) => Refuses(s, PollError.Loading)),
+        new("Replication link down", ConditionTable.LinkDown, (s, _) =>
             s.Now?.Info["master_link_status"] == "down"
                 ? "The replica is not connected to its primary, or still syncing. If this lasts, its log says why." : null),
-        new("Slots without an owner", Harm.Outage, "in two polls it knows no owner of a slot, or one that does not claim it", Unowned),
-        new("Connection limit reached", Harm.Risk, "it is at `maxclients`, or has just rejected a connection", (s, _) =>
+        new("Slots without an owner", ConditionTable.SlotsUnowned, Unowned),
+        new("Connection limit reached", ConditionTable.ConnectionLimit, (s, _) =>
             s.Now?.Info.IsAtMaxClients == true || s.Now?.Errors.Has(RecentErrors.RejectedConnections) == true
                 ? PollError.MaxClients.Explain() : Refuses(s, PollError.MaxClients)),
-        new("Clients get errors", Harm.Risk, $"it has just answered {string.Join(", ", RecentErrors.Replies.Select(r => $"`{r.Code}`"))}, "
-            + "or `TRYAGAIN` for an open slot, or has dropped a client for `maxmemory-clients`", (s, _) => Errors(s)),
-        new("Clients blocked", Harm.Risk, "in two polls, Redis has blocked clients that wait for no key and no timeout", (s, _) =>
+        new(ErrorsTitle, ConditionTable.MemoryErrors, (s, _) => MemoryErrors(s)),
+        new(ErrorsTitle, ConditionTable.ClientErrors, (s, topology) => topology.Owners.Contains(s.Id) ? Errors(s) : null),
+        new(ErrorsTitle, ConditionTable.ReplicaErrors, (s, topology) => topology.Owners.Contains(s.Id) ? null : Errors(s)),
+        new("Clients blocked", ConditionTable.ClientsBlocked, (s, _) =>
             InTwoPolls(s, poll => poll.Info.HasPostponedClients && !poll.Jobs.Any(job => job.IsLive))
                 ? "Clients wait, but not for a key, so writes are probably paused. End the pause with CLIENT UNPAUSE." : null),
-        new("Cluster bus unreachable", Harm.Risk, "it responds, but another server suspects it in two polls", Suspected),
-        new("No failover", Harm.Risk, "a primary has no replica that may take over, although most primaries have one; "
-            + "or all have one, but there are fewer than three primaries to elect it", NoFailover),
+        new("Cluster bus unreachable", ConditionTable.BusUnreachable, Suspected),
+        new("No failover", ConditionTable.NoFailover, NoFailover),
         .. new[] { FailureDomains.Hosts, FailureDomains.Zones }.SelectMany(domains => new ServerCondition[]
         {
-            new($"Most primaries share a {domains.Kind}", Harm.Risk,
-                $"its {domains.Kind} holds a majority of the primaries, and the cluster spans three or more", domains.Majority),
-            new($"All copies share a {domains.Kind}", Harm.Risk,
-                $"a primary's {domains.Kind} holds all of its replicas, and the cluster spans two or more", domains.AllCopies),
+            new($"Most primaries share a {domains.Kind}", ConditionTable.SharedMajority, domains.Majority),
+            new($"All copies share a {domains.Kind}", ConditionTable.SharedCopies, domains.AllCopies),
         }),
-        new("Sign-in refused", Harm.Risk, "it refuses ShardConsole's password or rights", (s, _) => Refuses(s, PollError.SignIn)),
+        new("Sign-in refused", ConditionTable.SignInRefused, (s, _) => Refuses(s, PollError.SignIn)),
         PartialInfo,
-        new("CPU unknown", Harm.None, "its `INFO` has no CPU time", (s, _) => s.Now is { Info.CpuSeconds: null }
+        new("Client buffers fill the memory", ConditionTable.ClientBuffers, (s, _) =>
+            s.Now is { } now ? MemoryAccount.BufferTrouble(now.Info) : null),
+        new("CPU unknown", ConditionTable.CpuUnknown, (s, _) => s.Now is { Info.CpuSeconds: null }
             ? "The server does not report its CPU time, so it has no load, forecast or plan. Its memory and clients are still watched."
             : null),
-        new("CPU overstated", Harm.None, "Valkey before 9.1 has I/O threads", (s, _) =>
+        new("CPU overstated", ConditionTable.CpuOverstated, (s, _) =>
             s.Now is { Info: { IsValkey: true, CountsActiveTime: false } info } now && (info.Spins || now.Setup.IoThreads > 1)
             && !info.Has("used_active_time_main_thread")
                 ? "While I/O threads work, the main thread spins, and that counts as load. Its CPU, plans and sizes can be far too high. "
                     + "Valkey 9.1 reports the active time." : null),
-        new("Save failed", Harm.None, "the last save or AOF rewrite failed, but writes go on", (s, _) =>
+        new("Save failed", ConditionTable.SaveFailed, (s, _) =>
             s.Now is { PollError: PollError.None, Info: var info }
             && (info["rdb_last_bgsave_status"] == "err" || info["aof_last_bgrewrite_status"] == "err")
                 ? "The last save or AOF rewrite failed. Check the server's log and its disk, then repeat it." : null),
@@ -103,19 +91,15 @@ internal static class ServerConditions
             .Select(condition => (condition, condition.Find(server, topology)!)).Where(found => found.Item2 is not null);
 
     public static IEnumerable<NodeProblem> ProblemsOf(Server server, Topology topology) => Of(server, topology).Select(found =>
-        new NodeProblem(found.Condition.Title, found.Detail, found.Condition.Harm == Harm.Fault)
+        new NodeProblem(found.Condition.Title, found.Detail, found.Condition.Rule.Harm == ClientHarm.Fault)
         {
-            Impact = found.Condition.Harm switch
-            {
-                Harm.None => Impact.None,
-                Harm.Outage => Impact.Outage,
-                Harm.Fault when topology.Owners.Contains(server.Id) => Impact.Outage,
-                _ => Impact.Degraded,
-            },
+            Impact = found.Condition.Rule.ImpactOn(topology.Owners.Contains(server.Id)),
+            Kind = found.Condition.Rule.Kind,
         });
 
-    public static Finding FindingOf((ServerCondition Condition, string Detail) found) =>
-        new(found.Condition.Harm == Harm.None ? FindingLevel.Note : FindingLevel.Clients, $"{found.Condition.Title}. {found.Detail}");
+    public static Finding FindingOf((ServerCondition Condition, string Detail) found) => new(
+        found.Condition.Rule.Harm == ClientHarm.None ? FindingLevel.Note : FindingLevel.Clients,
+        $"{found.Condition.Title}. {found.Detail}");
 
     private static string? Refuses(Server server, PollError refusal) =>
         (server.Now?.PollError ?? server.PollError) == refusal ? refusal.Explain() ?? server.Error : null;
@@ -143,6 +127,18 @@ internal static class ServerConditions
             : null;
     }
 
+    private static string? MemoryErrors(Server server)
+    {
+        var errors = server.Now?.Errors ?? RecentErrors.None;
+        if (errors.Has(RecentErrors.OutOfMemory))
+        {
+            return "The server has just answered OOM: raise maxmemory, or free memory.";
+        }
+
+        return errors.Has(RecentErrors.EvictedClients)
+            ? "The server has just dropped clients for their buffers: raise maxmemory-clients." : null;
+    }
+
     private static string? Errors(Server server)
     {
         var errors = server.Now?.Errors ?? RecentErrors.None;
@@ -152,8 +148,6 @@ internal static class ServerConditions
                 .Select(r => $"The server has just answered {r.Code}: {r.Remedy}."),
             .. errors.Has(RecentErrors.TryAgain) && server.Now!.Self.OpenSlots.Length > 0
                 ? ["The server has just answered TRYAGAIN: finish the key-by-key migration."] : Array.Empty<string>(),
-            .. errors.Has(RecentErrors.EvictedClients)
-                ? ["The server has just dropped clients for their buffers: raise maxmemory-clients."] : Array.Empty<string>(),
         ];
         return found.Count > 0 ? string.Join(' ', found) : null;
     }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
@@ -84,6 +85,9 @@ internal sealed class ServerInfo
     /// <summary>It has a limit, and may evict most of its keys there.</summary>
     public bool IsCache => Number("maxmemory") > 0 && (Evictable == 2 || (Evictable == 1 && 2 * Keyspace("expires") > Keyspace("keys")));
 
+    /// <summary>Evictions alone do not show this: a replica evicts nothing itself, and a restart resets their count.</summary>
+    public bool IsFullByDesign => Evicts || IsCache;
+
     public bool IsOutOfMemory => Number("maxmemory") is > 0 and var limit && limit - UsedMemory < Math.Max(limit / 100, BufferBytes)
         && (Evictable == 0 || (Evictable == 1 && Keyspace("expires") == 0));
 
@@ -138,6 +142,16 @@ internal sealed class ServerInfo
     /// <summary>One number of a field such as "calls=3,usec=17"; null if it is missing.</summary>
     public double? Part(string name, string part) =>
         double.TryParse(Pairs(this[name]).GetValueOrDefault(part), CultureInfo.InvariantCulture, out var value) ? value : null;
+
+    /// <summary>Null while it loads its data.</summary>
+    public ServerVitals? VitalsAt(DateTimeOffset at) => Number("loading") > 0 ? null : new(at, Keys, Keyspace("expires"))
+    {
+        EvictedKeys = Number("evicted_keys"),
+        FullSyncs = Number("sync_full"),
+        Flushes = calls.GetValueOrDefault("flushall").Calls + calls.GetValueOrDefault("flushdb").Calls,
+        StartedEmpty = this["aof_enabled"] == "0" && this["rdb_last_load_keys_loaded"] == "0" && Number("rdb_last_load_keys_expired") == 0,
+        EvictsOnlyExpiring = Evictable == 1 && Number("maxmemory") > 0,
+    };
 
     /// <summary>The commands that were called since an earlier reply.</summary>
     public IEnumerable<CommandCalls> CallsSince(ServerInfo before) => calls.Values

@@ -10,10 +10,15 @@ internal static class ClientCounters
     /// <summary>Monitoring, replication and migration send these. ShardConsole's own probes among them fail on purpose.</summary>
     private static readonly FrozenSet<string> Administrative = FrozenSet.Create(
         "acl", "auth", "client", "cluster", "command", "commandlog", "config", "function", "hello", "hotkeys", "info", "latency", "memory",
-        "ping", "psync", "quit", "replconf", "select", "slowlog");
+        "object", "ping", "psync", "quit", "readonly", "replconf", "select", "slowlog");
 
     /// <summary>The share of a command's calls for which each of the server's percentiles stands.</summary>
     private static readonly (string Name, double Share)[] Percentiles = [("p50", 0.5), ("p99", 0.49), ("p99.9", 0.01)];
+
+    /// <summary>The calls of monitoring and replication that the server has refused in between.</summary>
+    public static double AdministrativeRejections(ServerInfo before, ServerInfo now) => now.Commands
+        .Where(command => Administrative.Contains(command.Split('|')[0])).Select(command => $"cmdstat_{command}")
+        .Sum(field => (now.Part(field, "rejected_calls") ?? 0) - (before.Part(field, "rejected_calls") ?? 0));
 
     /// <summary>Null if the counters were reset in between.</summary>
     public static ClientSample? Between(NodeSnapshot before, NodeSnapshot after)

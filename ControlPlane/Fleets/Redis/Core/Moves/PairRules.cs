@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
@@ -61,7 +62,7 @@ internal static class PairRules
     // A server with a disk error exits when it has to apply an import, or its primary's deletion of the moved keys.
     // A source that refuses writes is no obstacle: moving slots away may be the remedy.
     public static IEnumerable<Objection?> Writable(PairCase pair) =>
-        pair.Target.Servers.SelectMany(s => In(s, pair.Topology, c => c.Harm == Harm.Fault || c == ServerConditions.PartialInfo))
+        pair.Target.Servers.SelectMany(s => In(s, pair.Topology, c => c.Rule.Harm == ClientHarm.Fault || c == ServerConditions.PartialInfo))
             .Concat(In(pair.From, pair.Topology, c => c == ServerConditions.WritesPaused || c == ServerConditions.PartialInfo))
             .Concat(pair.Source.Replicas.SelectMany(s => In(s, pair.Topology, c => c == ServerConditions.DiskError)));
 

@@ -377,6 +377,30 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations.Postgres
                     b.ToTable("imports", (string)null);
                 });
 
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.IncidentRow", b =>
+                {
+                    b.Property<long>("Id")
+                        .HasColumnType("bigint");
+
+                    b.Property<string>("Body")
+                        .IsRequired()
+                        .HasColumnType("text")
+                        .UseCollation("C");
+
+                    b.Property<bool>("MayNameKeys")
+                        .HasColumnType("boolean");
+
+                    b.Property<long?>("ResolvedAt")
+                        .HasColumnType("bigint");
+
+                    b.Property<long>("Since")
+                        .HasColumnType("bigint");
+
+                    b.HasKey("Id");
+
+                    b.ToTable("incidents", (string)null);
+                });
+
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.IntakeRow", b =>
                 {
                     b.Property<string>("Node")
@@ -611,6 +635,30 @@ namespace ShardConsole.ControlPlane.Platform.Data.Migrations.Postgres
                     b.HasKey("Id");
 
                     b.ToTable("redis_cluster", (string)null);
+                });
+
+            modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.ServerHistoryRow", b =>
+                {
+                    b.Property<int>("Minutes")
+                        .HasColumnType("integer");
+
+                    b.Property<long>("Start")
+                        .HasColumnType("bigint");
+
+                    b.Property<byte[]>("Causes")
+                        .IsRequired()
+                        .HasColumnType("bytea");
+
+                    b.Property<byte[]>("Figures")
+                        .IsRequired()
+                        .HasColumnType("bytea");
+
+                    b.Property<bool>("MayNameKeys")
+                        .HasColumnType("boolean");
+
+                    b.HasKey("Minutes", "Start");
+
+                    b.ToTable("server_history", (string)null);
                 });
 
             modelBuilder.Entity("ShardConsole.ControlPlane.Platform.Data.SessionRow", b =>

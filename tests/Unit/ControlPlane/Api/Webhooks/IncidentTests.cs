@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Api.Webhooks.Core;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.Unit.Support;
@@ -27,6 +28,7 @@ public sealed class IncidentTests : IDisposable
     private readonly WebhookStore store;
     private readonly WebhookSender sender;
     private readonly WebhookDesk desk;
+    private Incident[] incidents = [];
 
     public IncidentTests()
     {
@@ -139,6 +141,48 @@ public sealed class IncidentTests : IDisposable
         Assert.Equal(Key, Assert.Single(await StepsAsync((0, Overloaded, 0))).GetProperty("routing_key").GetString());
     }
 
+    [Fact]
+    public async Task An_open_overload_does_not_hide_that_of_another_server()
+    {
+        await AddAsync("json", "overload");
+
+        var sent = await StepsAsync((0, Overloaded, 0), (1, Calm with { Overload = new(new("10.0.0.2:6379", "", IsSevere: true)) }, 0));
+
+        Assert.Equal(["10.0.0.1:6379", "10.0.0.2:6379"], sent.Select(e => e.GetProperty("subject").GetString()));
+    }
+
+    [Fact]
+    public async Task A_silenced_server_is_not_reported_as_lost()
+    {
+        await AddAsync("json", "node-lost");
+
+        var sent = await StepsAsync((0, Calm with { Away = ["n1", "n2"], Silences = [new(1, "n1", default, "ann", "upgrade")] }, 0));
+
+        Assert.Equal("n2", Assert.Single(sent).GetProperty("subject").GetString());
+    }
+
+    [Theory]
+    [InlineData("json", "<b id=forged>")]
+    [InlineData("slack", "&lt;b id=forged&gt;")]
+    [InlineData("alertmanager", "<b id=forged>")]
+    [InlineData("pagerduty", "<b id=forged>")]
+    public async Task Each_revision_of_an_incident_is_sent_once_with_its_link_and_then_its_end(string form, string key)
+    {
+        await AddAsync(form, [.. WebhookKinds.Default]);
+        foreach (var revision in (int[])[1, 1, 2])
+        {
+            incidents = [FakePast.Loss with { Revision = revision, AnnouncedAt = FakePast.At }];
+            await StepsAsync((1, Calm, 0));
+        }
+
+        incidents = [];
+        var sent = await StepsAsync((1, Calm, 0));
+
+        Assert.Equal(3, sent.Count);
+        Assert.Contains(key, sent[0].GetRawText(), StringComparison.Ordinal);
+        Assert.All(sent, e => Assert.Contains("/timeline?incident=1", e.GetRawText(), StringComparison.Ordinal));
+    }
+
     private Task<WebhookSecret> AddAsync(string form, params string[] events) => desk.AddAsync(
         new WebhookInput(form, "https://hooks.example", form, events, RoutingKey: form == "pagerduty" ? Key : null), "ann", default);
 
@@ -147,7 +191,7 @@ public sealed class IncidentTests : IDisposable
         foreach (var (minutes, sight, status) in steps)
         {
             time.Advance(TimeSpan.FromMinutes(minutes));
-            await store.GatherAsync(sight, ClusterHealth.Unknown with { Status = status }, time.GetUtcNow(), default);
+            await store.GatherAsync(sight, ClusterHealth.Unknown with { Status = status }, incidents, time.GetUtcNow(), default);
             while (await store.HeadsAsync(time.GetUtcNow(), default) is [var (webhook, delivery)])
             {
                 await sender.SendAsync(webhook, delivery, default);

@@ -142,7 +142,7 @@ public sealed class WebhookDriverTests : IDisposable
         await AddAsync("ops");
         await StepAsync();
         await TellAsync("aaaa");
-        await store.GatherAsync(null, null, time.GetUtcNow(), default);
+        await store.GatherAsync(null, null, null, time.GetUtcNow(), default);
         using var next = NewDriver();
         await next.TurnAsync(default);
         await next.IdleAsync();
@@ -216,7 +216,7 @@ public sealed class WebhookDriverTests : IDisposable
             await TellAsync($"aaa{i}");
         }
 
-        await store.GatherAsync(null, null, time.GetUtcNow(), default);
+        await store.GatherAsync(null, null, null, time.GetUtcNow(), default);
         var rows = await desk.DeliveriesAsync(1, 0, 10, default);
         Assert.Equal((4, 2), (rows.Count(r => r.State == "waiting"), rows.Count(r => r.State == "failed")));
         Assert.Contains("Webhooks:MaxWaiting", rows[0].Error, StringComparison.Ordinal);

@@ -1,6 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
-using ShardConsole.ControlPlane.Sharding.Queries;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
@@ -73,7 +73,10 @@ public sealed class IntegrityMergeTests
     {
         var state = Reports.State();
         IEnumerable<string> After(CheckOutcome outcome) =>
-            Needs.Of(state with { Integrity = FleetIntegrity.Unknown with { Shards = [new ShardComparison(Reports.S1, Reports.N1, "", 0, Report(3000, outcome))] } }, null, null, false).Select(n => n.Title);
+            IntegrityConditions.Of(state with
+            {
+                Integrity = FleetIntegrity.Unknown with { Shards = [new(Reports.S1, Reports.N1, "", 0, Report(3000, outcome))] },
+            }).Select(n => n.Title);
         Assert.Empty(After(CheckOutcome.Equal));
         Assert.Equal(["A replica of s-01 was inconsistent and has been repaired"], After(CheckOutcome.Repaired));
 
@@ -82,7 +85,9 @@ public sealed class IntegrityMergeTests
             Shards = [new ShardComparison(Reports.S1, Reports.N1, "", 0, Report(3000, CheckOutcome.Unrepaired))],
             Orphans = [new FleetOrphan(Reports.S1, Reports.N1, new OrphanStatus(new SegmentId(3), "Retained", 4, Reports.S2, 1, 2, 3))],
         };
-        Assert.Equal(["The replicas of s-01 are inconsistent", "1 orphan segment found"], Needs.Of(state with { Integrity = wrong }, null, null, false).Select(n => n.Title));
+        Assert.Equal(
+            ["The replicas of s-01 are inconsistent", "1 orphan segment found"],
+            IntegrityConditions.Of(state with { Integrity = wrong }).Select(n => n.Title));
     }
 
     private static NodeIntegrity Of(params ShardIntegrity[] shards) => new([.. shards], [], 10, 2, 1, 0);

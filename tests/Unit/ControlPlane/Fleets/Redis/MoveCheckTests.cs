@@ -57,6 +57,7 @@ public sealed class MoveCheckTests
     [InlineData("maxmemory:1000000 maxmemory_policy:allkeys-lfu", null, Impact.None)]
     [InlineData("paused_actions:write paused_reason:slot_migration_in_progress", null, Impact.None)]
     [InlineData("min_slaves_good_slaves:0", "Too few replicas for writes", Impact.Outage)]
+    [InlineData("maxmemory:64000000 mem_clients_normal:40000000", "Client buffers fill the memory", Impact.None)]
     [InlineData("rdb_last_bgsave_status:err", "Save failed", Impact.None)]
     [InlineData("maxmemory:", "Incomplete INFO", Impact.Degraded)]
     public void A_condition_has_its_impact(string info, string? title, Impact impact)

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Fleets.Redis.Core;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.ControlPlane.Sharding.Members;
 using ShardConsole.ControlPlane.Sharding.Queries;
 using ShardConsole.Shared.Cluster;
@@ -69,9 +71,11 @@ public sealed class ServerClusterRowsTests
     [Fact]
     public void An_alert_needs_no_known_cluster()
     {
-        var need = Assert.Single(Needs.OfAlerts(FleetState.Unknown with { Alerts = [new("No seed responds", "")] }, hasDoctor: true));
+        var state = FleetState.Unknown with { Alerts = [FleetAlerts.Unreachable("No seed responds")] };
 
-        Assert.Equal(("alert", "No seed responds", Urls.Doctor), (need.Kind, need.Title, need.Link));
+        var need = Assert.Single(HealthCheck.Of(state, FleetCapabilities.All, isResponding: false).Conditions).ToItem();
+
+        Assert.Equal(("outage", "No seed responds", Urls.Doctor), (need.Kind, need.Detail, need.Link));
     }
 
     [Fact]

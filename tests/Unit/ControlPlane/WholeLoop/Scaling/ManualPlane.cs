@@ -8,8 +8,11 @@ using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
 using ShardConsole.ControlPlane.Prediction.Scores;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Incidents;
 using ShardConsole.ControlPlane.Sharding.Rollout;
 using ShardConsole.ControlPlane.Sharding.Scaling;
+using ShardConsole.ControlPlane.Sharding.Timeline;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
 
@@ -47,6 +50,13 @@ internal sealed class ManualPlane : IAsyncDisposable
         await Get<ResizeProposer>().LookAsync(default);
         await planner.PollAsync(default);
         await Get<MembershipPlans>().LookAsync(default);
+    }
+
+    public async Task RecordAsync()
+    {
+        Get<HealthMonitor>().Check();
+        await Get<IncidentMonitor>().ObserveAsync(default);
+        await Get<ServerRecorder>().RecordAsync(default);
     }
 
     /// <summary>One turn of the rollout and one of the resize. True if the resize has made progress.</summary>

@@ -77,6 +77,9 @@ internal sealed class ScalingLoop : IAsyncDisposable
     /// <summary>Restarts the control plane whenever a resize has made progress.</summary>
     public bool RestartsAfterEachStep { get; set; }
 
+    /// <summary>Records incidents and the history of the servers.</summary>
+    public bool RecordsTimeline { get; set; }
+
     /// <summary>The load reports of these nodes get lost.</summary>
     public Func<NodeId, bool> IsSilent { get; set; } = _ => false;
 
@@ -120,6 +123,7 @@ internal sealed class ScalingLoop : IAsyncDisposable
             await ReportAsync(start, rates);
             await (start.ToUnixTimeSeconds() % (60 * setup.ForecastMinutes) == 0 ? Plane.ForecastAsync() : Task.CompletedTask);
             await (start.ToUnixTimeSeconds() / 60 % setup.PlanMinutes == 0 ? Plane.PlanAsync() : Task.CompletedTask);
+            await (RecordsTimeline ? Plane.RecordAsync() : Task.CompletedTask);
             await DriveAsync();
         }
     }

@@ -34,6 +34,7 @@ public sealed class SeasonTests(ITestOutputHelper output)
             TimeZone = SeasonLoad.Zone,
             Postgres = database == "postgres" ? PostgresServer.Open(PostgresServer.Shared.CreateMigrated()) : null,
         });
+        loop.RecordsTimeline = true;
         output.WriteLine(SeasonWeek.Header);
         var weeks = new List<SeasonWeek>();
         foreach (var number in Enumerable.Range(1, Variable("SHARDCONSOLE_SOAK_WEEKS") ?? 13))
@@ -60,6 +61,7 @@ public sealed class SeasonTests(ITestOutputHelper output)
             size => Assert.InRange(size.Value, 0, 20 + (1.15 * settled.Sizes.GetValueOrDefault(size.Key))));
         Assert.InRange(last.Error, 0, 1.15 * trained);
         Assert.True(last.Sizes["plans"] > 7 * weeks.Count);
+        Assert.True(last.Sizes["server_history"] > 0 && last.Sizes["incidents"] >= Math.Min(7 * weeks.Count, 42) - 1);
         output.WriteLine($"RESULT season database={database} days={7 * weeks.Count} error_week5={trained:0.000} error={last.Error:0.000}");
     }
 
@@ -72,6 +74,8 @@ public sealed class SeasonTests(ITestOutputHelper output)
         var (missed, total) = (0.0, 0.0);
         for (var hour = 0; hour < 24; hour++)
         {
+            // One incident a day.
+            loop.Plane.Get<ConfigurationStatus>().Alerts = hour == 9 ? [new("The configuration file was not applied", "")] : [];
             await loop.RunAsync(TimeSpan.FromHours(1));
             await loop.Plane.Get<TrimJob>().RunTurnAsync();
             var frame = loop.Plane.Get<IForecastReader>().Latest(LoadMetric.Cpu)!;

@@ -1,34 +1,31 @@
 namespace ShardConsole.ControlPlane.Api.Webhooks.Core;
 
-/// <summary>An incident that was raised and has not ended. Persisted as JSON.</summary>
+/// <summary>An event that was raised and has not ended. Persisted as JSON.</summary>
 /// <param name="SentAt">When it was last raised or repeated.</param>
 /// <param name="AbsentSince">Since when its condition has not held; null while it holds.</param>
-internal sealed record OpenIncident(WebhookEvent Event, DateTimeOffset SentAt, DateTimeOffset? AbsentSince = null);
+internal sealed record OpenEvent(WebhookEvent Event, DateTimeOffset SentAt, DateTimeOffset? AbsentSince = null);
 
 /// <summary>Follows lasting conditions from their first event to their resolution.</summary>
-internal static class Incidents
+internal static class OpenEvents
 {
     public static readonly TimeSpan RepeatEvery = TimeSpan.FromMinutes(10);
 
-    /// <summary>A forecast condition must stay away for this long, so that one that hovers at its limit is one incident.</summary>
-    public static readonly TimeSpan Settling = TimeSpan.FromMinutes(15);
-
     private const int MostOpen = 1000;
 
-    /// <summary>Incidents with the same key replace each other. Null for an event that has no end.</summary>
+    /// <summary>Events with the same key replace each other. Null for an event that has no end.</summary>
     public static string? KeyOf(WebhookEvent e) => e.Kind switch
     {
-        WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut or WebhookKinds.PromiseMissed =>
-            $"{e.Kind} {e.Subject}",
-        WebhookKinds.SkillLost or WebhookKinds.CapacityShort or WebhookKinds.Overload => e.Kind,
+        WebhookKinds.PlanProposed or WebhookKinds.NodeLost or WebhookKinds.CapacityRunsOut or WebhookKinds.PromiseMissed
+            or WebhookKinds.Incident or WebhookKinds.Overload => $"{e.Kind} {e.Subject}",
+        WebhookKinds.SkillLost or WebhookKinds.CapacityShort => e.Kind,
         WebhookKinds.ClusterStatus when e.Severity != EventSeverity.Info => e.Kind,
         _ => null,
     };
 
     /// <summary>The new events, followed by the resolutions and repetitions that are due.</summary>
     /// <param name="holds">Whether an incident's condition holds now; null if that is unknown.</param>
-    public static (List<WebhookEvent> Events, Dictionary<string, OpenIncident> Open) Track(
-        IEnumerable<WebhookEvent> raised, IReadOnlyDictionary<string, OpenIncident> before, Func<WebhookEvent, bool?> holds,
+    public static (List<WebhookEvent> Events, Dictionary<string, OpenEvent> Open) Track(
+        IEnumerable<WebhookEvent> raised, IReadOnlyDictionary<string, OpenEvent> before, Func<WebhookEvent, bool?> holds,
         DateTimeOffset now)
     {
         var (events, open) = (new List<WebhookEvent>(), before.ToDictionary());
@@ -45,15 +42,14 @@ internal static class Incidents
             var continues = old is not null && (old.Subject, old.Severity) == (e.Subject, e.Severity);
             events.AddRange(old is null || continues ? [] : [old with { At = now, Phase = EventPhase.Closed }]);
             events.Add(e with { Since = continues ? old!.Since : e.At });
-            open[key] = new OpenIncident(events[^1], now);
+            open[key] = new OpenEvent(events[^1], now);
         }
 
         foreach (var (key, incident) in open.ToList())
         {
             var (e, absent) = (incident.Event,
                 holds(incident.Event) switch { true => null, false => incident.AbsentSince ?? now, _ => incident.AbsentSince });
-            var settling = e.Kind is WebhookKinds.CapacityShort or WebhookKinds.CapacityRunsOut or WebhookKinds.Overload ? Settling
-                : default;
+            var settling = WebhookKinds.RuleOf(e.Kind)?.Clear ?? TimeSpan.Zero;
             var isRepeated = now - incident.SentAt >= RepeatEvery;
             if (now - absent >= settling)
             {
@@ -64,7 +60,7 @@ internal static class Incidents
             }
 
             events.AddRange(isRepeated ? [e with { At = now, Phase = EventPhase.Repeated }] : []);
-            open[key] = new OpenIncident(e, isRepeated ? now : incident.SentAt, absent);
+            open[key] = new OpenEvent(e, isRepeated ? now : incident.SentAt, absent);
         }
 
         return (events, open);

@@ -1,0 +1,23 @@
+namespace ShardConsole.ControlPlane.Contracts.Fleet;
+
+/// <summary>The counters of a Valkey or Redis server that show a loss of data, a leak or a full sync.</summary>
+/// <param name="At">The poll, in real time.</param>
+/// <param name="ExpiringKeys">The keys with a TTL.</param>
+internal sealed record ServerVitals(DateTimeOffset At, long Keys, long ExpiringKeys)
+{
+    public long EvictedKeys { get; init; }
+
+    /// <summary>The full syncs that it has served since its start.</summary>
+    public long FullSyncs { get; init; }
+
+    /// <summary>The calls of FLUSHALL and FLUSHDB since its start.</summary>
+    public long Flushes { get; init; }
+
+    /// <summary>It has no AOF, and has loaded no key from a file or from a primary.</summary>
+    public bool StartedEmpty { get; init; }
+
+    /// <summary>It has a maxmemory, and may evict only keys with a TTL.</summary>
+    public bool EvictsOnlyExpiring { get; init; }
+
+    public long PermanentKeys => Keys - ExpiringKeys;
+}

@@ -1,0 +1,257 @@
+namespace ShardConsole.ControlPlane.Contracts.Incidents;
+
+/// <summary>
+/// Every condition that people are told of. The status, "Action required", incidents, webhooks, metrics and the manual read this table.
+/// Other code only reports what holds. Among conditions of one severity, the earlier row leads an incident.
+/// </summary>
+internal static class ConditionTable
+{
+    // Declared first, because the fields below add themselves to it.
+    private static readonly List<ConditionRule> Rows = [];
+
+    public static readonly ConditionRule DataLost = Row("data-lost", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a primary restarts empty, or a shard loses a fifth of its keys in a restart, a failover or a flush",
+        "Restore or refill the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
+
+    public static readonly ConditionRule MoveHarm = Row("move-harm", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a check failed after slots had moved, or the target evicted keys without permission",
+        "Check the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
+
+    public static readonly ConditionRule Inconsistent = Row("replicas-inconsistent", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a consistency check could not repair a difference", "Open the check, and replace the replica that differs.",
+        isCritical: true, item: "integrity");
+
+    public static readonly ConditionRule ClusterUnreachable = Row("cluster-unreachable", CauseGroup.Availability, ClientHarm.Outage,
+        holdSeconds: 10, "no server responds", "Check the servers, and the network to them.");
+
+    public static readonly ConditionRule ServerDown = Row("server-down", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 120, "a server does not respond", "Start or replace it.", item: "node");
+
+    public static readonly ConditionRule DiskError = Row("disk-error", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 60, "a server answers `MISCONF`: the last save or an AOF write failed", "Free or repair its disk.");
+
+    public static readonly ConditionRule TooFewReplicas = Row("too-few-replicas", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 60, "a primary has fewer good replicas than `min-replicas-to-write`", "Repair or add a replica.");
+
+    public static readonly ConditionRule WritesPaused = Row("writes-paused", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 60, "Valkey reports a pause in two polls, for `CLIENT PAUSE`, a failover or a shutdown", "Run CLIENT UNPAUSE.");
+
+    public static readonly ConditionRule Busy = Row("script-busy", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 60, "a server answers `BUSY`", "Run SCRIPT KILL or FUNCTION KILL.");
+
+    public static readonly ConditionRule Loading = Row("loading", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 240, "a server answers `LOADING`", "Find out why it restarted or resynchronised.");
+
+    public static readonly ConditionRule SlotsUnowned = Row("slots-unowned", CauseGroup.Availability, ClientHarm.Outage,
+        holdSeconds: 10, "in two polls a server knows no owner of a slot, or one that does not claim it",
+        "Assign the slots with --cluster fix.");
+
+    public static readonly ConditionRule ClusterFail = Row("cluster-fail", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 120, "a server reports `cluster_state:fail`", "Find the missing primary.");
+
+    public static readonly ConditionRule ShardsUnavailable = Row("shards-unavailable", CauseGroup.Availability, ClientHarm.Outage,
+        holdSeconds: 10, "a shard has no leader, or no majority of working replicas",
+        "Start the nodes that are down, or check the network between them.");
+
+    public static readonly ConditionRule NodeFault = Row("node-fault", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 60, "one of ShardConsole's nodes has a full, slow or hung disk, a damaged replica or no quorum",
+        "Follow the node's message.");
+
+    public static readonly ConditionRule LinkDown = Row("link-down", CauseGroup.Availability, ClientHarm.Fault,
+        holdSeconds: 240, "a replica is not connected to its primary, or still syncing", "Read the replica's log.");
+
+    public static readonly ConditionRule ConnectionLimit = Row("connection-limit", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 0, "a server is at `maxclients`, or has just rejected a connection", "Close idle clients, or raise maxclients.",
+        isCritical: true);
+
+    public static readonly ConditionRule ClientErrors = Row("client-errors", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 0,
+        "a primary has just answered clients `MISCONF`, `NOREPLICAS`, `CLUSTERDOWN`, `BUSY`, `LOADING`, or `TRYAGAIN` for an open slot",
+        "Follow the advice for that error.", isCritical: true);
+
+    public static readonly ConditionRule ReplicaErrors = Row("replica-errors", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 120, "a server without slots has just answered clients such an error, or `MASTERDOWN`",
+        "Check its link to its primary.");
+
+    public static readonly ConditionRule ClientsBlocked = Row("clients-blocked", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 20, "in two polls, Redis has blocked clients that wait for no key and no timeout", "Run CLIENT UNPAUSE.");
+
+    public static readonly ConditionRule BusUnreachable = Row("bus-unreachable", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 120, "a server responds, but another one suspects it in two polls", "Check the network between them.");
+
+    public static readonly ConditionRule UnderReplicated = Row("under-replicated", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 240, "a shard lacks a working replica, although all nodes work", "Repair or replace the replica.");
+
+    public static readonly ConditionRule NoMetaLeader = Row("no-meta-leader", CauseGroup.Availability, ClientHarm.Risk,
+        holdSeconds: 120, "the meta group has no leader", "Start a majority of its replicas.");
+
+    public static readonly ConditionRule MemoryFull = Row("memory-full", CauseGroup.Memory, ClientHarm.Fault,
+        holdSeconds: 60, "a primary that cannot evict is within 1 % of `maxmemory`", "Raise maxmemory, or free memory.");
+
+    public static readonly ConditionRule MemoryErrors = Row("memory-errors", CauseGroup.Memory, ClientHarm.Risk,
+        holdSeconds: 0, "a server has just answered `OOM`, or dropped a client for `maxmemory-clients`",
+        "Raise that limit, or free memory.", isCritical: true);
+
+    public static readonly ConditionRule ClientBuffers = Row("client-buffers", CauseGroup.Memory, ClientHarm.None,
+        holdSeconds: 60, "client buffers hold a quarter of `maxmemory`", "Find the client with CLIENT LIST, and set maxmemory-clients.",
+        item: "memory");
+
+    public static readonly ConditionRule CacheDisplaced = Row("cache-displaced", CauseGroup.Memory, ClientHarm.None,
+        holdSeconds: 45, "under a `volatile-*` policy, data without a TTL grows, and fills the memory within four hours",
+        "Find the writer, and give its keys a TTL or delete them.", clearMinutes: 2, item: "memory");
+
+    public static readonly ConditionRule MemoryRunsOut = Row("memory-runs-out", CauseGroup.Memory, ClientHarm.None,
+        holdSeconds: 60, "a server that does not evict is predicted to be full", "Raise its memory limit, add a node, or stop the growth.",
+        clearMinutes: 5, item: "memory");
+
+    public static readonly ConditionRule MemoryHigh = Row("memory-high", CauseGroup.Memory, ClientHarm.None,
+        holdSeconds: 240, "a server that does not evict exceeds its memory comfort zone", "You may need to add a node.", clearMinutes: 5,
+        item: "comfort");
+
+    public static readonly ConditionRule Saturated = Row("saturated", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 120, "a server uses 90 % of its CPU or more", "Approve a plan, remove the main cause, or add capacity.",
+        isCritical: true, item: "threshold");
+
+    public static readonly ConditionRule HotKey = Row("hot-key", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 210, "one key dominates the hottest segment of an overloaded shard", "Cache it in the clients, or split it.",
+        item: "hot-key");
+
+    public static readonly ConditionRule Overload = Row("overload", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 210, "a server's CPU exceeds 1.15 times the comfort zone, or both it and the average exceed the comfort zone",
+        "Approve a plan, remove the main cause, or add capacity.", item: "comfort");
+
+    public static readonly ConditionRule ShardOverload = Row("shard-overload", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 210, "a shard's load exceeds 1.15 times the sharding threshold", "Approve a plan, or remove the main cause.",
+        item: "threshold");
+
+    public static readonly ConditionRule Throttled = Row("throttled", CauseGroup.Load, ClientHarm.Risk,
+        holdSeconds: 180, "a server answers slowly at a CPU limit below the stated one", "Raise the limit of its container.");
+
+    public static readonly ConditionRule KeylessLoad = Row("keyless-load", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 240, "commands without a key, or scripts without a shebang, take much of a server's CPU",
+        "Change the clients; no move helps.");
+
+    public static readonly ConditionRule TrafficHigh = Row("traffic-high", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 240, "a server exceeds its comfort zone for disk or network traffic", "You may need to add a node.", item: "comfort");
+
+    public static readonly ConditionRule OverloadPredicted = Row("overload-predicted", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 900, "the forecast exceeds 1.15 times a CPU limit, and no plan relieves that", "Read the latest planner run.",
+        clearMinutes: 15, item: "threshold");
+
+    public static readonly ConditionRule CapacityShort = Row("capacity-short", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 240, "the cluster needs more primaries within a day", "Add capacity.", clearMinutes: 15);
+
+    public static readonly ConditionRule CapacityRunsOut = Row("capacity-runs-out", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 1800, "CPU or memory runs out within four weeks", "Add capacity before that day.", clearMinutes: 15);
+
+    public static readonly ConditionRule PromiseMissed = Row("promise-missed", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 0, "a plan missed its promise, and holds back policies", "Review the plan, and acknowledge the miss there.",
+        item: "promise");
+
+    public static readonly ConditionRule PlanBlocked = Row("plan-blocked", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 30, "a target refuses a running plan for its comfort zone", "Stop the plan, or raise the target's limit.");
+
+    public static readonly ConditionRule PlanWaiting = Row("plan-waiting", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 60, "a plan waits for a person, unless it has low priority. It is listed at once", "Review the plan.", item: "plan");
+
+    public static readonly ConditionRule MovesPaused = Row("moves-paused", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "rebalancing was paused automatically", "Remove the cause, then resume.");
+
+    public static readonly ConditionRule MovesHindered = Row("moves-hindered", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 240, "a slot stays open, a migration's fork is stuck, or a primary's setup endangers moves", "Run the doctor.");
+
+    public static readonly ConditionRule Scaling = Row("scaling", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 60, "a resize failed or is on hold, or the load is far below its history", "Read the Capacity page.", clearMinutes: 5);
+
+    public static readonly ConditionRule NoFailover = Row("no-failover", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 240,
+        "a primary has no replica that may take over, although most have one; or fewer than three primaries could elect it",
+        "Add a replica, or a primary.");
+
+    public static readonly ConditionRule SharedMajority = Row("shared-majority", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 900, "one of three or more hosts or zones holds a majority of the primaries", "Fail over to a replica elsewhere.");
+
+    public static readonly ConditionRule SharedCopies = Row("shared-copies", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 900, "one of two or more hosts or zones holds all copies of a shard", "Swap two replicas, or add one elsewhere.");
+
+    public static readonly ConditionRule SignInRefused = Row("sign-in-refused", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 60, "a server refuses ShardConsole's password or rights", "Correct the password or the ACL.");
+
+    public static readonly ConditionRule PartialInfo = Row("partial-info", CauseGroup.Other, ClientHarm.Risk,
+        holdSeconds: 120, "a server's `INFO` lacks a field that these checks need", "Connect without a proxy.");
+
+    public static readonly ConditionRule SaveFailed = Row("save-failed", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 120, "the last save or AOF rewrite failed, but writes go on", "Check the server's log and its disk.");
+
+    public static readonly ConditionRule NodeWarning = Row("node-warning", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 60, "one of ShardConsole's nodes has little disk space, no client password, or a certificate to renew",
+        "Follow the node's message.");
+
+    public static readonly ConditionRule Configuration = Row("configuration-refused", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "the configuration file was not applied", "Correct the file.");
+
+    public static readonly ConditionRule RunningLate = Row("running-late", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 900, "the control plane is short of CPU, and misses replies", "Give it more CPU.");
+
+    public static readonly ConditionRule CpuUnknown = Row("cpu-unknown", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 60, "a server's `INFO` has no CPU time", "Watch its CPU with the provider's tools.", consequence: Consequence.Notice);
+
+    public static readonly ConditionRule CpuOverstated = Row("cpu-overstated", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 60, "Valkey before 9.1 has I/O threads", "Upgrade to Valkey 9.1.", consequence: Consequence.Notice);
+
+    public static readonly ConditionRule Repaired = Row("replica-repaired", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a consistency check repaired a replica", "If this recurs, check that machine's memory and disk.",
+        consequence: Consequence.Notice, item: "integrity");
+
+    public static readonly ConditionRule Orphans = Row("orphans", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a shard holds data that it does not own", "Review the data, and drop it.", consequence: Consequence.Notice,
+        item: "integrity");
+
+    public static readonly ConditionRule ImportFailed = Row("import-failed", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "the latest import failed", "Correct the file, and import it again.", consequence: Consequence.Notice,
+        item: "import");
+
+    public static readonly ConditionRule EventLearned = Row("event-learned", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a recurring event was found in the history", "Confirm or dismiss it.", consequence: Consequence.Notice,
+        item: "event");
+
+    public static readonly ConditionRule KeyExpires = Row("key-expires", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "an API key that is in use expires within a week", "Replace the key.", consequence: Consequence.Notice,
+        item: "key");
+
+    public static readonly ConditionRule CpuLimit = Row("cpu-limit", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 0, "a server has answered slowly at a CPU limit below the stated one", "State the limit in the settings.",
+        consequence: Consequence.None);
+
+    public static readonly ConditionRule Unrelieved = Row("unrelieved", CauseGroup.Load, ClientHarm.None,
+        holdSeconds: 0, "the latest planner run found no plan for an overload", "Read that run.", consequence: Consequence.None,
+        clearMinutes: 15);
+
+    public static readonly ConditionRule SkillLost = Row("skill-lost", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "the forecast is worse than the previous-day baseline", "Check the Forecast quality page.",
+        consequence: Consequence.None, clearMinutes: 0);
+
+    private static readonly Dictionary<string, int> Ranks = Rows.Index().ToDictionary(row => row.Item.Kind, row => row.Index);
+
+    public static IReadOnlyList<ConditionRule> All => Rows;
+
+    /// <summary>A kind that a newer version has stored counts as a plain warning.</summary>
+    public static ConditionRule Of(string kind) =>
+        Ranks.TryGetValue(kind, out var rank) ? Rows[rank] : new(kind, CauseGroup.Other, ClientHarm.None, TimeSpan.Zero, "", "");
+
+    public static int RankOf(string kind) => Ranks.GetValueOrDefault(kind, Rows.Count);
+
+    private static ConditionRule Row(
+        string kind, CauseGroup group, ClientHarm harm, int holdSeconds, string evidence, string remedy, bool isCritical = false,
+        int clearMinutes = 1, Consequence consequence = Consequence.Incident, string item = "alert")
+    {
+        Rows.Add(new ConditionRule(kind, group, harm, TimeSpan.FromSeconds(holdSeconds), evidence, remedy)
+        {
+            Severity = isCritical || harm == ClientHarm.Outage ? IncidentSeverity.Critical : IncidentSeverity.Warning,
+            Clear = TimeSpan.FromMinutes(clearMinutes),
+            Consequence = consequence,
+            ItemKind = item,
+        });
+        return Rows[^1];
+    }
+}

@@ -1,0 +1,46 @@
+namespace ShardConsole.ControlPlane.Contracts.Incidents;
+
+/// <summary>The sentences about an incident that webhooks, the console and the command line share.</summary>
+internal static class IncidentText
+{
+    private const int MaxListed = 5;
+
+    /// <summary>The leading condition's title, with the number of other servers.</summary>
+    public static string Title(string title, string subject, IEnumerable<string> subjects)
+    {
+        var others = subjects.Where(name => name.Length > 0 && name != subject).Distinct().Count();
+        return others == 0 || subject.Length == 0 ? title : $"{title} ({others} more affected)";
+    }
+
+    public static string Detail(Incident incident)
+    {
+        var lead = incident.Lead;
+        return Join(lead.Evidence, lead.Cause, Others(incident), Recurrence(incident));
+    }
+
+    /// <summary>Names the other subjects, the newest first, since a message about a worsening is about them.</summary>
+    public static string Others(Incident incident)
+    {
+        var titles = incident.Current.DistinctBy(c => c.Subject.Length > 0 ? c.Subject : c.Key).Skip(1)
+            .OrderByDescending(c => c.JoinedAt).Select(c => c.Title).ToList();
+        if (titles.Count == 0)
+        {
+            return "";
+        }
+
+        var rest = titles.Count > MaxListed ? $"; and {titles.Count - MaxListed} more" : "";
+        return $"Also: {string.Join("; ", titles.Take(MaxListed))}{rest}.";
+    }
+
+    public static string Recurrence(Incident incident) => incident.Recurrences switch
+    {
+        0 => "",
+        1 => "It has returned once.",
+        var times => $"It keeps returning: {times} times so far.",
+    };
+
+    public static string State(Incident incident) =>
+        incident is { ResolvedAt: null, Silenced: true } ? "silenced" : Show.Word(incident.State);
+
+    public static string Join(params string[] sentences) => string.Join(' ', sentences.Where(sentence => sentence.Length > 0));
+}

@@ -1,0 +1,72 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Dashboard.Controls;
+
+namespace ShardConsole.ControlPlane.Dashboard.Pages.Timeline;
+
+internal sealed record TimelineChart(string Name, string Note, ChartModel Chart);
+
+/// <summary>Draws each figure of the servers, with incidents and gaps behind it.</summary>
+internal static class TimelineCharts
+{
+    public const int MaxLines = 8;
+
+    /// <summary>More would hide the curves. The list below the charts has all.</summary>
+    private const int MaxMarks = 30;
+
+    /// <summary>The leading chart first. Only it has the events and the labels.</summary>
+    /// <param name="placeOf">The place of a server among all, which decides its colour.</param>
+    public static List<TimelineChart> Of(TimelineView view, Incident? focus, bool hasPrimaries, Func<string, int> placeOf)
+    {
+        // The mean of an hour would hide an overload of minutes.
+        var (showsPeaks, step) = (view.StepSeconds > 300, Show.Seconds(view.StepSeconds));
+        List<(string Name, string Note, string Unit, Func<ServerCurves, IReadOnlyList<double?>> Of)> figures =
+        [
+            ("CPU", showsPeaks ? $"highest in {step}" : $"mean of {step}", "percent", server => showsPeaks ? server.PeakCpu : server.Cpu),
+            ("Memory", "of the limit", "percent", server => server.Memory),
+            ("Latency", hasPrimaries ? "round trip, ms" : "p99, ms", "ms", server => server.LatencyMs),
+            ("Errors", "a second", "rate", server => server.ErrorsPerSecond),
+        ];
+        if (focus?.Group == CauseGroup.Memory)
+        {
+            figures.Reverse(0, 2);
+        }
+
+        // A value holds for its whole step, so that it lines up with the events, and a lone step between gaps is visible.
+        var times = ChartModels.Millis([.. view.Times.SelectMany(at => new[] { at, at.AddSeconds(view.StepSeconds - 1) })]);
+        var (charts, involved) = (new List<TimelineChart>(), focus?.Servers ?? []);
+        foreach (var (name, note, unit, of) in figures.Where(figure => view.Servers.Any(server => figure.Of(server).Max() is not null)))
+        {
+            var lines = view.Servers.OrderByDescending(server => (involved.Contains(server.Server), of(server).Max())).Take(MaxLines)
+                .OrderBy(server => server.Server, StringComparer.Ordinal).Select(server => new ChartSeries(
+                    server.Server, $"node{(placeOf(server.Server) % 8) + 1}", "line", times,
+                    [.. of(server).SelectMany(value => new[] { value, value })], involved.Contains(server.Server) ? 2.5 : 1.5)).ToList();
+            var key = $"{times[0]}|{times[^1]}|{string.Join(',', lines.Select(line => (line.Name, line.Width, line.Values[^1])))}";
+            var isLeading = charts.Count == 0;
+            var chart = new ChartModel(key, $"{name} of each node over time, with incidents and gaps.", unit)
+            {
+                Series = lines,
+                Spans = [.. SpansOf(view, times[0], times[^1]).Select(span => isLeading ? span : span with { Label = "" })],
+                Marks = isLeading ? MarksOf(view) : [],
+            };
+            charts.Add(new TimelineChart(name, view.Servers.Count > MaxLines ? $"{note}; top {MaxLines}" : note, chart));
+        }
+
+        return charts;
+    }
+
+    private static IEnumerable<ChartSpan> SpansOf(TimelineView view, long first, long last)
+    {
+        long Within(DateTimeOffset? at) => Math.Clamp(at?.ToUnixTimeMilliseconds() ?? last, first, last);
+        return view.Incidents.Take(MaxMarks)
+            .Select(i => new ChartSpan(Within(i.Since), Within(i.ResolvedAt), $"incident {i.Id}", TimelineEntry.ToneOf(i)))
+            .Concat(view.Gaps.TakeLast(MaxMarks).Select(gap => new ChartSpan(Within(gap.From), Within(gap.To), "gap", "text3")));
+    }
+
+    private static List<ChartMark> MarksOf(TimelineView view) =>
+    [
+        .. view.Events.Where(e => e is { PlanState: null or PlanState.Running, Kind: not TimelineEventKind.Operator })
+            .DistinctBy(e => (e.Kind, e.At.ToUnixTimeSeconds() / view.StepSeconds)).Take(MaxMarks)
+            .Select(e => new ChartMark(e.At.ToUnixTimeMilliseconds(), TimelineEntry.NameOf(e.Kind), e.Plan is null ? "text3" : "after")),
+    ];
+}

@@ -1,0 +1,76 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Contracts;
+
+namespace ShardConsole.ControlPlane.Sharding.Health.Core;
+
+/// <summary>Finds the conditions of servers and shards. What only follows from another condition is left out.</summary>
+internal static class HealthConditions
+{
+    public static Condition Unreachable(FleetState state)
+    {
+        var rule = ConditionTable.ClusterUnreachable;
+        var reason = state.Alerts.FirstOrDefault(alert => alert.Rule == rule)?.Detail;
+        return rule.On("", "The cluster does not respond", reason ?? $"No node responds. {rule.Remedy}") with
+        {
+            Page = reason is null ? null : new PageLink(Urls.Doctor, "Run the doctor"),
+        };
+    }
+
+    /// <param name="health">With the status of each shard.</param>
+    public static List<Condition> Of(FleetState state, FleetCapabilities can, ClusterHealth health, IReadOnlyList<FleetNode> down)
+    {
+        List<Condition> found =
+        [
+            .. down.Select(node => OfDown(node, state, can, health)),
+            .. state.Nodes.ExceptBy(down.Select(node => node.Id), node => node.Id).SelectMany(node => node.Problems, OfProblem)
+                .Where(condition => condition.Rule != ConditionTable.NoFailover || down.Count == 0),
+        ];
+        void Add(ConditionRule rule, string title, string evidence) => found.Add(rule.On("", title, $"{evidence} {rule.Remedy}"));
+        string Of(int shards) => $"{shards} of {state.Map.Shards.Length}";
+
+        var hasFault = down.Count > 0 || state.Nodes.Any(node => node.Problems.Any(problem => problem.IsFault));
+        if (health.ShardsUnavailable > 0 && !found.Exists(condition => condition.Impact == Impact.Outage))
+        {
+            Add(ConditionTable.ShardsUnavailable, "The cluster is down", $"Unavailable shards: {Of(health.ShardsUnavailable)}.");
+        }
+
+        if (health.ShardsUnderReplicated > 0 && !hasFault)
+        {
+            Add(ConditionTable.UnderReplicated, "Replicas are missing", $"Under-replicated shards: {Of(health.ShardsUnderReplicated)}.");
+        }
+
+        if (!can.HasPrimaries && state.ActingMetaLeader is null && health.ShardsUnavailable == 0)
+        {
+            Add(ConditionTable.NoMetaLeader, "The meta group has no leader", "Migrations and membership changes wait.");
+        }
+
+        return found;
+    }
+
+    private static Condition OfDown(FleetNode node, FleetState state, FleetCapabilities can, ClusterHealth health)
+    {
+        var (name, rule) = (node.Member.Name, ConditionTable.ServerDown);
+        var ownsSlots = can.HasPrimaries
+            && state.Map.Shards.Any(s => s.PreferredLeader == node.Id && health.Of(s.Id) == ClusterStatus.Down);
+        var seen = node.HeardAt is { } at
+            ? FormattableString.Invariant($"Last seen {at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.")
+            : "It has not responded since the control plane started.";
+        var error = state.Alerts.FirstOrDefault(alert => alert.Rule == rule && alert.Subject == name)?.Detail;
+        var evidence = IncidentText.Join(ownsSlots ? "Its slots are not served." : "", seen, error ?? rule.Remedy);
+        return rule.On(name, $"Node {name} is down", evidence) with { Impact = rule.ImpactOn(ownsSlots) };
+    }
+
+    private static Condition OfProblem(FleetNode node, NodeProblem problem)
+    {
+        var impact = NodeAlerts.ImpactOf(problem);
+        var ofOwnNode = impact == Impact.None ? ConditionTable.NodeWarning : ConditionTable.NodeFault;
+        var rule = problem.Kind is { } kind ? ConditionTable.Of(kind) : ofOwnNode;
+        return rule.On(node.Member.Name, $"{problem.Title} on {node.Member.Name}", problem.Detail) with
+        {
+            Instance = problem.Title,
+            Impact = impact,
+        };
+    }
+}

@@ -1,0 +1,150 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Load.Intake;
+using ShardConsole.ControlPlane.Load.KeyGroups;
+using ShardConsole.ControlPlane.Platform.Data;
+using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Scores;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents;
+
+/// <summary>Collects the conditions that hold now. One caller at a time.</summary>
+internal sealed partial class ConditionReader(
+    IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
+    IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime, ILogger<ConditionReader> log,
+    ICapacityQueries? capacity = null, IPromises? promises = null, IScalingStatus? scaling = null,
+    ConfigurationStatus? configuration = null)
+{
+    /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
+    private const int RecentSteps = 200;
+
+    /// <summary>The real time after a plan in which the measurements may still show the load before it.</summary>
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(30);
+
+    /// <summary>The real time after a start in which trends and jobs may not have found their conditions again.</summary>
+    private static readonly TimeSpan WarmUp = TimeSpan.FromMinutes(2);
+
+    private readonly long started = realTime.GetTimestamp();
+    private readonly ChangeGate gate = new(realTime);
+    private readonly CacheDisplacement displacement = new();
+    private IReadOnlyList<StoredPlan> known = [];
+    private int knownVersion = -1;
+    private Relief relief = Relief.None;
+    private List<Condition> ofLoad = [];
+
+    public async Task<List<Condition>> ReadAsync(CancellationToken cancellation)
+    {
+        var state = fleet.State;
+        if (gate.Opens(plans.Version))
+        {
+            await ReadPlansAsync(cancellation);
+            ofLoad = OfLoad(state);
+        }
+
+        var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;
+        return
+        [
+            .. health.Conditions.Select(WithContext),
+            .. state.Alerts.Where(alert => alert.Rule?.Harm == ClientHarm.None).Select(alert => alert.As(alert.Rule!, doctor)),
+            .. health.Alerts.Select(alert => alert.As(ConditionTable.RunningLate, null)),
+            .. (scaling?.Alerts ?? []).Select(alert => alert.As(ConditionTable.Scaling, PlanConditions.CapacityPage)),
+            .. (configuration?.Alerts ?? []).Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
+            .. IntegrityConditions.Of(state),
+            .. PlanConditions.OfPromises(promises?.Missed),
+            .. ofLoad,
+        ];
+    }
+
+    /// <inheritdoc cref="Observation.IsUnknown"/>
+    public bool IsUnknown(Condition condition)
+    {
+        if (condition.Rule == ConditionTable.ClusterUnreachable)
+        {
+            return false;
+        }
+
+        if (health.Conditions.Any(other => other.Rule == ConditionTable.ClusterUnreachable))
+        {
+            return true;
+        }
+
+        return condition.Group != CauseGroup.Availability && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
+    }
+
+    private Condition WithContext(Condition condition)
+    {
+        if (condition.Rule == ConditionTable.Throttled)
+        {
+            return condition with { IsMending = relief.IsUnderWay(condition.Subject, FindingResource.Cpu) };
+        }
+
+        return condition.Rule == ConditionTable.MemoryFull
+            ? condition with { Cause = MainCause.OfMemory(terms.Current, condition.Subject) } : condition;
+    }
+
+    private List<Condition> OfLoad(FleetState state)
+    {
+        var settled = clock.Ago(Settling);
+        var acting = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled));
+        relief = new Relief([.. acting], state, scores.Options.ComfortZone) { IsGrowthPlanned = scaling?.GrowthAt is not null };
+        var report = capacity?.Latest;
+        var ofSize = PlanConditions.OfGrowth(report).Append(PlanConditions.OfShortage(report)).OfType<Condition>();
+        return
+        [
+            .. scores.Newest is { } board ? new LoadConditions(state, board, relief, terms.Current, HotKeyOf).Find() : [],
+            .. displacement.Observe(state, terms.Current),
+            .. PlanConditions.OfPlans(known, state),
+            .. ofSize.Select(condition => condition with { IsMending = relief.IsGrowthPlanned || relief.IsGrowing }),
+        ];
+    }
+
+    private HotKey? HotKeyOf(SegmentId segment)
+    {
+        if (fleet.State.HotKeys?.FirstOrDefault(key => key.Segment == segment.Value) is { } measured)
+        {
+            return new HotKey(measured.Key, measured.ShareOfSegment, 0);
+        }
+
+        return intake.Live?.HotKeys(segment, 1) is [var sampled] ? sampled : null;
+    }
+
+    // An outage must be noticed without the database too.
+    private async Task ReadPlansAsync(CancellationToken cancellation)
+    {
+        var version = plans.Version;
+        if (version == knownVersion)
+        {
+            return;
+        }
+
+        try
+        {
+            var open = await plans.InAsync(PlanStates.Open, cancellation);
+            var (done, settled) = (new List<StoredPlan?>(), clock.Ago(Settling));
+            await using var db = await databases.CreateDbContextAsync(cancellation);
+            var ends = db.PlanLog.OrderByDescending(row => row.Id).Take(RecentSteps)
+                .Where(row => row.State == (byte)PlanState.Done && row.At > settled);
+            foreach (var id in await ends.Select(row => row.PlanHash).ToListAsync(cancellation))
+            {
+                done.Add(await plans.FindAsync(id, cancellation));
+            }
+
+            (known, knownVersion) = ([.. open, .. done.OfType<StoredPlan>()], version);
+        }
+        catch (DbException e)
+        {
+            PlansNotRead(log, e.Message);
+        }
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Reading the plans failed ({Reason}); incidents use the last known ones")]
+    private static partial void PlansNotRead(ILogger logger, string reason);
+}

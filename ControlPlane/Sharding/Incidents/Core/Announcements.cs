@@ -1,0 +1,65 @@
+using ShardConsole.ControlPlane.Contracts.Incidents;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
+/// <summary>Decides when an incident is announced: when it opens, becomes more severe, reaches another server, or returns.</summary>
+internal static class Announcements
+{
+    /// <summary>News of the same severity is collected for this long after the first announcement, and after later ones.</summary>
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(1), LaterPause = TimeSpan.FromMinutes(4);
+
+    /// <summary>The same for conditions that are known to keep returning.</summary>
+    private static readonly TimeSpan FlappingPause = TimeSpan.FromMinutes(30);
+
+    /// <summary>Returns the incident with its next revision if an announcement is due.</summary>
+    public static Incident Decide(Incident incident, Observation seen)
+    {
+        var pending = incident.Active.Where(condition => condition is { Announced: false, Silenced: false }).ToHashSet();
+        if (pending.Count == 0)
+        {
+            return incident;
+        }
+
+        var conditions = incident.Conditions.Select(c => pending.Contains(c) ? c with { Announced = true } : c);
+        var covered = incident with { Conditions = [.. conditions] };
+        var news = pending.Where(condition => IsNews(condition, incident)).ToList();
+        if (news.Count == 0)
+        {
+            return covered;
+        }
+
+        if (incident.AnnouncedAt is { } last && seen.Age(last) < news.Min(condition => PauseFor(condition, incident)))
+        {
+            return incident;
+        }
+
+        return covered with { Revision = incident.Revision + 1, AnnouncedAt = seen.Now, AnnouncedSeverity = incident.Lead.Severity };
+    }
+
+    private static bool IsNews(IncidentCondition condition, Incident incident)
+    {
+        var rule = ConditionTable.Of(condition.Kind);
+        if (rule == ConditionTable.PlanWaiting || rule.Group == CauseGroup.Other)
+        {
+            return true;
+        }
+
+        return !incident.Active.Any(told => told.Announced && told.Severity >= condition.Severity
+            && (told.Subject == condition.Subject || condition.Subject.Length == 0));
+    }
+
+    private static TimeSpan PauseFor(IncidentCondition condition, Incident incident)
+    {
+        if (condition.Severity > incident.AnnouncedSeverity)
+        {
+            return TimeSpan.Zero;
+        }
+
+        if (condition.Returns > 1 && condition.Since < incident.AnnouncedAt)
+        {
+            return FlappingPause;
+        }
+
+        return incident.Revision == 1 ? FirstPause : LaterPause;
+    }
+}

@@ -1,0 +1,128 @@
+using ShardConsole.ControlPlane.Contracts.Incidents;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
+/// <summary>How long one condition has held. Moments are model time, and durations are real time.</summary>
+internal sealed class ConditionTimer(Condition condition, DateTimeOffset since)
+{
+    /// <summary>Longer than two polls, so that a figure near its limit does not make an item blink.</summary>
+    private static readonly TimeSpan Flicker = TimeSpan.FromSeconds(15);
+
+    /// <summary>As last seen.</summary>
+    public Condition Condition { get; set; } = condition;
+
+    public DateTimeOffset Since { get; } = since;
+
+    public DateTimeOffset SeenAt { get; set; } = since;
+
+    public TimeSpan Held { get; set; }
+
+    public TimeSpan Gone { get; set; }
+
+    public int Returns { get; set; }
+
+    public bool HasLasted { get; set; }
+
+    /// <summary>It holds, or is expected back.</summary>
+    public bool IsPresent => Gone < (Returns > 1 ? Condition.Rule.Clear : Flicker);
+}
+
+/// <summary>
+/// Decides which conditions have lasted. The time held drains slowly while a condition is gone, so one that keeps returning lasts too.
+/// Not thread-safe.
+/// </summary>
+internal sealed class ConditionTimers
+{
+    /// <summary>Each return adds the rule's clearing time once more, up to this often.</summary>
+    private const int MaxExtensions = 4;
+
+    /// <summary>Load is noisy, so a shorter dip is no absence.</summary>
+    private static readonly TimeSpan LoadDip = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<string, ConditionTimer> timers = [];
+
+    public IEnumerable<ConditionTimer> Lasting => timers.Values.Where(timer => timer.HasLasted);
+
+    public ConditionTimer? Find(string key) => timers.GetValueOrDefault(key);
+
+    /// <summary>Continues a stored condition after a restart.</summary>
+    public void Resume(IncidentCondition stored, CauseGroup group, DateTimeOffset now)
+    {
+        var condition = ConditionTable.Of(stored.Kind).On(stored.Subject, stored.Title, stored.Evidence);
+        timers[stored.Key] = new ConditionTimer(condition with { Key = stored.Key, Cause = stored.Cause, Group = group }, stored.Since)
+        {
+            HasLasted = true,
+            SeenAt = now,
+            Returns = stored.Returns,
+        };
+    }
+
+    /// <summary>Returns the lasting conditions that have ended.</summary>
+    public List<ConditionTimer> Advance(Observation seen)
+    {
+        var holding = seen.Conditions.Where(c => c.Rule.Consequence != Consequence.None).DistinctBy(c => c.Key).ToDictionary(c => c.Key);
+        foreach (var (key, condition) in holding.Where(pair => !pair.Value.IsMending))
+        {
+            if (!timers.TryAdd(key, new ConditionTimer(condition, seen.Now)))
+            {
+                Hold(timers[key], condition, seen);
+            }
+        }
+
+        var ended = new List<ConditionTimer>();
+        foreach (var (key, timer) in timers.ToList())
+        {
+            var condition = holding.GetValueOrDefault(key);
+            if (condition is { IsMending: false } || (condition is null && seen.IsUnknown(timer.Condition)))
+            {
+                continue;
+            }
+
+            if (Fade(timer, seen.Elapsed, isMending: condition is not null))
+            {
+                timers.Remove(key);
+                ended.Add(timer);
+            }
+        }
+
+        MarkLasting();
+        return ended.FindAll(timer => timer.HasLasted);
+    }
+
+    private static void Hold(ConditionTimer timer, Condition condition, Observation seen)
+    {
+        if (timer.Gone > (condition.Group == CauseGroup.Availability ? TimeSpan.Zero : LoadDip))
+        {
+            timer.Returns++;
+        }
+
+        // The time as a replica's fault says nothing about an outage.
+        timer.Held = condition.Severity > timer.Condition.Severity ? TimeSpan.Zero : timer.Held + seen.Elapsed;
+        (timer.Condition, timer.SeenAt, timer.Gone) = (condition, seen.Now, TimeSpan.Zero);
+    }
+
+    /// <summary>Returns true if the condition is over.</summary>
+    private static bool Fade(ConditionTimer timer, TimeSpan elapsed, bool isMending)
+    {
+        timer.Gone += elapsed;
+        if (timer.HasLasted)
+        {
+            return timer.Gone >= timer.Condition.Rule.Clear * (1 + Math.Min(timer.Returns, MaxExtensions));
+        }
+
+        // A server that is down for a tenth of the time is in trouble. Short peaks of load are normal up to a third of it.
+        timer.Held -= elapsed / (timer.Condition.Group == CauseGroup.Availability ? 10 : 2);
+        return isMending || timer.Held <= TimeSpan.Zero;
+    }
+
+    // Servers reach a limit seconds apart. Those that are halfway go with the first, so that one message names them all.
+    private void MarkLasting()
+    {
+        var waiting = timers.Values.Where(timer => !timer.HasLasted && timer.Gone == TimeSpan.Zero).ToList();
+        var due = waiting.Where(timer => timer.Held >= timer.Condition.Hold).Select(timer => timer.Condition.Rule.Kind).ToHashSet();
+        foreach (var timer in waiting)
+        {
+            timer.HasLasted = due.Contains(timer.Condition.Rule.Kind) && timer.Held >= timer.Condition.Hold / 2;
+        }
+    }
+}

@@ -1,0 +1,203 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
+/// <summary>Groups lasting conditions into incidents, and follows those to their end. Not thread-safe.</summary>
+internal sealed class IncidentTracker
+{
+    /// <summary>Open and recent incidents of one cause group. Further conditions join the newest.</summary>
+    public const int MaxPerGroup = 5;
+
+    /// <summary>A condition that returns within this real time reopens its incident.</summary>
+    public static readonly TimeSpan Recent = TimeSpan.FromHours(1);
+
+    private const int MaxEndedConditions = 200;
+
+    /// <summary>Conditions of a group that begin this close together are taken to have one cause.</summary>
+    private static readonly TimeSpan Together = TimeSpan.FromMinutes(10);
+
+    /// <summary>An incident that has reopened twice stays open for this long after its conditions have ended.</summary>
+    private static readonly TimeSpan Probation = TimeSpan.FromMinutes(30);
+
+    private readonly ConditionTimers timers = new();
+    private readonly SortedDictionary<long, Incident> incidents = [];
+    private long lastId;
+
+    /// <param name="stored">The open and the recent incidents.</param>
+    public IncidentTracker(IEnumerable<Incident> stored, long lastId, DateTimeOffset now)
+    {
+        this.lastId = lastId;
+        foreach (var incident in stored)
+        {
+            incidents[incident.Id] = incident;
+            foreach (var condition in incident.Active)
+            {
+                timers.Resume(condition, incident.Group, now);
+            }
+        }
+    }
+
+    /// <summary>The open and the recent ones. An incident that has not changed stays the same instance.</summary>
+    public IEnumerable<Incident> Incidents => incidents.Values;
+
+    public IEnumerable<Incident> Open => Incidents.Where(incident => incident.ResolvedAt is null);
+
+    public void Observe(Observation seen)
+    {
+        var ended = timers.Advance(seen).ToDictionary(timer => timer.Condition.Key, timer => timer.SeenAt);
+
+        // An acknowledged loss may still be reported, and must not open again.
+        var known = Incidents.SelectMany(i => i.AcknowledgedBy is null ? i.Active : i.Conditions).Select(c => c.Key).ToHashSet();
+        foreach (var timer in timers.Lasting.Where(t => t.Condition.Rule.Consequence != Consequence.Notice))
+        {
+            if (!known.Contains(timer.Condition.Key) && timer.Gone == TimeSpan.Zero)
+            {
+                Admit(timer, seen);
+            }
+        }
+
+        foreach (var incident in Incidents.ToList())
+        {
+            if (incident.ResolvedAt is not { } resolved)
+            {
+                incidents[incident.Id] = MaybeResolve(Announcements.Decide(Refresh(incident, ended, seen), seen), seen);
+            }
+            else if (seen.Age(resolved) > Recent)
+            {
+                incidents.Remove(incident.Id);
+            }
+        }
+    }
+
+    public void Replace(Incident incident) => incidents[incident.Id] = incident;
+
+    /// <summary>One item for each incident that needs a person now, and the notices. Waiting plans are listed elsewhere.</summary>
+    public List<NeedsYou> ActionItems(Observation seen) =>
+    [
+        .. Open.OrderByDescending(incident => incident.Severity).Select(ItemOf).OfType<NeedsYou>(),
+        .. timers.Lasting.Where(timer => timer.IsPresent).Select(timer => timer.Condition)
+            .Where(condition => condition.Rule.Consequence == Consequence.Notice && !seen.IsSilenced(condition))
+            .GroupBy(condition => (condition.Rule.Kind, condition.Instance), (_, same) => ItemOf([.. same])),
+    ];
+
+    private static NeedsYou ItemOf(List<Condition> conditions) => conditions[0].ToItem() with
+    {
+        Title = IncidentText.Title(conditions[0].Title, conditions[0].Subject, conditions.Select(condition => condition.Subject)),
+    };
+
+    private static IncidentCondition Snapshot(ConditionTimer timer, DateTimeOffset now)
+    {
+        var c = timer.Condition;
+        return new IncidentCondition(c.Key, c.Rule.Kind, c.Subject, c.Severity, c.Title, c.Evidence, c.Cause, timer.Since)
+        {
+            JoinedAt = now,
+        };
+    }
+
+    private static Incident MaybeResolve(Incident incident, Observation seen)
+    {
+        if (incident.Active.Any())
+        {
+            return incident;
+        }
+
+        var end = incident.Conditions.Max(condition => condition.EndedAt!.Value);
+        return incident.Reopenings > 1 && seen.Age(end) < Probation ? incident : incident with { ResolvedAt = end };
+    }
+
+    private NeedsYou? ItemOf(Incident incident)
+    {
+        if (incident.NeedsAcknowledgement)
+        {
+            return new NeedsYou("data-loss", incident.Title, incident.Detail, Urls.Incident(incident.Id), "View incident", null)
+            {
+                Incident = incident.Id,
+            };
+        }
+
+        var present = incident.Current.Where(c => c is { EndedAt: null, Silenced: false } && c.Kind != ConditionTable.PlanWaiting.Kind)
+            .Select(c => timers.Find(c.Key)).OfType<ConditionTimer>().Where(timer => timer.IsPresent).Select(t => t.Condition).ToList();
+        if (present.Count == 0)
+        {
+            return null;
+        }
+
+        var item = ItemOf(present);
+        var others = present[0].Key == incident.Lead.Key ? IncidentText.Others(incident) : "";
+        return item with { Incident = incident.Id, Detail = IncidentText.Join(item.Detail, others, IncidentText.Recurrence(incident)) };
+    }
+
+    private void Admit(ConditionTimer timer, Observation seen)
+    {
+        var joining = Snapshot(timer, seen.Now);
+        if (IncidentFor(timer, seen) is not { } incident)
+        {
+            lastId++;
+            incidents[lastId] = new Incident(lastId, timer.Condition.Group, seen.Now, [joining]) { Severity = joining.Severity };
+            return;
+        }
+
+        if (incident.Conditions.FirstOrDefault(condition => condition.Key == joining.Key) is { } earlier)
+        {
+            timer.Returns += earlier.Returns + 1;
+            joining = joining with { Since = earlier.Since };
+        }
+
+        if (incident.ResolvedAt is not null)
+        {
+            incident = incident with { ResolvedAt = null, AnnouncedAt = null, Severity = default, Reopenings = incident.Reopenings + 1 };
+        }
+
+        var past = incident.Conditions.Where(c => c.EndedAt is not null && c.Key != joining.Key).TakeLast(MaxEndedConditions);
+        incidents[incident.Id] = incident with { Conditions = [.. past, .. incident.Active, joining] };
+    }
+
+    private Incident? IncidentFor(ConditionTimer timer, Observation seen)
+    {
+        var condition = timer.Condition;
+        var group = Incidents.Where(incident => incident.Group == condition.Group && incident.AcknowledgedBy is null)
+            .Where(incident => incident.Group != CauseGroup.Other || incident.Conditions[0].Kind == condition.Rule.Kind)
+            .OrderBy(incident => incident.State).ThenByDescending(incident => incident.Id).ToList();
+
+        bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
+            && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
+        bool Coincides(IncidentCondition other) =>
+            condition.Subject.Length == 0 || seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together;
+
+        return group.Find(incident => incident.Active.Any(HasSubject))
+            ?? group.Find(incident => incident.Active.Any(Coincides))
+            ?? group.Find(incident => incident.Conditions.Any(HasSubject))
+            ?? (group.Count >= MaxPerGroup ? group[0] : null);
+    }
+
+    private Incident Refresh(Incident incident, Dictionary<string, DateTimeOffset> ended, Observation seen)
+    {
+        if (incident.NeedsAcknowledgement)
+        {
+            return incident;
+        }
+
+        var conditions = incident.Conditions.Select(c => c.EndedAt is null ? Refresh(c, ended, seen) : c).ToList();
+        var severity = conditions.Where(c => c.EndedAt is null).Select(c => c.Severity).Append(incident.Severity).Max();
+        var isSame = severity == incident.Severity && conditions.SequenceEqual(incident.Conditions);
+        return isSame ? incident : incident with { Conditions = conditions, Severity = severity };
+    }
+
+    private IncidentCondition Refresh(IncidentCondition condition, Dictionary<string, DateTimeOffset> ended, Observation seen)
+    {
+        if (timers.Find(condition.Key) is not { } timer)
+        {
+            return condition with { EndedAt = ended.GetValueOrDefault(condition.Key, seen.Now) };
+        }
+
+        if (timer.Condition.Severity > condition.Severity)
+        {
+            condition = Snapshot(timer, seen.Now) with { Since = condition.Since };
+        }
+
+        // What went away during a silence is not announced when the silence ends.
+        var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && timer.Gone > TimeSpan.Zero);
+        return condition with { Returns = timer.Returns, Silenced = isSilenced };
+    }
+}

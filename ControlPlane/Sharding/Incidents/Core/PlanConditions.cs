@@ -1,0 +1,96 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Sharding.Approval;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
+/// <summary>Finds the conditions of plans, of their promises and of the cluster's size.</summary>
+internal static class PlanConditions
+{
+    /// <summary>The real time within which a policy approves a new plan, if one does.</summary>
+    public static readonly TimeSpan PolicyTime = TimeSpan.FromSeconds(5);
+
+    public static readonly PageLink CapacityPage = new(Urls.Capacity, "View capacity");
+
+    public static IEnumerable<Condition> OfPlans(IEnumerable<StoredPlan> plans, FleetState state)
+    {
+        foreach (var plan in plans.Where(plan => !plan.IsLowPriority))
+        {
+            var name = plan.Id[..4];
+            if (plan.State == PlanState.Proposed)
+            {
+                // A plan that replaces another one continues its condition.
+                var group = GroupOf(plan);
+                var isAdvice = state.AdviceOnly is not null && plan.Plan.Resize is null;
+                var title = isAdvice ? $"Plan {name} is ready, as advice" : $"Plan {name} needs approval";
+                yield return ConditionTable.PlanWaiting.On("", title, ConditionTable.PlanWaiting.Remedy) with
+                {
+                    Instance = Show.Word(group),
+                    Group = group,
+                    Cause = plan.Damage ?? plan.Plan.Reason,
+                };
+            }
+            else if (plan is { State: PlanState.Running, Findings.Wait: { } wait }
+                && wait.Refusal == FleetAnswer.CodeOf(FleetRefusal.OverComfort))
+            {
+                // Other refusals pass by themselves, or come with a condition of their own.
+                yield return ConditionTable.PlanBlocked.On("", $"Plan {name} is blocked", Show.Sentence(wait.Detail)) with
+                {
+                    Instance = plan.Id,
+                    Page = new PageLink(Urls.Plan(name), "View plan"),
+                };
+            }
+        }
+    }
+
+    public static IEnumerable<Condition> OfPromises(IReadOnlyDictionary<string, PlanPromise>? missed) =>
+        missed?.Select(plan => ConditionTable.PromiseMissed.On("", PromiseText.Title(plan.Key), PromiseText.Of(plan.Value)) with
+        {
+            Instance = plan.Key,
+            Page = new PageLink(Urls.Plan(plan.Key[..4]), $"Review plan {plan.Key[..4]}"),
+        }) ?? [];
+
+    public static Condition? OfShortage(CapacityReport? report)
+    {
+        if (report is not { IsShort: true })
+        {
+            return null;
+        }
+
+        var rule = ConditionTable.CapacityShort;
+        return rule.On("", $"The cluster needs {report.Nouns.Size(report.PeakNeed)}", rule.Remedy) with
+        {
+            Group = report.Peak.LimitedBy == CapacityLimit.Memory ? CauseGroup.Memory : CauseGroup.Load,
+            Cause = report.Summary,
+            Page = CapacityPage,
+        };
+    }
+
+    public static IEnumerable<Condition> OfGrowth(CapacityReport? report)
+    {
+        foreach (var end in (report?.RunsOut ?? []).Where(end => end.At is not null))
+        {
+            var title = FormattableString.Invariant($"The cluster runs out of {CapacityText.Of(end.Resource)} on {end.At:yyyy-MM-dd}");
+            var evidence = $"Its {report!.Nouns.Size(report.Present)} will then exceed the comfort zone. "
+                + $"Add {report.Nouns.Primaries} before that day.";
+            yield return ConditionTable.CapacityRunsOut.On("", title, evidence) with
+            {
+                Instance = Show.Word(end.Resource),
+                Page = CapacityPage,
+            };
+        }
+    }
+
+    private static CauseGroup GroupOf(StoredPlan plan)
+    {
+        if (plan.Plan.Kind is not (Planner.Predictive or Planner.Reactive) && plan.Plan.Resize is null)
+        {
+            return plan.IsManual ? CauseGroup.Other : CauseGroup.Availability;
+        }
+
+        return plan.Findings.Causes is [{ Resource: FindingResource.Memory }, ..] ? CauseGroup.Memory : CauseGroup.Load;
+    }
+}

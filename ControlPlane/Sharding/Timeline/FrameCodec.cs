@@ -1,0 +1,49 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace ShardConsole.ControlPlane.Sharding.Timeline;
+
+/// <summary>Compressed JSON with three significant digits. More digits would be noise, which does not compress.</summary>
+internal static class FrameCodec
+{
+    private static readonly JsonSerializerOptions Json = new()
+    {
+        IgnoreReadOnlyProperties = true,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+        Converters = { new RoundingConverter() },
+    };
+
+    public static byte[] Pack<T>(T value)
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(value, Json);
+        var packed = new byte[BrotliEncoder.GetMaxCompressedLength(json.Length)];
+        return BrotliEncoder.TryCompress(json, packed, out var length, quality: 5, window: 18)
+            ? packed[..length] : throw new InvalidOperationException("Brotli exceeded its own maximum length.");
+    }
+
+    /// <summary>Null if the bytes are empty or damaged.</summary>
+    public static T? Unpack<T>(byte[] packed)
+        where T : class
+    {
+        try
+        {
+            using var json = new BrotliStream(new MemoryStream(packed), CompressionMode.Decompress);
+            return packed.Length == 0 ? null : JsonSerializer.Deserialize<T>(json, Json);
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException or InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class RoundingConverter : JsonConverter<double>
+    {
+        public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            reader.TokenType == JsonTokenType.Null ? double.NaN : reader.GetDouble();
+
+        public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) =>
+            writer.WriteRawValue(double.IsFinite(value) ? value.ToString("G3", CultureInfo.InvariantCulture) : "null", true);
+    }
+}

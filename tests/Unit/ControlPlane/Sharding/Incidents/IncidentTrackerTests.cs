@@ -1,0 +1,125 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Incidents;
+
+public sealed class IncidentTrackerTests
+{
+    private readonly IncidentTracker tracker = new([], 0, TestClock.Start);
+    private Observation seen = new(TestClock.Start, TimeSpan.FromSeconds(10), []);
+
+    private Incident Only => Assert.Single(tracker.Incidents);
+
+    private List<NeedsYou> Items => tracker.ActionItems(seen);
+
+    [Fact]
+    public void An_open_incident_hides_neither_another_server_nor_a_worse_state()
+    {
+        Run(200, Down("a"));
+        Run(130, Down("a"), Down("b"));
+        Assert.Equal(2, Only.Revision);
+        Assert.Contains("Also: b is down.", Only.Detail, StringComparison.Ordinal);
+
+        Run(10, Down("a"), Down("b") with { Impact = Impact.Outage });
+        Assert.Equal((3, IncidentSeverity.Critical, "b is down (1 more affected)"), (Only.Revision, Only.AnnouncedSeverity, Only.Title));
+    }
+
+    [Fact]
+    public void Unrelated_troubles_are_separate_incidents()
+    {
+        Run(1800, Down("a"));
+        Run(130, Down("a"), Down("b"), ConditionTable.Saturated.On("a", "a is hot", ""));
+
+        Assert.Equal(["a is down", "b is down", "a is hot"], tracker.Open.Select(incident => incident.Title));
+    }
+
+    [Theory]
+    [InlineData(20, 40, 1)]
+    [InlineData(150, 400, 3)]
+    public void What_keeps_returning_is_one_incident_that_says_so(int down, int up, int messages)
+    {
+        while (seen.Now < TestClock.Start.AddMinutes(40))
+        {
+            Run(down, Down("a"));
+            Run(up);
+        }
+
+        Assert.Equal((IncidentState.Open, messages), (Only.State, Only.Revision));
+        Assert.Contains("It keeps returning", Only.Detail, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(0.3, 0.3)]
+    [InlineData(0.02, 0.05)]
+    [InlineData(0.001, 0.1)]
+    public void A_hundred_flapping_servers_give_few_incidents_and_messages(double fails, double recovers)
+    {
+        var (random, isDown, revisions) = (new Random(5), new bool[100], new Dictionary<long, int>());
+        while (seen.Now < TestClock.Start.AddHours(2))
+        {
+            isDown = Array.ConvertAll(isDown, down => down ? random.NextDouble() > recovers : random.NextDouble() < fails);
+            Run(10, [.. Enumerable.Range(0, 100).Where(n => isDown[n]).Select(n => Down($"n{n}"))]);
+            tracker.Incidents.ToList().ForEach(incident => revisions[incident.Id] = incident.Revision);
+        }
+
+        Assert.InRange(revisions.Count, 1, 2 * IncidentTracker.MaxPerGroup);
+        Assert.InRange(revisions.Values.Sum(), 1, 30);
+    }
+
+    [Fact]
+    public void A_silence_delays_the_message_of_its_server_only()
+    {
+        seen = seen with { Silences = [new Silence(1, "a", default, "ann", "upgrade")] };
+        Run(300, Down("a"));
+        Assert.Equal((0, true, 0), (Only.Revision, Only.Silenced, Items.Count));
+
+        Run(300, Down("a"), Down("b"));
+        Assert.Equal((1, "b is down"), (Only.Revision, Assert.Single(Items).Title));
+
+        seen = seen with { Silences = [] };
+        Run(10, Down("a"), Down("b"));
+        Assert.Equal(2, Only.Revision);
+    }
+
+    [Fact]
+    public void No_silence_covers_a_loss_of_data()
+    {
+        seen = seen with { Silences = [new Silence(1, null, default, "ann", "upgrade")] };
+        Run(10, ConditionTable.DataLost.On("a", "lost", ""));
+        Run(7200);
+
+        Assert.Equal((1, "data-loss"), (Only.Revision, Assert.Single(Items).Kind));
+    }
+
+    [Fact]
+    public void What_cannot_be_checked_does_not_end()
+    {
+        Run(130, Down("a"));
+        seen = seen with { IsUnknown = _ => true };
+        Run(600);
+
+        Assert.Equal(IncidentState.Open, Only.State);
+    }
+
+    [Fact]
+    public void A_notice_is_listed_without_an_incident()
+    {
+        Run(70, ConditionTable.CpuUnknown.On("a", "No CPU on a", ""), ConditionTable.CpuUnknown.On("b", "No CPU on b", ""));
+
+        Assert.Equal("No CPU on a (1 more affected)", Assert.Single(Items).Title);
+        Assert.Empty(tracker.Incidents);
+    }
+
+    private static Condition Down(string server) => ConditionTable.ServerDown.On(server, $"{server} is down", "");
+
+    private void Run(int seconds, params Condition[] holding)
+    {
+        for (var end = seen.Now.AddSeconds(seconds); seen.Now < end;)
+        {
+            tracker.Observe(seen = seen with { Now = seen.Now + seen.Elapsed, Conditions = holding });
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Unit.ControlPlane.Core.Planning;
+using ShardConsole.Unit.ControlPlane.Load.Intake;
+
+namespace ShardConsole.Unit.ControlPlane.Sharding.Incidents;
+
+public sealed class LoadConditionTests
+{
+    private static readonly StoredPlan ForCpu = OrdinaryCache.PlanFor(Reports.N1, PlanState.Running);
+
+    [Fact]
+    public void A_node_that_is_short_of_memory_needs_a_person_unless_a_plan_relieves_its_memory()
+    {
+        var cluster = new ClusterCase { Use = n => new NodeUse(10, n == 1 ? 859L << 20 : 1 << 20, 0, 0) }.With(1, 10).With(2, 10);
+        var freed = ForCpu.Findings.Nodes[0] with { MemoryBefore = 0.84, MemoryAfter = 0.6 };
+
+        var found = Assert.Single(Find(cluster, ForCpu));
+
+        Assert.Equal("Node n1 exceeds its memory comfort zone", found.Title);
+        Assert.StartsWith("Utilisation is 84 % (limit 70 %).", found.Evidence, StringComparison.Ordinal);
+        Assert.Empty(Find(cluster, ForCpu with { Findings = ForCpu.Findings with { Nodes = [freed] } }));
+    }
+
+    [Fact]
+    public void A_shard_over_its_threshold_needs_a_person_unless_a_plan_is_moving_it()
+    {
+        var cluster = new ClusterCase { Threshold = 100 }.With(1, 40, 40, 40).With(2, 10);
+        var findings = ForCpu.Findings with { Shards = [new ShardFinding(Reports.S1, 120, 80, 100)] };
+        var held = ForCpu with { Findings = findings with { Wait = new(PlanWaitKind.RebalancingPaused, "") } };
+
+        Assert.Equal("Shard s-01 exceeds its sharding threshold", Assert.Single(Find(cluster, held)).Title);
+        Assert.Empty(Find(cluster, ForCpu with { Findings = findings }));
+    }
+
+    [Fact]
+    public void A_waiting_plan_covers_only_the_predicted_overload_that_it_relieves()
+    {
+        var cluster = new ClusterCase { Threshold = 1e6, Shape = step => step < 12 ? 1 : 10 }.With(1, 100).With(2, 100);
+
+        Assert.Equal(["n1", "n2"], Find(cluster).Select(condition => condition.Subject));
+        Assert.Equal(["n2"], Find(cluster, ForCpu with { State = PlanState.Proposed }).Select(condition => condition.Subject));
+    }
+
+    [Theory]
+    [InlineData(80, 0)]
+    [InlineData(130, 1)]
+    public void A_hot_key_counts_only_while_its_shard_is_overloaded(double load, int expected) => Assert.Equal(
+        expected, Find(new ClusterCase { Threshold = 100 }.With(1, load).With(2, 10)).Count(c => c.Rule == ConditionTable.HotKey));
+
+    private static List<Condition> Find(ClusterCase cluster, params StoredPlan[] plans) =>
+        new LoadConditions(Reports.State(), cluster.Board(), new(plans, Reports.State(), 0.7), ClusterTerms.OwnNodes, _ => new("k", 0.9, 9))
+            .Find().FindAll(condition => !condition.IsMending);
+}
