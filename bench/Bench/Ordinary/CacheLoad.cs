@@ -48,6 +48,9 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
 
     public long Served { get; private set; }
 
+    /// <summary>The time for which the machine held up the generator. A run with much of it is no fair trial.</summary>
+    public double StalledSeconds { get; private set; }
+
     public Task Running { get; private set; } = Task.CompletedTask;
 
     public void Start() =>
@@ -70,6 +73,7 @@ internal sealed class CacheLoad(CacheCluster cluster, OrdinarySettings settings,
             var traffic = Traffic;
             Native.Poll([], Batch / (ReferenceRate + (UsualRate * (traffic.Level + traffic.ViralLevel))));
             var now = timeline.Now;
+            StalledSeconds += now - last > TimeoutSeconds / 10 ? now - last : 0;
             Receive();
             Generate(traffic, now, Math.Min(now - last, TimeoutSeconds));
             for (var shard = 0; shard < pools.Length; shard++)

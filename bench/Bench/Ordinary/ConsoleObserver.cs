@@ -29,7 +29,7 @@ internal sealed partial class ConsoleObserver(CacheConsole console, CacheCluster
             }
             catch (Exception e) when (e is HttpRequestException or InvalidOperationException && failures < MaxFailures)
             {
-                if (!console.IsRestarting)
+                if (!console.IsRestarting && !cancellation.IsCancellationRequested)
                 {
                     failures++;
                     journal.Note($"warning: {e.Message}");

@@ -62,6 +62,7 @@ internal static class OrdinaryBench
         load.Dispose();
         var lost = await cluster.CountLostAsync(load.Acknowledged);
         journal.Note($"{load.Served} requests, {load.Acknowledged.Sum()} checked writes, {cluster.MovedSlots} slots seen to move");
+        journal.Note($"the machine held up the load generator for {load.StalledSeconds:0} s");
         journal.PrintResult(settings, lost);
         return lost == 0 ? 0 : 1;
     }

@@ -42,13 +42,17 @@ internal static class ViralKeys
 
         var (began, troubledAt, movedBefore) = (journal.Now, journal.Now, cluster.MovedSlots);
         JsonNode? causes = null;
-        while (journal.Now - began < limitSeconds && journal.Now - troubledAt < CalmSeconds)
+        while (journal.Now - began < limitSeconds)
         {
             await Task.Delay(1000);
             var isInPlace = keys.TrueForAll(key => cluster.ShardOf(key) == shard);
             if (cluster.MovedSlots == movedBefore || scene.Meter.Recent.Max() > CacheMeter.Overloaded)
             {
                 troubledAt = journal.Now;
+            }
+            else if (journal.Now - troubledAt >= CalmSeconds)
+            {
+                break;
             }
 
             // What a read of a hot key costs depends on the machine, so the reads grow until the primary is saturated.
