@@ -3,7 +3,8 @@ import { dayAndClock } from "./time-axis.js";
 import { nodeColour, nodeColours, onTheme } from "./tokens.js";
 import { decode, mediaType, noData } from "./heatmap-frame.js";
 import { gutter, hotShare, layout } from "./heatmap-layout.js";
-import { drawCells, drawFurniture, drawLegend, drawOverlay } from "./heatmap-draw.js";
+import { drawCells, drawFurniture, drawLegend } from "./heatmap-draw.js";
+import { drawOverlay } from "./heatmap-overlay.js";
 
 // Milliseconds after which an answer is not waited for any more.
 const patience = 60000;

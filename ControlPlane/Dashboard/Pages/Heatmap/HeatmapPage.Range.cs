@@ -3,11 +3,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <summary>Which time the heatmap shows: one of the usual ranges that end with the forecast, or a span by its two ends.</summary>
 public sealed partial class HeatmapPage
 {
-    private const string CustomRange = "custom";
-
     private bool choosingRange;
-
-    private static string RangeText(string word) => word == CustomRange ? "Custom…" : word[..^1] + "\u00A0" + (word[^1] == 'm' ? "min" : word[^1]);
 
     private HeatmapView Opening => HeatmapView.Fitting(Queries.Summary().Now - History.Oldest ?? TimeSpan.Zero);
 
@@ -20,10 +16,10 @@ public sealed partial class HeatmapPage
 
     private void PickRange(string word)
     {
-        choosingRange = word == CustomRange && !choosingRange;
-        if (word != CustomRange)
+        choosingRange = word == HeatmapChoices.CustomRange && !choosingRange;
+        if (word != HeatmapChoices.CustomRange)
         {
-            Go(View with { Range = RangeOf(word), From = null, To = null });
+            Go(View with { Range = HeatmapChoices.RangeOf(word), From = null, To = null });
         }
     }
 
@@ -32,6 +28,4 @@ public sealed partial class HeatmapPage
         choosingRange = false;
         Go(View with { From = span.From, To = span.To });
     }
-
-    private static TimeSpan RangeOf(string word) => HeatmapView.Parse(n => n == "range" ? word : null).View!.Range;
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.JSInterop;
@@ -14,27 +13,12 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <summary>Where will it be hot? The URL is the view; js/heatmap.js fetches and draws it.</summary>
 public sealed partial class HeatmapPage : IAsyncDisposable
 {
-    private const string NoneAhead = "No forecast";
-
-    private static readonly string[] RangeItems = ["5m", "30m", "2h", "6h", "24h", "48h", "7d", "4w", CustomRange];
-    private static readonly string[] AheadItems = ["24 h ahead", "6 h ahead", "1 h ahead", NoneAhead];
-    private static readonly string[] LeadItems = ["1 h lead time", "24 h lead time"];
-    private static readonly string[] RowItems = ["By slot", "By shard", "By node", "Hottest first", "One row per shard", "One row per node"];
-    private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesIn, LoadMetric.BytesOut, LoadMetric.FollowerCpu, LoadMetric.Keys, LoadMetric.DataBytes];
-
-    private ElementReference place;
-    private IJSObjectReference? module;
-    private IJSObjectReference? map;
-    private DotNetObjectReference<HeatmapPage>? self;
     private IDisposable? listening;
     private IReadOnlyList<HeatmapPattern> patterns = [];
     private string? planId;
     private string? comparison;
-    private string? shown;
-    private ModuleLabel[] labelled = [];
     private bool brushing;
     private bool asTable;
-    private bool drawing;
 
     [CascadingParameter]
     private MainLayout? Shell { get; set; }
@@ -67,7 +51,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private string? ViewError { get; set; }
 
-    private string[] MetricItems => [.. Metrics.Where(m => m.IsMeasured(Can)).Select(m => m.Label(Can))];
+    private string[] MetricItems => [.. HeatmapChoices.Metrics.Where(m => m.IsMeasured(Can)).Select(m => m.Label(Can))];
 
     private string ModeWord => View.Mode switch { HeatmapMode.Error => "err", HeatmapMode.AfterPlan => "ap", _ => "af" };
 
@@ -75,7 +59,8 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private bool ShowsMap => !asTable && !Gone.IsCancellationRequested && Queries.Map().SegmentCount > 0 && (View.Mode != HeatmapMode.AfterPlan || IsAfterPlan);
 
-    private string AheadText => View.AheadHours == 0 ? NoneAhead : $"{View.AheadHours} h ahead";
+    private HeatmapCanvas Canvas =>
+        field ??= new HeatmapCanvas(Js, this, () => ShowsMap ? CanvasOptions.Of(View, hotSpots, brushing, CanOperate) : null);
 
     /// <inheritdoc/>
     protected override async Task OnInitializedAsync()
@@ -89,71 +74,14 @@ public sealed partial class HeatmapPage : IAsyncDisposable
     /// <inheritdoc/>
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        // A render may come while the module is still on its way: one run draws, and goes on until what is wanted has been drawn.
-        if (drawing)
-        {
-            return;
-        }
-
-        drawing = true;
         try
         {
-            while (await DrawAsync())
-            {
-            }
+            await Canvas.UpdateAsync();
         }
         catch (Exception e) when (Gone.IsCancellationRequested && e is (JSException or JSDisconnectedException or ObjectDisposedException))
         {
             // Somebody went on to another page while the map was on its way.
         }
-        finally
-        {
-            drawing = false;
-        }
-    }
-
-    /// <summary>Brings the map to the present view. False when there was nothing to do.</summary>
-    private async Task<bool> DrawAsync()
-    {
-        if (!ShowsMap)
-        {
-            return false;
-        }
-
-        var options = ModuleView();
-        var key = $"{options.Query}|{options.Brightness}|{options.Brushing}|{options.CanPlan}|{options.Pins}";
-        if (map is not null)
-        {
-            if (!labelled.SequenceEqual(options.HotSpots))
-            {
-                labelled = options.HotSpots;
-                await map.InvokeVoidAsync("label", (object)labelled);
-                return true;
-            }
-
-            if (shown == key)
-            {
-                return false;
-            }
-
-            shown = key;
-            await map.InvokeVoidAsync("show", options);
-            return true;
-        }
-
-        (shown, labelled) = (key, options.HotSpots);
-        self ??= DotNetObjectReference.Create(this);
-        module ??= await Js.InvokeAsync<IJSObjectReference?>("import", "./js/heatmap.js");
-        var made = module is null ? null : await module.InvokeAsync<IJSObjectReference?>("create", place, self, options);
-        if (made is not null && !ShowsMap)
-        {
-            await made.InvokeVoidAsync("dispose");
-            await made.DisposeAsync();
-            return false;
-        }
-
-        map = made;
-        return map is not null;
     }
 
     private protected override async Task LoadAsync(CancellationToken cancellation)
@@ -170,11 +98,11 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
         if (LacksPlan)
         {
-            await DropMapAsync();
+            await Canvas.RemoveAsync();
         }
-        else if (map is not null)
+        else
         {
-            await map.InvokeVoidAsync("refresh");
+            await Canvas.RefreshAsync();
         }
     }
 
@@ -276,17 +204,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
         // What comes next is there before the map has been taken apart.
         StateHasChanged();
-        await DropMapAsync();
-    }
-
-    private async Task DropMapAsync()
-    {
-        if (map is { } old)
-        {
-            map = null;
-            await old.InvokeVoidAsync("dispose");
-            await old.DisposeAsync();
-        }
+        await Canvas.RemoveAsync();
     }
 
     private void PickMode(string word) => Go(word switch
@@ -354,30 +272,7 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         ViewError = error;
     }
 
-    private ModuleOptions ModuleView()
-    {
-        var zoom = View.From is { } from && View.To is { } to
-            ? new ModuleZoom(from.ToUnixTimeMilliseconds(), to.ToUnixTimeMilliseconds(), View.FirstSegment, View.LastSegment)
-            : null;
-        ModuleLabel[] labels = [.. hotSpots.Select(hot => new ModuleLabel(hot.Shard.Id.ToString(), hot.Sentence, hot.Brief))];
-        return new ModuleOptions((View with { Brightness = 0, Pin = null }).ToQuery(), View.Brightness, zoom, brushing, CanOperate, View.Pin, labels);
-    }
-
-    private static int AheadOf(string text) => text == NoneAhead ? 0 : int.Parse(text.Split(' ')[0], CultureInfo.InvariantCulture);
-
-    private LoadMetric MetricOf(string label) => Metrics.First(m => m.Label(Can) == label);
-
-    // Rows and their order are one choice: a shard's or node's row has no order of its own.
-    private string RowText => RowItems[View.Rows switch { HeatmapRows.Shards => 4, HeatmapRows.Nodes => 5, _ => (int)View.Order }];
-
-    private HeatmapView RowsOf(string text) => Array.IndexOf(RowItems, text) switch
-    {
-        4 => View with { Rows = HeatmapRows.Shards },
-        5 => View with { Rows = HeatmapRows.Nodes },
-        var order => View with { Rows = HeatmapRows.Segments, Order = (HeatmapOrder)order },
-    };
-
-    private string ModeText(string word) => word switch { "err" => "Forecast error", "ap" => "After plan", _ => "Load" };
+    private LoadMetric MetricOf(string label) => HeatmapChoices.Metrics.First(m => m.Label(Can) == label);
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -385,30 +280,6 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         Navigation.LocationChanged -= OnLocation;
         listening?.Dispose();
         Dispose();
-        try
-        {
-            if (map is not null)
-            {
-                await map.InvokeVoidAsync("dispose");
-                await map.DisposeAsync();
-            }
-
-            if (module is not null)
-            {
-                await module.DisposeAsync();
-            }
-        }
-        catch (JSDisconnectedException)
-        {
-            // The browser is gone and took the canvases with it.
-        }
-
-        self?.Dispose();
+        await Canvas.DisposeAsync();
     }
-
-    private sealed record ModuleZoom(long T0, long T1, int S0, int S1);
-
-    private sealed record ModuleLabel(string Shard, string Text, string Brief);
-
-    private sealed record ModuleOptions(string Query, int Brightness, ModuleZoom? Zoom, bool Brushing, bool CanPlan, string? Pins, ModuleLabel[] HotSpots);
 }
