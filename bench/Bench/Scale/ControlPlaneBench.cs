@@ -18,7 +18,7 @@ internal static class ControlPlaneBench
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var only = Given.Only("One of the two clusters", "empty", "large");
+        var only = Given.Only("One of the two clusters, or the heatmaps after many moves", "empty", "large", "moves");
         var segments = Given.Whole("--segments", 16384, "Segments of the large cluster", least: 64);
         var days = Given.Whole("--days", 2, "Days of history of the large cluster");
         var clock = Given.Whole("--clock", 1, "Speed of its clock; at 60, one forecast follows the other");
@@ -34,11 +34,12 @@ internal static class ControlPlaneBench
             var path = given.GetValue(program)!;
             var empty = given.GetValue(only) is null or "empty" ? await EmptyAsync(path) : "";
             var large = given.GetValue(only) is null or "large"
-                ? await LargeAsync(
-                    path, given.GetValue(segments), given.GetValue(days), given.GetValue(clock), given.GetValue(seconds),
-                    given.GetValue(moves))
+                ? await LargeAsync(path, given.GetValue(segments), given.GetValue(days), given.GetValue(clock), given.GetValue(seconds))
                 : "";
-            Console.WriteLine($"RESULT control-plane{empty}{large}");
+            var moved = given.GetValue(only) is null or "moves" && given.GetValue(moves) > 0
+                ? MovesComparison.Run(given.GetValue(segments), given.GetValue(moves))
+                : "";
+            Console.WriteLine($"RESULT control-plane{empty}{large}{moved}");
         });
         return command;
     }
@@ -78,20 +79,11 @@ internal static class ControlPlaneBench
             + Invariant($" empty_peak_mb={memory:0} empty_state_mb={state:0.0}");
     }
 
-    private static async Task<string> LargeAsync(string program, int segments, int days, int clock, int seconds, int moves)
+    private static async Task<string> LargeAsync(string program, int segments, int days, int clock, int seconds)
     {
         string[] arguments = ["--fleet", "simulated", "--nodes", "100", "--segments", $"{segments}", "--clock", $"{clock}x"];
-        MeasuredPlane Start(string data) => new(program, data, arguments, $"SHARDCONSOLE_Simulated__Days={days}");
-
         Console.WriteLine($"100 simulated nodes, {segments} segments with load, {days} days of history, clock {clock}x");
-        var folder = Path.Combine(Peer.Folder, "large");
-        var costs = await CostsAsync(() => Start(folder), segments, seconds);
-        return moves == 0 ? costs : costs + await MovesComparison.RunAsync(folder, moves, Start, Views);
-    }
-
-    private static async Task<string> CostsAsync(Func<MeasuredPlane> start, int segments, int seconds)
-    {
-        using var plane = start();
+        using var plane = new MeasuredPlane(program, Path.Combine(Peer.Folder, "large"), arguments, $"SHARDCONSOLE_Simulated__Days={days}");
         await plane.ForecastAsync();
         var first = plane.Age;
         await plane.TrainedAsync();

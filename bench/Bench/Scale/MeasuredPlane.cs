@@ -10,8 +10,6 @@ namespace ShardConsole.Bench.Scale;
 internal sealed class MeasuredPlane : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(30);
-
-    // One for all, since a copied data folder keeps the key of its first start.
     private static readonly string Key = $"sck_{RandomNumberGenerator.GetHexString(64, lowercase: true)}";
 
     private readonly long started = TimeProvider.System.GetTimestamp();
@@ -63,13 +61,6 @@ internal sealed class MeasuredPlane : IDisposable
         using var answer = await http.SendAsync(request);
         answer.EnsureSuccessStatusCode();
         return Age - before;
-    }
-
-    /// <summary>The moves that the heatmap of the last day marks.</summary>
-    public async Task<int> MarkedMovesAsync()
-    {
-        var frame = await http.GetFromJsonAsync<JsonElement>("heatmap?range=24h&rows=node");
-        return frame.GetProperty("marks").GetProperty("changes").EnumerateArray().Sum(mark => mark.GetProperty("segments").GetInt32());
     }
 
     public void Dispose()

@@ -11,6 +11,9 @@ internal static class RowFold
 {
     private const double HotPercentile = 0.99;
 
+    /// <summary>The linear pass leaves at least this many runs per row for the queue to choose from.</summary>
+    private const int RunsPerRow = 2;
+
     /// <summary>Its multiples modulo 1 spread evenly, so ties between equal pairs are broken all over the keyspace and not from its start.</summary>
     private const double GoldenRatio = 0.6180339887498949;
 
@@ -40,9 +43,10 @@ internal static class RowFold
             rows[i] = new Row(1, i, peaks[i], shardOf[order[i]], peaks[i] > hot || alone.Contains(order[i]));
         }
 
+        var excess = MergeCheap(rows, floor, floor * rows.Length / (RunsPerRow * (double)maxRows)) - maxRows;
+
         // Three passes, each with one rule less, because the height is the one limit that cannot be exceeded.
-        var excess = rows.Length - maxRows;
-        excess = Merge(rows, excess, floor, (a, b) => a.Shard == b.Shard && !a.Alone && !b.Alone);
+        excess = Merge(rows, excess, floor, AreAlike);
         excess = Merge(rows, excess, floor, (a, b) => !a.Alone && !b.Alone);
         Merge(rows, excess, floor, (_, _) => true);
 
@@ -53,6 +57,31 @@ internal static class RowFold
         }
 
         return folded;
+    }
+
+    private static bool AreAlike(Row row, Row next) => row.Shard == next.Shard && !row.Alone && !next.Alone;
+
+    /// <summary>
+    /// Merges neighbours that are far lighter than a final row in one linear pass, so that the queue's work depends on the height and not
+    /// on the number of segments. Returns how many rows are left.
+    /// </summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static int MergeCheap(Row[] rows, double floor, double maxCost)
+    {
+        var (count, start) = (1, 0);
+        for (var i = 1; i < rows.Length; i++)
+        {
+            if (AreAlike(rows[start], rows[i]) && Cost(rows[start], rows[i], floor) <= maxCost)
+            {
+                Join(ref rows[start], ref rows[i]);
+                continue;
+            }
+
+            start = i;
+            count++;
+        }
+
+        return count;
     }
 
     /// <summary>Returns how many rows are still too many.</summary>
@@ -83,15 +112,20 @@ internal static class RowFold
                 continue;
             }
 
-            row.Shard = next.Peak > row.Peak ? next.Shard : row.Shard;
-            row.Peak = Math.Max(row.Peak, next.Peak);
-            row.Alone |= next.Alone;
-            row.Length += next.Length;
-            next.Length = 0;
+            Join(ref row, ref next);
             excess--;
         }
 
         return excess;
+    }
+
+    private static void Join(ref Row row, ref Row next)
+    {
+        row.Shard = next.Peak > row.Peak ? next.Shard : row.Shard;
+        row.Peak = Math.Max(row.Peak, next.Peak);
+        row.Alone |= next.Alone;
+        row.Length += next.Length;
+        next.Length = 0;
     }
 
     private static double Cost(Row row, Row next, double floor)

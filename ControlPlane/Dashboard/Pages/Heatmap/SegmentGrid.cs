@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.Shared.Cluster;
 
@@ -7,19 +8,21 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <param name="RowOfLane">The row of each of <paramref name="Lanes"/>.</param>
 /// <param name="Segments">The segments of each row.</param>
 internal sealed record HeatmapFold(
-    IReadOnlyList<Lane> Lanes, int[] RowOfLane, IReadOnlyList<HeatmapRow> Rows, IReadOnlyList<int[]> Segments);
+    List<Lane> Lanes, int[] RowOfLane, IReadOnlyList<HeatmapRow> Rows, IReadOnlyList<int[]> Segments);
 
 /// <summary>Rows of segments. A row that holds several shows their maximum.</summary>
 internal sealed class SegmentGrid : IHeatmapGrid
 {
     private readonly HeatmapOwners owners;
     private readonly SegmentLanes lanes;
+    private readonly List<int>[] current;
 
     public SegmentGrid(HeatmapInput input, HeatmapOwners owners)
     {
         (this.owners, lanes) = (owners, new SegmentLanes(input, owners));
-        Fold = input.Fold is { } former && former.Lanes.SequenceEqual(lanes.All) ? former : FoldLanes(input);
-        Current = [.. Fold.Segments.Select((segments, row) => Array.FindAll(segments, s => RowOf(lanes.Current[s]) == row))];
+        Fold = input.Fold is { } former && lanes.AreSameAs(former.Lanes) ? former : FoldLanes(input);
+        current = Members(lanes.Current);
+        Current = Array.ConvertAll(current, segments => segments.ToArray());
     }
 
     public HeatmapFold Fold { get; }
@@ -31,6 +34,7 @@ internal sealed class SegmentGrid : IHeatmapGrid
     /// <summary>The segments of each row in the forecast, without those that have left it.</summary>
     public IReadOnlyList<int[]> Current { get; }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public float[][] Past(IReadOnlyList<float[]> columns)
     {
         if (lanes.First is null)
@@ -38,13 +42,7 @@ internal sealed class SegmentGrid : IHeatmapGrid
             return Ahead(columns);
         }
 
-        var members = Fold.Segments.Select(segments => new List<int>(segments.Length)).ToArray();
-        var rowOf = Array.ConvertAll(lanes.First, RowOf);
-        foreach (var segment in owners.Segments.Where(segment => rowOf[segment] >= 0))
-        {
-            members[rowOf[segment]].Add(segment);
-        }
-
+        var (members, rowOf) = (Members(lanes.First), Array.ConvertAll(lanes.First, RowOf));
         var (cells, next) = (new float[columns.Count][], 0);
         for (var column = 0; column < cells.Length; column++)
         {
@@ -74,11 +72,7 @@ internal sealed class SegmentGrid : IHeatmapGrid
         }
     }
 
-    public float[][] Ahead(IReadOnlyList<float[]> columns)
-    {
-        var members = Current.Select(segments => segments.ToList()).ToArray();
-        return [.. columns.Select(column => HeatmapLoops.Maxima(column, members))];
-    }
+    public float[][] Ahead(IReadOnlyList<float[]> columns) => [.. columns.Select(column => HeatmapLoops.Maxima(column, current))];
 
     public IEnumerable<(int From, int To)> RowsOf(MapChange change) =>
         change.Segments.Select(segment => (RowOf(segment, change.From, change.FromNode), RowOf(segment, change.To, change.ToNode)));
@@ -99,26 +93,66 @@ internal sealed class SegmentGrid : IHeatmapGrid
     private int RowOf(SegmentId segment, ShardId shard, string node) =>
         owners.Includes(shard, node) ? RowOf(lanes.Find(segment.Value, shard, owners.NodeOf(node))) : -1;
 
+    // The segments of each row, given the lane of each segment.
+    private List<int>[] Members(int[] laneOf)
+    {
+        var members = Fold.Segments.Select(segments => new List<int>(segments.Length)).ToArray();
+        foreach (var segment in owners.Segments)
+        {
+            if (laneOf[segment] != SegmentLanes.None)
+            {
+                members[RowOf(laneOf[segment])].Add(segment);
+            }
+        }
+
+        return members;
+    }
+
     private HeatmapFold FoldLanes(HeatmapInput input)
     {
         var (all, peaks) = (lanes.All, Peaks(input.Values, input.Map.SegmentCount));
         var rows = RowFold.Fold(
             Ordered(input, peaks), [.. all.Select(lane => (int)lane.Shard)], [.. all.Select(lane => (double)peaks[lane.Segment])],
             owners.Moved.Select(segment => lanes.Current[segment]).ToHashSet(), input.MaxRows);
+        return Describe(rows, input);
+    }
+
+    // A folded row is named after its lowest segment, and after the shard that has most of its lanes.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private HeatmapFold Describe(IReadOnlyList<int[]> rows, HeatmapInput input)
+    {
+        var (all, distinct, isListed) = (lanes.All, new List<int>(), new bool[input.Map.SegmentCount]);
         var (rowOfLane, described, segments) = (new int[all.Count], new HeatmapRow[rows.Count], new int[rows.Count][]);
+        var lanesOfShard = new int[Math.Max(owners.Past.ShardLimit, owners.Ahead.ShardLimit)];
         for (var row = 0; row < rows.Count; row++)
         {
-            foreach (var lane in rows[row])
+            var shard = 0;
+            foreach (var index in rows[row])
             {
-                rowOfLane[lane] = row;
+                var lane = all[index];
+                rowOfLane[index] = row;
+                var lead = ++lanesOfShard[lane.Shard] - lanesOfShard[shard];
+                if (lead > 0 || (lead == 0 && lane.Shard < shard))
+                {
+                    shard = lane.Shard;
+                }
+
+                if (!isListed[lane.Segment])
+                {
+                    isListed[lane.Segment] = true;
+                    distinct.Add(lane.Segment);
+                }
             }
 
-            // A folded row is named after its lowest segment, and after the shard that has most of its lanes.
-            var shard = rows[row].CountBy(lane => (int)all[lane].Shard).MaxBy(count => (count.Value, -count.Key)).Key;
             var node = input.View.Order == HeatmapOrder.Node
                 ? all[Array.Find(rows[row], lane => all[lane].Shard == shard)].Node : owners.LastLeaderOf(shard);
-            segments[row] = [.. rows[row].Select(lane => (int)all[lane].Segment).Distinct()];
-            described[row] = new HeatmapRow((ushort)segments[row].Min(), (ushort)segments[row].Length, (ushort)shard, (ushort)node);
+            segments[row] = [.. distinct];
+            described[row] = new HeatmapRow((ushort)distinct.Min(), (ushort)distinct.Count, (ushort)shard, (ushort)node);
+            distinct.Clear();
+            foreach (var index in rows[row])
+            {
+                (isListed[all[index].Segment], lanesOfShard[all[index].Shard]) = (false, 0);
+            }
         }
 
         return new HeatmapFold(all, rowOfLane, described, segments);
@@ -126,8 +160,16 @@ internal sealed class SegmentGrid : IHeatmapGrid
 
     private int[] Ordered(HeatmapInput input, float[] peaks)
     {
-        var (all, order) = (lanes.All, Enumerable.Range(0, lanes.All.Count).ToArray());
-        Array.Sort(all.Select(SortKey).ToArray(), order);
+        var all = lanes.All;
+        var order = SortedBy([.. Enumerable.Range(0, all.Count)], lane => lane.Segment);
+        if (input.View.Order is HeatmapOrder.Shard or HeatmapOrder.Node)
+        {
+            // Within a shard, the segments that the plan moves come first.
+            order = owners.Moved.Count == 0 ? order : SortedBy(order, lane => owners.Moved.Contains(lane.Segment) ? 0 : 1);
+            order = SortedBy(order, lane => lane.Shard);
+            return input.View.Order == HeatmapOrder.Node ? SortedBy(order, lane => lane.Node) : order;
+        }
+
         if (input.View.Order != HeatmapOrder.HottestAhead)
         {
             return order;
@@ -135,15 +177,35 @@ internal sealed class SegmentGrid : IHeatmapGrid
 
         var ahead = Peaks(input.Values.Skip(input.FirstForecastColumn), peaks.Length);
         return [.. order.OrderByDescending(lane => ahead[all[lane].Segment]).ThenByDescending(lane => peaks[all[lane].Segment])];
+    }
 
-        // Within a shard, the segments that the plan moves come first.
-        long InShard(Lane lane) => ((long)lane.Shard << 17) | (owners.Moved.Contains(lane.Segment) ? 0L : 1L << 16) | lane.Segment;
-
-        long SortKey(Lane lane) => input.View.Order switch
+    // A stable counting sort of lanes by a small key.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private int[] SortedBy(int[] order, Func<Lane, int> keyOf)
+    {
+        var (keys, highest) = (new ushort[order.Length], 0);
+        for (var i = 0; i < keys.Length; i++)
         {
-            HeatmapOrder.Shard => InShard(lane),
-            HeatmapOrder.Node => ((long)lane.Node << 33) | InShard(lane),
-            _ => lane.Segment,
-        };
+            keys[i] = (ushort)keyOf(lanes.All[order[i]]);
+            highest = Math.Max(highest, keys[i]);
+        }
+
+        var (starts, sorted) = (new int[highest + 2], new int[order.Length]);
+        foreach (var key in keys)
+        {
+            starts[key + 1]++;
+        }
+
+        for (var key = 1; key < starts.Length; key++)
+        {
+            starts[key] += starts[key - 1];
+        }
+
+        for (var i = 0; i < keys.Length; i++)
+        {
+            sorted[starts[keys[i]]++] = order[i];
+        }
+
+        return sorted;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using ShardConsole.ControlPlane.Contracts.Maps;
 using ShardConsole.Shared.Cluster;
 
@@ -33,15 +34,20 @@ internal sealed class SegmentLanes
         (this.owners, order) = (owners, input.View.Order);
         latestLane = [.. Enumerable.Repeat(None, input.Map.SegmentCount)];
         nodeOfShard = new int[Math.Max(owners.Past.ShardLimit, owners.Ahead.ShardLimit)];
+        var dependsOnOwners = input.View.IsFiltered || order is HeatmapOrder.Shard or HeatmapOrder.Node;
+
+        // Growing would leave several copies of each list on the large object heap.
+        Switches.Capacity = dependsOnOwners ? owners.Past.Versions.Length : 0;
+        lanes.Capacity = earlierLane.Capacity = owners.Segments.Length + Switches.Capacity;
         Current = LanesIn(owners.Ahead.First);
-        if (input.View.IsFiltered || order is HeatmapOrder.Shard or HeatmapOrder.Node)
+        if (dependsOnOwners)
         {
             First = input.FirstForecastColumn == 0 ? Current : LanesIn(owners.Past.First);
             Follow(input);
         }
     }
 
-    public IReadOnlyList<Lane> All => lanes;
+    public List<Lane> All => lanes;
 
     /// <summary>The lane of each segment in the forecast.</summary>
     public int[] Current { get; }
@@ -50,7 +56,10 @@ internal sealed class SegmentLanes
     public int[]? First { get; }
 
     /// <summary>The changes of lane, ascending by column.</summary>
-    public List<(int Column, int Segment, int Lane)> Switches { get; } = [];
+    public List<(ushort Column, ushort Segment, int Lane)> Switches { get; } = [];
+
+    public bool AreSameAs(List<Lane> others) =>
+        MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(lanes)).SequenceEqual(MemoryMarshal.AsBytes(CollectionsMarshal.AsSpan(others)));
 
     /// <summary>The lane of a segment under an owner, or <see cref="None"/>.</summary>
     public int Find(int segment, ShardId shard, int node)
@@ -134,7 +143,7 @@ internal sealed class SegmentLanes
 
             foreach (var segment in moved)
             {
-                Switches.Add((column, segment, LaneOf(segment, ownerOf[segment])));
+                Switches.Add(((ushort)column, (ushort)segment, LaneOf(segment, ownerOf[segment])));
             }
 
             moved.Clear();

@@ -43,6 +43,24 @@ public sealed class RowFoldTests
         }
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(100)]
+    public void Many_segments_fill_the_height_evenly_and_keep_shards_and_marked_ones_apart(double load)
+    {
+        var random = new Random(7);
+        int[] order = [.. Enumerable.Range(0, 16384)];
+        var (peak, shards) = (Array.ConvertAll(order, _ => load * random.NextDouble()), Array.ConvertAll(order, s => s / 701));
+
+        var rows = RowFold.Fold(order, shards, peak, new HashSet<int> { 5003 }, 700);
+
+        Assert.Equal(700, rows.Count);
+        Assert.Equal(order, rows.SelectMany(row => row));
+        Assert.All(rows, row => Assert.Equal(shards[row[0]], shards[row[^1]]));
+        Assert.All(rows, row => Assert.InRange(row.Length, 1, 64));
+        Assert.Contains(rows, row => row is [5003]);
+    }
+
     [Fact]
     public void Every_segment_is_in_one_row_in_its_order_and_hot_ones_are_alone()
     {
