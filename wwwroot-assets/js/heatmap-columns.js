@@ -18,7 +18,7 @@ function pastCaptions({ cells, mode, marks }) {
   const parts = [
     source,
     marks.limits.some((row) => row.over.length > 0) && `outlined: above today's ${limitName(marks)}`,
-    marks.rows !== "Segments" && marks.changes.length > 0 && "load moved from ○ to ●",
+    marks.rows !== "Segments" && marks.changes.some((mark) => mark.toRows.length > 0) && "load moved from ○ to ●",
     cells.includes(noData) && "hatched: no data",
   ].filter(Boolean);
   return [...parts.map((_, i) => parts.slice(0, parts.length - i).join(" · ")), "History"];

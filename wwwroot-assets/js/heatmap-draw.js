@@ -62,8 +62,7 @@ export function drawFurniture(canvas, frame, place, spots) {
   const times = axis(context, frame, place, nowLine(context, frame, place));
   captions(context, frame, place);
   drawHistory(context, frame, place);
-  moved(context, frame, place);
-  rowNames(context, frame, place);
+  (frame.marks.moved.length > 0 ? moved : rowNames)(context, frame, place);
   hotSpots(context, spots, place, forecastArea(frame, place));
   return times;
 }

@@ -5,7 +5,7 @@ export const gutter = { left: 74, right: 92, top: 40, bottom: 88 };
 const sumsHeight = 34;
 // For the marks of moves, between the plot and its sums.
 const laneHeight = 24;
-// The right gutter where it holds the names of hot rows, or peaks.
+// The right gutter where it holds the names of hot rows or a plan's targets, or peaks.
 const wideGutter = { names: 170, peaks: 124 };
 // For the peaks of nodes before and after a plan, beside their names.
 const peaksWidth = 46;
@@ -21,6 +21,15 @@ function hotRows(frame, height) {
   return [...loads.keys()].filter((r) => loads[r] >= least).sort((a, b) => loads[b] - loads[a]).slice(0, Math.floor((height * hotShare) / hotHeight));
 }
 
+// The rows that a plan fills share the room of the hot ones: at one pixel, their outline would hide them.
+function rowHeights(frame, hot, height) {
+  const tall = new Set(hot);
+  for (const mark of frame.marks.moved) for (let r = mark.row0; r <= mark.row1; r++) tall.add(r);
+  const each = Math.max(height / frame.rows, Math.min(hotHeight, (height * hotShare) / tall.size));
+  const rest = (height - tall.size * each) / Math.max(1, frame.rows - tall.size);
+  return Array.from({ length: frame.rows }, (_, r) => (tall.has(r) ? each : rest));
+}
+
 export function layout(frame, width, height, zoomed, clip) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
@@ -30,16 +39,27 @@ export function layout(frame, width, height, zoomed, clip) {
   const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && isByNode(frame.marks) && !phone ? peaksWidth : 0);
   const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h };
   const X = edges(columnWeights(frame, zoomed, clip), plot.w);
-  const rest = (plot.h - hot.length * hotHeight) / Math.max(1, frame.rows - hot.length);
-  const Y = edges(Array.from({ length: frame.rows }, (_, r) => (hot.includes(r) ? hotHeight : rest)), plot.h);
+  const Y = edges(rowHeights(frame, hot, plot.h), plot.h);
   const lane = { y: plot.y + plot.h, h: laneHeight };
   const sums = { y: lane.y + lane.h + 2, h: sumsHeight };
   return { plot, hot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, lane, sums, axisY: sums.y + sums.h + 6, width, height };
 }
 
 function rightGutter(frame, hot) {
-  if (hot.some((r) => rowName(frame, r))) return wideGutter.names;
+  if (frame.marks.moved.length > 0 || hot.some((r) => rowName(frame, r))) return wideGutter.names;
   return frame.marks.limits.length > 0 ? wideGutter.peaks : gutter.right;
+}
+
+// Joins the marks of neighbouring rows that go to the same shard. A target's first run carries its count.
+export function targetRuns(marks) {
+  const runs = [];
+  for (const { to, row0, row1, segments } of [...marks].sort((a, b) => a.row0 - b.row0)) {
+    const last = runs.at(-1);
+    if (last?.to === to && row0 <= last.row1 + 1) last.row1 = Math.max(last.row1, row1);
+    else runs.push({ to, row0, row1, segments: 0 });
+    runs.find((run) => run.to === to).segments += segments;
+  }
+  return runs;
 }
 
 // The only part of the plot that labels may cover.

@@ -1,7 +1,7 @@
 // Outlines and labels the heatmap's hot spots, and the segments that a plan moves.
 import { placeLabels } from "./chart-labels.js";
 import { isDark, token } from "./tokens.js";
-import { forecastArea, labelPlaces } from "./heatmap-layout.js";
+import { labelPlaces, targetRuns } from "./heatmap-layout.js";
 import { pill, pillWidth } from "./heatmap-pill.js";
 
 export function hotSpots(context, hot, { plot, X, Y }, area) {
@@ -29,23 +29,25 @@ export function hotSpots(context, hot, { plot, X, Y }, area) {
   });
 }
 
-export function moved(context, frame, { plot, X, Y }) {
-  const x0 = plot.x + X[Math.min(frame.first, frame.columns)];
-  const marks = [...frame.marks.moved].sort((a, b) => a.row0 - b.row0);
-  for (const mark of marks) {
-    const [y0, y1] = [plot.y + Y[mark.row0], plot.y + Y[mark.row1 + 1]];
-    context.strokeStyle = token("after");
-    context.lineWidth = 1.5;
-    context.strokeRect(x0 + 1, y0 - 1.5, plot.x + plot.w - x0 - 2, y1 - y0 + 3);
-    context.fillStyle = token("after");
+export function moved(context, frame, { plot, rowSumRoom, X, Y }) {
+  const [x0, x1] = [plot.x + X[Math.min(frame.first, frame.columns)], plot.x + plot.w];
+  const runs = targetRuns(frame.marks.moved);
+  context.strokeStyle = context.fillStyle = token("after");
+  context.lineWidth = 1;
+  for (const run of runs) {
+    const [y0, y1] = [plot.y + Y[run.row0], plot.y + Y[run.row1 + 1]];
+    context.strokeRect(x0 + 1.5, y0 - 0.5, x1 - x0 - 2, y1 - y0 + 1);
     context.fillRect(plot.x - 4, y0 - 1, 3, Math.max(3, y1 - y0 + 2));
   }
+  if (rowSumRoom === 0) return;
 
-  // After all outlines: one of the next rows would be drawn through the words.
-  const labels = marks.filter((m) => m.segments > 0).map((mark) => {
-    const text = `${mark.segments} ${frame.marks.hasPrimaries ? "slot range" : "segment"}${mark.segments === 1 ? "" : "s"}: ${mark.from} → ${mark.to}`;
-    const [w, y] = [pillWidth(context, text), Math.min(plot.y + Y[mark.row1 + 1] + 2, plot.y + plot.h - 20)];
-    return { text, w, h: 19, places: [1, 2, 3].map((column) => [plot.x + plot.w - column * (w + 6), y]) };
+  // Beside the plot, where they hide none of the load that has moved.
+  const labels = runs.filter((run) => run.segments > 0).map((run) => {
+    const text = `${run.segments} ${frame.marks.hasPrimaries ? "slot range" : "segment"}${run.segments === 1 ? "" : "s"} → ${run.to}`;
+    const y = plot.y + (Y[run.row0] + Y[run.row1 + 1]) / 2 - 9;
+    return { text, w: pillWidth(context, text), h: 18, places: [0, 3, 6, 9].map((shift) => [x1 + 4, y + shift]) };
   });
-  for (const { text, x, y } of placeLabels(labels, forecastArea(frame, { plot, X }))) pill(context, text, x, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "left" });
+  for (const { text, x, y } of placeLabels(labels, { x: x1 + 4, y: plot.y - 6, w: rowSumRoom + 8, h: plot.h + 24 })) {
+    pill(context, text, x, y, { fill: token("after"), ink: isDark() ? "#120A24" : "#FFFFFF", align: "left" });
+  }
 }

@@ -101,9 +101,18 @@ public sealed partial class HeatmapPage
         return double.NaN;
     }
 
-    // A plan for a shard may leave the busiest node as it is.
-    private string InsteadOf(NodeEffect busiest) =>
-        Show.Percent(effects.Max(e => e.Before)) is var before && before == Show.Percent(busiest.After) ? " (unchanged)" : $" ({before} without the plan)";
+    private string InsteadOf(NodeEffect busiest)
+    {
+        var former = effects.MaxBy(e => e.Before)!;
+        var before = Show.Percent(former.Before);
+        if (former.Node != busiest.Node)
+        {
+            return $" ({former.Name} at {before} without the plan)";
+        }
+
+        // A plan for a shard may leave the busiest node as it is.
+        return before == Show.Percent(busiest.After) ? " (unchanged)" : $" ({before} without the plan)";
+    }
 
     private sealed record HotRow(int Segment, string Shard, string Leader, double Soon, double InOneHour, double InSixHours, double Peak, DateTimeOffset At);
 }
