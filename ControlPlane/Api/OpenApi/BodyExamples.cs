@@ -18,7 +18,7 @@ internal sealed class BodyExamples : IDocumentFilter
         ["cursor"] = "MXxwbGFuc3w2Mzg", ["model"] = "combination", ["window"] = "night", ["title"] = "Segment 427", ["link"] = "/plans/7c1e", ["nodes"] = "n3", ["without"] = "n6", ["scopes"] = "plans", ["action"] = "Review plan 7c1e",
         ["kinds"] = "load", ["actions"] = "move", ["form"] = "json", ["events"] = "plan-proposed", ["forecastModel"] = "auto", ["plan"] = "7c1e94d0",
         ["keys"] = "cart:{eu-4471}:items", ["tags"] = "{tenant-3}", ["selector"] = "{job=\"valkey\"}", ["user"] = "ops-1", ["ca"] = "-----BEGIN CERTIFICATE-----…", ["headers"] = "X-Scope-OrgID: team-a",
-        ["routingKey"] = "0123456789abcdef0123456789abcdef", ["file"] = "settings:\n  comfortZone: 0.7\n",
+        ["server"] = "n3", ["routingKey"] = "0123456789abcdef0123456789abcdef", ["file"] = "settings:\n  comfortZone: 0.7\n",
         ["token"] = "scj_6941c2d07c1e94d0…", ["command"] = "SHARDCONSOLE_JOIN_TOKEN=scj_6941c2d07c1e94d0… shardconsole node --name node-1 --bind ADDRESS --seed 10.0.0.1:7201",
     };
 

@@ -76,6 +76,14 @@ internal sealed partial class ConditionReader(
             return true;
         }
 
+        // A server that is down does not show its setup.
+        var down = health.Conditions.Where(other => other.Rule == ConditionTable.ServerDown);
+        if (condition.Group == CauseGroup.Other
+            && down.Any(server => server.Subject == condition.Subject || condition.Rule == ConditionTable.NoFailover))
+        {
+            return true;
+        }
+
         return condition.Group != CauseGroup.Availability && (scores.Newest is null || realTime.GetElapsedTime(started) < WarmUp);
     }
 

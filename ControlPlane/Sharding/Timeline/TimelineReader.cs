@@ -39,7 +39,7 @@ internal sealed class TimelineReader(
         return new TimelineView(
             60 * minutes, [.. Enumerable.Range(0, count).Select(step => start.AddMinutes(step * minutes))],
             CurvesOf(frames, start, minutes, count).FindAll(curves => Concerns([curves.Server])), GapsOf(frames, from, end),
-            [.. events.Where(e => Concerns(e.Servers)).OrderByDescending(e => e.At).Take(TimelineView.MaxEvents)],
+            [.. events.Where(e => Concerns(e.Servers)).OrderByDescending(e => (e.At, e.Kind)).Take(TimelineView.MaxEvents)],
             (await incidents.ListAsync(from, to, cancellation)).FindAll(incident => Concerns(incident.Servers)));
     }
 
@@ -78,8 +78,8 @@ internal sealed class TimelineReader(
             return report;
         }
 
-        // Memory peaks when the growth has ended, so its causes are those of the time when the incident opened.
-        var at = found.Group == CauseGroup.Memory ? found.OpenedAt : main.PeakAt;
+        // Memory peaks when the growth has ended, so its causes are taken from the middle of the incident.
+        var at = found.Group == CauseGroup.Memory ? found.OpenedAt + (((found.ResolvedAt ?? now) - found.OpenedAt) / 2) : main.PeakAt;
         if (await history.FindAsync(minutes, at, cancellation) is not { } peak)
         {
             return report;

@@ -56,12 +56,13 @@ public sealed class LastNightTests
 
         var report = await rest.GetAsync($"/api/v1/incidents/{overload.GetProperty("incidentId")}");
         var since = report.GetProperty("incident").GetProperty("since").GetDateTimeOffset();
+        var tag = EngineCluster.Key(HotSlot).Split(':')[0];
         Assert.InRange(since, began, overload.GetProperty("at").GetDateTimeOffset());
         Assert.Contains(since.ToString("HH:mm", CultureInfo.InvariantCulture), await page.InnerTextAsync("#incident-time"));
         Assert.Contains($"CPU of {cluster.A.Name}", await page.InnerTextAsync("#rose"));
-        Assert.Contains(EngineCluster.Key(HotSlot).Split(':')[0], await page.InnerTextAsync("#why"));
-        await page.GotoAsync($"{site}/?at={since.AddMinutes(1).UtcDateTime:s}Z");
-        Assert.Contains($"slot {HotSlot}", await page.InnerTextAsync($"#past-servers tr:has-text('{cluster.A.Name}')"));
+        Assert.Contains(tag, await page.InnerTextAsync("#why"));
+        await page.GotoAsync($"{site}/?at={since.AddSeconds(90).UtcDateTime:s}Z");
+        Assert.Contains(tag, await page.InnerTextAsync($"#past-servers tr:has-text('{cluster.A.Name}')"));
 
         await cluster.A.KillAsync();
         await cluster.A.StartAsync();

@@ -32,21 +32,25 @@ internal static class TimelineCharts
             figures.Reverse(0, 2);
         }
 
+        // A young history would otherwise be a sliver at the right edge.
+        var empty = view.Servers.Select(s => s.Cpu.Zip(s.Memory).TakeWhile(both => both is (null, null)).Count())
+            .Where(steps => steps < view.Times.Count).DefaultIfEmpty().Min();
+
         // A value holds for its whole step, so that it lines up with the events, and a lone step between gaps is visible.
-        var times = ChartModels.Millis([.. view.Times.SelectMany(at => new[] { at, at.AddSeconds(view.StepSeconds - 1) })]);
+        var times = ChartModels.Millis([.. view.Times.Skip(empty).SelectMany(at => new[] { at, at.AddSeconds(view.StepSeconds - 1) })]);
         var (charts, involved) = (new List<TimelineChart>(), focus?.Servers ?? []);
         foreach (var (name, note, unit, of) in figures.Where(figure => view.Servers.Any(server => figure.Of(server).Max() is not null)))
         {
             var lines = view.Servers.OrderByDescending(server => (involved.Contains(server.Server), of(server).Max())).Take(MaxLines)
                 .OrderBy(server => server.Server, StringComparer.Ordinal).Select(server => new ChartSeries(
                     server.Server, $"node{(placeOf(server.Server) % 8) + 1}", "line", times,
-                    [.. of(server).SelectMany(value => new[] { value, value })], involved.Contains(server.Server) ? 2.5 : 1.5)).ToList();
+                    [.. of(server).Skip(empty).SelectMany(v => new[] { v, v })], involved.Contains(server.Server) ? 2.5 : 1.5)).ToList();
             var key = $"{times[0]}|{times[^1]}|{string.Join(',', lines.Select(line => (line.Name, line.Width, line.Values[^1])))}";
             var isLeading = charts.Count == 0;
             var chart = new ChartModel(key, $"{name} of each node over time, with incidents and gaps.", unit)
             {
                 Series = lines,
-                Spans = [.. SpansOf(view, times[0], times[^1]).Select(span => isLeading ? span : span with { Label = "" })],
+                Spans = [.. SpansOf(view, focus, times[0], times[^1]).Select(span => isLeading ? span : span with { Label = "" })],
                 Marks = isLeading ? MarksOf(view) : [],
             };
             charts.Add(new TimelineChart(name, view.Servers.Count > MaxLines ? $"{note}; top {MaxLines}" : note, chart));
@@ -55,12 +59,23 @@ internal static class TimelineCharts
         return charts;
     }
 
-    private static IEnumerable<ChartSpan> SpansOf(TimelineView view, long first, long last)
+    private static IEnumerable<ChartSpan> SpansOf(TimelineView view, Incident? focus, long first, long last)
     {
         long Within(DateTimeOffset? at) => Math.Clamp(at?.ToUnixTimeMilliseconds() ?? last, first, last);
-        return view.Incidents.Take(MaxMarks)
-            .Select(i => new ChartSpan(Within(i.Since), Within(i.ResolvedAt), $"incident {i.Id}", TimelineEntry.ToneOf(i)))
-            .Concat(view.Gaps.TakeLast(MaxMarks).Select(gap => new ChartSpan(Within(gap.From), Within(gap.To), "gap", "text3")));
+
+        // Overlapping tints would hide the curves, so each incident is drawn only until the next one begins.
+        var until = last;
+        foreach (var incident in focus is null ? view.Incidents.Take(MaxMarks).OrderByDescending(i => i.Since).ToList() : [focus])
+        {
+            var (start, end) = (Within(incident.Since), Math.Min(until, Within(incident.ResolvedAt)));
+            yield return new ChartSpan(start, end, $"incident {incident.Id}", TimelineEntry.ToneOf(incident));
+            until = start;
+        }
+
+        foreach (var gap in view.Gaps.TakeLast(MaxMarks))
+        {
+            yield return new ChartSpan(Within(gap.From), Within(gap.To), "gap", "text3");
+        }
     }
 
     private static List<ChartMark> MarksOf(TimelineView view) =>

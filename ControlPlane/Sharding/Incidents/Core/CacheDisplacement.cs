@@ -41,7 +41,7 @@ internal sealed class CacheDisplacement
             {
                 var (name, rule) = (node.Member.Name, ConditionTable.CacheDisplaced);
                 var title = $"Data without a TTL is filling the cache on {name}";
-                found.Add(rule.On(name, title, $"{evidence} {rule.Remedy}") with { Cause = MainCause.OfMemory(terms, name) });
+                found.Add(rule.On(name, title, $"{evidence} {rule.Remedy}") with { Cause = MainCause.OfGrowth(terms, name) });
             }
         }
 

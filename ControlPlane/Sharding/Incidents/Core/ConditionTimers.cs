@@ -23,8 +23,11 @@ internal sealed class ConditionTimer(Condition condition, DateTimeOffset since)
 
     public bool HasLasted { get; set; }
 
+    /// <summary>It was stored before a restart, and has not been seen since.</summary>
+    public bool IsResumed { get; set; }
+
     /// <summary>It holds, or is expected back.</summary>
-    public bool IsPresent => Gone < (Returns > 1 ? Condition.Rule.Clear : Flicker);
+    public bool IsPresent => !IsResumed && Gone < (Returns > 1 ? Condition.Rule.Clear : Flicker);
 }
 
 /// <summary>
@@ -52,6 +55,7 @@ internal sealed class ConditionTimers
         timers[stored.Key] = new ConditionTimer(condition with { Key = stored.Key, Cause = stored.Cause, Group = group }, stored.Since)
         {
             HasLasted = true,
+            IsResumed = true,
             SeenAt = now,
             Returns = stored.Returns,
         };
@@ -98,7 +102,7 @@ internal sealed class ConditionTimers
 
         // The time as a replica's fault says nothing about an outage.
         timer.Held = condition.Severity > timer.Condition.Severity ? TimeSpan.Zero : timer.Held + seen.Elapsed;
-        (timer.Condition, timer.SeenAt, timer.Gone) = (condition, seen.Now, TimeSpan.Zero);
+        (timer.Condition, timer.SeenAt, timer.Gone, timer.IsResumed) = (condition, seen.Now, TimeSpan.Zero, false);
     }
 
     /// <summary>Returns true if the condition is over.</summary>

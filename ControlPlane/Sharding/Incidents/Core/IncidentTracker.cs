@@ -198,6 +198,7 @@ internal sealed class IncidentTracker
 
         // What went away during a silence is not announced when the silence ends.
         var isSilenced = seen.IsSilenced(timer.Condition) || (condition.Silenced && timer.Gone > TimeSpan.Zero);
-        return condition with { Returns = timer.Returns, Silenced = isSilenced };
+        var cause = condition.Cause.Length > 0 ? condition.Cause : timer.Condition.Cause;
+        return condition with { Returns = timer.Returns, Silenced = isSilenced, Cause = cause };
     }
 }

@@ -142,7 +142,7 @@ internal sealed class LoadConditions(
             var evidence = $"At its current growth, it is full at about {Words.Time(course.FullAt!.Value, board.MadeAt)} UTC.";
             yield return rule.On(name, $"{Label(name)} is running out of memory", $"{evidence} {rule.Remedy}") with
             {
-                Cause = MainCause.OfMemory(terms, name),
+                Cause = MainCause.OfGrowth(terms, name),
                 IsMending = relief.IsUnderWay(name, FindingResource.Memory),
                 DueAt = course.FullAt,
             };

@@ -31,7 +31,7 @@ internal static class IncidentReview
             .Where(e => e.Servers.Count == 0 || servers.Count == 0 || e.Servers.Intersect(servers).Any())
             .Take(MaxActions).Reverse().ToList();
         var rises = RisesOf(incident, view, end);
-        var (helped, result) = Judge(incident, actions.FindLast(e => e.At > since && CanHelp(e)), now);
+        var (helped, result) = Judge(incident, actions.FindLast(e => e.At > since && CanHelp(e)), view.Gaps, now);
         if (rises is [{ After: not null } main, ..])
         {
             var when = incident.ResolvedAt is null ? "is now" : "was then";
@@ -44,7 +44,8 @@ internal static class IncidentReview
     private static bool CanHelp(TimelineEvent e) => e.PlanState == PlanState.Done
         || e.Kind is TimelineEventKind.Restart or TimelineEventKind.Failover or TimelineEventKind.OutsideMove or TimelineEventKind.Settings;
 
-    private static (bool? Helped, string Result) Judge(Incident incident, TimelineEvent? action, DateTimeOffset now)
+    private static (bool? Helped, string Result) Judge(
+        Incident incident, TimelineEvent? action, IReadOnlyList<TimelineGap> gaps, DateTimeOffset now)
     {
         if (incident.AcknowledgedBy is { } by)
         {
@@ -54,6 +55,11 @@ internal static class IncidentReview
         if (incident.NeedsAcknowledgement)
         {
             return (null, "It stays open until it is acknowledged.");
+        }
+
+        if (gaps.Any(gap => gap.From < incident.ResolvedAt && incident.ResolvedAt <= gap.To + Lag))
+        {
+            return (null, "It was over when the control plane came back.");
         }
 
         if (action is null)

@@ -113,6 +113,17 @@ public sealed class IncidentTrackerTests
         Assert.Empty(tracker.Incidents);
     }
 
+    [Fact]
+    public void After_a_restart_an_incident_is_listed_only_once_it_is_seen_again()
+    {
+        Run(130, Down("a"));
+        var restarted = new IncidentTracker(tracker.Incidents, 1, seen.Now);
+        Assert.Empty(restarted.ActionItems(seen));
+
+        restarted.Observe(seen);
+        Assert.Single(restarted.ActionItems(seen));
+    }
+
     private static Condition Down(string server) => ConditionTable.ServerDown.On(server, $"{server} is down", "");
 
     private void Run(int seconds, params Condition[] holding)

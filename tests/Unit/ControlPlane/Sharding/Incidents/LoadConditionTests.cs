@@ -51,6 +51,17 @@ public sealed class LoadConditionTests
     public void A_hot_key_counts_only_while_its_shard_is_overloaded(double load, int expected) => Assert.Equal(
         expected, Find(new ClusterCase { Threshold = 100 }.With(1, load).With(2, 10)).Count(c => c.Rule == ConditionTable.HotKey));
 
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData(4e4, true)]
+    public void A_growth_is_blamed_only_on_a_part_that_grows(double? rate, bool isNamed)
+    {
+        MemoryExplanation memory = new(9, null, null, null, [new(MemoryKind.Prefix, 9) { Name = "user:", BytesPerSecond = rate }]);
+        var terms = ClusterTerms.OwnNodes with { Explain = name => new(name, 0, new(1, 1, 0, 0), [], []) { Memory = memory } };
+
+        Assert.Equal(isNamed, MainCause.OfGrowth(terms, "n1").Contains("user:", StringComparison.Ordinal));
+    }
+
     private static List<Condition> Find(ClusterCase cluster, params StoredPlan[] plans) =>
         new LoadConditions(Reports.State(), cluster.Board(), new(plans, Reports.State(), 0.7), ClusterTerms.OwnNodes, _ => new("k", 0.9, 9))
             .Find().FindAll(condition => !condition.IsMending);
