@@ -62,7 +62,7 @@ internal static class HeatText
         { Command: { } name } when Named.TryGetValue(name, out var text) => text.Remedy,
         { Command: "cluster|nodes" or "cluster|slots" or "cluster|shards" } =>
             "No move changes that. Let the clients refresh the topology less often; CLIENT LIST shows who sends it.",
-        { Command: "cluster|slot-stats" or "cluster|countkeysinslot" or "cluster|getkeysinslot" or "memory|usage" or "object|idletime" } =>
+        _ when CommandLoad.IsPoll(cause.Command) =>
             "ShardConsole's own polls send it. It costs no more under load, and less with a longer Redis:PollMs.",
         { Kind: CauseKind.Keyless, Command: null } => "No move changes that. Timers, rehashing and occasional commands take this.",
         { Kind: CauseKind.Keyless } => "No move changes that. Send it less often; CLIENT LIST shows who sends it.",

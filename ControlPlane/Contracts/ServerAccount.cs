@@ -70,6 +70,10 @@ internal sealed record CommandLoad(string Name, double Millicores)
 
     /// <summary>Stands for CPU that nothing explains.</summary>
     public const string Unexplained = "(unexplained)";
+
+    /// <summary>ShardConsole's own polls send it.</summary>
+    public static bool IsPoll(string? command) => command is "cluster|slot-stats" or "cluster|countkeysinslot" or "cluster|getkeysinslot"
+        or "memory|usage" or "object|idletime" or "object|freq";
 }
 
 /// <summary>A key that is large, or whose commands are slow. No value is ever kept.</summary>

@@ -12,7 +12,7 @@ internal static class CapacityOutlook
     /// <summary>The share of the comfort zone that load without a key may claim. More primaries do not divide that load.</summary>
     private const double MostBaseShare = 0.1;
 
-    /// <summary>Data that would fill the cluster this many times within the outlook is a leak, which no size holds for long.</summary>
+    /// <summary>Data that grows to this multiple within the outlook is a leak, which no size holds for long.</summary>
     private const double LeakFactor = 2;
 
     /// <summary>One for each step, for an even split; empty if no primary is up. All primaries count as the median one.</summary>
@@ -44,12 +44,10 @@ internal static class CapacityOutlook
             return room > 0 ? spread?.Over(demand) ?? demand : null;
         }
 
-        var held = unseen * primaries.Sum(member => Math.Max(0, (member.Use?.MemoryBytes ?? 0) - memoryBase)) / (1 + followers);
-        var outgrows = board.Field.StepCount > 0 && held > 0
-            && Other(NodeResource.Memory, CapacityLimit.Memory, board.Field.StepCount - 1, null) is { } last
-            && OutgrowsAnySize(board, last, Math.Max(held, primaries.Count * last.Room / (1 + followers)));
+        var mostMemory = board.Field.StepCount > 0 && Other(NodeResource.Memory, CapacityLimit.Memory, 0, null) is { } first
+            ? MostMemory(board, segmentBytes, first.Room) : double.MaxValue;
         Demand? Memory(int step) => Other(NodeResource.Memory, CapacityLimit.Memory, step, data) is { } demand
-            ? demand with { Total = outgrows ? Math.Min(demand.Total, held) : demand.Total } : null;
+            ? demand with { Total = Math.Min(demand.Total, mostMemory) } : null;
 
         StepDemand Step(int step)
         {
@@ -70,23 +68,19 @@ internal static class CapacityOutlook
         return [.. Enumerable.Range(0, board.Field.StepCount).Select(Step)];
     }
 
-    // A leak, or growth that is mostly in segments that no primary will hold.
-    private static bool OutgrowsAnySize(ScoreBoard board, Demand last, double present)
+    // Only the present data counts if it leaks, or if its growth is mostly in segments that no primary will hold.
+    private static double MostMemory(ScoreBoard board, IReadOnlyList<long> segmentBytes, double room)
     {
-        if (board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory)?.Field is not { } sizes)
+        if (board.Field.Beside.FirstOrDefault(load => load.Resource == NodeResource.Memory) is not { Field: var field } memory)
         {
-            return false;
+            return double.MaxValue;
         }
 
-        double growth = 0, oversized = 0;
-        for (var segment = 0; segment < sizes.SegmentCount; segment++)
-        {
-            var bytes = sizes.Means(LoadRole.Lead, segment)[..sizes.StepCount];
-            growth += bytes[^1] - bytes[0];
-            oversized += bytes[^1] > last.Room ? bytes[^1] - bytes[0] : 0;
-        }
-
-        return growth > 0 && (oversized > growth / 2 || last.Total > LeakFactor * present);
+        var sizes = segmentBytes.Take(field.SegmentCount)
+            .Select((bytes, s) => (Now: memory.Price * bytes, Last: field.Means(LoadRole.Lead, s)[field.StepCount - 1])).ToList();
+        var (present, growth) = (sizes.Sum(size => size.Now), sizes.Sum(size => size.Last - size.Now));
+        var oversized = sizes.Where(size => size.Last > room).Sum(size => size.Last - size.Now);
+        return present > 0 && growth > 0 && (oversized > growth / 2 || present + growth > LeakFactor * present) ? present : double.MaxValue;
     }
 
     // A process whose overhead alone fills its comfort zone would ask for endless primaries.

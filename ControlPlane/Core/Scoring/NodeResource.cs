@@ -19,7 +19,11 @@ internal enum NodeResource : byte
 /// <param name="Field">Bytes, or bytes a second, per segment and role; its steps are those of the CPU's field. Certain: it has no spread.</param>
 /// <param name="Base">What every node's process takes without any segment.</param>
 /// <param name="Capacities">Per member, in their order; 0 where it is not judged.</param>
-internal sealed record ResourceLoad(NodeResource Resource, LoadField Field, double Base, IReadOnlyList<double> Capacities);
+internal sealed record ResourceLoad(NodeResource Resource, LoadField Field, double Base, IReadOnlyList<double> Capacities)
+{
+    /// <summary>For memory, what a node takes for each byte of keys and values.</summary>
+    public double Price { get; init; } = 1;
+}
 
 /// <summary>What a node is predicted to take of a resource: ratios of its capacity, one per step of the CPU's field.</summary>
 internal sealed record ResourceCourse(NodeId Node, NodeResource Resource, IReadOnlyList<double> PerStep)

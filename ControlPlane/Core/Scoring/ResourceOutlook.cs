@@ -50,7 +50,8 @@ internal static class ResourceOutlook
             all.AddRange(courses);
             if (courses.Exists(c => c.PerStep.Max() > NearShare * comfortZone))
             {
-                near.Add(new ResourceLoad(resource, LoadField.Certain(field.Starts, field.Spans, field.SegmentCount, load), basis, capacities));
+                var own = LoadField.Certain(field.Starts, field.Spans, field.SegmentCount, load);
+                near.Add(new ResourceLoad(resource, own, basis, capacities) { Price = resource == NodeResource.Memory ? prices.Memory : 1 });
             }
         }
     }

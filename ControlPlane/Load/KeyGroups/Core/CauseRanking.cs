@@ -16,6 +16,9 @@ internal static class CauseRanking
 
     private const double Noise = 0.01;
 
+    /// <summary>With a larger share, another tool probably sends the commands of ShardConsole's polls too.</summary>
+    private const double MostPollShare = 0.5;
+
     public static List<HeatCause> Of(NodeCauses node, IReadOnlyList<NodeCauses> peers)
     {
         // A slot that has only kept pace with all the others is not what changed.
@@ -38,6 +41,12 @@ internal static class CauseRanking
 
     private static HeatCause Judge(HeatCause cause, double pace, double onPeers)
     {
+        // Our own polls get more frequent when something else has changed.
+        if (CommandLoad.IsPoll(cause.Command) && cause.Share < MostPollShare)
+        {
+            return cause with { Excess = 0, Since = null };
+        }
+
         var (share, hasRisen) = (cause.Share!.Value, HasRisen(cause, pace));
         var overUsual = hasRisen ? share - (pace * cause.UsualShare!.Value) : 0;
 

@@ -7,7 +7,13 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <summary>What a slot, or a command without a key, did between two polls.</summary>
 /// <param name="InsideMicros">The elapsed time inside its commands.</param>
 /// <param name="Signal">An exact count that is proportional to its requests; 0 if they need no round trips of their own.</param>
-internal readonly record struct Work((int Slot, string? Command) Id, double InsideMicros, double Requests, double Bytes, double Signal);
+internal readonly record struct Work((int Slot, string? Command) Id, double InsideMicros, double Requests, double Bytes, double Signal)
+{
+    /// <summary>A read brings at least one request, and hardly any with a key is shorter than this.</summary>
+    public const double LeastRequestBytes = 24;
+
+    public double MostReads { get; init; } = double.MaxValue;
+}
 
 /// <summary>
 /// What a server did in one interval. Commands take from 3 % of its CPU under GET to 80 % under LRANGE. The rest is spent per round trip,
@@ -133,7 +139,10 @@ internal sealed class CpuWork
         var items = new List<Work>(slots.Count + after.Commands.Count());
         items.AddRange(slots.Select(d => new Work(
             (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut,
-            d.Stretch * (d.BytesIn > 0 ? d.BytesIn : d.BytesOut))));
+            d.Stretch * (d.BytesIn > 0 ? d.BytesIn : d.BytesOut))
+        {
+            MostReads = d.BytesIn > 0 ? d.Stretch * d.BytesIn / Work.LeastRequestBytes : double.MaxValue,
+        }));
         return items;
     }
 }

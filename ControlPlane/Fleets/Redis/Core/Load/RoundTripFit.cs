@@ -84,7 +84,7 @@ internal sealed class RoundTripFit
                 : busiest.TryGetValue(w.Id, out var own) ? perRequest[own.Column] * own.PerSignal * w.Signal : perRequest[^1] * w.Requests),
         ];
         var sum = weights.Sum();
-        var divided = Array.ConvertAll(weights, weight => reads * weight / sum);
+        var divided = Bounded(Array.ConvertAll(weights, weight => reads * weight / sum), work);
         (double, double) DoubtOf(int index)
         {
             // No request takes more than one read.
@@ -99,6 +99,22 @@ internal sealed class RoundTripFit
         }
 
         return divided;
+    }
+
+    // Of slots whose rates vary together, the fit can give one the reads of all.
+    private static double[] Bounded(double[] reads, IReadOnlyList<Work> work)
+    {
+        double Taker(int i) => work[i].Signal > 0 && reads[i] < work[i].MostReads ? Math.Max(0, work[i].Requests - reads[i]) : 0;
+
+        var all = Enumerable.Range(0, reads.Length);
+        var (excess, room) = (all.Sum(i => Math.Max(0, reads[i] - work[i].MostReads)), all.Sum(Taker));
+        var moved = Math.Min(excess, room);
+        for (var i = 0; i < reads.Length && moved > 0; i++)
+        {
+            reads[i] += moved * ((Taker(i) / room) - (Math.Max(0, reads[i] - work[i].MostReads) / excess));
+        }
+
+        return reads;
     }
 
     // Ridge regression towards the mean. The noise is estimated from the residuals, so a poor fit stays near the mean.

@@ -41,7 +41,8 @@ internal sealed class ServerMeter(double meanSeconds)
     {
         var (before, start) = (last, counted);
         var isMeasured = before is not null && !isDisturbed && SlotDeltas.IsReportable(before, now);
-        Plateau.Add(now, isMeasured && !before!.Info.HasFork && !now.Info.HasFork);
+        var hadFork = before?.Info.HasFork == true || now.Info.HasFork || before?.Info["total_forks"] != now.Info["total_forks"];
+        Plateau.Add(now, isMeasured && !hadFork);
         price = before?.Self.PrimaryId == now.Self.PrimaryId && before?.Info["run_id"] == now.Info["run_id"] ? price : new RequestPrice();
         pending = isMeasured && start is not null ? IntervalOf(start, before!, now) : null;
         last = now;

@@ -67,6 +67,19 @@ public sealed class CpuSplitTests
     }
 
     [Fact]
+    public void A_slot_that_varies_with_the_others_gets_no_more_reads_than_its_bytes_allow()
+    {
+        var (random, fit) = (new Random(1), new RoundTripFit());
+        for (var poll = 0; poll < 30; poll++)
+        {
+            var calls = random.Next(1000, 3000);
+            Work[] work = [new((1, null), 0, calls, 0, calls) { MostReads = calls }, new((2, null), 0, calls, 0, random.Next(1000, 3000))];
+
+            Assert.Equal(calls, fit.Divide(2 * calls, work, learns: true)[0], poll < 10 ? calls : 1.0);
+        }
+    }
+
+    [Fact]
     public void Reads_that_no_slot_explains_leave_equal_tenants_equal()
     {
         var (random, fit, worst) = (new Random(1), new RoundTripFit(), 0.0);

@@ -108,6 +108,17 @@ public sealed class ServerMeterTests
         Assert.All([slots[1], slots[40]], slot => Assert.Equal(Reader, slot.Millicores, 1.0));
     }
 
+    [Fact]
+    public void A_fork_between_two_polls_has_shared_the_quota_and_leaves_no_plateau()
+    {
+        var server = Steady(new MeteredServer(), 8);
+        Assert.Equal(22, server.Meter.Plateau.Millicores(0.8));
+
+        server.Get(1, 5000).Add("total_forks", 1).Poll();
+
+        Assert.Null(server.Meter.Plateau.Millicores(0.8));
+    }
+
     private static MeteredServer Steady(MeteredServer server, int polls)
     {
         for (var poll = 0; poll < polls; poll++)

@@ -29,6 +29,11 @@ public sealed class CauseRankingTests
         Assert.Equal(CauseKind.Keyless, Rank([Cause(CauseKind.Tenant, 0.7, 0.7, 1), Cause(CauseKind.Keyless, 0.3, 0)])[0].Kind);
 
     [Fact]
+    public void Our_own_polls_are_not_what_changed() => Assert.Equal(
+        CauseKind.Spread,
+        Rank([Cause(CauseKind.Keyless, 0.2, 0.05) with { Command = "cluster|slot-stats" }, Cause(CauseKind.Spread, 0.8, 0.8)])[0].Kind);
+
+    [Fact]
     public void What_the_peers_have_too_comes_after_what_they_lack()
     {
         var everywhere = Cause(CauseKind.Keyless, 0.6, 0.6);
