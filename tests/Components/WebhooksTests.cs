@@ -39,6 +39,7 @@ public sealed class WebhooksTests : ConsoleContext
         await dialogs.Find(".btn.filled").ClickAsync(new());
         var secret = dialogs.WaitForElement(".secret").TextContent;
         Assert.StartsWith("whs_", secret, StringComparison.Ordinal);
+        Assert.Equal(["incident", "resolved"], Assert.Single(await Desk.ListAsync(Stop)).Events);
         await dialogs.Find(".btn.filled").ClickAsync(new());
         await opening;
         page.WaitForAssertion(() => Assert.Contains("https://hooks.example/…", TextOf(page), StringComparison.Ordinal));

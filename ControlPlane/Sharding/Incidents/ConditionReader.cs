@@ -1,5 +1,6 @@
 using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
@@ -19,8 +20,8 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents;
 /// <summary>Collects the conditions that hold now. One caller at a time.</summary>
 internal sealed partial class ConditionReader(
     IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
-    IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime, ILogger<ConditionReader> log,
-    ICapacityQueries? capacity = null, IPromises? promises = null, IScalingStatus? scaling = null,
+    SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime,
+    ILogger<ConditionReader> log, ICapacityQueries? capacity = null, IPromises? promises = null, IScalingStatus? scaling = null,
     ConfigurationStatus? configuration = null)
 {
     /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
@@ -109,10 +110,13 @@ internal sealed partial class ConditionReader(
         [
             .. scores.Newest is { } board ? new LoadConditions(state, board, relief, terms.Current, HotKeyOf).Find() : [],
             .. displacement.Observe(state, terms.Current),
-            .. PlanConditions.OfPlans(known, state),
+            .. PlanConditions.OfPlans(known.Where(plan => !IsLeftToPolicy(plan)), state),
             .. ofSize.Select(condition => condition with { IsMending = relief.IsGrowthPlanned || relief.IsGrowing }),
         ];
     }
+
+    private bool IsLeftToPolicy(StoredPlan plan) =>
+        fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(plan, settings.Now.Values, clock.GetUtcNow());
 
     private HotKey? HotKeyOf(SegmentId segment)
     {

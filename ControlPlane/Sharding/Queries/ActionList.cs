@@ -37,7 +37,9 @@ internal sealed class ActionList(
     {
         var mayBeApproved = plan.RequestedBy is null && plan.MadeAt > clock.Ago(PlanConditions.PolicyTime)
             && settings.Now.Values.Policies.Any(policy => policy.Enabled);
-        return !mayBeApproved && PlanRecord.Contents(plan).Plan.Kind != RebalancePlanner.Kind;
+        var stored = PlanRecord.Read(plan);
+        var isForLater = fleet.State.AdviceOnly is null && PlanConditions.IsLeftToPolicy(stored, settings.Now.Values, clock.GetUtcNow());
+        return !mayBeApproved && !isForLater && !stored.IsLowPriority;
     }
 
     // These have no hold and send no message, so they are looked up only when the list is read.

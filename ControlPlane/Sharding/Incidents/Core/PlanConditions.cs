@@ -4,6 +4,7 @@ using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
+using ShardConsole.ControlPlane.Sharding.Approval.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
@@ -14,6 +15,22 @@ internal static class PlanConditions
     public static readonly TimeSpan PolicyTime = TimeSpan.FromSeconds(5);
 
     public static readonly PageLink CapacityPage = new(Urls.Capacity, "View capacity");
+
+    /// <summary>A plan that no policy has approved this long before its start needs a person after all. Model time.</summary>
+    private static readonly TimeSpan LastCall = TimeSpan.FromMinutes(5);
+
+    /// <summary>The plan is not due yet, and a policy will then approve it, or the parts of it that fit its bounds.</summary>
+    public static bool IsLeftToPolicy(StoredPlan plan, SettingsValues settings, DateTimeOffset now)
+    {
+        if (plan is not { State: PlanState.Proposed, RequestedBy: null, Damage: null, StartAt: { } start } || start - now <= LastCall)
+        {
+            return false;
+        }
+
+        var isDivisible = plan.Plan.Kind is Planner.Predictive or Planner.Reactive;
+        var facts = isDivisible ? plan.Facts with { Moves = 1, Bytes = 0, CutFrom = plan.Largest } : plan.Facts;
+        return AutoApply.Decide(settings, facts, start).Approves;
+    }
 
     public static IEnumerable<Condition> OfPlans(IEnumerable<StoredPlan> plans, FleetState state)
     {

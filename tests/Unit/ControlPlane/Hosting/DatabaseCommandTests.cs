@@ -135,6 +135,7 @@ public sealed class DatabaseCommandTests : IDisposable
         await world.Audit.AddAsync("a\0b", "sign-in-failed", "", "", default);
         await using var db = world.Database.CreateDbContext();
         var user = db.Users.Add(new UserRow { Name = "ann", Role = Roles.Administrator }).Entity;
+        db.AddRange(new IncidentRow { Id = 7, Body = "{}" }, new ServerHistoryRow { Minutes = 5, Figures = [0, 9] });
         db.Frames.AddRange(Enumerable.Range(0, 1001).Select(i => new FrameRow { Start = i, Data = [0, (byte)i] }));
         await db.SaveChangesAsync();
         db.Sessions.AddRange(Enumerable.Range(0, 3).Select(_ => new SessionRow { UserId = user.Id, Device = "a-session" }));
@@ -148,6 +149,7 @@ public sealed class DatabaseCommandTests : IDisposable
         using var audit = new AuditTrail(database, TimeProvider.System);
         Assert.Equal((1001, 2, sessions), (await db.Frames.CountAsync(), await db.PlanMoves.CountAsync(), await db.Sessions.CountAsync()));
         Assert.Equal("<key/>", database.Folder.Documents.ReadText("keys/key-1.xml"));
+        Assert.Equal((7L, (byte)9), ((await db.Incidents.SingleAsync()).Id, (await db.ServerHistory.SingleAsync()).Figures[1]));
         var maps = (await new MapStore(database).LoadAsync(default))!;
         Assert.Equal((Reports.S1, Reports.S2), (maps.At(TestClock.Start).Owners[0], maps.Latest.Owners[0]));
         var session = db.Sessions.Add(new SessionRow { UserId = (await db.Users.SingleAsync()).Id }).Entity;

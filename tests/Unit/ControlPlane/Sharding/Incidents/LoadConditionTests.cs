@@ -62,6 +62,18 @@ public sealed class LoadConditionTests
         Assert.Equal(isNamed, MainCause.OfGrowth(terms, "n1").Contains("user:", StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(180, true, true)]
+    [InlineData(180, false, false)]
+    [InlineData(2, true, false)]
+    public void A_plan_for_later_needs_no_person_if_a_policy_will_approve_its_parts(int minutes, bool isEnabled, bool expected)
+    {
+        var plan = ForCpu with { State = PlanState.Proposed, StartAt = ClusterCase.Now.AddMinutes(minutes) };
+        var settings = new SettingsValues { AutoApply = true, Policies = [new("small", isEnabled, MaxMoves: 1, MaxBytes: 500, 0, 0)] };
+
+        Assert.Equal(expected, PlanConditions.IsLeftToPolicy(plan, settings, ClusterCase.Now));
+    }
+
     private static List<Condition> Find(ClusterCase cluster, params StoredPlan[] plans) =>
         new LoadConditions(Reports.State(), cluster.Board(), new(plans, Reports.State(), 0.7), ClusterTerms.OwnNodes, _ => new("k", 0.9, 9))
             .Find().FindAll(condition => !condition.IsMending);

@@ -27,7 +27,7 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false) :
         .AddSingleton<IClusterQueries>(new FakeCluster(world.Fleet)).AddSingleton(new IntakeOptions { NoKeyNames = noKeyNames })
         .AddSingleton<HistoryOptions>().AddSingleton<FleetOptions>().AddSingleton<WebhookOptions>().AddSingleton<WebhookStore>()
         .AddSingleton<HealthMonitor>().AddSingleton<TermsSource>().AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>()
-        .BuildServiceProvider();
+        .AddSingleton(world.Settings).BuildServiceProvider();
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();
