@@ -31,6 +31,7 @@ internal sealed record SituationRun(Situation Situation, bool IsWrong, double? N
         for (var seconds = 0.0; seconds < situation.Seconds;)
         {
             await Task.Delay(TimeSpan.FromSeconds(1));
+            await stage.CheckAsync();
             server = await console.GetAsync($"/api/v1/nodes/{cluster.NameOf(0)}/causes");
             seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
             namedAfter = Causes().EnumerateArray().Take(1).Any(situation.IsRight) ? namedAfter ?? seconds : null;

@@ -18,7 +18,7 @@ internal sealed class Stage(TruthCluster cluster) : IDisposable
         for (var primary = 0; primary < 3; primary++)
         {
             List<string> keys = [.. Keys("user:", primary).Take(30_000)];
-            Run(keys.Select(key => new[] { "SET", key, Value }), primary);
+            Run(keys.Select(key => new[] { "SET", key, Value }), primary, pipeline: 500);
             Send(500, random => ["GET", keys[random.Next(keys.Count)]], primary);
         }
     }
@@ -29,10 +29,10 @@ internal sealed class Stage(TruthCluster cluster) : IDisposable
 
     public static int SlotOf(string key) => Slot.Of(Encoding.ASCII.GetBytes(key));
 
-    public void Run(IEnumerable<string[]> commands, int primary = 0)
+    public void Run(IEnumerable<string[]> commands, int primary = 0, int pipeline = 1)
     {
         using var pipe = new RespPipe(cluster.Ports[primary]);
-        pipe.Send(commands, 500);
+        pipe.Send(commands, pipeline);
     }
 
     /// <summary>Sends requests at a constant rate from now on, and follows no redirect.</summary>
@@ -62,10 +62,13 @@ internal sealed class Stage(TruthCluster cluster) : IDisposable
     }
 
     /// <exception cref="IOException">A server answered with an error, or not at all.</exception>
+    public Task CheckAsync() => Task.WhenAll(senders.Select(sender => sender.Running).Where(running => running.IsFaulted));
+
     public void Dispose()
     {
         isDisposed = true;
-        Task.WhenAll(senders.Select(sender => sender.Running)).GetAwaiter().GetResult();
+        var all = Task.WhenAll(senders.Select(sender => sender.Running));
+        all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
         senders.ForEach(sender => sender.Client.Dispose());
     }
 }

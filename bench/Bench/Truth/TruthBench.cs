@@ -172,6 +172,7 @@ internal static class TruthBench
         await cluster.WatchAsync();
         await Task.Delay(TimeSpan.FromSeconds(MeasureSeconds));
         var percent = (await cluster.MeasureAsync(2 * MeasureSeconds)).Zip(without, (with, idle) => (with - idle) / 10).Max();
+        await stage.CheckAsync();
         Console.WriteLine($"\n{engine.Name}: watching costs a server up to {percent:0.00} % of a core.");
         return percent;
     }
