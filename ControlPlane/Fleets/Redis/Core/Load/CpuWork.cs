@@ -26,6 +26,9 @@ internal sealed class CpuWork
 
     private const double PacketBytes = 1400;
 
+    /// <summary>Reading one slot's counters takes no longer, unless the process is held meanwhile.</summary>
+    private const int MostMicrosPerSlot = 2;
+
     private readonly ServerInfo before, after;
 
     /// <param name="slots">The growth of each slot's counters; null without slot statistics.</param>
@@ -34,12 +37,21 @@ internal sealed class CpuWork
     {
         (this.before, this.after, Seconds) = (before, after, seconds);
         Total = 1e6 * (after.CpuSeconds - before.CpuSeconds) ?? 0;
+        Busy = (1e6 * (after.BusySeconds - before.BusySeconds)) - (slots?.Sum(slot => slot.StallMicros) ?? 0);
         Own = OwnWork.Between(before, after);
 
         var commands = after.CallsSince(before).ToLookup(command => CommandKinds.IsKeyless(command.Name));
         Keyed = [.. commands[false]];
         Calls = Math.Max(0, Growth("total_commands_processed") - commands[true].Sum(command => command.Calls));
         List<CommandCalls> keyless = [.. commands[true], .. Refused().Where(refused => refused.Calls > 0)];
+        if (Busy > Total && slots is not null && keyless.FindIndex(command => command.Name == "cluster|slot-stats") is >= 0 and var own)
+        {
+            // Our own poll is the longest command of many a server, so a quota often holds it there.
+            var stall = (long)Math.Clamp(keyless[own].Micros - (MostMicrosPerSlot * slots.Count), 0, Busy - Total);
+            keyless[own] = keyless[own] with { Micros = keyless[own].Micros - stall };
+            Busy -= stall;
+        }
+
         var keylessCalls = keyless.Sum(command => command.Calls);
         var received = Growth("total_net_input_bytes") - Growth("total_net_repl_input_bytes");
         var bytes = Math.Max(0, received + Growth("total_net_output_bytes") - Growth("total_net_repl_output_bytes"));
@@ -63,7 +75,6 @@ internal sealed class CpuWork
         items.Add(new Work((0, CommandLoad.Connections), 0, 0, 0, 0));
         (Items, Doubts, AllTrips) = (items, fit.Doubts, Trips.Sum());
         Inside = items.Sum(w => w.InsideMicros) + Own.Sum(work => work.Least);
-        Busy = (1e6 * (after.BusySeconds - before.BusySeconds)) - (slots?.Sum(slot => slot.StallMicros) ?? 0);
     }
 
     public double Seconds { get; }

@@ -128,6 +128,17 @@ public sealed class CpuSplitTests
         Split(100, 2, [new(1, 1, 3000, 35, 5), new(2, 1, 1000, 35, 5)], "get:calls=2,usec=4000").Slots.Select(m => Math.Round(m)));
 
     [Fact]
+    public void A_stall_during_our_own_poll_takes_no_CPU_from_the_slots()
+    {
+        var after = Info("used_cpu_user:0.3 used_cpu_sys:0 eventloop_duration_sum:900000 total_commands_processed:9022 "
+            + "cmdstat_get:calls=9000,usec=9000 cmdstat_cluster|slot-stats:calls=22,usec=180000");
+
+        var split = Split(Info("used_cpu_user:0 used_cpu_sys:0"), after, [new(1, 1, 9000, 9000 * 32, 9000 * 108)], new RoundTripFit());
+
+        Assert.InRange(split.Slots[0], 290_000, 300_000);
+    }
+
+    [Fact]
     public void A_script_that_counts_only_bytes_out_gets_its_CPU() =>
         Assert.Equal(90_000, Split(90_000, 5000, [new(1, 1, 0, 0, 40_000), new(2, 1, 0, 0, 0)], "eval:calls=5000,usec=0").Slots[0], 1.0);
 
