@@ -4,8 +4,8 @@ namespace ShardConsole.ControlPlane.Contracts;
 /// <param name="Since">Real time; null while the load is as usual.</param>
 internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = null)
 {
-    /// <summary>A load has risen at this multiple of its usual level.</summary>
-    public const double Rise = 1.4;
+    /// <summary>A load has risen at this multiple of its usual level. Twice the requests can take only a third more CPU.</summary>
+    public const double Rise = 1.25;
 
     /// <summary>A smaller rise, as a share of the server's CPU, is noise.</summary>
     private const double LeastShare = 0.01;

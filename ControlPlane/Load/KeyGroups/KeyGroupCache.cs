@@ -160,8 +160,11 @@ internal sealed class KeyGroupCache
             var cell = At(slot.Slot);
             var startsAnew = polled.IsResplit || (isFirst && cell.Usual is null);
             cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, startsAnew ? 1 : weight) };
+
+            // The mean takes a minute to forget a load that has ended, which must not outrank one that has just begun.
+            var present = slot.Millicores < cell.Load.Millicores / 4 ? slot.Millicores : cell.Load.Millicores;
             cell.Usual = startsAnew ? new Baseline(slot.Millicores)
-                : cell.Usual.GetValueOrDefault().After(cell.Load.Millicores, taken.Status.Use.CpuMillicores, seconds, now);
+                : cell.Usual.GetValueOrDefault().After(present, taken.Status.Use.CpuMillicores, seconds, now);
             cell.Stored = slot.Keys > 0 ? cell.Stored : [];
         }
 

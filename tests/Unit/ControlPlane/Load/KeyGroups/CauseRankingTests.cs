@@ -22,7 +22,7 @@ public sealed class CauseRankingTests
     [Fact]
     public void When_all_traffic_doubles_the_hottest_key_is_not_the_cause() => Assert.Equal(
         [(CauseKind.Spread, Rise), (CauseKind.HotKey, null)],
-        Rank([Cause(CauseKind.HotKey, 0.5, 0.25, 1), Cause(CauseKind.Spread, 0.5, 0.25)]).Select(cause => (cause.Kind, cause.Since)));
+        Rank([Cause(CauseKind.HotKey, 0.3, 0.2, 1), Cause(CauseKind.Spread, 0.7, 0.52)]).Select(cause => (cause.Kind, cause.Since)));
 
     [Fact]
     public void New_work_comes_before_a_larger_tenant_that_is_as_usual() =>
