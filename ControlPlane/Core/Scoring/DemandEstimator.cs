@@ -48,6 +48,7 @@ internal sealed class DemandEstimator
         var outlook = ReadForecast();
         ForgetEndedLoad(outlook.Field, measured);
         var peaks = PeakCorrection.Apply(outlook.Field, input with { Measured = measured }, owned, noiseMillicores);
+        RemoveAssumedDemand(outlook.Field, segment => !measured.IsSaturated(segment));
         var raised = RaiseToMeasured(outlook.Field, peaks.Measured, peaks.Peaking);
         return AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered });
     }
@@ -70,7 +71,7 @@ internal sealed class DemandEstimator
         var outlook = ReadForecast();
         ForgetEndedLoad(outlook.Field, measured);
         var peaks = PeakCorrection.Apply(outlook.Field, input, owned, noiseMillicores);
-        RemoveAssumedDemand(outlook.Field);
+        RemoveAssumedDemand(outlook.Field, _ => true);
         CountMisplacedPeakOnce(outlook.Field, measured, peaks.Peaking);
         var raised = measured.Window is { IsComplete: false } ? [] : RaiseToMeasured(outlook.Field, measured, peaks.Peaking);
         return (AddResources(outlook with { Raised = raised, Lowered = peaks.Lowered }), measured);
@@ -196,21 +197,25 @@ internal sealed class DemandEstimator
     }
 
     // History holds the assumed demand of saturated time, so the forecast repeats it once a saturation has lasted.
-    private void RemoveAssumedDemand(LoadField field)
+    private void RemoveAssumedDemand(LoadField field, Predicate<int> isIncluded)
     {
-        foreach (var led in ledByNode.Where(led => Array.Exists(led, input.Measured.IsSaturated)))
+        var measured = input.Measured;
+        foreach (var led in ledByNode)
         {
-            var served = led.Sum(segment => input.Measured.Of(LoadRole.Lead, segment) ?? 0);
-            if (!(Saturation.DemandFactor * led.Sum(segment => input.Measured.LastHour(segment).Last) > served))
+            var segments = Array.FindAll(led, s => measured.RecentlySaturated.ElementAtOrDefault(s) && isIncluded(s));
+            var served = segments.Sum(segment => measured.Of(LoadRole.Lead, segment) ?? 0);
+            var lastBucket = segments.Sum(segment => measured.LastHour(segment).Last);
+            if (!(Saturation.DemandFactor * lastBucket > served))
             {
                 continue;
             }
 
-            var forecast = LoadSum.Of(field, LoadRole.Lead, led);
-            for (var step = 0; step < field.StepCount && forecast.Mean(step) > served; step++)
+            var forecast = LoadSum.Of(field, LoadRole.Lead, segments);
+            var assumed = Math.Min(forecast.Mean(0) - served, (Saturation.DemandFactor - 1) * lastBucket);
+            for (var step = 0; step < field.StepCount && forecast.Mean(step) > served + noiseMillicores; step++)
             {
-                var factor = Math.Max(served / forecast.Mean(step), 1 / Saturation.DemandFactor);
-                Array.ForEach(led, segment => FieldEdits.Scale(field, segment, step, factor));
+                var factor = Math.Max(served, forecast.Mean(step) - assumed) / forecast.Mean(step);
+                Array.ForEach(segments, segment => FieldEdits.Scale(field, segment, step, factor));
             }
         }
     }

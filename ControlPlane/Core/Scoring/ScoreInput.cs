@@ -79,6 +79,9 @@ internal sealed record MeasuredLoad(float[] Cpu, float[] FollowerCpu)
     /// <summary>Per segment: it was last measured on a saturated node. May be empty.</summary>
     public bool[] Saturated { get; init; } = [];
 
+    /// <summary>Per segment: it is saturated, or was in the last half hour. May be empty.</summary>
+    public bool[] RecentlySaturated { get; init; } = [];
+
     /// <summary>The load that clients ask for, which exceeds what a saturated node serves; null if it was not measured.</summary>
     public float? Demand(LoadRole role, int segment) =>
         !IsSaturated(segment) ? Of(role, segment)

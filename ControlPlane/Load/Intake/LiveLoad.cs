@@ -138,6 +138,15 @@ internal sealed class LiveLoad(int segments, IntakeOptions options, TimeProvider
         }
     }
 
+    /// <summary>Per segment, <see cref="SaturationMark.IsRecent"/>.</summary>
+    public bool[] RecentlySaturated()
+    {
+        lock (gate)
+        {
+            return Array.ConvertAll(marks, mark => mark.IsRecent);
+        }
+    }
+
     /// <summary>Whether the node was saturated at its latest report.</summary>
     public bool IsSaturated(NodeId node)
     {

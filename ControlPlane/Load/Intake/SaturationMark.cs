@@ -10,6 +10,9 @@ internal struct SaturationMark
 
     public bool IsSet { get; private set; }
 
+    /// <summary>It is set, or was in the last half hour.</summary>
+    public readonly bool IsRecent => ageMs is > 0 and < 30 * 60_000 || IsSet;
+
     /// <summary>Sets the mark from a report, and returns the report's weight in the mean.</summary>
     /// <param name="usualWeight">Its weight in the exponential moving average.</param>
     public double Update(bool isSaturated, int reportMs, double usualWeight)

@@ -210,7 +210,7 @@ internal sealed class ScoreKeeper(
         var measured = recent with
         {
             Cpu = live.Now(LoadMetric.Cpu), FollowerCpu = live.Now(LoadMetric.FollowerCpu), LatestCpu = live.LatestCpu(), Window = window,
-            Saturated = live.Saturated(), BatchingGains = live.BatchingGains(),
+            Saturated = live.Saturated(), RecentlySaturated = live.RecentlySaturated(), BatchingGains = live.BatchingGains(),
         };
         return new ScoreInput(clock.GetUtcNow(), map, members, measured, ForecastOf(LoadMetric.Cpu), ForecastOf(LoadMetric.FollowerCpu))
         {

@@ -35,6 +35,7 @@ public sealed class DemandEstimatorTests
     public void Sustained_load_has_no_assumed_demand_even_after_the_forecast_has_learned_it(float first, float second)
     {
         var measured = Rising([880, 120, 200], 18) with { Saturated = [true, true, false], RecentCpu = [Usual, Usual, [880, 120, 200]] };
+        measured = measured with { RecentlySaturated = measured.Saturated };
 
         Assert.Equal(1000, Score([first, second, 200], measured).Sustained().Shards[0].Peak, 1e-3);
     }

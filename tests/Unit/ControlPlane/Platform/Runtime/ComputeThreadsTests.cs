@@ -20,6 +20,10 @@ public sealed class ComputeThreadsTests
         Assert.Equal(Math.Min(19, usual + 10), await On(second, Niceness));
     }
 
+    [Fact]
+    public async Task Urgent_work_does_not_queue_on_the_shared_threads() =>
+        Assert.NotSame(ComputeThreads.Shared, await ComputeThreads.RunUrgentAsync(() => TaskScheduler.Current, default));
+
     private static Task<T> On<T>(ComputeThreads threads, Func<T> work) => Task.Factory.StartNew(work, TestContext.Current.CancellationToken, TaskCreationOptions.None, threads);
 
     // What stands before the third field may hold spaces.
