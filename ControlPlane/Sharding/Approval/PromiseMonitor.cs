@@ -34,7 +34,8 @@ internal sealed class PromiseMonitor(PlanStore plans, LoadIntake intake, ModelCl
             if (open.Count > 0 && intake.Live is { } live)
             {
                 var sample = new PromiseSample(
-                    clock.GetUtcNow(), board, new MeasuredLoad(live.Now(LoadMetric.Cpu), live.Now(LoadMetric.FollowerCpu)),
+                    clock.GetUtcNow(), board,
+                    new MeasuredLoad(live.Now(LoadMetric.Cpu), live.Now(LoadMetric.FollowerCpu)) { LatestCpu = live.LatestCpu() },
                     [.. live.Now(LoadMetric.BytesIn).Zip(live.Now(LoadMetric.BytesOut))], settling);
                 foreach (var plan in open)
                 {

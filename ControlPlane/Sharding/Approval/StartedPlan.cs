@@ -11,7 +11,7 @@ namespace ShardConsole.ControlPlane.Sharding.Approval;
 internal sealed record StartedPlan(StoredPlan Stored, IReadOnlyList<StartedPlan.Action> Actions)
 {
     /// <summary>A plan's load has come when its segments carry this share of it. A saturated node's demand is overestimated more.</summary>
-    private const double PredictedLoadShare = 0.5, MeasuredLoadShare = 0.25;
+    private const double PredictedLoadShare = 0.5, MeasuredLoadShare = 0.4;
 
     private DateTimeOffset StartedAt => Stored.Log.First(entry => entry.State is PlanState.Running or PlanState.Done).At;
 

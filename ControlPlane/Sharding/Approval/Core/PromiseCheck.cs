@@ -114,7 +114,10 @@ internal static class PromiseCheck
 
         state = state.UnprovenSince is null ? state : state with { UnprovenSince = null };
         var isSettled = now - ended >= sample.Settling && now - terms.DueAt >= sample.Settling;
-        var hasLoadCome = terms.Load.Segments.Sum(segment => sample.Cpu.Of(LoadRole.Lead, segment) ?? 0) >= terms.Load.Millicores;
+
+        // The mean of a load that has just ended passes through the comfort zone, which is no success of the plan.
+        double Present(int segment) => Math.Min(sample.Cpu.Present(segment), sample.Cpu.Of(LoadRole.Lead, segment) ?? 0);
+        var hasLoadCome = terms.Load.Segments.Sum(Present) >= terms.Load.Millicores;
         return isSettled && hasLoadCome && IsHigher(measured, promise)
             ? new(measured with { Verdict = PromiseVerdict.Kept }, state.Costs)
             : state;
