@@ -176,24 +176,18 @@ internal sealed class DemandEstimator
         }
     }
 
-    // A forecast carries on the load of its last bucket. If that load came and went, it is no peak that may still be late.
+    // Hot keys end one by one, while their node may stay as busy. A rise of all traffic shows only in a node's sum.
     private void ForgetEndedLoad(LoadField field, MeasuredLoad measured)
     {
         for (var segment = 0; segment < field.SegmentCount; segment++)
         {
-            if (measured.IsSaturated(segment) || measured.Of(LoadRole.Lead, segment) is not { } now)
+            if (field.Means(LoadRole.Lead, segment)[0] - measured.Present(segment) > noiseMillicores / 4)
             {
-                continue;
-            }
-
-            var ((usual, last), predicted) = (measured.LastHour(segment), field.Means(LoadRole.Lead, segment)[0]);
-            var level = Math.Max(Math.Max(now, measured.Latest(segment)), usual);
-            var hasComeAndGone = last > 2 * level && predicted < PeakCorrection.Sharp * last;
-            if (hasComeAndGone && predicted - level > noiseMillicores / 4)
-            {
-                FieldEdits.RemoveExcess(field, segment, level);
+                EndedLoad.MaybeForget(field, measured, [segment], minRise: 2);
             }
         }
+
+        Array.ForEach(ledByNode, led => EndedLoad.MaybeForget(field, measured, led, minRise: 1.2));
     }
 
     // History holds the assumed demand of saturated time, so the forecast repeats it once a saturation has lasted.

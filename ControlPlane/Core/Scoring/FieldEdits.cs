@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 internal static class FieldEdits
 {
     /// <summary>Takes a share of a segment's present excess over a level out of its forecast, until that falls to the level.</summary>
-    public static void RemoveExcess(LoadField field, int segment, double level, double share = 1)
+    public static void RemoveExcess(LoadField field, int segment, double level, double share)
     {
         var excess = field.Means(LoadRole.Lead, segment)[0] - level;
         for (var step = 0; step < field.StepCount; step++)

@@ -70,14 +70,15 @@ public sealed class OrdinaryDayTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Doubled_traffic_moves_nothing_and_asks_for_servers_after_minutes(int seed)
+    public async Task Doubled_traffic_moves_nothing_and_asks_for_servers_only_while_it_is_sustained(int seed)
     {
         var day = new Day(seed);
 
-        var run = await PlayAsync(day.With((tenant, minute) => day.Usual[tenant] * (minute < 0.5 ? 1 : 2), 7));
+        var run = await PlayAsync(day.With((tenant, minute) => day.Usual[tenant] * (minute is < 0.5 or > 5.5 ? 1 : 2), 11));
 
         var advice = run.Results.FirstOrDefault(result => result.Sizing is not null);
         Assert.True(!run.Proposed.Any() && advice is not null && Scenario.MinuteOf(advice.MadeAt) is >= 2.4 and < 3.5, run.ToString());
+        Assert.True(Expectation.FitsFrom(7).Holds(run), run.ToString());
     }
 
     [Theory]
