@@ -18,8 +18,8 @@ internal static class IncidentEvents
     // The subject is the incident, since pagers identify an alert by it, and the leading server can change.
     private static WebhookEvent Of(Incident incident, DateTimeOffset now) => new(
         WebhookKinds.Incident, now, incident.Title, incident.Detail, "system", $"incident {incident.Id}", "", Urls.Incident(incident.Id))
-        {
-            Severity = incident.AnnouncedSeverity == IncidentSeverity.Critical ? EventSeverity.Critical : EventSeverity.Warning,
-            Incident = new IncidentReference(incident.Id, incident.Revision, incident.Kind, incident.Servers),
-        };
+    {
+        Severity = incident.AnnouncedSeverity == IncidentSeverity.Critical ? EventSeverity.Critical : EventSeverity.Warning,
+        Incident = new IncidentReference(incident.Id, incident.Revision, incident.Kind, incident.Servers),
+    };
 }
