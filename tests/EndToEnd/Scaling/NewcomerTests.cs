@@ -78,7 +78,7 @@ public sealed class NewcomerTests
         await Eventually.TrueAsync("the dead server is released", () => Task.FromResult(!scene.Pool.StopCalls.IsEmpty));
         Assert.Contains(
             $"{scene.Pool.Running.Single().Name} owns slots with 0 of 1 replicas",
-            (await scene.Console.Rest.GetAsync("/api/v1/overview")).ToString(), StringComparison.Ordinal);
+            (await scene.Console.Rest.GetAsync("/api/v1/cluster")).ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -67,8 +67,8 @@ internal sealed class ScalingConsole(ConsoleProcess process, RestClient rest) : 
     public Task StepAsync(string step) => UntilAsync($"the resize is {step}", log => log.Exists(entry =>
         entry.Reason.StartsWith(step, StringComparison.Ordinal) || entry.State is "Failed" or "Done"));
 
-    /// <summary>Waits until the overview has an alert that contains a text.</summary>
-    public Task AlertAsync(string text) => ShowsAsync("/api/v1/overview", text);
+    /// <summary>Waits until the cluster has an alert that contains a text.</summary>
+    public Task AlertAsync(string text) => ShowsAsync("/api/v1/cluster", text);
 
     public Task ShowsAsync(string path, string text) => Eventually.TrueAsync(
         $"{path} says \"{text}\"", async () => (evidence = (await rest.GetAsync(path)).ToString()).Contains(text, StringComparison.Ordinal),
