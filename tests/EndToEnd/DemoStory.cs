@@ -22,7 +22,7 @@ internal static partial class DemoStory
         await Assertions.Expect(page.Locator("[data-tour~=approve]")).ToBeInViewportAsync();
         var plan = await GetAsync(page, site, new Uri(page.Url).AbsolutePath[1..]);
         var spot = plan.GetProperty("summary").GetProperty("hotSpots")[0];
-        Assert.Equal("node", spot.GetProperty("kind").GetString());
+        Assert.True(spot.GetProperty("kind").ValueEquals("node"), $"No node is a hot spot: {plan.GetProperty("summary")}");
         double Of(string field) => spot.GetProperty(field).GetDouble();
         Assert.InRange(Of("limit"), Of("after"), Of("before"));
     }

@@ -114,6 +114,14 @@ internal sealed class LoadIntake(
         }
     }
 
+    /// <summary>The nodes' latest CPU use as the scores count it, which differs in the demo.</summary>
+    public FleetState AsCounted(FleetState state)
+    {
+        FleetNode Counted(FleetNode node) =>
+            node with { Use = node.Use with { CpuMillicores = live?.UseOf(node.Id)?.CpuMillicores ?? double.NaN } };
+        return options.CountsRequestsOnly ? state with { Nodes = [.. state.Nodes.Select(Counted)] } : state;
+    }
+
     /// <summary>A quiet segment's level is not reported again: it is what it was when the program was stopped.</summary>
     private async Task RestoreLevelsAsync(SegmentLevels levels, CancellationToken cancellation)
     {

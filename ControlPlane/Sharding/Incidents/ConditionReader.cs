@@ -47,7 +47,7 @@ internal sealed partial class ConditionReader(
         if (gate.Opens(plans.Version))
         {
             await ReadPlansAsync(cancellation);
-            ofLoad = OfLoad(state);
+            ofLoad = OfLoad(intake.AsCounted(state));
         }
 
         var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;

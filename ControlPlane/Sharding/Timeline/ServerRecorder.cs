@@ -5,6 +5,7 @@ using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.ControlPlane.Load.Clients;
+using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Timeline.Core;
@@ -15,7 +16,7 @@ namespace ShardConsole.ControlPlane.Sharding.Timeline;
 
 /// <summary>Records each server's figures, leading causes, restarts and full syncs.</summary>
 internal sealed partial class ServerRecorder(
-    IFleet fleet, ILoadSink reports, ClientHistory clients, TermsSource terms, ServerHistoryStore store, ModelClock clock,
+    IFleet fleet, LoadIntake intake, ClientHistory clients, TermsSource terms, ServerHistoryStore store, ModelClock clock,
     TimeProvider realTime, ILogger<ServerRecorder> log) : BackgroundService
 {
     /// <summary>The real time between two writes. A crash adds up to this much to its gap.</summary>
@@ -48,7 +49,7 @@ internal sealed partial class ServerRecorder(
             marks = await store.MarksAsync(cancellation);
         }
 
-        var (state, before) = (fleet.State, last);
+        var (state, before) = (intake.AsCounted(fleet.State), last);
         last = (realTime.GetUtcNow(), clock.GetUtcNow());
         if (last.Real - before.Real > LongestReading || last.Model <= before.Model || state.Nodes.Count == 0)
         {
@@ -70,7 +71,7 @@ internal sealed partial class ServerRecorder(
     private async Task WorkAsync(CancellationToken stopping)
     {
         using var timer = new PeriodicTimer(Period, realTime);
-        reports.Taken += OnReport;
+        intake.Taken += OnReport;
         try
         {
             while (await timer.WaitForNextTickAsync(stopping))
@@ -84,7 +85,7 @@ internal sealed partial class ServerRecorder(
         }
         finally
         {
-            reports.Taken -= OnReport;
+            intake.Taken -= OnReport;
         }
     }
 

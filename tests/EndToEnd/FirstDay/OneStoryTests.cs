@@ -22,8 +22,6 @@ public sealed class OneStoryTests : IDisposable
         RunningProgram.SkipWithout("promtool");
         RunningProgram.SkipWithout("prometheus-redis-exporter");
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);
-
-        // On a shared machine, a busier server has to wait for a core and is taken for a throttled one.
         await using var traffic = new SlotTraffic(cluster, Enumerable.Range(0, 24).ToDictionary(i => 200 * i, _ => 1), loops: 1000);
         var environment = new Dictionary<string, string>
         {
@@ -88,10 +86,17 @@ public sealed class OneStoryTests : IDisposable
                 ("peak", "metric", $"{100 * double.Parse(ratio, CultureInfo.InvariantCulture):0}"),
                 ("with the plan", "overview", Find(overview, @"\n(\d+) %")), ("with the plan", "plan", Find(card, @"%\s+(\d+) %")),
                 ("with the plan", "plans show", Find(shown, @"% -> (\d+) %")),
-                ("time", "overview", Find(overview, $"over limit: ({Time})")), ("time", "plan", Find(card, $@"({Time})\s+→")),
+                ("time", "plan", Find(card, $@"({Time})\s+→")),
                 ("time", "alternatives", Find(card, $@"\nTime over any limit\s+({Time})")),
                 ("time", "plans show", Find(shown, $"({Time}) ->")),
             ];
+
+            // The overview names the time only if the plan shortens it. A plan stays although the forecast has slightly outgrown it.
+            if (overview.Contains("over limit:", StringComparison.Ordinal))
+            {
+                read.Add(("time", "overview", Find(overview, $"over limit: ({Time})")));
+            }
+
             return read.GroupBy(figure => figure.Figure).All(same => same.All(figure => figure.Value == same.First().Value));
         }, () => string.Join('\n', read));
     }

@@ -12,7 +12,7 @@ public sealed class LongTestsFirst : ITestCollectionOrderer
     private static readonly string[] First =
     [
         nameof(ConsoleTests), "MoveFaultTests", "MoveGuardTests", "MoveControlTests", "WatchTests", "AccessTests",
-        "LastNightTests", "OneStoryTests", "StandbyTests", nameof(MigrationTests), nameof(PartitionTests),
+        "LastNightTests", "StandbyTests", nameof(MigrationTests), nameof(PartitionTests),
         nameof(MemberTests), nameof(DamageTests), nameof(DiskFailureTests),
         "ClusterPlanTests", nameof(HeldPhaseTests), nameof(KillSampleTests),
         "SingleSignOnTests", "HelmTests", "ManyClustersTests", nameof(MigrationControlTests), nameof(ReturningNodeTests),

@@ -183,8 +183,17 @@ public sealed partial class PlansPage
     // A tenth more than promised is more than the forecast's own error.
     private static bool IsMissed(double? promised, double? came) => came > 1.1 * promised;
 
-    private static string MovesText(PlanSummary plan) =>
-        plan.State is PlanState.Halted or PlanState.Failed or PlanState.Done && plan.MovesDone < plan.ActionCount ? $"{plan.MovesDone} of {plan.ActionCount}" : Show.Count(plan.ActionCount);
+    private static string MovesText(PlanSummary plan)
+    {
+        if (plan.State is PlanState.Halted or PlanState.Failed or PlanState.Done && plan.MovesDone < plan.ActionCount)
+        {
+            return $"{plan.MovesDone} of {plan.ActionCount}";
+        }
+
+        return plan is { Moves: > 0, Transfers: > 0 }
+            ? $"{Show.Count(plan.Moves)} + {Show.Of(plan.Transfers, "transfer")}"
+            : Show.Count(plan.ActionCount);
+    }
 
     private sealed record PastRow(string Short, DateTimeOffset MadeAt, string State, string Tone, string Why, int Moves, string MovesText, long Bytes, double Before, double After, double? Peak, bool IsForLoad, string? Kind, string By, PlanAftermath? Came)
     {

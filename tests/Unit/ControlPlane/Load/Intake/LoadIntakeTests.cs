@@ -36,6 +36,20 @@ public sealed class LoadIntakeTests : IDisposable
         Assert.Equal((100, 0), (slice.Metrics[LoadMetric.Reads][4].Rate, slice.Metrics[LoadMetric.Reads][5].Rate));
     }
 
+    [Theory]
+    [InlineData(false, 100, 100)]
+    [InlineData(true, 2, double.NaN)]
+    public async Task Only_the_demo_leaves_a_nodes_overhead_out_of_its_latest_cpu(bool isDemo, double reported, double silent)
+    {
+        var (_, history) = await StartAsync();
+        var intake = new LoadIntake(fleet, history, database, new() { CountsRequestsOnly = isDemo }, TestClock.Model(real), real);
+        await intake.StartAsync(history.SegmentCount, 1, default);
+
+        await intake.AcceptAsync(Reports.Report(Reports.N1, 1, Start, Reports.Load(4, 30, 10, 2000)), default);
+
+        Assert.Equal([reported, silent], intake.AsCounted(Reports.State()).Nodes.Select(node => node.Use.CpuMillicores));
+    }
+
     [Fact]
     public async Task A_report_becomes_rates_of_all_segments_that_its_node_leads()
     {
