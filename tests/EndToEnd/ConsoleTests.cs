@@ -89,7 +89,7 @@ public sealed class ConsoleTests
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
         var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
-        page.SetDefaultTimeout(Guard);
+        page.Context.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
         var complaints = new ConcurrentQueue<string>();
         page.Console += (_, message) => { if (message.Type == "error") { complaints.Enqueue(message.Text); } };
@@ -318,7 +318,7 @@ public sealed class ConsoleTests
             .. links, plan!, "/what-if", replay, "/fleet?view=shards", "/settings?tab=policies", "/settings?tab=windows", "/settings?tab=notifications", "/access?tab=keys", "/access?tab=sessions", "/heatmap?segment=3",
         ];
         var faults = new List<string>();
-        var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json")).JsonAsync())!.Value;
+        var description = (await (await page.APIRequest.GetAsync(site + "/swagger/v1/swagger.json", new() { Timeout = Guard })).JsonAsync())!.Value;
 
         await page.AddInitScriptAsync(Axe);
         foreach (var link in all)

@@ -15,7 +15,8 @@ public sealed class OneStoryTests : IDisposable
 
     public void Dispose() => folder.Delete(recursive: true);
 
-    [Fact]
+    // Alone, because the simulated week runs at low priority and starves beside other clusters.
+    [Fact(DisableParallelization = true)]
     public async Task All_give_the_same_figures_after_the_forecast_has_changed_under_a_waiting_plan()
     {
         Chromium.SkipIfMissing();
