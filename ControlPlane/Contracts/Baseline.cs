@@ -10,7 +10,7 @@ internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = n
     /// <summary>A smaller rise, as a share of the server's CPU, is noise.</summary>
     private const double LeastShare = 0.01;
 
-    /// <summary>Time constants. A rise becomes usual more slowly, so that it is still named when somebody looks.</summary>
+    /// <summary>Time constants. A rise becomes usual more slowly, so that it is still reported minutes later.</summary>
     private const double UsualSeconds = 600, RisenSeconds = 3600;
 
     /// <param name="whole">The server's load.</param>

@@ -1,6 +1,6 @@
 namespace ShardConsole.ControlPlane.Contracts.Incidents;
 
-/// <summary>A time in which nobody is told about a server, or about the cluster.</summary>
+/// <summary>A period in which notifications for a server or the cluster are suppressed.</summary>
 /// <remarks>Persisted as JSON, append-only fields.</remarks>
 /// <param name="Server">Null for the whole cluster.</param>
 /// <param name="Until">Real time.</param>

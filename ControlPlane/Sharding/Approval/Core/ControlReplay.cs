@@ -21,7 +21,7 @@ internal sealed class ControlReplay(
 {
     private static readonly TimeSpan Settling = TimeSpan.FromMinutes(1);
 
-    // Nobody reads a replay's refusals, and finding them takes as long as planning.
+    // A replay's refusals are never shown, and finding them takes as long as planning.
     private readonly SettingsSnapshot settings = new(
         0, null, "", "", new() { AutoApply = true, Policies = [new("replay", true, int.MaxValue, long.MaxValue, 0, 0)] },
         scoring with { ForecastMaxAgeMinutes = Math.Max(new ScoringOptions().ForecastMaxAgeMinutes, everySeconds / 60.0) },
@@ -131,7 +131,7 @@ internal sealed class ControlReplay(
             [.. transfers.Where(t => !dropped.ContainsKey(t.Number)).Select(t => new WantedTransfer(t.Shard, t.To, cause))]);
     }
 
-    // On paper the load moves exactly with its segments, so no promise is ever missed.
+    // In a simulation the load moves exactly with its segments, so no promise is ever missed.
     private List<Restraint> Restraints(PaperMoment moment)
     {
         NodeId? Leader(ShardId shard) => moment.Map.Find(shard)?.PreferredLeader;

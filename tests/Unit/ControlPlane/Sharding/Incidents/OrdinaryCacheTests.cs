@@ -14,7 +14,7 @@ public sealed class OrdinaryCacheTests
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
-    public void The_routine_needs_nobody(int seed)
+    public void The_routine_requires_no_action(int seed)
     {
         var (day, random) = (new OrdinaryCache(seed), new Random(seed));
         void RollingRestart()
@@ -49,7 +49,7 @@ public sealed class OrdinaryCacheTests
     }
 
     [Fact]
-    public void Viral_keys_that_a_policy_mends_need_nobody_but_hide_no_other_server()
+    public void Viral_keys_that_a_policy_relieves_require_no_action_but_hide_no_other_server()
     {
         for (var round = 0; round < 9; round++)
         {

@@ -66,7 +66,7 @@ public abstract class TimelineTests : IDisposable
     }
 
     [Fact]
-    public async Task Keys_that_were_lost_while_nobody_watched_are_reported_until_that_is_acknowledged()
+    public async Task Keys_that_were_lost_during_downtime_are_reported_until_that_is_acknowledged()
     {
         var emptied = Cluster(run: "second", keys: 0);
         await plane.RunAsync(10, Cluster());
