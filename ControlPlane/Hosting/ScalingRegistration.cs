@@ -13,7 +13,7 @@ internal static class ScalingRegistration
 {
     public static IServiceCollection AddScaling(this IServiceCollection services, ScalingOptions options, bool hasOwnNodes)
     {
-        services.AddSingleton(options).AddSingleton<EvidenceReader>().AddSingleton<ScalingJournal>()
+        services.AddSingleton(options).AddSingleton<DailyTotals>().AddSingleton<EvidenceReader>().AddSingleton<ScalingJournal>()
             .AddSingleton<IScalingStatus>(provider => provider.GetRequiredService<ScalingJournal>())
             .AddSingleton<CapacityAdvisor>().AddSingleton<ICapacityQueries>(provider => provider.GetRequiredService<CapacityAdvisor>())
             .AddHostedService(provider => provider.GetRequiredService<CapacityAdvisor>());

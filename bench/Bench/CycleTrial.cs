@@ -17,12 +17,13 @@ internal sealed record CycleTrial(
 
     /// <summary>Fits the history, and then learns step by step between the origins, as the control plane does.</summary>
     /// <param name="repetitions">Fewer are used where they would not fit into four weeks.</param>
-    public static CycleTrial Run(Random random, double minutes, string shape, string condition, int repetitions)
+    public static CycleTrial Run(
+        Random random, double minutes, string shape, string condition, int repetitions, StreamOptions? options = null)
     {
         var (period, begin) = (minutes / 5, condition == "new" ? 4 * CycleSeries.Day : 0);
         var end = begin + (int)Math.Ceiling(Math.Min(repetitions * period, 24 * CycleSeries.Day));
         var values = CycleSeries.WithCycle(random, end + (Origins * Apart) + Horizon, period, shape, condition, begin);
-        var (core, state) = (new StreamCore(new StreamOptions()), new SeriesState(Cadence.Of(300, Horizon)));
+        var (core, state) = (new StreamCore(options ?? new StreamOptions()), new SeriesState(Cadence.Of(300, Horizon)));
         Array.ForEach(values[..end], value => SeriesIntake.Push(state, value));
         core.Fit(state);
         var (path, found) = (core.PathOf(Horizon), 0);

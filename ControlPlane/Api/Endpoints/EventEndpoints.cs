@@ -75,7 +75,8 @@ internal static class EventEndpoints
         {
             try
             {
-                var found = EventImport.Read(await EventImport.ReceiveAsync(file.Content, cancellation), zone, factor, queries.Summary().Now, cancellation);
+                var (content, now) = (await EventImport.ReceiveAsync(file.Content, cancellation), queries.Summary().Now);
+                var found = EventImport.Read(content, zone, factor, await desk.ListAsync(now, cancellation), now, cancellation);
                 var outcome = await desk.AddAllAsync(found.Events, Caller.Of(http), cancellation);
                 return outcome.Done ? Results.Ok(new EventImportView(outcome.Detail, found.Events.Count, found.Warnings))
                     : outcome.Code == "invalid" ? Refusals.Invalid("file", outcome.Detail) : Refusals.Of(outcome);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
 using ShardConsole.ControlPlane.Core.Forecasting.Packing;
 using ShardConsole.ControlPlane.Core.Forecasting.Quality;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -8,7 +9,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 
 /// <summary>
 /// What is learnt of all segments of one metric. New buckets are appended; nothing is fitted anew that need not be. A segment's forecast depends on its own values,
-/// and on the <see cref="FleetShape"/> while it is younger than a day; the number of threads changes nothing. Days and weeks are those of the zone of the options: the states hold buckets by
+/// and on the cluster's <see cref="PeakReturns"/>; the number of threads changes nothing. Days and weeks are those of the zone of the options: the states hold buckets by
 /// the numbers of <see cref="LocalBuckets"/>. Only the states that are being worked on are unpacked. Not safe for concurrent use.
 /// </summary>
 internal sealed class FleetForecaster
@@ -157,11 +158,11 @@ internal sealed class FleetForecaster
     /// <param name="take">Called with each segment's number and forecast, from any thread.</param>
     public void Forecast(Action<int, SegmentForecast> take, CancellationToken cancellation)
     {
-        var hasYoung = states.Any(s => s.HasLoad && s.Length < FiveMinutes.Day);
-        var shape = hasYoung ? FleetShape.Of(Unpacked(states.Where(s => s.HasLoad)), new StreamCore(options)) : null;
+        var highest = states.Where(s => s.HasLoad).OrderByDescending(s => s.Largest).Take(PeakReturns.SampledSegments);
+        var returnRate = PeakReturns.RateOf(Unpacked(highest));
         var ahead = buckets.Ahead(End, ForecastSteps.BucketsPerDay);
         var horizon = Math.Max(ForecastSteps.BucketsPerDay, ahead.Max());
-        Each(states.Length, options, cancellation, (s, worker) => take(s, worker.Forecast(states[s], horizon, ahead, shape)));
+        Each(states.Length, options, cancellation, (s, worker) => take(s, worker.Forecast(states[s], horizon, ahead, returnRate)));
     }
 
     /// <summary>What is known of some segments together, or of all (null); null where one is asked about that there is not, or none.</summary>

@@ -28,9 +28,11 @@ internal sealed class ForecastColumns(int segments)
 
     public float[] Coverage { get; } = new float[segments];
 
+    public float[] Usual { get; } = new float[segments];
+
     public void Set(int segment, SegmentForecast forecast)
     {
-        (Models[segment], Coverage[segment]) = (forecast.Model, forecast.Coverage);
+        (Models[segment], Coverage[segment], Usual[segment]) = (forecast.Model, forecast.Coverage, forecast.Usual);
         Scatter(forecast.Path, Path, segment);
         Scatter(forecast.Errors, Errors, segment);
         Scatter(forecast.Judged, Judged, segment);

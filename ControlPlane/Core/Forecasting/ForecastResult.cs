@@ -16,6 +16,9 @@ internal sealed record ForecastResult(ForecastFrame Frame, ForecastRisk Risk, Fo
     /// empty in a derived forecast.
     /// </summary>
     public IReadOnlyList<float[]> Path { get; init; } = [];
+
+    /// <summary>Each segment's <see cref="SegmentForecast.Usual"/>. It is empty whenever <see cref="Path"/> is.</summary>
+    public IReadOnlyList<float> Usual { get; init; } = [];
 }
 
 /// <summary>

@@ -9,6 +9,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting;
 internal sealed class HorizonTally(int g, StreamOptions options)
 {
     private readonly List<JudgedErrors> judged = [];
+    private readonly int[] running = Experts.Running(options);
     private readonly ExpertWeights weigher = new(options);
     private readonly BandCoverage coverage = new(g);
     private readonly double[] weights = new double[Experts.Count];
@@ -32,8 +33,9 @@ internal sealed class HorizonTally(int g, StreamOptions options)
 
         judged.Add(errorsOf);
         weigher.Fill(state, g, weights);
-        for (int e = 0, at = g * Experts.Judged; e < Experts.Count; e++, at++)
+        foreach (var e in running)
         {
+            var at = (g * Experts.Judged) + e;
             sums[e] += weights[e];
             if (state.ErrorCount[at] >= 1)
             {

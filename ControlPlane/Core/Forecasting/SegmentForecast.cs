@@ -38,6 +38,9 @@ internal sealed class SegmentForecast
     /// <summary>The load to plan for in every five minutes of the day: the mean plus <see cref="ForecastPath.Reserve"/>.</summary>
     public float[] Path { get; } = new float[ForecastSteps.BucketsPerDay];
 
+    /// <summary>The seasonal baseline of the next five minutes; NaN without one.</summary>
+    public float Usual { get; private set; }
+
     /// <summary>Expert that weighs most an hour ahead.</summary>
     public string Model { get; private set; } = "none";
 
@@ -59,21 +62,17 @@ internal sealed class SegmentForecast
     /// <summary>The forecast of a segment that has load.</summary>
     /// <param name="path">Of at least the farthest of <paramref name="ahead"/>.</param>
     /// <param name="ahead">The step of the path, from 1 on, that each of the next buckets is.</param>
-    /// <param name="fleet">What a segment younger than a day borrows; null: nothing.</param>
-    public static SegmentForecast Of(SeriesState state, StreamCore core, ForecastPath path, int[] ahead, FleetShape? fleet = null)
+    public static SegmentForecast Of(SeriesState state, StreamCore core, ForecastPath path, int[] ahead, double returnRate = 1)
     {
         var forecast = new SegmentForecast();
-        core.Forecast(state, path, fleet);
-        if (fleet is not { HasProfile: true })
-        {
-            YoungForecast.Limit(state, path);
-        }
-
+        core.Forecast(state, path, returnRate);
+        YoungForecast.Limit(state, path);
         for (var bucket = 0; bucket < forecast.Path.Length; bucket++)
         {
             forecast.Path[bucket] = (float)(path.Mean[ahead[bucket] - 1] + path.Reserve[ahead[bucket] - 1]);
         }
 
+        forecast.Usual = (float)core.UsualAt(state, ahead[0]);
         forecast.Model = Experts.Names[path.Best[Array.IndexOf(state.Cadence.Grid, 12)]];
         if (!state.Waits)
         {

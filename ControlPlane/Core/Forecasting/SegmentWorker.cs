@@ -120,7 +120,7 @@ internal sealed class SegmentWorker(Cadence cadence, StreamOptions options)
     }
 
     /// <summary>See <see cref="SegmentForecast.Of"/>.</summary>
-    public SegmentForecast Forecast(PackedSeries series, int horizon, int[] ahead, FleetShape? shape) => series.HasLoad
-        ? SegmentForecast.Of(Packer.Unpack(series), Core, Core.PathOf(horizon), ahead, shape)
+    public SegmentForecast Forecast(PackedSeries series, int horizon, int[] ahead, double returnRate) => series.HasLoad
+        ? SegmentForecast.Of(Packer.Unpack(series), Core, Core.PathOf(horizon), ahead, returnRate)
         : SegmentForecast.WithoutLoad(isMeasured: series.Length > 0);
 }

@@ -23,7 +23,7 @@ internal static class YoungForecast
 
     public static void Limit(SeriesState state, ForecastPath path)
     {
-        if (!FleetShape.IsYoung(state) || path.Cycles.Count > 0)
+        if (state.Length >= state.Cadence.Day || path.Cycles.Count > 0)
         {
             return;
         }

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 
@@ -15,11 +16,14 @@ internal sealed class MeasuredTotals(HistoryStore history)
     /// <summary>With fewer of the segments reported, the sum is not the cluster's load.</summary>
     private const double MinCoverage = 0.9;
 
+    /// <summary>A burst of seconds can raise two buckets, and would decide the median of a few.</summary>
+    private const int MinBuckets = 12;
+
     private readonly Dictionary<long, double> buckets = [];
     private readonly Dictionary<long, double> liveSamples = [];
     private long readUntil;
 
-    /// <summary>Reads the buckets that were completed since the last call, and samples the live load.</summary>
+    /// <summary>Reads the buckets that were completed since the last call, and samples the sustained load.</summary>
     /// <param name="since">Earlier buckets are not needed.</param>
     public async Task UpdateAsync(DateTimeOffset since, DateTimeOffset now, LiveLoad? live, CancellationToken cancellation)
     {
@@ -38,9 +42,10 @@ internal sealed class MeasuredTotals(HistoryStore history)
             readUntil = end;
         }
 
-        if (live is not null)
+        if (live?.Window(clockFactor: 1) is { IsComplete: true } window)
         {
-            Store(liveSamples, end, live.Now(LoadMetric.Cpu));
+            var all = Enumerable.Range(0, live.Segments);
+            Store(liveSamples, end, window.ReachedFor(window.Lasting, sample => sample.Sum(LoadRole.Lead, all)).Cpu);
         }
 
         foreach (var at in buckets.Keys.Union(liveSamples.Keys).Where(at => at < end - RetainedSeconds).ToList())
@@ -50,13 +55,13 @@ internal sealed class MeasuredTotals(HistoryStore history)
         }
     }
 
-    /// <summary>The buckets that began since a moment. The live load stands in for the time before the first of them.</summary>
+    /// <summary>The buckets that began since a moment. Until enough of them have load, the sustained load stands in.</summary>
     public Dictionary<long, double> Since(DateTimeOffset moment)
     {
         var from = moment.ToUnixTimeSeconds();
-        var complete = buckets.Where(b => b.Key >= from).ToList();
-        var first = complete.Count > 0 ? complete.Min(b => b.Key) : long.MaxValue;
-        return complete.Concat(liveSamples.Where(s => s.Key >= Tier.StartOf(from) && s.Key < first)).ToDictionary();
+        var complete = buckets.Where(b => b.Key >= from).ToDictionary();
+        return complete.Values.Count(load => load >= ImportCorrection.IdleMillicores) >= MinBuckets
+            ? complete : liveSamples.Where(s => s.Key >= Tier.StartOf(from)).ToDictionary();
     }
 
     private static void Store(Dictionary<long, double> totals, long at, float[] column)

@@ -36,7 +36,8 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
     /// <param name="zone">With the factor, valid by <see cref="Problem"/>.</param>
     /// <param name="now">Model time. Occurrences of an iCalendar file that are over are left out, except recent breaks.</param>
     /// <exception cref="InputException">The file cannot be read, or has no event to come.</exception>
-    public static EventImport Read(byte[] content, string zone, double? factor, DateTimeOffset now, CancellationToken cancellation)
+    public static EventImport Read(
+        byte[] content, string zone, double? factor, IReadOnlyList<EventView> calendar, DateTimeOffset now, CancellationToken cancellation)
     {
         var warnings = new InputWarnings();
         var defaults = new EventDefaults(TimeZones.TryFind(zone, out var known) ? known : TimeZoneInfo.Utc, factor);
@@ -71,6 +72,7 @@ internal sealed record EventImport(IReadOnlyList<(long Line, EventInput Input)> 
             events.Add((line, new EventInput(name, entry.Rule.ToString(), entry.Length.TotalMinutes, entry.Zone.Id, scope, entry.Factor)));
         }
 
+        EventOverlaps.Warn(events, calendar, new EventSpan(now, until), warnings);
         return events.Count > 0 ? new EventImport(events, warnings.ToList())
             : throw new InputException(0, $"the file has no future event. {string.Join(' ', warnings.ToList())}".TrimEnd(' ', '.'));
     }

@@ -19,13 +19,12 @@ namespace ShardConsole.ControlPlane.Sharding.Capacity;
 internal sealed class CapacityAdvisor(
     IFleet fleet, LoadIntake intake, ScoreKeeper scores, HistoryStore history, ForecastStore forecasts, EventLearner calendar,
     ForecastOptions forecasting, SettingsStore settings, IScalingStatus scaling, TimeProvider realTime, ILogger<CapacityAdvisor> log,
-    EvidenceReader evidence, TermsSource terms, EstimateWorker? estimates = null)
+    EvidenceReader evidence, DailyTotals totals, TermsSource terms, EstimateWorker? estimates = null)
     : BackgroundService, ICapacityQueries
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim one = new(1, 1);
-    private readonly DailyTotals totals = new(history, forecasting.Zone);
     private volatile CapacityReport? latest;
     private Cached? cached;
 

@@ -104,9 +104,12 @@ internal sealed class CapacityReporter(
         // The size is that of the day's end. Shrinking data are not counted on.
         var stored = basis.SegmentBytes.Sum();
         var data = stored > 0 ? 1 + (Math.Max(0, weeks.BytesPerDay) * (end - now).TotalDays / stored) : 1;
-        StepDemand At(double load) => Like(load, data, hasMargin: false) with { Start = start, Span = end - start };
+        StepDemand At(double load, Demand? margin = null) => Like(load, data, margin) with { Start = start, Span = end - start };
 
-        var need = hours.Select(hour => new Need(hour.Primaries, hour.LimitedBy)).Append(At(rest.Expected).Need(rules.Minimum))
+        // With the margin of the next peak, a day that is like tomorrow needs as much.
+        var expected = At(rest.Expected, peak.Cpu);
+
+        var need = hours.Select(hour => new Need(hour.Primaries, hour.LimitedBy)).Append(expected.Need(rules.Minimum))
             .MaxBy(n => (n.Primaries, n.LimitedBy));
         var (low, high) = (At(cpu.Low).Need(rules.Minimum).Primaries, At(cpu.High).Need(rules.Minimum).Primaries);
         return (
@@ -114,9 +117,9 @@ internal sealed class CapacityReporter(
                 day, need.Primaries, Math.Min(low, need.Primaries), Math.Max(high, need.Primaries), need.LimitedBy,
                 [.. announced.Select(e => e.Name).Distinct()])
             {
-                Demand = hours.Select(hour => hour.Demand).Append(At(rest.Expected).InPrimaries()).Max(),
+                Demand = hours.Select(hour => hour.Demand).Append(expected.InPrimaries()).Max(),
             },
-            At(rest.Expected), At(cpu.High));
+            expected, At(cpu.High));
     }
 
     private double ShareOf(IEnumerable<int>? segments)
@@ -127,16 +130,15 @@ internal sealed class CapacityReporter(
     }
 
     /// <summary>The demand at a total CPU load, and at a multiple of today's data.</summary>
-    /// <param name="hasMargin">Whether it gets the safety margin of the next hour's forecast.</param>
-    private StepDemand Like(double cpu, double data, bool hasMargin)
+    /// <param name="margin">The demand whose safety margin it gets; null for none.</param>
+    private StepDemand Like(double cpu, double data, Demand? margin)
     {
-        var near = basis.Steps.LastOrDefault(step => step.Start < now + Hour, basis.Steps[0]);
         var traffic = peak.Times(peak.Cpu.Total > 0 ? cpu / peak.Cpu.Total : 0).Resources;
         var first = traffic[0] with
         {
             Total = cpu,
-            OwnMargin = hasMargin ? near.Cpu.OwnMargin : 0,
-            SharedMargin = hasMargin ? near.Cpu.SharedMargin : 0,
+            OwnMargin = margin?.OwnMargin ?? 0,
+            SharedMargin = margin?.SharedMargin ?? 0,
         };
 
         // A cache's memory is counted in whole servers, and does not grow.
@@ -152,8 +154,9 @@ internal sealed class CapacityReporter(
 
     private CapacitySavings? Savings(double price)
     {
+        var near = basis.Steps.LastOrDefault(step => step.Start < now + Hour, basis.Steps[0]);
         var hours = past.SelectMany(day => day.Measured).Where(hour => hour.Hour >= now.AddDays(-7)).DistinctBy(hour => hour.Hour)
-            .Select(hour => Like(hour.Cpu, 1, hasMargin: true) with { Start = hour.Hour, Span = Hour }).ToList();
+            .Select(hour => Like(hour.Cpu, 1, near.Cpu) with { Start = hour.Hour, Span = Hour }).ToList();
         if (hours.Count < 24)
         {
             return null;

@@ -4,14 +4,16 @@ using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Platform.Runtime;
+using ShardConsole.ControlPlane.Prediction.Calendar;
 using ShardConsole.ControlPlane.Sharding.Capacity.Core;
 
 namespace ShardConsole.ControlPlane.Sharding.Capacity;
 
 /// <summary>Reads the <see cref="LoadEvidence"/>, and alerts while load stays below its history. Safe for concurrent use.</summary>
-internal sealed class EvidenceReader(IFleet fleet, LoadIntake intake, HistoryStore history, ModelClock clock)
+internal sealed class EvidenceReader(
+    IFleet fleet, LoadIntake intake, HistoryStore history, DailyTotals totals, EventLearner calendar, ModelClock clock)
 {
-    private const double MinCoverage = 0.9, NoiseShare = 0.1, UnlimitedMillicores = 1000;
+    private const double NoiseShare = 0.1, UnlimitedMillicores = 1000;
 
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1), AlertAfter = TimeSpan.FromMinutes(5);
 
@@ -42,13 +44,18 @@ internal sealed class EvidenceReader(IFleet fleet, LoadIntake intake, HistorySto
             Unreported = primaries.Find(p => p is { HasGaps: true, Node.IsServing: true } && live.UseOf(p.Node.Id) is null)
                 .Node?.Member.Name,
         };
+        if (evidence.IsFarBelowHistory)
+        {
+            evidence = evidence.During(await calendar.EventsAsync(cancellation), now);
+        }
+
         low = evidence.IsFarBelowHistory ? new LowLoad(low?.Since ?? now, evidence) : null;
         return evidence;
     }
 
     private static double Total(float[] column) => column.Where(float.IsFinite).Sum(value => (double)value);
 
-    // Each day counts with its lowest load in the two hours around this one, so that a peak that is late is no outage.
+    // The lowest load of the two hours around this one counts, so that a peak that is late is no outage.
     private async Task<double> UsualAsync(DateTimeOffset now, CancellationToken cancellation)
     {
         var key = (Hour: now.AddTicks(-(now.UtcTicks % Hour.Ticks)), Sources: history.ReadSourcesVersion());
@@ -57,18 +64,9 @@ internal sealed class EvidenceReader(IFleet fleet, LoadIntake intake, HistorySto
             return known.Millicores;
         }
 
-        var lows = new Dictionary<int, double>();
-        foreach (var days in LoadEvidence.DaysAgo)
-        {
-            var from = key.Hour.AddDays(-days) - (Hour / 2);
-            var read = await history.ReadAsync(LoadMetric.Cpu, from, from + (2 * Hour), TimeSpan.FromMinutes(5), cancellation);
-            if (read.Values.Where(column => column.Count(float.IsFinite) >= MinCoverage * column.Length).ToList() is [_, ..] columns)
-            {
-                lows[days] = columns.Min(Total);
-            }
-        }
-
-        return (usual = new UsualLoad(key, LoadEvidence.Usual(lows))).Millicores;
+        var baseline = await totals.BaselineAsync(now, await calendar.EventsAsync(cancellation), cancellation);
+        var from = key.Hour - (Hour / 2);
+        return (usual = new UsualLoad(key, baseline?.LowestIn(from, from + (2 * Hour)) ?? double.NaN)).Millicores;
     }
 
     private sealed record UsualLoad((DateTimeOffset Hour, long Sources) Key, double Millicores);

@@ -27,15 +27,26 @@ internal sealed record RealRises(double Covered, double Cost)
         }
 
         var hours = all.AsParallel().AsOrdered().Select(Replay).ToList();
+        if (hours.Where((_, i) => all[i].Entry.IsHeldOut).ToList() is [_, ..] heldOut)
+        {
+            Report("held-out series", heldOut);
+        }
+
+        return Report("series", hours);
+    }
+
+    private static RealRises Report(string group, List<List<Outcome>> hours)
+    {
         var rises = hours.SelectMany(series => series).Where(hour => hour.IsRise).ToList();
         RealRises Of(Func<Outcome, double> bound) => new(
             rises.Average(hour => bound(hour) >= 0.85 * hour.Actual ? 1.0 : 0),
             hours.Average(series => series.Sum(bound) / series.Sum(hour => hour.Plain)));
 
-        Console.WriteLine($"\n{rises.Count} sharp rises in {all.Count} series\n{"bound",-28}{"covered",10}{"height",10}");
+        Console.WriteLine($"\n{rises.Count} sharp rises in {hours.Count} {group}\n{"bound",-28}{"covered",10}{"height",10}");
+        var height = Of(hour => hour.Bound).Cost;
         (string Name, RealRises Result)[] rows =
         [
-            ("q90 of the errors alone", Of(hour => hour.Plain)), ("the same times 1.1", Of(hour => 1.1 * hour.Plain)),
+            ("q90 of the errors alone", Of(hour => hour.Plain)), ("with a flat margin", Of(hour => height * hour.Plain)),
             ("q90 with comparable days", Of(hour => hour.Bound)),
         ];
         Array.ForEach(rows, row => Console.WriteLine($"{row.Name,-28}{row.Result.Covered,10:0.00}{row.Result.Cost,10:0.00}"));
@@ -44,7 +55,8 @@ internal sealed record RealRises(double Covered, double Cost)
 
     private static List<Outcome> Replay(PublicSeries series)
     {
-        var (core, plain) = (new StreamCore(new StreamOptions()), new StreamCore(new StreamOptions { CoversPeaks = false }));
+        var core = new StreamCore(new StreamOptions());
+        var plain = new StreamCore(new StreamOptions { Skipped = ForecastStage.PossiblePeaks });
         var state = new SeriesState(Cadence.Of(300, Day)) { First = series.Begin.UtcTicks / ForecastInput.Bucket.Ticks };
         var values = Array.ConvertAll(series.Values, value => (float)value);
         Array.ForEach(values[..(HistoryDays * Day)], value => SeriesIntake.Push(state, value));

@@ -4,7 +4,7 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// Takes an ordinary cache through routine that needs no reaction and troubles that do, in real time and with the product's default
-/// settings. The method is described in docs/benchmarks.md.
+/// settings. The method is described in docs/reference/benchmark-methods.md.
 /// </summary>
 internal static class OrdinaryBench
 {

@@ -4,7 +4,7 @@ namespace ShardConsole.Bench;
 
 /// <summary>
 /// Replays a daily peak that saturates one of three primaries while the cluster as a whole has room, once per policy, and compares
-/// what clients see. The method is described in docs/benchmarks.md.
+/// what clients see. The method is described in docs/reference/benchmark-methods.md.
 /// </summary>
 internal static class PeakBench
 {

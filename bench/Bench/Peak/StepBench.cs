@@ -3,7 +3,7 @@ namespace ShardConsole.Bench;
 /// <summary>
 /// The load of one of three primaries jumps over its capacity, in real time and with the product's default settings. Compares what
 /// clients see without moves, and when the peak is a surprise, learned, announced, or announced for the wrong tenants.
-/// The method is described in docs/benchmarks.md.
+/// The method is described in docs/reference/benchmark-methods.md.
 /// </summary>
 internal static class StepBench
 {

@@ -27,7 +27,7 @@ internal sealed class ErrorQuantiles(StreamOptions options)
         var newest = (state.First + state.Length - 1) / every;
         var count = 0;
         var (present, step) = (1.0, Math.Pow(0.5, every / (days * d)));
-        var ring = work.Errors.Of(state, g);
+        var ring = work.ErrorsAt(state, g);
         for (int age = state.Waits ? kept : 0, slot = (int)(newest % kept); age < kept && age <= newest; age++, present *= step)
         {
             (items[count], weightsByAge[age]) = (Ranks.Item(ring[slot], age), (float)present);

@@ -1,6 +1,3 @@
-using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
-using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -12,62 +9,39 @@ internal sealed class ExpertWeights(StreamOptions options)
     /// <summary>Horizons that must fit into a first day's history for the learnt weights to count half.</summary>
     private const double IndependentErrors = 8;
 
-    private const int Width = 4;
+    private readonly int[] members = [.. options.Ensemble];
+    private readonly int[] running = Experts.Running(options);
 
     /// <summary>Fills the weights, which sum to 1. Before any expert can be judged the last value has all of it.</summary>
     public void Fill(SeriesState state, int g, Span<double> weights)
     {
+        weights.Clear();
         if (options.Forced is { } forced)
         {
-            weights.Clear();
             weights[forced] = 1;
             return;
         }
 
-        var sums = state.ErrorSum.AsSpan(g * Experts.Judged, weights.Length);
-        var counts = state.ErrorCount.AsSpan(g * Experts.Judged, weights.Length);
-        var (best, minimum) = (double.MaxValue, options.MinimumCount);
-        var vectors = MemoryMarshal.Cast<double, Vector256<double>>(weights);
-        var least = Vector256.Create(best);
-        for (var v = 0; v < vectors.Length; v++)
+        // The span holds each model's mean error first, or NaN.
+        var best = double.MaxValue;
+        foreach (var e in members)
         {
-            var count = Vector256.Create<double>(counts[(v * Width)..]);
-            var error = Vector256.Create<double>(sums[(v * Width)..]) / count;
-            var isJudged = Vector256.GreaterThan(count, Vector256.Create(minimum));
-            vectors[v] = Vector256.ConditionalSelect(isJudged, error, Vector256.Create(double.NaN));
-            least = Vector256.ConditionalSelect(isJudged, Vector256.MinNative(least, error), least);
-        }
-
-        best = double.MinNative(double.MinNative(least[0], least[1]), double.MinNative(least[2], least[3]));
-        for (var e = vectors.Length * Width; e < weights.Length; e++)
-        {
-            weights[e] = counts[e] > minimum ? sums[e] / counts[e] : double.NaN;
+            var at = (g * Experts.Judged) + e;
+            weights[e] = state.ErrorCount[at] > options.MinimumCount ? state.ErrorSum[at] / state.ErrorCount[at] : double.NaN;
             best = weights[e] < best ? weights[e] : best;
         }
 
         best = AssumeProfile(state, g, weights, best);
-        var total = Vector256<double>.Zero;
-        foreach (ref var vector in vectors)
+        var sum = 0.0;
+        foreach (var e in members)
         {
-            total += vector = WeightsOf(vector, best);
-        }
-
-        var sum = (total[0] + total[1]) + (total[2] + total[3]);
-        var rest = weights[(vectors.Length * Width)..];
-        foreach (ref var weight in rest)
-        {
-            sum += weight = WeightsOf(Vector256.Create(weight), best)[0];
+            sum += weights[e] = WeightOf(weights[e], best);
         }
 
         var share = sum > 0 ? 1 / sum : 0;
-        foreach (ref var vector in vectors)
+        foreach (var e in members)
         {
-            vector *= share;
-        }
-
-        foreach (ref var weight in rest)
-        {
-            weight *= share;
+            weights[e] *= share;
         }
 
         weights[Experts.Last] += sum > 0 ? 0 : 1;
@@ -75,10 +49,10 @@ internal sealed class ExpertWeights(StreamOptions options)
     }
 
     /// <summary>The weighted mean of those forecasts that there are; the last value where there is none.</summary>
-    public static double Combine(ReadOnlySpan<double> weights, ReadOnlySpan<double> forecasts)
+    public double Combine(ReadOnlySpan<double> weights, ReadOnlySpan<double> forecasts)
     {
         double total = 0, sum = 0;
-        for (var e = 0; e < weights.Length; e++)
+        foreach (var e in running)
         {
             if (weights[e] > 0 && !double.IsNaN(forecasts[e]))
             {
@@ -90,16 +64,17 @@ internal sealed class ExpertWeights(StreamOptions options)
         return total > 0 ? Math.Max(0, sum / total) : forecasts[Experts.Last];
     }
 
-    // 0 for an error that is NaN.
-    [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Vector256<double> WeightsOf(Vector256<double> errors, double best)
+    private static double WeightOf(double error, double best)
     {
-        var ratio = best > 0
-            ? Vector256.Create(1.02 * best) / (errors + Vector256.Create(0.02 * best))
-            : Vector256.Equals(errors, Vector256<double>.Zero) & Vector256<double>.One;
+        if (double.IsNaN(error) || best == 0)
+        {
+            return error == 0 ? 1 : 0;
+        }
+
+        var ratio = 1.02 * best / (error + (0.02 * best));
         var square = ratio * ratio;
         var fourth = square * square;
-        return Vector256.AndNot(fourth * fourth * square, Vector256.IsNaN(errors));
+        return fourth * fourth * square;
     }
 
     // In the first day a far horizon has been judged on one or two independent errors, or on none. Repeating the cycles is safer there.

@@ -1,4 +1,3 @@
-using System.Runtime.Intrinsics;
 using ShardConsole.ControlPlane.Core.Forecasting.Models;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
@@ -10,6 +9,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
     /// <summary>The largest that the form of an error that is kept can hold: beyond it infinity would spoil every mean.</summary>
     private static readonly double LargestError = (double)Half.MaxValue;
 
+    private readonly int[] running = Experts.Running(options);
     private readonly double[] forecasts = new double[experts.Length];
     private readonly double[] weights = new double[experts.Length];
     private double[] projected = [];
@@ -20,6 +20,9 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
     private Cadence? prepared;
     private double[] young = [];
     private double[] grown = [];
+
+    /// <summary>The limit of an error in a tally, so that one wild value does not decide a cycle's trial.</summary>
+    public double LargestTallied { get; set; }
 
     /// <summary>Makes the forecasts of the moment after index <paramref name="i"/> and remembers what cannot be asked again.</summary>
     /// <param name="sparseBefore">See <see cref="Replay.SparseBefore"/>; 0 scores all forecasts.</param>
@@ -40,7 +43,12 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
             }
         }
 
-        for (var e = 0; e < experts.Length && count > 0; e++)
+        if (count == 0)
+        {
+            return;
+        }
+
+        foreach (var e in running)
         {
             experts[e].Project(work, state, state.MemoryOf(e), i, horizons.AsSpan(0, count), projected.AsSpan(e * grid, count));
         }
@@ -48,7 +56,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
         for (var k = 0; k < count; k++)
         {
             var issued = Issued(state, due[k], number);
-            for (var e = 0; e < experts.Length; e++)
+            foreach (var e in running)
             {
                 forecasts[e] = projected[(e * grid) + k];
                 if (Experts.IssuedAt[e] >= 0)
@@ -58,7 +66,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
             }
 
             weigher.Fill(state, due[k], weights);
-            issued[^1] = (float)ExpertWeights.Combine(weights, forecasts);
+            issued[^1] = (float)weigher.Combine(weights, forecasts);
         }
     }
 
@@ -83,7 +91,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
 
             if (tally is not null)
             {
-                tally[g] += Math.Abs(state.Values[i] - work.Cycles.Restore(i, issued[^1]));
+                tally[g] += Math.Min(LargestTallied, Math.Abs(state.Values[i] - work.Cycles.Restore(i, issued[^1])));
             }
 
             Recall(work, state, i - h, cadence.Grid.AsSpan(g, 1), issued);
@@ -136,7 +144,7 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
 
     private void Recall(Workspace work, SeriesState state, int t, ReadOnlySpan<int> horizon, ReadOnlySpan<float> issued)
     {
-        for (var e = 0; e < experts.Length; e++)
+        foreach (var e in running)
         {
             if (Experts.IssuedAt[e] >= 0)
             {
@@ -157,22 +165,18 @@ internal sealed class Judgement(StreamOptions options, IExpert[] experts, Expert
             decay *= step;
         }
 
-        var sums = state.ErrorSum.AsSpan(g * Experts.Judged, Experts.Judged);
-        var counts = state.ErrorCount.AsSpan(g * Experts.Judged, Experts.Judged);
-        var (e, weight) = (0, Vector256.Create((double)every));
-        for (; e + Vector256<double>.Count <= forecasts.Length; e += Vector256<double>.Count)
+        foreach (var e in running)
         {
-            var errors = Vector256.Abs(Vector256.Create(actual) - Vector256.Create(forecasts, e));
-            var isMissing = Vector256.IsNaN(errors);
-            ((Vector256.Create<double>(sums[e..]) * decay) + Vector256.AndNot(weight * errors, isMissing)).CopyTo(sums[e..]);
-            ((Vector256.Create<double>(counts[e..]) * decay) + Vector256.AndNot(weight, isMissing)).CopyTo(counts[e..]);
+            AddError(state, (g * Experts.Judged) + e, Math.Abs(actual - forecasts[e]), every, decay);
         }
 
-        for (; e < sums.Length; e++)
-        {
-            var error = Math.Abs(actual - (e < forecasts.Length ? forecasts[e] : combined));
-            sums[e] = (sums[e] * decay) + (double.IsNaN(error) ? 0 : every * error);
-            counts[e] = (counts[e] * decay) + (double.IsNaN(error) ? 0 : every);
-        }
+        AddError(state, (g * Experts.Judged) + Experts.Combined, Math.Abs(actual - combined), every, decay);
+    }
+
+    private static void AddError(SeriesState state, int at, double error, int weight, double decay)
+    {
+        var isKnown = !double.IsNaN(error);
+        state.ErrorSum[at] = (state.ErrorSum[at] * decay) + (isKnown ? weight * error : 0);
+        state.ErrorCount[at] = (state.ErrorCount[at] * decay) + (isKnown ? weight : 0);
     }
 }

@@ -6,7 +6,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
 /// The level at each step of a forecast. The ensemble decides how long the present level lasts, but only between that level and the
 /// settled one, so a weekend that it takes for a working day does not pass as a level. Reused from series to series.
 /// </summary>
-internal sealed class LevelsAhead(ComparableDays days)
+internal sealed class LevelsAhead(SeasonalBaseline days)
 {
     /// <summary>The level is a median over two hours, in which a short peak is the minority.</summary>
     private const int WindowsPerDay = 12;
@@ -22,8 +22,8 @@ internal sealed class LevelsAhead(ComparableDays days)
     /// <param name="step">From 1.</param>
     public float At(int step) => levels[step - 1];
 
-    /// <param name="shift">The ratio of a <see cref="Combining.NewLevel"/>, which can be younger than the present level; else 1.</param>
-    public void Find(ForecastPath path, double shift)
+    /// <param name="hasPassingPeaks">A rise of an hour is then a hot key, which scales no peak.</param>
+    public void Find(ForecastPath path, bool hasPassingPeaks)
     {
         var (window, n) = (Math.Max(3, days.Day / WindowsPerDay), days.Length);
         if (ratios.Length < window + path.Horizon)
@@ -41,7 +41,7 @@ internal sealed class LevelsAhead(ComparableDays days)
         Newest = ratios[window - 1];
         var (settled, present) = (days.Levels.Settled, days.Levels.Present);
         var low = Math.Min(Newest, Math.Min(settled, present));
-        var high = Math.Max(settled * (float)Math.Clamp(shift, 1, LoadLevels.MaxRise), present);
+        var high = Math.Max(hasPassingPeaks ? 0 : days.Levels.Latest, Math.Max(settled, present));
         var every = (window + MaxSamples - 1) / MaxSamples;
         Span<float> sample = stackalloc float[MaxSamples];
         for (var step = 0; step < path.Horizon; step += 2 * every)

@@ -7,7 +7,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
 /// was seen in the only week so far, or may follow UTC through a clock change. The maxima of many segments would add up peaks that never
 /// coincide, so a peak counts only if the series' other bursts would rarely line up like it.
 /// </summary>
-internal sealed class PossiblePeaks(ComparableDays days, UnusualStretches unusual, LevelsAhead levels)
+internal sealed class PossiblePeaks(SeasonalBaseline days, UnusualStretches unusual, LevelsAhead levels)
 {
     /// <summary>The accepted probability that the days agree by chance.</summary>
     private const double Chance = 0.02;
@@ -19,7 +19,7 @@ internal sealed class PossiblePeaks(ComparableDays days, UnusualStretches unusua
     private const double DailyDecay = 0.906;
 
     /// <summary>The weighted share of days from which a peak is planned for. One that has stopped is dropped after two weeks.</summary>
-    private const double PlannedFrom = 0.25;
+    public const double PlannedFrom = 0.25;
 
     /// <summary>The part of a peak that is planned as load. The margin of the load score covers the rest.</summary>
     private const double PlannedShare = 0.9;
@@ -34,10 +34,17 @@ internal sealed class PossiblePeaks(ComparableDays days, UnusualStretches unusua
 
     private readonly int[] peers = new int[MaxDays];
     private readonly float[] heights = new float[MaxDays];
+    private readonly List<float> hourlyPeaks = [];
     private Peak[] found = [];
+    private double returnRate;
 
-    public void Cover(ForecastPath path, ClockChange clock)
+    private bool HasPassingPeaks => returnRate < PlannedFrom;
+
+    /// <param name="rate">See <see cref="PeakReturns"/>.</param>
+    public void Cover(ForecastPath path, ClockChange clock, double rate)
     {
+        returnRate = rate;
+        hourlyPeaks.Clear();
         var tolerance = Math.Max(MinFactor, 1 + (1.5 * (unusual.Noise - 1)));
         found = found.Length < path.Horizon ? new Peak[path.Horizon] : found;
         for (var step = 1; step <= path.Horizon; step++)
@@ -177,21 +184,56 @@ internal sealed class PossiblePeaks(ComparableDays days, UnusualStretches unusua
         }
 
         // A single occurrence counts only while no other day can contradict it, and only if it is a burst.
-        var isSupported = seen > 1 || (seen == 1 && witnesses == 1 && heights[0] * MinFactor > unusual.BurstFactor * least);
-        return isSupported && ByChance(seen, witnesses) < Chance
-            ? new Peak(Math.Min(highest, Ranks.Select(heights.AsSpan(0, seen), (seen - 1) / 2)), weight / total, punctual < seen) : default;
+        var isAlone = seen == 1 && witnesses == 1 && heights[0] * MinFactor > unusual.BurstFactor * least;
+        var isSupported = seen > 1 || (isAlone && (!isDaily || LastsHours(indexes[0], least)));
+        if (!isSupported)
+        {
+            return default;
+        }
+
+        // Among passing peaks, small bursts are everywhere. Only the height that all days reached counts, by its own frequency.
+        var height = Math.Min(highest, Ranks.Select(heights.AsSpan(0, seen), HasPassingPeaks ? 0 : (seen - 1) / 2));
+        var rate = HasPassingPeaks ? ShareOfHoursAbove(height / 2) : unusual.BurstRate;
+        if (ByChance(rate, seen, witnesses) >= Chance)
+        {
+            return default;
+        }
+
+        // Bayes' rule: the first occurrence began a pattern, or the others coincide with it by chance.
+        var belief = returnRate / (returnRate + ((1 - returnRate) * Math.Min(1, ByChance(rate, seen - 1, witnesses - 1))));
+        return new Peak(height, belief * weight / total, punctual < seen);
     }
+
+    private double ShareOfHoursAbove(float height)
+    {
+        var (hour, above) = (days.Day / 24, 0);
+        for (var end = (hourlyPeaks.Count + 1) * hour; end <= days.Length; end += hour)
+        {
+            hourlyPeaks.Add(VectorOps.Max(days.Relative[(end - hour)..end]));
+        }
+
+        foreach (var peak in hourlyPeaks)
+        {
+            above += peak > height ? 1 : 0;
+        }
+
+        return (double)above / hourlyPeaks.Count;
+    }
+
+    // The busy hours of the first working day are a pattern. A short burst on it is probably none.
+    private bool LastsHours(int j, double least) =>
+        days.Relative[Math.Max(0, j - (days.Day / 12))] > least || days.Relative[Math.Min(days.Length - 1, j + (days.Day / 12))] > least;
 
     // An outage says nothing about a peak, and neither do the retries that follow it.
     private bool IsWitness(int j) => unusual.KindAt(j) == StretchKind.Burst ? !unusual.FollowsOutage(j) : unusual.IsUsual(j);
 
     // An upper limit of the binomial tail.
-    private double ByChance(int seen, int witnesses)
+    private static double ByChance(double rate, int seen, int witnesses)
     {
         var probability = 1.0;
         for (var k = 0; k < seen; k++)
         {
-            probability *= unusual.BurstRate * (witnesses - k) / (k + 1);
+            probability *= rate * (witnesses - k) / (k + 1);
         }
 
         return probability;

@@ -15,7 +15,7 @@ internal sealed class TypicalDays
     public ReadOnlySpan<float> Of(bool weekend) => medians[weekend ? 1 : 0];
 
     /// <param name="values">Above 0, or 0 where nothing was measured.</param>
-    public void Find(int day, long first, ReadOnlySpan<float> values)
+    public void Find(int day, long first, ReadOnlySpan<float> values, Weekend daysOff)
     {
         width = (day + Vector<float>.Count - 1) / Vector<float>.Count * Vector<float>.Count;
         var size = ((values.Length / day) + 2) * width;
@@ -28,7 +28,7 @@ internal sealed class TypicalDays
 
         for (var i = 0; i < values.Length;)
         {
-            var (slot, type) = ((int)((first + i) % day), (first + i) / day % 7 >= 5 ? 1 : 0);
+            var (slot, type) = ((int)((first + i) % day), daysOff.Contains((first + i) / day) ? 1 : 0);
             var count = Math.Min(day - slot, values.Length - i);
             var row = rows[type].AsSpan(counts[type] * width, width);
             row.Clear();
@@ -41,14 +41,14 @@ internal sealed class TypicalDays
         {
             var (work, weekend) = (Middle(0, slot), Middle(1, slot));
 
-            // The other type breaks a tie. Two weekend days could not outvote an outage on one of them otherwise.
-            medians[0][slot] = work.Low > 0 ? Between(work, weekend.Low) : weekend.Low;
-            medians[1][slot] = weekend.Low > 0 ? Between(weekend, medians[0][slot]) : medians[0][slot];
+            medians[0][slot] = Median(work, weekend.Low);
+            medians[1][slot] = Median(weekend, medians[0][slot]);
         }
     }
 
-    private static float Between((float Low, float High) middle, float vote) =>
-        float.MinNative(middle.High, float.MaxNative(middle.Low, vote));
+    // The other type breaks a tie, and overrules a single low day. An outage could not be outvoted otherwise.
+    private static float Median((float Low, float High, int Count) middle, float other) =>
+        float.MinNative(middle.Count > 1 ? middle.High : float.MaxValue, float.MaxNative(middle.Low, other));
 
     // One step of an insertion sort of all columns at once. It sorts in descending order, so unmeasured values come last.
     private void Insert(float[] table, int row)
@@ -64,7 +64,7 @@ internal sealed class TypicalDays
         }
     }
 
-    private (float Low, float High) Middle(int type, int slot)
+    private (float Low, float High, int Count) Middle(int type, int slot)
     {
         var (table, count) = (rows[type], counts[type]);
         while (count > 0 && !(table[((count - 1) * width) + slot] > 0))
@@ -72,6 +72,6 @@ internal sealed class TypicalDays
             count--;
         }
 
-        return count == 0 ? (0, 0) : (table[(count / 2 * width) + slot], table[((count - 1) / 2 * width) + slot]);
+        return count == 0 ? default : (table[(count / 2 * width) + slot], table[((count - 1) / 2 * width) + slot], count);
     }
 }

@@ -7,16 +7,19 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
 /// Finds the stretches that are unlike the same time on comparable days, are over, and do not recur. They are no part of the daily or
 /// weekly shape. Reused from series to series.
 /// </summary>
-internal sealed class UnusualStretches(ComparableDays days)
+internal sealed class UnusualStretches(SeasonalBaseline days)
 {
     /// <summary>The least ratio to the typical value, either way.</summary>
-    private const float MinFactor = 1.5f;
+    public const float MinFactor = 1.5f;
 
     /// <summary>A stretch deviates so many times as far as an ordinary day does.</summary>
     private const float NoiseMultiple = 2;
 
     /// <summary>The second highest and lowest of so many values of a day are about its 97th and 3rd percentile.</summary>
     private const int SamplesPerDay = 48;
+
+    /// <summary>Stretches are rare if there are so many days for each.</summary>
+    private const int DaysPerStretch = 3;
 
     private readonly List<Stretch> found = [];
     private StretchKind[] kinds = [];
@@ -26,6 +29,8 @@ internal sealed class UnusualStretches(ComparableDays days)
 
     /// <summary>Not in order of time.</summary>
     public IReadOnlyList<Stretch> All => found;
+
+    public bool AreRare => found.Count * DaysPerStretch * days.Day <= days.Length;
 
     /// <summary>The ratio to the typical value that an ordinary day reaches, at least 1.</summary>
     public float Noise { get; private set; }

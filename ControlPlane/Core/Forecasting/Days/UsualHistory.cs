@@ -1,4 +1,3 @@
-using MathNet.Numerics.Statistics;
 using ShardConsole.ControlPlane.Core.Forecasting.Cycles;
 using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
@@ -14,15 +13,10 @@ internal sealed class UsualHistory
 {
     private const int Day = ForecastSteps.BucketsPerDay;
 
-    /// <summary>From this ratio between the levels of two days on, it is a step and no growth.</summary>
-    private const double MinStep = 1.15;
-
-    /// <summary>The weeks ahead have the median level of so many of the newest days.</summary>
-    private const int LevelDays = 3;
-
     private readonly SeriesState state = new(Cadence.Of((int)ForecastInput.Bucket.TotalSeconds, Day));
     private readonly Workspace work = new();
     private readonly DateTimeOffset begin;
+    private readonly LocalBuckets buckets;
 
     /// <summary>Per step of the state, its index in the input.</summary>
     private readonly int[] order;
@@ -30,7 +24,7 @@ internal sealed class UsualHistory
     /// <param name="values">Without the effect of the events; NaN is a gap.</param>
     public UsualHistory(float[] values, DateTimeOffset begin, TimeZoneInfo zone, IEnumerable<CalendarEvent> events)
     {
-        var buckets = new LocalBuckets(zone);
+        buckets = new LocalBuckets(zone);
         var all = buckets.Order(begin, values.Length);
         foreach (var k in all)
         {
@@ -41,7 +35,7 @@ internal sealed class UsualHistory
         if (state.Length > 0)
         {
             (state.Cycles, work.Kept) = (new CycleFinder().Find(state), StepRange.KeptBy(events, buckets));
-            work.Unpack(state);
+            work.Unpack(state, ahead: 2 * Day);
         }
     }
 
@@ -77,12 +71,28 @@ internal sealed class UsualHistory
     /// <summary>The measured steps as they are expected to come again, at the present level.</summary>
     public IEnumerable<(DateOnly Day, int Hour, double Load)> Expected()
     {
-        var factors = LevelFactors();
+        var levels = DayLevels();
         return from i in Enumerable.Range(0, state.Length)
                where work.Known[i]
                let number = state.First + i
                select (DateOnly.FromDayNumber((int)(number / Day)), (int)(number % Day * 24 / Day),
-                   (MayBeWeekly(i) ? state.Values[i] : Usual(i)) * factors[(state.Length - 1 - i) / Day]);
+                   (MayBeWeekly(i) ? state.Values[i] : Usual(i)) * FactorAt(i, levels));
+    }
+
+    /// <summary>The lowest usual load of a period within a day after the history; NaN if no day shows it.</summary>
+    public double LowestIn(DateTimeOffset from, DateTimeOffset to)
+    {
+        var (days, lowest) = (work.Days, double.NaN);
+        var (first, end) = ((int)(buckets.NextAt(from) - state.First), (int)(buckets.NextAt(to) - state.First));
+        for (var i = Math.Max(0, first); i < Math.Min(end, state.Length + (2 * Day)) && days.HasLoad; i++)
+        {
+            // A weekday may be quieter than its type. The higher of two weeks outvotes an outage.
+            double Before(int weeks) => i - (weeks * 7 * Day) is >= 0 and var j && work.Known[j] ? state.Values[j] : double.NaN;
+            var usual = work.Cycles.Restore(i, days.UsualAt(i));
+            lowest = double.MinNumber(lowest, double.MinNumber(usual, double.MaxNumber(Before(1), Before(2))));
+        }
+
+        return lowest;
     }
 
     private double Usual(int i) => work.Days.IsActive && work.Unusual.KindAt(i) != StretchKind.Ordinary
@@ -92,21 +102,30 @@ internal sealed class UsualHistory
     private bool MayBeWeekly(int i) => work.Days.IsActive && i < 7 * Day && i + (7 * Day) >= state.Length
         && work.Unusual.KindAt(i) == StretchKind.Burst && !work.Unusual.FollowsOutage(i);
 
-    // By the age of a day. It undoes the steps of the level, and leaves gradual growth to the trend.
-    private double[] LevelFactors()
+    // By the age of a day. The factor undoes the steps of the level, and leaves gradual growth to the trend.
+    private List<(double Level, double Factor)> DayLevels()
     {
-        double LevelOf(int age) => Enumerable.Range(Math.Max(0, state.Length - ((age + 1) * Day)), Day)
-            .Where(i => i < state.Length - (age * Day)).Average(i => work.Days.Levels.At(i).Own);
-
-        var steps = new double[(state.Length / Day) + 1];
-        Array.Fill(steps, 1);
-        for (var age = 1; work.Days.IsActive && age * Day < state.Length; age++)
+        var days = new List<(double Level, double Factor)>();
+        for (var end = state.Length; end > 0 && work.Days.IsActive; end -= Day)
         {
-            var ratio = LevelOf(age) / LevelOf(age - 1);
-            steps[age] = steps[age - 1] * (Math.Max(ratio, 1 / ratio) >= MinStep ? ratio : 1);
+            var own = Enumerable.Range(Math.Max(0, end - Day), Math.Min(Day, end)).Select(i => work.Days.Levels.At(i).Own).Order().ToList();
+            var (newer, factor) = days.LastOrDefault((work.Days.Levels.Settled, 1));
+            var ratio = newer / own[own.Count / 2];
+            days.Add((own[own.Count / 2], LoadLevels.Distance(ratio, 1) >= LoadLevels.MinChange ? factor * ratio : factor));
         }
 
-        var present = steps.Take(LevelDays).Median();
-        return Array.ConvertAll(steps, level => present / level);
+        return days;
+    }
+
+    // The level may have changed in the middle of a day, so a step takes that of the adjacent day if it is nearer to it.
+    private double FactorAt(int i, List<(double Level, double Factor)> days)
+    {
+        if (days.Count == 0)
+        {
+            return 1;
+        }
+
+        var (age, level) = ((state.Length - 1 - i) / Day, (work.Usual[i] + work.Days.Offset) / work.Days.Typical[i]);
+        return days.Take(Math.Max(0, age - 1)..(age + 2)).MinBy(day => Math.Abs(day.Level - level)).Factor;
     }
 }

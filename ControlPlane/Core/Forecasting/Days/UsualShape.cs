@@ -6,7 +6,7 @@ namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
 /// Moves a forecast to the median of comparable days wherever they agree against it. The ensemble weights its models by their mean
 /// error, to which a short peak adds little, so it flattens such peaks and carries them into the weekend.
 /// </summary>
-internal sealed class UsualShape(ComparableDays days, UnusualStretches unusual, LevelsAhead levels)
+internal sealed class UsualShape(SeasonalBaseline days, UnusualStretches unusual, LevelsAhead levels)
 {
     private const int MaxDays = 7, MinDays = 2;
 
@@ -22,7 +22,8 @@ internal sealed class UsualShape(ComparableDays days, UnusualStretches unusual, 
     private readonly int[] sameType = new int[MaxDays];
     private readonly int[] sameWeekday = new int[MaxDays];
 
-    public void Correct(ForecastPath path)
+    /// <param name="hasPassingPeaks">Two days then often agree by chance, so it takes twice as many.</param>
+    public void Correct(ForecastPath path, bool hasPassingPeaks)
     {
         var tolerance = Math.Max(MinFactor, unusual.Noise);
         for (var step = 1; step <= path.Horizon; step++)
@@ -30,7 +31,7 @@ internal sealed class UsualShape(ComparableDays days, UnusualStretches unusual, 
             var (target, level) = (days.Length - 1 + step, levels.At(step));
             var weeks = Gather(sameWeekday, target, 7 * days.Day, anyType: true);
             var peers = IsWeekly(weeks, days.TypicalAt(target), tolerance) ? weeks : Peers(target);
-            if (peers.Length < MinDays)
+            if (peers.Length < (hasPassingPeaks ? 2 * MinDays : MinDays))
             {
                 continue;
             }
@@ -46,14 +47,15 @@ internal sealed class UsualShape(ComparableDays days, UnusualStretches unusual, 
                 && Rank(peers, 0.5, nearby: false) is var median && below > Aligned(peers, median)
                 && days.LoadOf(median, level) is var lower && lower < path.Quantile(step, 0) && Change(target) < unusual.BurstFactor)
             {
-                Move(path, step, lower);
+                path.MoveTo(step, lower, days.Offset);
             }
-            else if (above < Math.Min(days.Nearby(newest), days.Nearby(lastWeek)) && above < Rank(peers, 0.25, nearby: true)
+            else if (above < Math.Min(days.Nearby(newest), days.Nearby(lastWeek))
+                && above < Rank(peers, peers.Length > MinDays ? 0.25 : 0, nearby: true)
                 && Aligned(peers, Rank(peers, 0.5, nearby: false)) is var height && above < height
                 && days.LoadOf(height, level) is var higher && higher > path.Quantile(step, ForecastPath.Levels.Length - 1)
                 && Change(target) * unusual.BurstFactor > 1)
             {
-                Move(path, step, higher);
+                path.MoveTo(step, higher, days.Offset);
             }
         }
     }
@@ -138,18 +140,5 @@ internal sealed class UsualShape(ComparableDays days, UnusualStretches unusual, 
 
         var position = share * (peers.Length - 1);
         return (values[(int)position] + values[(int)Math.Ceiling(position)]) / 2;
-    }
-
-    // Errors grow with the square root of the load.
-    private void Move(ForecastPath path, int step, double load)
-    {
-        var old = path.Point[step - 1];
-        var scale = Math.Sqrt((load + days.Offset) / (old + days.Offset));
-        (path.Point[step - 1], path.Mean[step - 1]) = (load, Math.Max(0, load + (scale * (path.Mean[step - 1] - old))));
-        path.Sd[step - 1] *= scale;
-        for (var q = 0; q < ForecastPath.Levels.Length; q++)
-        {
-            path.Set(step, q, Math.Max(0, load + (scale * (path.Quantile(step, q) - old))));
-        }
     }
 }

@@ -1,8 +1,10 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
 
 /// <summary>
 /// Takes the effect of events out of a series' history, so that what is learnt from it is the quiet load, and puts it into its forecast. What an occurrence did to the
-/// load is measured against <see cref="QuietLevel"/>, and the next one is expected by the factor that all past ones make together.
+/// load is measured against the <see cref="SeasonalBaseline"/>, and the next one is expected by the factor that all past ones make together.
 /// </summary>
 internal sealed class EventAdjustment
 {
@@ -12,8 +14,9 @@ internal sealed class EventAdjustment
     private readonly List<(CalendarEvent Event, double Factor)> learnt = [];
 
     private readonly List<IReadOnlyList<double>> observed = [];
+    private readonly float[] baseline;
 
-    private EventAdjustment(float[] quiet) => Quiet = quiet;
+    private EventAdjustment(float[] quiet, float[] baseline) => (Quiet, this.baseline) = (quiet, baseline);
 
     /// <summary>The history without the events' effect; where an occurrence's effect is not known its steps are NaN, a gap.</summary>
     public float[] Quiet { get; }
@@ -39,7 +42,7 @@ internal sealed class EventAdjustment
             quiet.AsSpan(from, to - from).Fill(float.NaN);
         }
 
-        var adjustment = new EventAdjustment(quiet);
+        var adjustment = new EventAdjustment(quiet, SeasonalBaseline.Of(quiet, day, first.UtcTicks / step.Ticks));
         for (var e = 0; e < events.Count; e++)
         {
             adjustment.observed.Add([.. spans[e].Select(s => adjustment.Observe(values, Steps(s, first, step, values.Length), day))]);
@@ -56,16 +59,8 @@ internal sealed class EventAdjustment
     /// <summary>What the load of a step is multiplied by: the product over the events that touch it, each for the share that it covers.</summary>
     public double FactorOf(DateTimeOffset start, TimeSpan step)
     {
-        double factor = 1;
-        foreach (var (known, times) in learnt)
-        {
-            foreach (var span in known.Occurrences(start, start + step))
-            {
-                factor *= 1 + ((times - 1) * span.ShareOf(start, step));
-            }
-        }
-
-        return factor;
+        var events = learnt.ConvertAll(known => new FleetEvent(known.Event, null, known.Factor));
+        return EventColumns.Announced(events, start, start + step).Aggregate(1.0, (factor, one) => factor * one.FactorOf(start, step));
     }
 
     /// <summary>The steps of a history that a span touches.</summary>
@@ -94,22 +89,33 @@ internal sealed class EventAdjustment
         return count == 0 ? 0 : Math.Sqrt(squares / count);
     }
 
-    // Sum of what came over the sum of what would have come; 0 unknown.
+    // The load over what it would have been; 0 if that is unknown.
     private double Observe(float[] values, (int From, int To) steps, int day)
     {
+        var (actual, usual) = Sums(values, steps.From, steps.To);
+        return usual > 0 ? actual / usual / LevelAround(steps.From, steps.To, Math.Max(2, day / 6)) : 0;
+    }
+
+    // A deviation on both sides has lasted between them. One side alone is partly noise, so half of it counts.
+    private double LevelAround(int from, int to, int near)
+    {
+        var (before, after) = (Sums(Quiet, from - near, from), Sums(Quiet, to, to + near));
+        var ratio = (before.Actual + after.Actual) / (before.Usual + after.Usual);
+        return ratio > 0 ? Math.Pow(Math.Clamp(ratio, 0.1, 10), before.Usual > 0 && after.Usual > 0 ? 1 : 0.5) : 1;
+    }
+
+    private (double Actual, double Usual) Sums(float[] values, int from, int to)
+    {
         double actual = 0, usual = 0;
-        var moved = QuietLevel.Moved(Quiet, steps.From, steps.To, day);
-        for (var i = steps.From; i < steps.To; i++)
+        for (var i = Math.Max(0, from); i < Math.Min(values.Length, to); i++)
         {
-            var level = moved * QuietLevel.Usual(Quiet, i, day);
-            if (!float.IsNaN(values[i]) && level > 0)
+            if (!float.IsNaN(values[i]) && baseline[i] > 0)
             {
-                actual += values[i];
-                usual += level;
+                (actual, usual) = (actual + values[i], usual + baseline[i]);
             }
         }
 
-        return usual > 0 ? actual / usual : 0;
+        return (actual, usual);
     }
 
     // What was taken out comes back divided by the factor in force, where there is one.

@@ -24,18 +24,16 @@ internal static class EventColumns
     public static IReadOnlyList<float[]> Quiet(IReadOnlyList<float[]> columns, DateTimeOffset first, TimeSpan step, IReadOnlyList<FleetEvent> events)
     {
         var quiet = columns.ToArray();
-        foreach (var known in events.Where(e => e.Event.Rule.Mark != HistoryMark.Keep))
+        var effective = events.Where(e => e.Event.Rule.Mark != HistoryMark.Keep);
+        foreach (var (known, span) in Occurrences(effective, first, first + (step * columns.Count)))
         {
-            foreach (var span in known.Event.Occurrences(first, first + (step * columns.Count)))
+            for (var k = Math.Max(0, (int)Math.Floor((span.From - first) / step)); k < quiet.Length && first + (step * k) < span.To; k++)
             {
-                for (var k = Math.Max(0, (int)Math.Floor((span.From - first) / step)); k < quiet.Length && first + (step * k) < span.To; k++)
+                var share = span.ShareOf(first + (step * k), step);
+                if (share > 0)
                 {
-                    var share = span.ShareOf(first + (step * k), step);
-                    if (share > 0)
-                    {
-                        var effect = known is { Event.IsBreak: false, Factor: { } factor } ? 1 + ((factor - 1) * share) : double.NaN;
-                        quiet[k] = Divided(quiet[k], known.Segments, effect);
-                    }
+                    var effect = known is { Event.IsBreak: false, Factor: { } factor } ? 1 + ((factor - 1) * share) : double.NaN;
+                    quiet[k] = Divided(quiet[k], known.Segments, effect);
                 }
             }
         }
@@ -46,9 +44,15 @@ internal static class EventColumns
     /// <summary>What is put on top of a forecast of [from, to).</summary>
     public static IReadOnlyList<AnnouncedEvent> Announced(IReadOnlyList<FleetEvent> events, DateTimeOffset from, DateTimeOffset to) =>
     [
-        .. events.Where(e => e.Factor is not null)
-            .SelectMany(e => e.Event.Occurrences(from, to).Select(s => new AnnouncedEvent(e.Event.Name, s.From, s.To, e.Factor!.Value, e.Segments))),
+        .. Occurrences(events.Where(e => e.Factor is not null), from, to)
+            .Select(one => new AnnouncedEvent(one.Of.Event.Name, one.Span.From, one.Span.To, one.Of.Factor!.Value, one.Of.Segments)),
     ];
+
+    /// <summary>The occurrences that touch [from, to). Those with the same time, scope and announced factor count once.</summary>
+    public static IEnumerable<(FleetEvent Of, EventSpan Span)> Occurrences(
+        IEnumerable<FleetEvent> events, DateTimeOffset from, DateTimeOffset to) =>
+        events.SelectMany(known => known.Event.Occurrences(from, to).Select(span => (Of: known, Span: span)))
+            .DistinctBy(one => (one.Span, one.Of.Event.Factor, one.Of.Event.Rule.Mark, string.Join(',', one.Of.Segments ?? [])));
 
     /// <summary>One series of the load that an event concerns: the sum over its segments; NaN where none of them was measured.</summary>
     public static float[] Total(IReadOnlyList<float[]> columns, IReadOnlyList<SegmentId>? segments)

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
 
 /// <summary>A rise that came at the same time on three days.</summary>
@@ -40,11 +42,14 @@ internal static class RecurringRiseFinder
             return found;
         }
 
-        var rises = new DayRises(values, day, asked);
+        // The days in question do not count towards the baseline.
+        var others = values.ToArray();
+        Array.ForEach(asked, back => others.AsSpan(others.Length - ((back + 1) * day), day).Fill(float.NaN));
+        var rises = new DayRises(values, SeasonalBaseline.Of(others, day, firstStep: null), day);
         var strong = new List<(double Strength, int Slot, int Steps)>();
         foreach (var steps in (int[])[Math.Max(2, day / 48), Math.Max(3, day / 28), Math.Max(4, day / 18)])
         {
-            strong.AddRange(Strong(new WindowRises(values, day, asked, steps), values.Length / day, day, asked, steps));
+            strong.AddRange(Strong(new WindowRises(rises, day, asked, steps), values.Length / day, day, asked, steps));
         }
 
         var taken = new bool[day];

@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Core.Forecasting.Days;
+
 namespace ShardConsole.ControlPlane.Core.Forecasting.Events;
 
 /// <summary>A rise that stood out.</summary>
@@ -23,7 +25,8 @@ internal static class SpikeFinder
     /// <param name="day">Steps in a day.</param>
     public static List<Spike> Find(ReadOnlySpan<float> values, int day)
     {
-        var rises = Rises(values, day);
+        var baseline = SeasonalBaseline.Of(values, day, firstStep: null);
+        var rises = Rises(values, baseline, day);
         var sorted = Array.FindAll(rises, r => !float.IsNaN(r));
         if (sorted.Length < day)
         {
@@ -56,7 +59,7 @@ internal static class SpikeFinder
             var steps = last - from + 1;
             if (steps >= LeastSteps && steps <= day / 4)
             {
-                spikes.Add(new Spike(from, steps, Factor(values, from, steps, day)));
+                spikes.Add(new Spike(from, steps, Factor(values, baseline, from, steps)));
             }
         }
 
@@ -64,7 +67,7 @@ internal static class SpikeFinder
     }
 
     // ln of value over usual, less the median of the hours on either side; NaN where nothing is known.
-    private static float[] Rises(ReadOnlySpan<float> values, int day)
+    private static float[] Rises(ReadOnlySpan<float> values, float[] baseline, int day)
     {
         double mean = 0;
         var count = 0;
@@ -78,7 +81,7 @@ internal static class SpikeFinder
         var raw = new float[values.Length];
         for (var i = 0; i < raw.Length; i++)
         {
-            var usual = QuietLevel.Usual(values, i, day);
+            var usual = baseline[i];
             raw[i] = float.IsNaN(values[i]) || double.IsNaN(usual) || !(small > 0) ? float.NaN : (float)Math.Log((values[i] + small) / (usual + small));
         }
 
@@ -104,12 +107,12 @@ internal static class SpikeFinder
         return around;
     }
 
-    private static double Factor(ReadOnlySpan<float> values, int from, int steps, int day)
+    private static double Factor(ReadOnlySpan<float> values, float[] baseline, int from, int steps)
     {
         double actual = 0, usual = 0;
         for (var i = from; i < from + steps; i++)
         {
-            var level = QuietLevel.Usual(values, i, day);
+            var level = baseline[i];
             if (!float.IsNaN(values[i]) && level > 0)
             {
                 actual += values[i];

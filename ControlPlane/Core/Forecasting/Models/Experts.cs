@@ -17,6 +17,12 @@ internal static class Experts
     /// <summary>The series' own cycles at the level of the last period.</summary>
     public const int Cycle = 16;
 
+    private const int LogRegression = 0, Regression = 1, LastWeek = 3, Smoothing = 9, Harmonic = 11, Autoregression = 13;
+
+    /// <summary>The models that are combined by default. The others run only when they are forced.</summary>
+    public static readonly int[] Ensemble =
+        [LogRegression, Regression, Yesterday, LastWeek, Last, Profile, Smoothing, Harmonic, Autoregression, Cycle];
+
     /// <summary>The patterns that names and sizes are taken from; they learn nothing.</summary>
     private static readonly IExpert[] Patterns = Create(new StreamOptions());
 
@@ -46,6 +52,9 @@ internal static class Experts
 
     /// <summary>The number of a switch; null for <see cref="Auto"/> and for what is no switch.</summary>
     public static int? NumberOf(string word) => Array.IndexOf(Switches, word) is >= 0 and var number ? number : null;
+
+    /// <summary>The models that are trained and scored. Skill needs the previous day, and the last value is the fallback.</summary>
+    public static int[] Running(StreamOptions options) => [.. options.Ensemble.Union([Yesterday, Last, options.Forced ?? Last]).Order()];
 
     /// <summary>The experts of one thread.</summary>
     public static IExpert[] Create(StreamOptions options)

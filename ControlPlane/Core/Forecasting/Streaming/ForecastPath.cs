@@ -51,6 +51,19 @@ internal sealed class ForecastPath(int horizon)
         }
     }
 
+    /// <summary>Moves a step to another load. Its errors grow with the square root of the load plus an offset.</summary>
+    public void MoveTo(int step, double load, double offset)
+    {
+        var old = Point[step - 1];
+        var scale = Math.Sqrt((load + offset) / (old + offset));
+        (Point[step - 1], Mean[step - 1]) = (load, Math.Max(0, load + (scale * (Mean[step - 1] - old))));
+        Sd[step - 1] *= scale;
+        for (var q = 0; q < Levels.Length; q++)
+        {
+            Set(step, q, Math.Max(0, load + (scale * (Quantile(step, q) - old))));
+        }
+    }
+
     /// <summary>Takes what another path says of one of its steps; both are 1-based.</summary>
     public void Take(int step, ForecastPath from, int its)
     {

@@ -30,13 +30,12 @@ internal sealed class StreamCore
     private readonly Workspace work = new();
     private readonly CycleSelector cycles;
     private readonly IExpert[] experts;
+    private readonly int[] running;
     private readonly int[] learners;
     private readonly ExpertWeights weigher;
     private readonly Judgement judgement;
     private readonly ErrorQuantiles errors;
-    private readonly LevelsAhead levelsAhead;
-    private readonly UsualShape shape;
-    private readonly PossiblePeaks peaks;
+    private readonly BaselineCorrections corrections;
     private readonly double[] forecasts = new double[Experts.Count];
     private readonly double[] weights = new double[Experts.Count];
     private ForecastPath? reused;
@@ -47,22 +46,21 @@ internal sealed class StreamCore
     {
         this.options = options;
         experts = Experts.Create(options);
-        learners = [.. Enumerable.Range(0, experts.Length).Where(e => !experts[e].Recallable)];
+        running = Experts.Running(options);
+        learners = [.. running.Where(e => !experts[e].Recallable)];
         weigher = new ExpertWeights(options);
         judgement = new Judgement(options, experts, weigher);
         errors = new ErrorQuantiles(options);
         cycles = new CycleSelector(Train);
-        work.Kept = options.Kept;
-        levelsAhead = new LevelsAhead(work.Days);
-        shape = new UsualShape(work.Days, work.Unusual, levelsAhead);
-        peaks = new PossiblePeaks(work.Days, work.Unusual, levelsAhead);
+        (work.Kept, work.Skipped) = (options.Kept, options.Skipped);
+        corrections = new BaselineCorrections(work, options);
     }
 
     /// <summary>Steps that are never set aside; at first those of the options.</summary>
     public IReadOnlyList<StepRange> Kept { get => work.Kept; set => work.Kept = value; }
 
     // A forced model forecasts alone, without the cycles.
-    private bool UsesCycles => options.Forced is null or Experts.Cycle;
+    private bool UsesCycles => options.Runs(ForecastStage.Cycles) && options.Forced is null or Experts.Cycle;
 
     /// <summary>A path of this core to be filled and read; the next call with the same horizon returns the same one.</summary>
     public ForecastPath PathOf(int horizon) => reused is { } path && path.Horizon == horizon ? path : reused = new ForecastPath(horizon);
@@ -120,8 +118,8 @@ internal sealed class StreamCore
     /// <summary>The forecast of the steps 1..horizon after the newest value.</summary>
     /// <param name="state">Fitted, with at least one value.</param>
     /// <param name="path">Where it goes; its length decides the horizon.</param>
-    /// <param name="fleet">What a series younger than a day borrows; null: nothing.</param>
-    public void Forecast(SeriesState state, ForecastPath path, FleetShape? fleet = null)
+    /// <param name="returnRate">Of the series' cluster; see <see cref="PeakReturns"/>.</param>
+    public void Forecast(SeriesState state, ForecastPath path, double returnRate = 1)
     {
         work.Load(state, path.Horizon);
         var cadence = state.Cadence;
@@ -143,13 +141,13 @@ internal sealed class StreamCore
         {
             var (low, share) = cadence.Locate(h);
             var high = share > 0 ? low + 1 : low;
-            for (var e = 0; e < Experts.Count; e++)
+            foreach (var e in running)
             {
                 forecasts[e] = projected[(e * path.Horizon) + h - 1];
                 weights[e] = ((1 - share) * gridWeights[(low * Experts.Count) + e]) + (share * gridWeights[(high * Experts.Count) + e]);
             }
 
-            path.Point[h - 1] = Math.Min(reach, ExpertWeights.Combine(weights, forecasts));
+            path.Point[h - 1] = Math.Min(reach, weigher.Combine(weights, forecasts));
         }
 
         for (var g = 0; g < grid; g++)
@@ -158,7 +156,6 @@ internal sealed class StreamCore
             Doubt(state, g, quantiles.Slice(g * levels, levels), ref shifts[g]);
         }
 
-        fleet?.Draw(state, quantiles, spreads);
         for (var h = 1; h <= path.Horizon; h++)
         {
             var (low, share) = cadence.Locate(h);
@@ -180,37 +177,17 @@ internal sealed class StreamCore
             }
         }
 
-        var newLevel = NewLevel.Of(work, state);
-        newLevel.Bend(work, state, path);
-        fleet?.Bend(state, path);
-        Array.Clear(path.Reserve);
-        if (work.Days.IsActive && options.Forced is null)
-        {
-            levelsAhead.Find(path, newLevel.Ratio);
-            shape.Correct(path);
-            if (options.CoversPeaks)
-            {
-                peaks.Cover(path, ClockChange.Near(state, path.Horizon, options.Zone));
-            }
-        }
-
+        corrections.Apply(state, path, returnRate);
         work.Cycles.Restore(state, path);
         path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of(state.Cycles, cadence) : [];
     }
 
-    /// <summary>Quantiles ([grid][level]) and spread per horizon of the grid of what a fitted series' forecasts have erred by, in units of √(forecast + c).</summary>
-    public void Errors(SeriesState state, Span<double> quantiles, Span<double> spreads)
-    {
-        work.Load(state);
-        var levels = ForecastPath.Levels.Length;
-        for (var g = 0; g < spreads.Length; g++)
-        {
-            spreads[g] = errors.Fill(work, state, g, quantiles.Slice(g * levels, levels), out _);
-        }
-    }
+    /// <summary>The baseline at a step from 1 on; NaN without one. Of the series that was forecast last.</summary>
+    public double UsualAt(SeriesState state, int step) =>
+        work.Days.IsActive ? work.Cycles.Restore(state.Length - 1 + step, work.Days.UsualAt(state.Length - 1 + step)) : double.NaN;
 
     /// <summary>The errors at a grid horizon that intervals are made of. Of the series that was forecast last.</summary>
-    public ReadOnlySpan<Half> OrdinaryErrors(SeriesState state, int g) => work.Errors.Of(state, g);
+    public ReadOnlySpan<Half> OrdinaryErrors(SeriesState state, int g) => work.ErrorsAt(state, g);
 
     /// <summary>
     /// What whole hours lay off their forecasts, in units of √(forecast + c), an hour apart and the newest first; NaN = not known. The forecast is that for the middle of the hour. An hour errs by less
@@ -264,10 +241,10 @@ internal sealed class StreamCore
 
     // A rise or fall that a series has seen once or twice is no habit of its forecasts: of their bias only that share is believed which it has of some days, the less the fewer
     // horizons fit into what it has.
-    private static void Doubt(SeriesState state, int g, Span<double> quantiles, ref double shift)
+    private void Doubt(SeriesState state, int g, Span<double> quantiles, ref double shift)
     {
         var (n, d) = ((double)state.Length, DoubtedDays * state.Cadence.Day);
-        if (n >= d)
+        if (n >= d || !options.Runs(ForecastStage.YoungBias))
         {
             return;
         }
@@ -293,6 +270,7 @@ internal sealed class StreamCore
         state.FittedAt = state.First + n;
         // Errors that are older than those kept for the quantiles weigh nothing any more: what would have been forecast then is not asked.
         var judged = Math.Max(from, n - (JudgedDays * d));
+        judgement.LargestTallied = 20 * state.Values.Take(n).Sum(value => (double)Math.Abs(value)) / n;
         var tally = new double[state.Cadence.Grid.Length];
 
         // A cycle's trial needs every error: a sample of them could fall on one phase.
@@ -340,7 +318,7 @@ internal sealed class StreamCore
             projected = new double[Experts.Count * horizon];
         }
 
-        for (var e = 0; e < experts.Length; e++)
+        foreach (var e in running)
         {
             var isAsked = e == Experts.Last;
             for (var at = e; at < gridWeights.Length; at += Experts.Count)

@@ -18,8 +18,11 @@ internal sealed class StreamOptions
     /// <summary>Steps of a fleet's history that are never set aside.</summary>
     public IReadOnlyList<StepRange> Kept { get; set; } = [];
 
-    /// <summary>Whether the upper bound includes <see cref="PossiblePeaks"/>. The benchmark compares the two.</summary>
-    public bool CoversPeaks { get; init; } = true;
+    /// <summary>The models that are combined, by their numbers in <see cref="Experts"/>. Only benchmarks and tests change it.</summary>
+    public IReadOnlyList<int> Ensemble { get; init; } = Experts.Ensemble;
+
+    /// <summary>Only benchmarks and tests skip a stage.</summary>
+    public ForecastStage Skipped { get; init; }
 
     /// <summary>Half-life of the regressions, days.</summary>
     public double RidgeDays { get; init; } = 10;
@@ -47,4 +50,6 @@ internal sealed class StreamOptions
 
     /// <summary>How much wider the quantiles of a short history are.</summary>
     public double Widening { get; init; } = 0.7;
+
+    public bool Runs(ForecastStage stage) => (Skipped & stage) == 0;
 }

@@ -95,4 +95,26 @@ internal static class VectorOps
             }
         }
     }
+
+    /// <summary>The highest value, or 0 if that is higher.</summary>
+    public static float Max(ReadOnlySpan<float> values)
+    {
+        var (i, lanes, highest) = (0, Vector256<float>.Zero, 0f);
+        for (; i + Vector256<float>.Count <= values.Length; i += Vector256<float>.Count)
+        {
+            lanes = Vector256.MaxNative(lanes, Vector256.Create(values[i..]));
+        }
+
+        for (var lane = 0; lane < Vector256<float>.Count; lane++)
+        {
+            highest = float.MaxNative(highest, lanes[lane]);
+        }
+
+        foreach (var value in values[i..])
+        {
+            highest = float.MaxNative(highest, value);
+        }
+
+        return highest;
+    }
 }

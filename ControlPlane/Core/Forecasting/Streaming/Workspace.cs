@@ -25,14 +25,16 @@ internal sealed class Workspace
     public Workspace()
     {
         Unusual = new UnusualStretches(Days);
-        Errors = new OrdinaryErrors(Unusual);
+        Errors = new OrdinaryErrors(Days, Unusual);
     }
 
-    public ComparableDays Days { get; } = new();
+    public SeasonalBaseline Days { get; } = new();
 
     public UnusualStretches Unusual { get; }
 
     public OrdinaryErrors Errors { get; }
+
+    public ForecastStage Skipped { get; set; }
 
     /// <summary>Steps that are never set aside.</summary>
     public IReadOnlyList<StepRange> Kept { get; set; } = [];
@@ -54,6 +56,10 @@ internal sealed class Workspace
 
     /// <summary>The two transforms.</summary>
     public Scale[] Scales { get; } = [new(), new()];
+
+    /// <summary>The past errors at a grid horizon that intervals are made of.</summary>
+    public ReadOnlySpan<Half> ErrorsAt(SeriesState state, int g) => Skipped.HasFlag(ForecastStage.OrdinaryErrors)
+        ? state.Residuals.AsSpan(state.Cadence.ResidualAt[g], state.Cadence.ResidualKept[g]) : Errors.Of(state, g);
 
     /// <summary>Derives what learning the newest value and forecasting from it need.</summary>
     /// <param name="ahead">Steps that will be forecast.</param>
@@ -90,9 +96,16 @@ internal sealed class Workspace
         Cycles.Remove(state, Values.AsSpan(0, n), Known.AsSpan(0, n), ahead);
         Days.Load(state.Cadence.Day, state.First, Values.AsSpan(0, n), Known.AsSpan(0, n));
         Unusual.Find(Kept, state.First);
-        Limit(state.Cadence, n);
+        if (!Skipped.HasFlag(ForecastStage.GrowthLimit))
+        {
+            Limit(state.Cadence, n);
+        }
+
         Values.AsSpan(0, n).CopyTo(Usual);
-        Unusual.Replace(Usual);
+        if (!Skipped.HasFlag(ForecastStage.UnusualStretches))
+        {
+            Unusual.Replace(Usual);
+        }
 
         // One loop for the three means, so that their chains of dependent additions overlap.
         var (usual, fast, medium, slow) = (Usual, Levels[0], Levels[1], Levels[2]);

@@ -96,7 +96,8 @@ public sealed partial class EventImportDialog
         problem = EventImport.Problem(zoneName, given) is var (field, error) ? $"Default {field}: {error}" : null;
         try
         {
-            var read = problem is null ? await Task.Run(() => EventImport.Read(bytes, zoneName, given, Now, CancellationToken.None)) : null;
+            var calendar = await Events.ListAsync(Now, CancellationToken.None);
+            var read = problem is null ? await Task.Run(() => EventImport.Read(bytes, zoneName, given, calendar, Now, default)) : null;
 
             // The user may have changed something while the file was read.
             found = bytes == content && zoneName == zone.Trim() && given.Equals(Factor) ? read : found;

@@ -1,18 +1,16 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Capacity;
+using ShardConsole.ControlPlane.Core.Forecasting.Events;
 using ShardConsole.ControlPlane.Core.Planning.Explaining;
 
 namespace ShardConsole.ControlPlane.Sharding.Capacity.Core;
 
 /// <summary>Whether the measured load can be trusted to call for fewer primaries.</summary>
 /// <param name="Millicores">The load of all segments now.</param>
-/// <param name="UsualMillicores">See <see cref="Usual"/>.</param>
+/// <param name="UsualMillicores">The seasonal baseline at this time; NaN if it is unknown.</param>
 /// <param name="NoiseMillicores">A smaller difference between the two means nothing.</param>
 internal sealed record LoadEvidence(double Millicores, double UsualMillicores, double NoiseMillicores)
 {
-    /// <summary>The days before today that are compared.</summary>
-    public static readonly IReadOnlyList<int> DaysAgo = [1, 2, 3, 4, 5, 6, 7, 14];
-
     /// <summary>A primary whose present load or data size is unknown; null if there is none.</summary>
     public string? Unmeasured { get; init; }
 
@@ -28,16 +26,18 @@ internal sealed record LoadEvidence(double Millicores, double UsualMillicores, d
     public string? Doubt => Unmeasured is not null ? $"{Unmeasured} is not measured"
         : IsFarBelowHistory ? $"The load is {Words.Percent(Millicores / UsualMillicores)} of the usual for this time" : null;
 
-    /// <summary>
-    /// The usual load at this time; NaN without history. The median outvotes a past outage and accepts a lasting drop after four days.
-    /// The same weekday can lower it, so that a weekend is no outage.
-    /// </summary>
-    /// <param name="lows">The lowest load around this time on each of <see cref="DaysAgo"/> that is known.</param>
-    public static double Usual(IReadOnlyDictionary<int, double> lows)
+    /// <summary>The same with the usual load lowered by the events of the last half hour, after which traffic has returned.</summary>
+    public LoadEvidence During(IReadOnlyList<FleetEvent> events, DateTimeOffset now)
     {
-        var week = lows.Where(low => low.Key <= 7).Select(low => low.Value).Order().ToList();
-        var weekday = lows.Where(low => low.Key % 7 == 0).Select(low => low.Value).DefaultIfEmpty(double.NaN).Max();
-        return double.MinNumber(week.Count > 0 ? week[week.Count / 2] : double.NaN, weekday);
+        var usual = UsualMillicores;
+        foreach (var (known, _) in EventColumns.Occurrences(events, now.AddMinutes(-30), now.AddMinutes(1)))
+        {
+            // A holiday without a factor may have any load.
+            var isHoliday = known is { Segments: null, Event.Rule: { Repeat: EventRepeat.Once, Mark: HistoryMark.None } };
+            usual *= Math.Min(1, known.Factor ?? (isHoliday ? double.NaN : 1));
+        }
+
+        return this with { UsualMillicores = usual };
     }
 
     /// <summary>The report with no size below the present one, while the evidence is in doubt. People automate on those sizes.</summary>

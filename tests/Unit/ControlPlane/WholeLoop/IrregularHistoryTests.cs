@@ -22,7 +22,7 @@ public sealed class IrregularHistoryTests
             IrregularSeries.Cases.Where(c => !c.IsWeekly).Select(c => new IrregularSeries(c.Kind, isWeekly: false, days, seed: 1)));
 
         Assert.Empty(outcomes.Where(o => o.IsMissed || o.IsInvented || o.Score > 1.35).Select(o => (o.Series.Kind, o.Score, o.Mean)));
-        Assert.Equal((11, 2), (outcomes.Count(o => o.Score > 0), outcomes.Count(o => o.Series.Peak is null)));
+        Assert.Equal((16, 5), (outcomes.Count(o => o.Score > 0), outcomes.Count(o => o.Series.Peak is null)));
     }
 
     [Theory]
@@ -36,22 +36,44 @@ public sealed class IrregularHistoryTests
         var disturbed = await ReportAsync(days, at => WithOutage(at, daysAgo));
 
         Assert.InRange(clean.Peak.Primaries, 8, 10);
-        Assert.Equal(clean.Peak.Primaries, disturbed.Peak.Primaries);
+        Assert.Equal(clean.Peak.Demand, disturbed.Peak.Demand, 0.3);
         Assert.Equal(clean.Days.Count, disturbed.Days.Count);
-
-        // The peak lies near the limit of eight primaries, so noise decides between eight and nine.
-        Assert.All(clean.Days.Concat(disturbed.Days), day => Assert.InRange(day.Primaries, 8, 9));
+        Assert.All(clean.Days.Concat(disturbed.Days), day => Assert.Equal(clean.Peak.Demand, day.Demand, 0.4));
     }
 
-    [Fact]
+    [Theory]
     [Trait("Tier", "Slow")]
-    public async Task The_days_ahead_have_the_level_that_the_next_hours_have()
+    [InlineData(1, 1.6)]
+    [InlineData(2, 2)]
+    [InlineData(3, 4)]
+    [InlineData(4, 99)]
+    public async Task The_days_ahead_agree_with_the_next_hours_on_a_level_that_has_lasted(int seed, double daysAgo)
     {
-        var report = await ReportAsync(21, at => Evening(at) * (at >= Noon.AddDays(-4) ? 1 : 0.5));
+        var random = new Random(seed);
+        var (start, height) = (5 * random.Next(12, 276), random.Next(4000, 6000));
+        double Load(DateTimeOffset at) => at.TimeOfDay.TotalMinutes - start is >= 0 and < 20 ? height : height / 5.0;
 
-        // The hours include the safety margin, and the days have it in their upper bound.
-        Assert.InRange(report.Peak.Primaries, 8, 10);
-        Assert.All(report.Days, day => Assert.InRange(day.Primaries, 8, 9));
+        var report = await ReportAsync(random.Next(14, 22), at => Load(at) / (at >= Noon.AddDays(-daysAgo) ? 1 : 1.8));
+
+        var next = report.Needed.Max(hour => hour.Demand);
+        Assert.InRange(next * 700 / height, 0.95, 1.15);
+        Assert.All(report.Days.Take(7), day => Assert.InRange(day.Demand / next, 0.92, 1.08));
+    }
+
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [InlineData(0.3, 0.3, false)]
+    [InlineData(null, 0.3, false)]
+    [InlineData(0.3, 0.01, true)]
+    public async Task A_declared_holiday_is_no_outage_unless_the_load_is_far_below_its_factor(double? factor, double load, bool isOutage)
+    {
+        await using var loop = await StartAsync(3, at => at < Noon ? 1800 : load * 1800);
+        await loop.Plane.Get<IEventDesk>()
+            .AddAsync(new EventInput("Holiday", "once 2026-03-03 12:00", 600, "UTC", "all", factor), "ann", default);
+
+        await loop.RunAsync(TimeSpan.FromMinutes(10));
+
+        Assert.Equal(isOutage, loop.Plane.Get<IScalingStatus>().Alerts.Any());
     }
 
     [Fact]

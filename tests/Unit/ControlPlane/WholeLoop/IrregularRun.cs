@@ -11,16 +11,6 @@ using ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
-/// <summary>What the planner expects of a series.</summary>
-/// <param name="Score">The highest load score during the peak, over its true height; NaN if none is due.</param>
-/// <param name="Mean">The highest load that is planned for in the next two hours, without the margin, over the base.</param>
-internal sealed record IrregularOutcome(IrregularSeries Series, double Score, double Mean)
-{
-    public bool IsMissed => Score < 0.85;
-
-    public bool IsInvented => Series.Peak is null && Mean >= 1.5;
-}
-
 /// <summary>Imports series as a query log into a simulated cluster, one shard each, and reads the planner's load scores.</summary>
 internal static class IrregularRun
 {

@@ -43,6 +43,30 @@ internal enum Irregularity
 
     /// <summary>A weekly peak came yesterday. None is due.</summary>
     DayAfter,
+
+    /// <summary>All load doubled an hour ago.</summary>
+    JustDoubled,
+
+    /// <summary>All load doubled two days ago.</summary>
+    DoubledDaysAgo,
+
+    /// <summary>Three hours without load ended an hour before the peak.</summary>
+    RecentOutage,
+
+    /// <summary>Yesterday is recorded without load.</summary>
+    EmptyDay,
+
+    /// <summary>Friday and Saturday are the days off, and today is Friday. No peak is due.</summary>
+    Friday,
+
+    /// <summary>One value was a thousand times too high, ten minutes ago. No peak is due.</summary>
+    WildValue,
+
+    /// <summary>Ten hours at ten times the load ended an hour ago. No peak is due.</summary>
+    LongBurst,
+
+    /// <summary>The daily peak began three days ago.</summary>
+    NewPeak,
 }
 
 /// <summary>A load with 5 % of noise and a peak of 20 minutes at five times its base, which is due in 40 minutes.</summary>
@@ -59,6 +83,7 @@ internal sealed class IrregularSeries
         var weekday = kind switch
         {
             Irregularity.Monday or Irregularity.MondayAfterHoliday => 0,
+            Irregularity.Friday => 4,
             Irregularity.Saturday => 5,
             _ => seed * 2 % 7,
         };
@@ -66,8 +91,9 @@ internal sealed class IrregularSeries
         var isLate = kind is Irregularity.Jitter or Irregularity.JitterAndMissingDay;
         int[] starts = [.. Enumerable.Range(0, days + 1).Select(_ => Due + (isLate ? random.Next(-Slack, Slack + 1) : 0))];
         History = [.. Enumerable.Range(-days * Day, days * Day).Select(t => (float)(LoadAt(t, starts) * Noise(random)))];
+        Ahead = [.. Enumerable.Range(0, Day / 2).Select(t => LoadAt(t, starts))];
         Peak = HasPeak(0) ? starts[0]..(starts[0] + Width) : null;
-        Level = kind == Irregularity.Doubled ? 2 : 1;
+        Level = kind is Irregularity.Doubled or Irregularity.JustDoubled or Irregularity.DoubledDaysAgo ? 2 : 1;
     }
 
     public static IEnumerable<(Irregularity Kind, bool IsWeekly)> Cases =>
@@ -91,6 +117,9 @@ internal sealed class IrregularSeries
     /// <summary>Five-minute values up to <see cref="Now"/>; NaN is a gap.</summary>
     public float[] History { get; }
 
+    /// <summary>The next twelve hours, without noise.</summary>
+    public double[] Ahead { get; }
+
     /// <summary>The five-minute steps from now in which the peak comes; null if none is due.</summary>
     public Range? Peak { get; }
 
@@ -105,6 +134,9 @@ internal sealed class IrregularSeries
     private bool HasPeak(int daysAgo) => Kind switch
     {
         Irregularity.Skipped => daysAgo != 2,
+        Irregularity.WildValue or Irregularity.LongBurst => false,
+        Irregularity.Friday => Now.AddDays(-daysAgo).DayOfWeek is not (DayOfWeek.Friday or DayOfWeek.Saturday),
+        Irregularity.NewPeak => daysAgo <= 3,
         Irregularity.OneOff => daysAgo == 1,
         Irregularity.DayAfter => daysAgo % 7 == 1,
         Irregularity.MondayAfterHoliday when daysAgo == 7 => false,
@@ -125,6 +157,12 @@ internal sealed class IrregularSeries
             (Irregularity.OutageWeekAgo, 7, >= 20 and < 26) => 3 * Height,
             (Irregularity.Release, 1, >= -36 and < 36) => 3 * load,
             (Irregularity.Doubled, _, _) when t >= -Day / 4 => 2 * load,
+            (Irregularity.JustDoubled, _, _) when t >= -Day / 24 => 2 * load,
+            (Irregularity.DoubledDaysAgo, _, _) when t >= -2 * Day => 2 * load,
+            (Irregularity.RecentOutage, 0, >= -48 and < -12) => 0,
+            (Irregularity.EmptyDay, _, _) when Now.AddMinutes(5 * t).Date == Now.Date.AddDays(-1) => 0,
+            (Irregularity.WildValue, _, _) when t == -2 => 1000 * load,
+            (Irregularity.LongBurst, _, _) when t is >= -132 and < -12 => 10 * load,
             (Irregularity.MissingDay or Irregularity.JitterAndMissingDay, _, _) when Now.AddMinutes(5 * t).Date == Now.Date.AddDays(-1) =>
                 double.NaN,
             _ => load,

@@ -87,7 +87,7 @@ public sealed class StreamCoreTests
         double Next(float[] history)
         {
             var (state, work, expert, next) = (State(history), new Workspace(), new PiecewiseTrend(), new double[1]);
-            new StreamCore(new StreamOptions()).Fit(state);
+            new StreamCore(new StreamOptions { Forced = Experts.NumberOf(expert.Switch) }).Fit(state);
             work.Load(state);
             expert.Project(work, state, state.MemoryOf(Experts.NumberOf(expert.Switch)!.Value), state.Length - 1, [1], next);
             return next[0];

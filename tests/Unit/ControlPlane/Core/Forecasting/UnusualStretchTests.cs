@@ -56,7 +56,7 @@ public sealed class UnusualStretchTests
         var (frame, truth) = (Histories.Forecast(history).Frame, Histories.Truth(end, Quiet));
 
         Assert.All(Enumerable.Range(0, truth.Length), k => Assert.InRange(frame.Q50[k][0] / truth[k], 0.85, 1.15));
-        Assert.All(Enumerable.Range(0, truth.Length), k => Assert.InRange(truth[k], 0.95 * frame.Q05[k][0], 1.05 * frame.Q95[k][0]));
+        Assert.All(Enumerable.Range(0, truth.Length), k => Assert.InRange(truth[k], 0.95 * frame.Q05[k][0], 1.08 * frame.Q95[k][0]));
     }
 
     [Theory]

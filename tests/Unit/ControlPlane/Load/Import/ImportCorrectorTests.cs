@@ -64,7 +64,7 @@ public sealed class ImportCorrectorTests : IDisposable
     public async Task A_wrong_volume_correction_is_undone_by_a_new_process_after_the_pause()
     {
         await ImportAsync();
-        await ServeAsync(minutes: 1, readsPerSecond: 200, micros: 20);
+        await ServeAsync(minutes: 3, readsPerSecond: 200, micros: 20);
         await AssertImportedAsync(cpu: 4, reads: 200);
         Assert.Contains("volume is scaled by 0.2 ", Assert.Single(store.List(1)[0].Warnings), StringComparison.Ordinal);
 
@@ -81,8 +81,20 @@ public sealed class ImportCorrectorTests : IDisposable
     public async Task Logs_of_the_same_time_are_compared_as_their_sum()
     {
         await ImportAsync(count: 3);
-        await ServeAsync(minutes: 1, readsPerSecond: 3000, micros: 20);
+        await ServeAsync(minutes: 3, readsPerSecond: 3000, micros: 20);
         await AssertImportedAsync(cpu: 60, reads: 3000);
+    }
+
+    [Fact]
+    public async Task One_burst_on_an_idle_cluster_does_not_scale_the_import()
+    {
+        await ImportAsync();
+
+        foreach (var rate in (int[])[100_000, 0, 0, 0, 0, 0, 100_000, 0, 0, 0, 0])
+        {
+            await ServeAsync(minutes: 1, rate, micros: 20);
+            Assert.Empty(table.ReadScales());
+        }
     }
 
     [Fact]

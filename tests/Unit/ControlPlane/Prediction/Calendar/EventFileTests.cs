@@ -94,12 +94,12 @@ public sealed class EventFileTests
     [Fact]
     public void The_size_of_a_file_is_limited() => Assert.Contains(
         "16 MiB",
-        Assert.Throws<InputException>(() => EventImport.Read(new byte[EventFile.MaxBytes + 1], "UTC", null, Now, default)).Message,
+        Assert.Throws<InputException>(() => EventImport.Read(new byte[EventFile.MaxBytes + 1], "UTC", null, [], Now, default)).Message,
         StringComparison.Ordinal);
 
     private static string Calendar(string properties) =>
         $"BEGIN:VCALENDAR|BEGIN:VEVENT|UID:1|{properties}|END:VEVENT|END:VCALENDAR|".Replace("|", "\r\n", StringComparison.Ordinal);
 
     private static EventImport Read(string text) =>
-        EventImport.Read(Encoding.UTF8.GetBytes(text), "UTC", null, Now, CancellationToken.None);
+        EventImport.Read(Encoding.UTF8.GetBytes(text), "UTC", null, [], Now, CancellationToken.None);
 }

@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Capacity;
-using ShardConsole.ControlPlane.Sharding.Capacity.Core;
 using ShardConsole.ControlPlane.Sharding.Scaling.Core;
 using ShardConsole.Shared.Plans;
 
@@ -111,14 +110,6 @@ public sealed class ResizeDecisionTests
     [InlineData(20, Low, "the load is far below its history")]
     public void A_scale_in_is_cancelled_by_a_surge_or_an_outage(double load, double usual, string? reason) =>
         Assert.Equal(reason, ResizeDecision.WhyCancel(Facts(load) with { Evidence = new(load, usual, 10) }, new PlanResize(5, 3, 0, [])));
-
-    [Theory]
-    [InlineData("100 90 0 110 95 105 98 101", 100)]
-    [InlineData("100 90 104 110 95 105 0 101", 100)]
-    [InlineData("100 90 104 110 95 31 30 29", 30)]
-    [InlineData("10 12 11 9 95 105 98 101", 12)]
-    public void The_usual_load_ignores_a_past_outage_and_follows_a_weekend_or_a_lasting_drop(string lows, double usual) => Assert.Equal(
-        usual, LoadEvidence.Usual(LoadEvidence.DaysAgo.Zip(lows.Split(' ').Select(low => double.Parse(low, null))).ToDictionary()), 2.0);
 
     private static EndedResize Ended(int to, PlanState state) => new(
         "abcd", new PlanResize(state == PlanState.Done ? 4 : 5, to, 0, []), state, Now.AddMinutes(-20), HasRun: state == PlanState.Done,

@@ -4,12 +4,12 @@ using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 namespace ShardConsole.ControlPlane.Core.Forecasting.Days;
 
 /// <summary>
-/// Compares a series with itself at the same time on other days of the same type, working day or weekend. It works on relative values:
-/// the load plus a small constant, divided by the <see cref="LoadLevels">level</see> of its time. Reused from series to series.
+/// The usual load of a series: the median day of its type, working day or weekend, times the <see cref="LoadLevels">level</see>. It works
+/// on relative values, which are the load plus a small constant, divided by the level. Reused from series to series.
 /// </summary>
-internal sealed class ComparableDays
+internal sealed class SeasonalBaseline
 {
-    private const int MinDays = 3;
+    private const int MinDays = 2;
 
     /// <summary>Steps longer than an hour have too little daily shape.</summary>
     private const int MinStepsPerDay = 24;
@@ -23,9 +23,13 @@ internal sealed class ComparableDays
     private float[] relative = [];
     private float[] expected = [];
     private long first;
+    private Weekend weekend;
 
-    /// <summary>False if the series is too short, too coarse or idle. No other member is valid then.</summary>
-    public bool IsActive { get; private set; }
+    /// <summary>False for an idle series. No other member is valid then.</summary>
+    public bool HasLoad => float.IsNormal(Offset);
+
+    /// <summary>Whether the series is long and fine enough to correct a forecast.</summary>
+    public bool IsActive => HasLoad && Day >= MinStepsPerDay && Length >= MinDays * Day;
 
     /// <summary>Steps in a day.</summary>
     public int Day { get; private set; }
@@ -45,13 +49,32 @@ internal sealed class ComparableDays
     /// <summary><see cref="TypicalAt"/> of every step of the history.</summary>
     public ReadOnlySpan<float> Typical => expected.AsSpan(0, Length);
 
-    /// <param name="firstStep">The local number of the first step. Step 0 begins on a Monday at midnight.</param>
-    public void Load(int day, long firstStep, ReadOnlySpan<float> values, ReadOnlySpan<bool> known)
+    /// <summary>The usual load at each step of a history. After two days, the time of a daily event is interpolated.</summary>
+    /// <param name="values">NaN is a gap.</param>
+    /// <param name="firstStep">See <see cref="Load"/>. Null compares all days alike, so that a spike of each Saturday stands out.</param>
+    public static float[] Of(ReadOnlySpan<float> values, int day, long? firstStep)
     {
-        (Day, first, Length) = (day, firstStep, values.Length);
-        Offset = day >= MinStepsPerDay && Length >= MinDays * day ? (float)(OffsetShare * VectorOps.Sum(values) / Length) : 0;
-        IsActive = float.IsNormal(Offset);
-        if (!IsActive)
+        var (baseline, all) = (new SeasonalBaseline(), values.ToArray());
+        baseline.Load(day, firstStep, Array.ConvertAll(all, value => float.MaxNumber(0, value)), Array.ConvertAll(all, float.IsFinite));
+        float[] usual = [.. all.Select((_, i) => (float)baseline.UsualAt(i))];
+        int[] known = [.. Enumerable.Range(0, usual.Length).Where(i => !float.IsNaN(usual[i]))];
+        foreach (var (from, to) in known.Zip(known.Skip(1)).Where(_ => all.Length > MinDays * day))
+        {
+            for (var i = from + 1; i < to; i++)
+            {
+                usual[i] = float.Lerp(usual[from], usual[to], (float)(i - from) / (to - from));
+            }
+        }
+
+        return usual;
+    }
+
+    /// <param name="firstStep">The local number of the first step. Step 0 begins on a Monday at midnight.</param>
+    public void Load(int day, long? firstStep, ReadOnlySpan<float> values, ReadOnlySpan<bool> known)
+    {
+        (Day, first, Length) = (day, firstStep ?? 0, values.Length);
+        Offset = (float)((IsIntermittent(values) ? 1 : OffsetShare) * VectorOps.Sum(values) / Length);
+        if (!HasLoad)
         {
             return;
         }
@@ -62,22 +85,39 @@ internal sealed class ComparableDays
         }
 
         Shift(values, known);
+        weekend = firstStep is null ? Weekend.None : Weekend.Of(day, first, Relative, idle: 2 * Offset);
 
         // The levels are measured against a first profile, of whole days so that all its times have the same level.
         // The second one is no longer blurred by them.
         var (from, to) = ((int)((day - (first % day)) % day), Length - (int)((first + Length) % day));
-        typical.Find(day, first + from, Relative[from..to]);
+        if (to - from < MinDays * day)
+        {
+            (from, to) = (0, Length);
+        }
+
+        typical.Find(day, first + from, Relative[from..to], weekend);
         Expand(1);
-        Expand(WeekendBias());
+        Expand(Length >= 7 * day ? WeekendBias() : 1);
         Levels.Normalize(day, relative.AsSpan(0, Length), Typical);
-        typical.Find(day, first, Relative);
+        typical.Find(day, first, Relative, weekend);
         Expand(1);
     }
 
     /// <summary>The median relative value of comparable days at a past or future index; 0 if none was measured.</summary>
     public float TypicalAt(int i) => typical.Of(IsWeekend(i))[(int)((first + i) % Day)];
 
-    public bool IsWeekend(int i) => (first + i) / Day % 7 >= 5;
+    /// <summary>The usual load at a past index, or at a future one on the settled level; NaN if no day shows it.</summary>
+    public double UsualAt(int i)
+    {
+        if (!HasLoad || TypicalAt(i) == 0)
+        {
+            return double.NaN;
+        }
+
+        return LoadOf(TypicalAt(i), i < Length ? Levels.At(i).Own : Levels.Settled);
+    }
+
+    public bool IsWeekend(int i) => weekend.Contains((first + i) / Day);
 
     /// <summary>The highest relative value within <see cref="Slack"/> of an index.</summary>
     public float Nearby(int i) => Highest(Relative, i);
@@ -90,6 +130,18 @@ internal sealed class ComparableDays
 
     /// <summary>The load that a relative value stands for at a level.</summary>
     public double LoadOf(double value, double level) => Math.Max(0, (value * level) - Offset);
+
+    // Where single requests decide between load and none, only the whole mean keeps the ratios steady.
+    private bool IsIntermittent(ReadOnlySpan<float> values)
+    {
+        var starts = 0;
+        for (var i = Math.Max(1, Length - Day); i < Length; i++)
+        {
+            starts += values[i - 1] == 0 && values[i] > 0 ? 1 : 0;
+        }
+
+        return starts > 24;
+    }
 
     private float Highest(ReadOnlySpan<float> values, int i)
     {
@@ -127,11 +179,11 @@ internal sealed class ComparableDays
     {
         Span<float> ratios = stackalloc float[MaxSamples];
         var count = 0;
-        for (var i = Length - 1; i >= 0 && count + 2 <= MaxSamples; i -= Day / SamplesPerDay)
+        for (var i = Length - 1; i >= 0 && count + 2 <= MaxSamples; i -= Math.Max(1, Day / SamplesPerDay))
         {
-            foreach (var j in IsWeekend(i) && relative[i] > 0 ? (ReadOnlySpan<int>)[i - (2 * Day), i + (2 * Day)] : [])
+            foreach (var j in IsWeekend(i) && relative[i] > Offset ? (ReadOnlySpan<int>)[i - (2 * Day), i + (2 * Day)] : [])
             {
-                if (j >= 0 && j < Length && relative[j] > 0 && expected[i] > 0)
+                if (j >= 0 && j < Length && relative[j] > Offset && expected[i] > 0)
                 {
                     ratios[count++] = relative[i] / expected[i] * (expected[j] / relative[j]);
                 }
