@@ -7,11 +7,33 @@ internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = n
     /// <summary>A load has risen at this multiple of its usual level. Twice the requests can take only a third more CPU.</summary>
     public const double Rise = 1.25;
 
+    /// <summary>The least weight of a reading that <see cref="HasJumped"/>.</summary>
+    public const double JumpWeight = 0.6;
+
     /// <summary>A smaller rise, as a share of the server's CPU, is noise.</summary>
     private const double LeastShare = 0.01;
 
     /// <summary>Time constants. A rise becomes usual more slowly, so that it is still reported minutes later.</summary>
     private const double UsualSeconds = 600, RisenSeconds = 3600;
+
+    /// <summary>Whether the seasonal baseline has risen too, about as far as the load. It is NaN if it is unknown.</summary>
+    public bool IsRiseTo(double seasonal, double load) => seasonal > Rise * Usual && load < Rise * seasonal;
+
+    /// <summary>Whether moving means are so far behind that they would go on showing the previous cause.</summary>
+    /// <param name="whole">The server's load.</param>
+    public static bool HasJumped(IEnumerable<(double Mean, double Load)> parts, double whole)
+    {
+        double net = 0, shifted = 0;
+        foreach (var (mean, load) in parts)
+        {
+            // Hot keys can replace each other while the total stays.
+            var change = Math.Abs(load - mean);
+            shifted += change > (LeastShare * whole) + Math.Min(mean, load) ? change : 0;
+            net += load - mean;
+        }
+
+        return Math.Max(Math.Abs(net), shifted) > (Rise - 1) * whole;
+    }
 
     /// <param name="whole">The server's load.</param>
     /// <param name="seconds">Since the previous reading.</param>

@@ -82,19 +82,21 @@ internal static class HeatText
     };
 
     /// <summary>"four keys rose from 0 % to 40 % of the capacity at 14:02 UTC"; null if the first cause is as usual.</summary>
-    public static string? Change(IReadOnlyList<HeatCause> causes, double utilisation)
+    /// <param name="isSeasonal">The seasonal baseline has the same rise.</param>
+    public static string? Change(IReadOnlyList<HeatCause> causes, double utilisation, bool isSeasonal = false)
     {
         if (causes is not [{ Since: not null } first, ..])
         {
             return null;
         }
 
-        List<HeatCause> risen = first.Slot is null ? [first] : [.. causes.Where(cause => cause is { Slot: not null, Since: not null })];
+        List<HeatCause> risen = first.Slot is null ? [first] : [.. causes.Where(first.RoseWith)];
         var several = $"{Show.Word(risen.Count)} {(risen.Exists(cause => cause.Kind == CauseKind.Tenant) ? "slots" : "keys")}";
         var (from, to) = (utilisation * risen.Sum(cause => cause.UsualShare ?? 0), utilisation * risen.Sum(cause => cause.Share ?? 0));
         var subject = risen.Count > 1 ? several : Subject(first, isBrief: true);
         return $"{subject} rose from {Words.Percent(from)} to {Words.Percent(to)} of the capacity at "
-            + FormattableString.Invariant($"{risen.Min(cause => cause.Since)?.UtcDateTime:HH:mm} UTC");
+            + FormattableString.Invariant($"{risen.Min(cause => cause.Since)?.UtcDateTime:HH:mm} UTC")
+            + (isSeasonal ? ", as usual at this time" : "");
     }
 
     /// <summary>The first cause for an alert or a plan, with a space before it; empty if there is none.</summary>

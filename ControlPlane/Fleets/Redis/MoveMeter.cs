@@ -7,6 +7,9 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 /// <summary>Counts and weighs the keys of moves in the background, so that polls and halts are not held up. One caller at a time.</summary>
 internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
 {
+    /// <summary>A round trip to a saturated source takes half a second, and each further job costs it another fork.</summary>
+    private const int CountedAtOnce = 16;
+
     /// <summary>Moves that are not measured by then are left to the next job.</summary>
     private static readonly TimeSpan MeasureFor = TimeSpan.FromSeconds(2);
 
@@ -50,11 +53,13 @@ internal sealed class MoveMeter(ClusterClient client, TimeProvider time)
         try
         {
             var source = client.To(measurement.Source);
-            foreach (var move in measurement.Moves.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
+            async Task<(ulong, MoveSize)> SizeAsync(SlotMove move) => (move.Id, measurement.Weigh
+                ? await new SlotWeigher(source, cancellation).WeighAsync(move.Slots)
+                : new MoveSize(await SlotKeys.CountAsync(source, move.Slots), null));
+            var batches = measurement.Moves.Chunk(measurement.Weigh ? 1 : CountedAtOnce);
+            foreach (var batch in batches.TakeWhile((_, i) => i == 0 || time.GetElapsedTime(began) < MeasureFor))
             {
-                measured.Add((move.Id, measurement.Weigh
-                    ? await new SlotWeigher(source, cancellation).WeighAsync(move.Slots)
-                    : new MoveSize(await SlotKeys.CountAsync(source, move.Slots), null)));
+                measured.AddRange(await Task.WhenAll(batch.Select(SizeAsync)));
             }
         }
         catch (ServerException e)

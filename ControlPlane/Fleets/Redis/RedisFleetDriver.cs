@@ -52,8 +52,9 @@ internal sealed partial class RedisFleetDriver(
     {
         var (period, loadPolled, loadTook) = (TimeSpan.FromMilliseconds(options.PollMs), (long?)null, TimeSpan.Zero);
 
-        // A saturated server makes a load poll take seconds. The moves that relieve it get at least as much time.
-        TimeSpan LoadPeriod() => MovePace() is not null && 2 * loadTook > period ? 2 * loadTook : period;
+        // A saturated server makes a load poll take seconds. The moves that relieve it get most of the time.
+        TimeSpan LoadPeriod() =>
+            MovePace() is null ? period : TimeSpan.FromTicks(Math.Max(period.Ticks, (IsJobDue() ? 4 : 2) * loadTook.Ticks));
         while (true)
         {
             var isLoadDue = loadPolled is not { } at || time.GetElapsedTime(at) >= 0.98 * LoadPeriod();
@@ -143,6 +144,8 @@ internal sealed partial class RedisFleetDriver(
     private TimeSpan? MovePace() => fleet.Ledger is not { } ledger ? null : ledger.Open
         .Where(m => m.IsRunning || (ledger.Record.Halt is null && !m.Paused))
         .Min(m => (TimeSpan?)(m.IsQueued && m.Progress.WaitingFor is not null ? WaitTick : MoveTick));
+
+    private bool IsJobDue() => MovePace() == MoveTick && !fleet.Ledger!.Jobs.Any();
 
     private Ledger Adopt() => new(
         new ClusterRecord(ClusterRecord.IdPrefix + RandomNumberGenerator.GetHexString(16, lowercase: true)),

@@ -154,6 +154,12 @@ internal sealed class KeyGroupCache
         var isFirst = !countedUntil.TryGetValue(taken.Node, out var start);
         var seconds = (isFirst ? taken.BucketMs : Math.Max(1, end - start)) / 1000.0;
         var (weight, now) = (1 - Math.Exp(-seconds / options.LiveSeconds), DateTimeOffset.FromUnixTimeMilliseconds(end));
+        var readings = polled.Slots.Select(slot => (cells.GetValueOrDefault(slot.Slot)?.Load.Millicores ?? 0, slot.Millicores));
+        if (Baseline.HasJumped(readings, taken.Status.Use.CpuMillicores))
+        {
+            weight = Math.Max(weight, Baseline.JumpWeight);
+        }
+
         foreach (var slot in polled.Slots.Where(s => s.Keys > 0 || s.Millicores > 0 || cells.ContainsKey(s.Slot)))
         {
             // The first division is its own baseline. A slot that appears later had no load before.

@@ -1,12 +1,14 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 using ShardConsole.ControlPlane.Platform.Runtime;
 
 namespace ShardConsole.ControlPlane.Load.KeyGroups;
 
 /// <summary>Provides the terms of the cluster as it is now. Safe for concurrent use.</summary>
-internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvider time)
+internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvider time, ForecastStore? forecasts = null)
 {
     private readonly KeptAnswer<ClusterTerms> kept = new(time, TimeSpan.FromMinutes(1));
 
@@ -28,5 +30,6 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
 
     private ServerExplanation? Explain(string name) => fleet.State is var state
         && (state.Nodes.FirstOrDefault(n => n.Member.Name == name) ?? state.Nodes.FirstOrDefault(n => n.Aliases.Contains(name))) is { } node
-            ? HeatCauses.Of(node, state, groups.Hottest(), groups.Unknown) : null;
+            ? HeatCauses.Of(node, state, groups.Hottest(), groups.Unknown, forecasts?.LatestResult(LoadMetric.Cpu)?.Usual ?? [])
+            : null;
 }

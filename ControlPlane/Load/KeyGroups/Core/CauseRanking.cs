@@ -22,17 +22,29 @@ internal static class CauseRanking
     public static List<HeatCause> Of(NodeCauses node, IReadOnlyList<NodeCauses> peers)
     {
         // A slot that has only kept pace with all the others is not what changed.
-        var spread = node.Causes.FirstOrDefault(IsEven);
-        var pace = spread is { UsualShare: > 0 } && HasRisen(spread, 1) ? spread.Share!.Value / spread.UsualShare.Value : 1;
+        var pace = PaceOf(node);
         var causes = node.Causes.Select(c => Judge(c, c.Slot is null ? 1 : pace, OnPeers(c, peers) / node.Millicores)).ToList();
+
+        // When traffic rises on all servers, that part of every slot's load belongs to the even rise.
+        if (peers.Select(PaceOf).Order().ElementAtOrDefault((peers.Count - 1) / 2) is > 1 and var common && pace > 1)
+        {
+            var inStep = (1 - (1 / common)) * causes.Where(c => c.Slot is not null).Sum(c => c.Share);
+            causes = causes.ConvertAll(c => c.Slot is null ? c : c with { Excess = c.Excess / common })
+                .ConvertAll(c => IsEven(c) ? c with { Excess = c.Excess + (ChangeWeight * inStep) } : c);
+        }
 
         // Many slots together have to outweigh all that can be named, or a few hot keys would each lose to them.
         var (even, named) = (causes.Where(IsEven).Sum(c => c.Excess), causes.Where(c => !IsEven(c)).Sum(c => c.Excess));
         var standsOut = even >= LeastExcess || named >= LeastExcess;
         double? Rank(HeatCause cause) => !standsOut || cause.Excess < Noise || (IsEven(cause) && even <= named) ? 0 : cause.Excess;
 
-        return WithTies([.. causes.OrderByDescending(Rank).ThenByDescending(cause => cause.Share)]);
+        double? Together(HeatCause cause) => causes.Where(cause.RoseWith).DefaultIfEmpty(cause).Sum(Rank);
+        return WithTies([.. causes.OrderByDescending(Together).ThenByDescending(Rank).ThenByDescending(cause => cause.Share)]);
     }
+
+    private static double PaceOf(NodeCauses node) =>
+        node.Causes.FirstOrDefault(IsEven) is { UsualShare: > 0 } spread && HasRisen(spread, 1)
+            ? spread.Share!.Value / spread.UsualShare.Value : 1;
 
     private static bool IsEven(HeatCause cause) => cause.Kind is CauseKind.Spread or CauseKind.Unknown;
 

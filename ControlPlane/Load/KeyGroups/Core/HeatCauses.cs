@@ -21,7 +21,9 @@ internal static class HeatCauses
 
     /// <param name="slots">The hottest of all nodes.</param>
     /// <param name="noKeys">Why key names are missing; null if they are read.</param>
-    public static ServerExplanation Of(FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, string? noKeys)
+    /// <param name="seasonal">Each segment's seasonal baseline at this time; empty without a forecast.</param>
+    public static ServerExplanation Of(
+        FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, string? noKeys, IReadOnlyList<float> seasonal)
     {
         var (account, capacity) = (node.Account, node.Member.Capacity);
         var total = TotalOf(node);
@@ -42,19 +44,27 @@ internal static class HeatCauses
             causes is [{ Tied: true }, ..] ? "Some clients pipeline, and the load is too steady to tell which slot costs most." : null,
             noKeys,
         ];
+        var isSeasonal = causes is [{ Slot: not null } or { Kind: CauseKind.Spread }, ..] && IsSeasonalRise(node, state, seasonal);
         return new ServerExplanation(
             node.Member.Name, capacity.CpuMillicores > 0 ? total / capacity.CpuMillicores : null, capacity,
             [.. limit, .. causes], [.. unknown.OfType<string>()])
         {
             Cpu = total is null ? null : account?.Cpu,
             Memory = account?.Memory,
-            Change = capacity.CpuMillicores > 0 ? HeatText.Change(causes, total / capacity.CpuMillicores ?? 0) : null,
+            Change = capacity.CpuMillicores > 0 ? HeatText.Change(causes, total / capacity.CpuMillicores ?? 0, isSeasonal) : null,
             Limits = account?.Limits,
             Host = account?.Host,
             RoundTrip = account?.RoundTrip,
             Split = account?.Split ?? LoadSplit.Counters,
             IsMostlyKeyless = account?.IsMostlyKeyless(capacity) == true,
         };
+    }
+
+    private static bool IsSeasonalRise(FleetNode node, FleetState state, IReadOnlyList<float> seasonal)
+    {
+        var led = state.Map.Shards.Select(shard => shard.Id).Where(shard => state.LeaderOf(shard) == node.Id).ToHashSet();
+        var usual = state.Map.Owners.Zip(seasonal).Where(segment => led.Contains(segment.First)).Sum(segment => segment.Second);
+        return node.Account is { Cpu: { } cpu, UsualSlots: { } before } && before.IsRiseTo(usual, cpu.Slots + cpu.Replication);
     }
 
     private static bool IsPrimary(FleetNode node) => node.Replicas.Any(FleetNode.Leads);
@@ -92,9 +102,10 @@ internal static class HeatCauses
             .Select(slot => Dated(OfSlot(slot, Math.Min(1, slot.Millicores / total), node, costly, hotKeys), slot.Usual)).ToList();
         var rest = Math.Max(0, (ofSlots / total) - causes.Sum(cause => cause.Share!.Value));
 
-        // Where the slots' load is unknown, the logs still name some of it.
+        // Where the slots' load is unknown, the logs still name some of it. Their times include stalls, so a known slot limits them.
+        double LoadOf(int slot) => slots.FirstOrDefault(known => known.Slot == slot)?.Millicores ?? ofSlots;
         var logged = costly.Where(key => !causes.Exists(cause => cause.Name == key.Name.Key))
-            .Select(key => OfKey(key, Math.Min(key.Millicores, ofSlots) / total)).ToList();
+            .Select(key => OfKey(key, Math.Min(key.Millicores, LoadOf(key.Name.Slot)) / total)).ToList();
         var slow = (account?.SlowCommands ?? []).Where(c => !causes.Concat(logged).Any(cause => cause.Command == c.Name))
             .Select(command => new HeatCause(CauseKind.SlowCommand, Math.Min(1, command.Millicores / total)) { Command = command.Name });
         List<HeatCause> commands = [.. logged, .. slow];

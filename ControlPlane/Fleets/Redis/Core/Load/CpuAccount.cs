@@ -31,6 +31,12 @@ internal sealed record CpuAccount(
     public static CpuAccount After(CpuAccount? before, CpuSplit split, IEnumerable<(int, double)> readSlots, int intervalMs, double weight)
     {
         weight = before is null ? 1 : weight;
+        if (before?.Parts is { } mean
+            && Baseline.HasJumped([(mean.Slots + mean.Replication, split.Slots.Sum() / intervalMs)], split.Total / intervalMs))
+        {
+            weight = Math.Max(weight, Baseline.JumpWeight);
+        }
+
         double Mean(double? old, double micros) => double.Lerp(old ?? 0, micros / intervalMs, weight);
 
         var (slots, parts) = (split.Slots.Sum(), before?.Parts);

@@ -18,6 +18,9 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
 
     private const double SlowMicros = 1000;
 
+    /// <summary>The default period of a CPU quota.</summary>
+    private const double StallMicros = 100_000;
+
     public double Replication { get; init; }
 
     /// <summary>Commands with keys that take a millisecond or more on average.</summary>
@@ -31,7 +34,7 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
     {
         var (count, available) = (work.SlotCount, Math.Max(0, work.Total - (price * work.AllTrips)));
         var scale = work.Inside > available ? available / work.Inside : 1;
-        double[] micros = [.. work.Items.Select((w, i) => (scale * w.InsideMicros) + (price * work.Trips[i]))];
+        double[] micros = [.. WithoutStalls(work).Select((inside, i) => (scale * inside) + (price * work.Trips[i]))];
         var keyless = work.Items.Skip(count).Zip(micros.Skip(count), (w, spent) => (w.Id.Command!, spent)).ToDictionary();
 
         var rest = Math.Max(0, available - work.Inside - (IdleMicros * work.Seconds));
@@ -58,6 +61,30 @@ internal sealed record CpuSplit(double Total, IReadOnlyList<double> Slots, IRead
                     overhead, work.Growth("total_reads_processed"), work.Growth("total_writes_processed"),
                     work.Growth("total_net_repl_output_bytes")),
         };
+    }
+
+    // A throttled server charges each stall to whichever command was running, so equal slots can differ threefold. A plan would move the
+    // unlucky ones, and too few. If chance explains the differences (a chi-squared test), the requests divide the time instead.
+    private static double[] WithoutStalls(CpuWork work)
+    {
+        double[] inside = [.. work.Items.Select(item => item.InsideMicros)];
+        if (work.Inside < (2 * work.Total) + StallMicros)
+        {
+            return inside;
+        }
+
+        static double Elapsed(Work slot) => slot.InsideMicros + slot.StallMicros;
+        var busy = work.Items.Take(work.SlotCount).Index().Where(slot => slot.Item.Signal > 0).ToList();
+        var (requests, elapsed) = (busy.Sum(slot => slot.Item.Signal), busy.Sum(slot => Elapsed(slot.Item)));
+        double Expected(Work slot) => elapsed * slot.Signal / requests;
+        var deviation = busy.Sum(slot => Math.Pow(Elapsed(slot.Item) - Expected(slot.Item), 2) / (Expected(slot.Item) * StallMicros));
+        if (deviation <= busy.Count + (3 * Math.Sqrt(2 * busy.Count)))
+        {
+            var perRequest = busy.Sum(slot => slot.Item.InsideMicros) / requests;
+            busy.ForEach(slot => inside[slot.Index] = perRequest * slot.Item.Signal);
+        }
+
+        return inside;
     }
 
     // Only reads count as hits and misses, so a replica's other commands are its primary's writes.

@@ -13,6 +13,9 @@ internal readonly record struct Work((int Slot, string? Command) Id, double Insi
     public const double LeastRequestBytes = 24;
 
     public double MostReads { get; init; } = double.MaxValue;
+
+    /// <summary>Elapsed time that was taken for a stall, and is not in <see cref="InsideMicros"/>.</summary>
+    public double StallMicros { get; init; }
 }
 
 /// <summary>
@@ -152,6 +155,7 @@ internal sealed class CpuWork
             (d.Slot, null), d.CpuMicros, factor * Requests(d), d.BytesIn + d.BytesOut,
             d.Stretch * (d.BytesIn > 0 ? d.BytesIn : d.BytesOut))
         {
+            StallMicros = d.StallMicros,
             MostReads = d.BytesIn > 0 ? d.Stretch * d.BytesIn / Work.LeastRequestBytes : double.MaxValue,
         }));
         return items;

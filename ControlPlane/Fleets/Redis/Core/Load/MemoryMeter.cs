@@ -25,6 +25,9 @@ internal sealed class MemoryMeter
     private readonly List<Reading>[] past = [.. Strides.Select(_ => new List<Reading>())];
     private long polls;
 
+    // Null while the data does not grow.
+    private Reading? beforeGrowth;
+
     /// <summary>Null if the server does not report its memory.</summary>
     public MemoryExplanation? Latest { get; private set; }
 
@@ -45,18 +48,22 @@ internal sealed class MemoryMeter
         }
 
         windows.RemoveAll(window => window.Length <= Intervals);
+        var growing = windows.Find(window => RateOf(window, Data) is not null);
+        beforeGrowth = growing is null ? null : beforeGrowth ?? growing[0];
         Latest = now.Used > 0 ? Explain(server, now, windows) : null;
     }
 
-    private static MemoryExplanation Explain(Server server, Reading now, List<Reading[]> windows)
+    private MemoryExplanation Explain(Server server, Reading now, List<Reading[]> windows)
     {
         static long? Known(long bytes) => bytes > 0 ? bytes : null;
         double? First(Func<Reading[], double?> rate) => windows.Select(rate).FirstOrDefault(found => found is not null);
 
         var info = server.Now!.Info;
         var maxMemory = Known(info.Number("maxmemory"));
+        double? Rate(MemoryCause part) =>
+            First(window => RateOf(window, part)) ?? (ShareOfGrowth(part, now) * First(window => RateOf(window, Data)));
         var parts = now.Parts.Where(part => part.Bytes >= LeastShare * now.Used)
-            .Select(part => part with { BytesPerSecond = IsBacklog(part, info) ? null : First(window => RateOf(window, part)) });
+            .Select(part => part with { BytesPerSecond = IsBacklog(part, info) ? null : Rate(part) });
 
         // Fixed overhead comes last. So does what maxmemory does not count, unless the container is the nearer limit.
         var isUsedNearer = (double)now.Used / maxMemory > ((double)now.Resident / server.Resident?.Limit ?? 0);
@@ -75,15 +82,30 @@ internal sealed class MemoryMeter
         };
     }
 
+    // A sampled size can dip while it grows. Since the growth began, its gain has outrun that noise. Null for a small share.
+    private double? ShareOfGrowth(MemoryCause part, Reading now)
+    {
+        if (beforeGrowth is not { } before || !part.MoveHelps)
+        {
+            return null;
+        }
+
+        var (own, all) = (SizeOf(part, now) - SizeOf(part, before), Data(now) - Data(before));
+        return all >= ShareOfData * Data(now) && own >= ShareOfGain * all ? Math.Min(1, own / all) : null;
+    }
+
+    private static double SizeOf(MemoryCause part, Reading reading) =>
+        reading.Parts.Find(known => (known.Kind, known.Name) == (part.Kind, part.Name))?.Bytes ?? 0;
+
+    private static double Data(Reading reading) => reading.Parts.Where(known => known.MoveHelps).Sum(known => known.Bytes);
+
     // The backlog fills once, up to its size.
     private static bool IsBacklog(MemoryCause part, ServerInfo info) =>
         part.Kind == MemoryKind.Replication && part.Bytes < LeastGainBytes + info.Number("repl_backlog_size");
 
     private static double? RateOf(Reading[] window, MemoryCause part)
     {
-        double Size(Reading reading) => reading.Parts.Find(known => (known.Kind, known.Name) == (part.Kind, part.Name))?.Bytes ?? 0;
-        static double Data(Reading reading) => reading.Parts.Where(known => known.MoveHelps).Sum(known => known.Bytes);
-
+        double Size(Reading reading) => SizeOf(part, reading);
         var gain = Size(window[^1]) - Size(window[0]);
         var leads = RateOf(window, Data) is not null && gain >= ShareOfGain * (Data(window[^1]) - Data(window[0]));
         return !part.MoveHelps || leads || gain >= ShareOfData * Data(window[^1]) ? RateOf(window, Size) : null;

@@ -9,12 +9,16 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 /// <param name="meanSeconds">The time constant of its moving means.</param>
 internal sealed class ServerMeter(double meanSeconds)
 {
+    /// <summary>After a restart or a failover, clients take this long to return. Until then no load is usual.</summary>
+    private static readonly TimeSpan Reconnecting = TimeSpan.FromSeconds(15);
+
     private readonly RoundTripFit fit = new();
     private RequestPrice price = new();
     private NodeSnapshot? last, counted;
     private Interval? pending;
     private Division? latest;
     private RequestSample? sample;
+    private DateTimeOffset reconnectedAt, accountedAt;
 
     /// <summary>The latest one; null before the first, as are the next two.</summary>
     public LoadReport? Report { get; private set; }
@@ -43,7 +47,11 @@ internal sealed class ServerMeter(double meanSeconds)
         var isMeasured = before is not null && !isDisturbed && SlotDeltas.IsReportable(before, now);
         var hadFork = before?.Info.HasFork == true || now.Info.HasFork || before?.Info["total_forks"] != now.Info["total_forks"];
         Plateau.Add(now, isMeasured && !hadFork);
-        price = before?.Self.PrimaryId == now.Self.PrimaryId && before?.Info["run_id"] == now.Info["run_id"] ? price : new RequestPrice();
+        if (before is not null && (before.Self.PrimaryId != now.Self.PrimaryId || before.Info["run_id"] != now.Info["run_id"]))
+        {
+            (price, reconnectedAt) = (new RequestPrice(), now.At + Reconnecting);
+        }
+
         pending = isMeasured && start is not null ? IntervalOf(start, before!, now) : null;
         last = now;
         if (now.Counters is not null || pending is null)
@@ -116,8 +124,10 @@ internal sealed class ServerMeter(double meanSeconds)
         var readSlots = deltas.Zip(cpu.Slots, (slot, micros) => (slot.Slot, Micros: read * micros))
             .Where(slot => hasCounters && !server.Line.IsPrimary && slot.Micros > 0);
         var seconds = (now.At - reading.Start.At).TotalSeconds;
-        Cpu = CpuAccount.After(Cpu, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-seconds / meanSeconds))
-            .WithBaselines(Cpu, seconds, now.At);
+        var earlier = accountedAt < reconnectedAt ? null : Cpu;
+        accountedAt = now.At;
+        Cpu = CpuAccount.After(earlier, cpu, readSlots, report.BucketMs, 1 - Math.Exp(-seconds / meanSeconds))
+            .WithBaselines(earlier, seconds, now.At);
         Split = hasCounters ? fit.IsLearning ? LoadSplit.Learning : LoadSplit.Counters
             : isSampled && hints.Sample!.Covers(server, now.At) ? LoadSplit.Sample : LoadSplit.Guess;
         Scripts = Scripts.After(report.Status.Use.CpuMillicores, cpu.Keyless[CommandLoad.Scripts] / report.BucketMs);

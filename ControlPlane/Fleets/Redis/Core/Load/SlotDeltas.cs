@@ -65,6 +65,12 @@ internal static class SlotDeltas
             stayed += Traffic(was);
         }
 
+        // Stalls cannot add up to more than the process was held. The commands have become slower instead, as after a bulk load.
+        if (deltas.Sum(slot => slot.StallMicros) > Math.Max(0, held))
+        {
+            deltas = Array.ConvertAll(deltas, slot => slot with { CpuMicros = slot.CpuMicros + slot.StallMicros, StallMicros = 0 });
+        }
+
         // If busy slots left, their part of the server's CPU would be charged to the others.
         return stayed < (1 - NegligibleShare) * old.Sum(Traffic) ? null : deltas;
     }

@@ -24,6 +24,14 @@ public sealed class MemoryMeterTests
     }
 
     [Fact]
+    public void A_growing_prefix_stays_first_when_one_sample_misses_much_of_it()
+    {
+        var memory = Enumerable.Range(0, 21).Select(poll => Poll(jobs: 2 * poll, missed: poll == 20 ? 12 : 0)).ToList()[^1];
+
+        Assert.Equal("job:", memory.Causes[0].Name);
+    }
+
+    [Fact]
     public void Neither_a_bulk_load_nor_noisy_samples_are_growth() => Assert.All(Enumerable.Range(0, 400), poll =>
         Assert.DoesNotContain(Poll(jobs: poll < 100 ? 0 : 40).Causes, cause => cause.BytesPerSecond > 0));
 
@@ -47,7 +55,7 @@ public sealed class MemoryMeterTests
         Assert.Equal((first, 185 * Megabyte), ($"{memory.Causes[0].Kind}", memory.Causes.Sum(cause => cause.Bytes)));
     }
 
-    private MemoryExplanation Poll(long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000)
+    private MemoryExplanation Poll(long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000, long missed = 0)
     {
         var used = Megabyte * (55 + jobs + buffers);
         var info = new ServerInfo(
@@ -57,8 +65,8 @@ public sealed class MemoryMeterTests
         var now = new NodeSnapshot(new("a", 1), DateTimeOffset.UnixEpoch.AddSeconds(5 * polls++), info, true, lines, new(default, default));
         MemoryCause[] stored =
         [
-            new(MemoryKind.Prefix, Megabyte * random.Next(48, 53)) { Name = "user:" },
-            new(MemoryKind.Prefix, Megabyte * jobs) { Name = "job:" },
+            new(MemoryKind.Prefix, Megabyte * (random.Next(48, 53) + missed)) { Name = "user:" },
+            new(MemoryKind.Prefix, Megabyte * (jobs - missed)) { Name = "job:" },
         ];
         meter.Add(new Server(lines[0], "a:1", now) { Stated = new("*") { MemoryBytes = Megabyte * container } }, stored);
         return meter.Latest!;

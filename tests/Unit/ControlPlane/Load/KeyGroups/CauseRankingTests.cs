@@ -25,6 +25,37 @@ public sealed class CauseRankingTests
         Rank([Cause(CauseKind.HotKey, 0.3, 0.2, 1), Cause(CauseKind.Spread, 0.7, 0.52)]).Select(cause => (cause.Kind, cause.Since)));
 
     [Fact]
+    public void When_traffic_doubles_on_all_servers_a_newly_hot_key_is_not_the_cause() => Assert.Equal(
+        CauseKind.Spread,
+        Rank(
+            [Cause(CauseKind.HotKey, 0.4, 0, 1), Cause(CauseKind.Spread, 0.6, 0.35)],
+            new NodeCauses(100, [Cause(CauseKind.Spread, 1, 0.5)]))[0].Kind);
+
+    [Fact]
+    public void Keys_that_rose_together_come_before_a_larger_one_that_rose_earlier()
+    {
+        var earlier = Cause(CauseKind.HotKey, 0.12, 0, 9) with { Since = Rise.AddMinutes(-2) };
+
+        var ranked = Rank([earlier, .. Enumerable.Range(1, 4).Select(slot => Cause(CauseKind.HotKey, 0.08, 0, slot))]);
+
+        Assert.Equal("four keys rose from 0 % to 32 % of the capacity at 14:02 UTC", HeatText.Change(ranked, 1));
+    }
+
+    [Fact]
+    public void Hot_keys_that_replace_each_other_are_a_jump_and_noise_is_none()
+    {
+        Assert.True(Baseline.HasJumped([(20, 0), (0, 20), (80, 80)], 100));
+        Assert.False(Baseline.HasJumped(Enumerable.Range(0, 1000).Select(slot => (0.1, 0.2 * (slot % 2))), 100));
+    }
+
+    [Theory]
+    [InlineData(90, true)]
+    [InlineData(60, false)]
+    [InlineData(double.NaN, false)]
+    public void A_rise_is_as_usual_only_if_the_seasonal_baseline_has_it(double seasonal, bool isUsual) =>
+        Assert.Equal(isUsual, new Baseline(40).IsRiseTo(seasonal, load: 100));
+
+    [Fact]
     public void New_work_comes_before_a_larger_tenant_that_is_as_usual() =>
         Assert.Equal(CauseKind.Keyless, Rank([Cause(CauseKind.Tenant, 0.7, 0.7, 1), Cause(CauseKind.Keyless, 0.3, 0)])[0].Kind);
 
