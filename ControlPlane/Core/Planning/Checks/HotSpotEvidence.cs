@@ -17,7 +17,7 @@ internal sealed class HotSpotEvidence
     private readonly Evaluation expected;
     private readonly Lazy<Evaluation> sustained;
     private readonly Lazy<ILookup<NodeId, (int Segment, LoadRole Role)>> hosted;
-    private readonly Lazy<bool> isEven;
+    private readonly Lazy<bool> isEven, isEvenInMean;
 
     // The steps that a measurement can raise.
     private readonly int measuredSteps;
@@ -27,7 +27,9 @@ internal sealed class HotSpotEvidence
         (board, expected) = (input.Scores, Evaluation.Of(input));
         sustained = new(() => Evaluation.Of(input with { Scores = board.Sustained() }));
         hosted = new(() => Placement.Hosted(board.Map, expected.Model.Alive));
-        isEven = new(() => LoadRise.IsEven(board.Measured, [.. board.Members.Select(LedBy).Where(led => led.Length > 0)]));
+        bool IsEven(MeasuredLoad load) => LoadRise.IsEven(load, [.. board.Members.Select(LedBy).Where(led => led.Length > 0)]);
+        isEven = new(() => IsEven(board.Measured));
+        isEvenInMean = new(() => IsEven(board.Measured with { LatestCpu = [] }));
         measuredSteps = board.Field.StepsBefore(input.Now + board.Outlook.MeasuredLasts);
     }
 
@@ -104,7 +106,7 @@ internal sealed class HotSpotEvidence
 
     /// <summary>Whether all traffic has risen, and has left no node with room.</summary>
     public bool IsClusterWide(Subject spot) =>
-        IsMeasured(spot) && expected.Model.NodeOf(spot) is { } node && !HasRoomBeside(node) && isEven.Value;
+        IsMeasured(spot) && expected.Model.NodeOf(spot) is { } node && !HasRoomBeside(node) && (isEven.Value || isEvenInMean.Value);
 
     /// <summary>Whether it rests on an unreliable forecast, and is mild enough to wait for a better one or for a measurement.</summary>
     public bool IsDoubtful(Subject spot)
@@ -137,8 +139,15 @@ internal sealed class HotSpotEvidence
         return IsMeasured(spot) && expected.SumOf(spot).Mean(0) - fall < (1 - PlanLimits.Margin) * spot.Limit;
     }
 
-    private bool HasRoomBeside(MemberLoad node) =>
-        PeersOf(node).Any(peer => Utilisation(peer, board.Measured.Present) < board.ComfortZone + PlanLimits.Margin);
+    // In a full cluster, one node often dips below the others for some seconds. That is no room.
+    private bool HasRoomBeside(MemberLoad node)
+    {
+        double Load(MemberLoad member) => Math.Max(
+            Utilisation(member, board.Measured.Present), Utilisation(member, segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0));
+        var edge = board.ComfortZone + PlanLimits.Margin;
+        var room = PeersOf(node).Append(node).Average(Load) < edge ? edge : edge - PlanLimits.Far;
+        return PeersOf(node).Any(peer => Load(peer) < room);
+    }
 
     private IEnumerable<MemberLoad> PeersOf(MemberLoad node) =>
         board.Members.Where(peer => peer.Alive && peer.Member.Id != node.Member.Id && peer.TakesLoad == node.TakesLoad);

@@ -52,7 +52,7 @@ internal static class OverloadGoal
 
     /// <summary>
     /// Brings under its limit each hot spot that the plan's copies leave just over it. Those have paid at the mean, and the little
-    /// that remains has to pay at the score only.
+    /// that remains has to pay at the score only. With a wider margin, plans copy about a quarter more.
     /// </summary>
     public static void Finish(LocalSearch search, int steps)
     {

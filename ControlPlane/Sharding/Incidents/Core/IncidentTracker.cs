@@ -162,12 +162,15 @@ internal sealed class IncidentTracker
 
         bool HasSubject(IncidentCondition other) => seen.Age(other.EndedAt ?? seen.Now) <= Recent
             && (other.Key == condition.Key || (other.Subject == condition.Subject && other.Subject.Length > 0));
-        bool Coincides(IncidentCondition other) =>
-            condition.Subject.Length == 0 || seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together;
+
+        // A condition stays active for a while after it has gone, but is not the cause of one that begins then.
+        bool Coincides(IncidentCondition other) => condition.Subject.Length == 0
+            || (seen.Age(other.JoinedAt) - seen.Age(timer.Since) <= Together && !(timers.Find(other.Key)?.SeenAt < timer.Since));
 
         return group.Find(incident => incident.Active.Any(HasSubject))
             ?? group.Find(incident => incident.Active.Any(Coincides))
             ?? group.Find(incident => incident.Conditions.Any(HasSubject))
+            ?? group.Find(incident => condition.Subject.Length == 0 && incident.ResolvedAt > timer.Since)
             ?? (group.Count >= MaxPerGroup ? group[0] : null);
     }
 

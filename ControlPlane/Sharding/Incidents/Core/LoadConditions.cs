@@ -54,7 +54,7 @@ internal sealed class LoadConditions(
 
             Condition Of(ConditionRule rule, string title)
             {
-                var advice = isClusterFull
+                var advice = isClusterFull && !nodes.Exists(n => n.Node.IsPrimary != false && n.Latest < board.ComfortZone / Far)
                     ? $"The {terms.Nouns.Primaries} average {Words.Percent(average)}, so no move helps. Add capacity, or reduce the load."
                     : "";
                 var evidence = $"Its CPU is at {Words.Percent(latest)} (comfort zone {Words.Percent(board.ComfortZone)}).";

@@ -28,6 +28,26 @@ public sealed class IncidentTrackerTests
     }
 
     [Fact]
+    public void An_outage_does_not_join_the_incident_of_a_server_that_has_just_recovered()
+    {
+        Run(150, Down("a"));
+        Run(20);
+        Run(30, Down("b") with { Impact = Impact.Outage });
+
+        Assert.Equal(["a is down", "b is down"], tracker.Incidents.Select(incident => incident.Title));
+    }
+
+    [Fact]
+    public void A_shortage_that_began_during_an_overload_belongs_to_its_incident()
+    {
+        var shortage = ConditionTable.CapacityShort.On("", "more primaries", "");
+        Run(140, ConditionTable.Saturated.On("a", "a is hot", ""), shortage);
+        Run(140, shortage);
+
+        Assert.Equal(("more primaries", 2), (Only.Title, Only.Conditions.Count));
+    }
+
+    [Fact]
     public void Unrelated_troubles_are_separate_incidents()
     {
         Run(1800, Down("a"));
