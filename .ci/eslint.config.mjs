@@ -7,5 +7,5 @@ export default [
     languageOptions: { globals: globals.browser },
     rules: { eqeqeq: ["error", "smart"], "no-var": "error", "prefer-const": "error" },
   },
-  { files: ["bench/apps/node/**"], languageOptions: { globals: globals.node } },
+  { files: ["bench/apps/node/**", ".ci/**"], languageOptions: { globals: globals.node } },
 ];

@@ -30,6 +30,7 @@ public sealed class UpgradeTests(ITestOutputHelper output) : IDisposable
     [InlineData("fe0dcc25")]
     [InlineData("5708d97c")]
     [InlineData("075ef429")]
+    [InlineData("a2434da9")]
     public async Task Replacing_the_released_nodes_one_at_a_time_under_load_loses_no_acknowledged_write(string commit)
     {
         var released = await BuildReleasedAsync(commit);

@@ -1,0 +1,73 @@
+// Follows the demo's tour in a browser, and saves the manual's screenshots. Started by .ci/screenshots.
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import fs from "node:fs";
+import os from "node:os";
+import path from "node:path";
+import readline from "node:readline";
+import { chromium } from "playwright-core";
+
+const [executablePath, program, ...programArguments] = process.argv.slice(2);
+const data = fs.mkdtempSync(path.join(os.tmpdir(), "shardconsole-screenshots-"));
+const demo = spawn(program, [...programArguments, "--demo", "--fleet", "redis", "--data", data], { stdio: ["ignore", "pipe", "inherit"] });
+const exited = once(demo, "exit");
+
+async function signInLink() {
+  for await (const line of readline.createInterface({ input: demo.stdout })) {
+    const link = line.match(/http\S+welcome#code=\S+/);
+    if (link) {
+      return link[0];
+    }
+  }
+
+  throw new Error("The demo stopped before it printed its sign-in link.");
+}
+
+async function follow(page, link) {
+  const url = route => new URL(route, link).href;
+  const get = async route => (await page.request.get(url(`api/v1/${route}`))).json();
+  const stage = name => page.waitForSelector(`.tour[data-stage=${name}]`, { state: "attached", timeout: 600_000 });
+  const open = async route => {
+    await page.goto(url(route));
+
+    // Charts have no event for their last frame.
+    await page.waitForTimeout(4000);
+    await page.waitForFunction(() => !document.querySelector(".skeletons, .chart:empty"));
+  };
+  const save = async (name, route) => {
+    await open(route);
+    await page.locator(".tour").evaluate(banner => banner.style.setProperty("display", "none"));
+    await page.screenshot({ path: `docs/images/${name}.png` });
+    console.log(`docs/images/${name}.png`);
+  };
+
+  await page.goto(link);
+  await page.fill("[name=name]", "operator");
+  await page.fill("[name=password]", randomUUID());
+  await page.click("button[type=submit]");
+  await stage("PlanWaiting");
+  await save("heatmap", "heatmap");
+  await save("capacity", "capacity");
+  await save("causes", `fleet?node=${encodeURIComponent((await get("nodes"))[0].name)}`);
+
+  const plan = (await get("plans?state=proposed")).items[0].id;
+  await save("plan", `plans/${plan}`);
+  await page.getByRole("button", { name: "Approve", exact: true }).click();
+  await page.locator(".mud-dialog .btn.filled").first().click();
+  await stage("PeakPassed");
+  await save("timeline", "timeline");
+}
+
+let browser;
+try {
+  const link = await signInLink();
+  demo.stdout.resume();
+  browser = await chromium.launch({ executablePath });
+  await follow(await browser.newPage({ viewport: { width: 1360, height: 820 }, reducedMotion: "reduce" }), link);
+} finally {
+  await browser?.close();
+  demo.kill();
+  await exited;
+  fs.rmSync(data, { recursive: true });
+}
