@@ -29,6 +29,10 @@ internal static class QuickStart
         // Idle pool threads that spin take the cores from the other processes.
         Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
 
+        // The control plane spends a tenth of its CPU time on keeping its heap small.
+        Environment.SetEnvironmentVariable("DOTNET_GCConserveMemory", "0");
+        Environment.SetEnvironmentVariable("DOTNET_GCgen0MaxBudget", "4000000");
+
         // For the compiler of the install tests. Both programs have it off already.
         Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
     }

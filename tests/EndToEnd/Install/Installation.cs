@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace ShardConsole.EndToEnd.Install;
@@ -43,7 +44,8 @@ public sealed class Installation : IAsyncLifetime
         var (clone, packages) = (Path.Combine(root, "clone"), Path.Combine(root, "packages"));
         await RunningProgram.RunAsync(root, "git", "clone", "--quiet", "--depth=1", $"file://{Checkout.Root}", clone);
         Commit = await RunningProgram.RunAsync(clone, "git", "rev-parse", "HEAD");
-        string[] release = ["ControlPlane", "-c", "Release", .. Checkout.QuickBuild];
+        var isCompiled = await TryReuseAssembliesAsync(clone);
+        string[] release = ["ControlPlane", "-c", "Release", $"-p:SkipCompilerExecution={isCompiled}", .. Checkout.QuickBuild];
         await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "pack", .. release, "-o", packages]);
         await RunningProgram.RunAsync(clone, [Checkout.Dotnet, "publish", .. release, "--no-build", "-o", Published]);
         Directory.Delete(clone, recursive: true);
@@ -86,6 +88,30 @@ public sealed class Installation : IAsyncLifetime
             ["DOTNET_HOST_PATH"] = "",
             ["DOTNET_ROOT"] = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..")),
         });
+
+    // Compiling beside the other tests can outlast the timeout. Both configurations are optimized, so the checkout's assemblies serve.
+    private async Task<bool> TryReuseAssembliesAsync(string clone)
+    {
+        var built = FileVersionInfo.GetVersionInfo(Harness.ConsoleProcess.Program).ProductVersion ?? "";
+        var changes = await RunningProgram.RunAsync(Checkout.Root, "git", "status", "--porcelain", "--untracked-files=no");
+        if (changes.Length > 0 || !built.EndsWith(Commit, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        foreach (var project in new[] { "Shared", "NodeAgent", "ControlPlane.Core", "ControlPlane" })
+        {
+            var from = Path.Combine(Checkout.Root, "artifacts", "obj", project, new DirectoryInfo(AppContext.BaseDirectory).Name);
+            var (to, name) = (Path.Combine(clone, "artifacts", "obj", project, "release"), $"ShardConsole.{project}");
+            Directory.CreateDirectory(Path.Combine(to, "refint"));
+            foreach (var file in new[] { $"{name}.dll", $"{name}.pdb", $"{name}.xml", $"refint/{name}.dll" })
+            {
+                File.Copy(Path.Combine(from, file), Path.Combine(to, file));
+            }
+        }
+
+        return true;
+    }
 }
 
 /// <summary>The tests that share one <see cref="Installation"/>.</summary>
