@@ -6,6 +6,9 @@ internal static class LoadRise
     /// <summary>The least factor on the cluster's load that is a rise.</summary>
     private const double MinRise = 1.15;
 
+    /// <summary>Load with this factor takes part in any rise. A node that saturates cannot follow a higher one.</summary>
+    private const double ClearRise = 1.4;
+
     /// <summary>A rise is even if this share of the earlier load takes part in it.</summary>
     private const double EvenShare = 0.7;
 
@@ -23,7 +26,7 @@ internal static class LoadRise
     /// <summary>Whether the load has risen on most keys and most nodes alike.</summary>
     /// <param name="nodes">The segments that each node leads.</param>
     public static bool IsEven(MeasuredLoad measured, IReadOnlyList<int[]> nodes) =>
-        Baselines(measured).Any(baseline => IsEven(measured, baseline, nodes));
+        Baselines(measured).Any(baseline => IsEven(measured, WithoutEndedLoad(measured, baseline), nodes));
 
     /// <summary>
     /// Demand ÷ served load of a node that a few segments have saturated. The others are throttled along with them, so their fall shows
@@ -44,6 +47,14 @@ internal static class LoadRise
         yield return Known(segment => measured.LastHour(segment).Median);
     }
 
+    // Hot keys that have cooled since would hide a rise of all the others.
+    private static float[] WithoutEndedLoad(MeasuredLoad measured, float[] baseline)
+    {
+        var large = ChangedShare * baseline.Sum();
+        bool HasEnded(float before, double now) => before - now > large && MaxDemandFactor * now < before;
+        return [.. baseline.Select((before, s) => HasEnded(before, measured.Present(s)) ? (float)measured.Present(s) : before)];
+    }
+
     private static bool IsEven(MeasuredLoad measured, float[] baseline, IReadOnlyList<int[]> nodes)
     {
         var total = baseline.Sum();
@@ -53,7 +64,7 @@ internal static class LoadRise
             return false;
         }
 
-        var halfway = (1 + factor) / 2;
+        var halfway = Math.Min(ClearRise, (1 + factor) / 2);
         double before = 0, now = 0, risen = 0;
         for (var segment = 0; segment < baseline.Length; segment++)
         {

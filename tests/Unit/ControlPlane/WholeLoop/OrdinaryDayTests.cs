@@ -83,6 +83,18 @@ public sealed class OrdinaryDayTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    public async Task Doubled_traffic_moves_nothing_soon_after_viral_keys(int seed)
+    {
+        var day = new Day(seed);
+        var (height, doubling) = (day.Between(1.1, 1.2), day.Between(4.3, 4.6));
+
+        var run = await PlayAsync(day.With((t, minute) => day.Viral(t, 0, minute < 4 ? height : 0) * (minute < doubling ? 1 : 2.1), 6));
+
+        Assert.True(run.Executed > 0 && run.Proposed.All(plan => Scenario.MinuteOf(plan.MadeAt) < doubling), run.ToString());
+    }
+
+    [Theory]
+    [MemberData(nameof(Seeds))]
     public async Task A_plan_that_waits_for_a_person_stays_the_same_and_expires_when_its_load_has_ended(int seed)
     {
         var day = new Day(seed);
