@@ -65,8 +65,7 @@ internal sealed class SegmentForecast
     public static SegmentForecast Of(SeriesState state, StreamCore core, ForecastPath path, int[] ahead, double returnRate = 1)
     {
         var forecast = new SegmentForecast();
-        core.Forecast(state, path, returnRate);
-        YoungForecast.Limit(state, path);
+        core.ForecastSegment(state, path, returnRate);
         for (var bucket = 0; bucket < forecast.Path.Length; bucket++)
         {
             forecast.Path[bucket] = (float)(path.Mean[ahead[bucket] - 1] + path.Reserve[ahead[bucket] - 1]);

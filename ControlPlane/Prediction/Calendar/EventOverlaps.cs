@@ -29,7 +29,8 @@ internal static class EventOverlaps
             else if (overlapping is [{ Input: var other }, ..])
             {
                 var product = input.Factor * other.Factor is { } both ? FormattableString.Invariant($" to {both:0.###}") : "";
-                warnings.Add(line, $"the event overlaps \"{other.Name}\", so their factors multiply{product}");
+                var where = entry.IsComparableWith(overlapping[0]) ? "" : " in any segment that they share";
+                warnings.Add(line, $"the event overlaps \"{other.Name}\", so their factors multiply{product}{where}");
             }
 
             known.Add(entry);
@@ -37,9 +38,11 @@ internal static class EventOverlaps
     }
 
     /// <param name="Spans">Ascending; empty for an invalid event or a mark.</param>
-    /// <param name="Segments">Null for all.</param>
+    /// <param name="Segments">Null for all. For keys it holds their slot, since the cluster's layout is not known here.</param>
     private sealed record Entry(EventInput Input, EventSpan[] Spans, HashSet<SegmentId>? Segments)
     {
+        private bool NamesSegments => Input.Scope.StartsWith("segments ", StringComparison.Ordinal);
+
         public static Entry Of(EventInput input, EventSpan period)
         {
             input = EventCheck.AsStored(input);
@@ -58,6 +61,8 @@ internal static class EventOverlaps
         public bool Repeats(Entry other) =>
             Input.Factor == other.Input.Factor && Input.Scope == other.Input.Scope && Spans.Intersect(other.Spans).Any();
 
+        public bool IsComparableWith(Entry other) => Segments is null || other.Segments is null || NamesSegments == other.NamesSegments;
+
         public bool Overlaps(Entry other)
         {
             var (mine, theirs) = (0, 0);
@@ -73,7 +78,7 @@ internal static class EventOverlaps
                 }
                 else
                 {
-                    return Segments is null || other.Segments is null || Segments.Overlaps(other.Segments);
+                    return Segments is null || other.Segments is null || !IsComparableWith(other) || Segments.Overlaps(other.Segments);
                 }
             }
 

@@ -57,7 +57,7 @@ internal sealed class CapacityReporter(
         var days = Enumerable.Range(1, weeks.Reach).Select(ahead => DayOf(weeks, ahead, schedule)).ToList();
         CapacityEnd EndOf(CapacityLimit resource) => new(
             resource, FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.Expected))),
-            FirstShort(resource, schedule.Steps.Concat(days.Select(day => day.High))));
+            FirstShort(resource, schedule.Steps.Concat(days.SelectMany(day => new[] { day.Expected, day.High }))));
 
         return new CapacityReport(
             now, rules.Present, [.. Hours(schedule)], days.ConvertAll(day => day.Row),

@@ -49,7 +49,7 @@ internal sealed class EvidenceReader(
             evidence = evidence.During(await calendar.EventsAsync(cancellation), now);
         }
 
-        low = evidence.IsFarBelowHistory ? new LowLoad(low?.Since ?? now, evidence) : null;
+        low = evidence is { IsFarBelowHistory: true, IsHoliday: false } ? new LowLoad(low?.Since ?? now, evidence) : null;
         return evidence;
     }
 

@@ -1,4 +1,3 @@
-using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
 
 namespace ShardConsole.Bench.Ablation;
@@ -38,12 +37,7 @@ internal readonly record struct SeriesLoss(double Step, double Hour, double Day,
             core.Fit(state);
             for (var origin = 0; origin < OriginsPerFit; origin++, end += apart)
             {
-                core.Forecast(state, core.PathOf(day));
-                if (options.Runs(ForecastStage.FirstDay))
-                {
-                    YoungForecast.Limit(state, core.PathOf(day));
-                }
-
+                core.ForecastSegment(state, core.PathOf(day));
                 losses.Add(Of(core.PathOf(day), values[end..(end + day)]));
                 Array.ForEach(values[end..(end + apart)], value => core.Append(state, value));
             }

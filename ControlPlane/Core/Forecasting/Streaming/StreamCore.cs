@@ -182,6 +182,16 @@ internal sealed class StreamCore
         path.Cycles = work.Cycles.IsActive ? DetectedCycle.Of(state.Cycles, cadence) : [];
     }
 
+    /// <summary>The forecast of a cluster's segment, which is also limited during its first day of history.</summary>
+    public void ForecastSegment(SeriesState state, ForecastPath path, double returnRate = 1)
+    {
+        Forecast(state, path, returnRate);
+        if (options.Runs(ForecastStage.FirstDay))
+        {
+            YoungForecast.Limit(state, path);
+        }
+    }
+
     /// <summary>The baseline at a step from 1 on; NaN without one. Of the series that was forecast last.</summary>
     public double UsualAt(SeriesState state, int step) =>
         work.Days.IsActive ? work.Cycles.Restore(state.Length - 1 + step, work.Days.UsualAt(state.Length - 1 + step)) : double.NaN;

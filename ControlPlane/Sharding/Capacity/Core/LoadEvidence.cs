@@ -17,6 +17,9 @@ internal sealed record LoadEvidence(double Millicores, double UsualMillicores, d
     /// <summary>A primary that is up, but has not reported since the control plane started; null if there is none.</summary>
     public string? Unreported { get; init; }
 
+    /// <summary>A holiday without a factor may have any load. It raises no alert, but cannot rule out an outage either.</summary>
+    public bool IsHoliday { get; init; }
+
     public bool IsFarBelowHistory =>
         Unmeasured is null && Millicores < UsualMillicores / 2 && UsualMillicores - Millicores > NoiseMillicores;
 
@@ -29,15 +32,16 @@ internal sealed record LoadEvidence(double Millicores, double UsualMillicores, d
     /// <summary>The same with the usual load lowered by the events of the last half hour, after which traffic has returned.</summary>
     public LoadEvidence During(IReadOnlyList<FleetEvent> events, DateTimeOffset now)
     {
-        var usual = UsualMillicores;
-        foreach (var (known, _) in EventColumns.Occurrences(events, now.AddMinutes(-30), now.AddMinutes(1)))
+        // An event of some tenants cannot explain a fall of the whole cluster.
+        var current = EventColumns.Occurrences(events.Where(known => known.Segments is null), now.AddMinutes(-30), now.AddMinutes(1));
+        var (usual, isHoliday) = (UsualMillicores, false);
+        foreach (var (known, _) in current)
         {
-            // A holiday without a factor may have any load.
-            var isHoliday = known is { Segments: null, Event.Rule: { Repeat: EventRepeat.Once, Mark: HistoryMark.None } };
-            usual *= Math.Min(1, known.Factor ?? (isHoliday ? double.NaN : 1));
+            usual *= Math.Min(1, known.Factor ?? 1);
+            isHoliday |= known is { Factor: null, Event.Rule: { Repeat: EventRepeat.Once, Mark: HistoryMark.None } };
         }
 
-        return this with { UsualMillicores = usual };
+        return this with { UsualMillicores = usual, IsHoliday = isHoliday };
     }
 
     /// <summary>The report with no size below the present one, while the evidence is in doubt. People automate on those sizes.</summary>

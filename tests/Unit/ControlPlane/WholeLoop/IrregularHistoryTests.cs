@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Sharding.Capacity;
 using ShardConsole.Unit.ControlPlane.Core.Forecasting;
 using ShardConsole.Unit.ControlPlane.WholeLoop.Scaling;
 
@@ -62,18 +63,21 @@ public sealed class IrregularHistoryTests
 
     [Theory]
     [Trait("Tier", "Slow")]
-    [InlineData(0.3, 0.3, false)]
-    [InlineData(null, 0.3, false)]
-    [InlineData(0.3, 0.01, true)]
-    public async Task A_declared_holiday_is_no_outage_unless_the_load_is_far_below_its_factor(double? factor, double load, bool isOutage)
+    [InlineData("all", 0.3, 0.3, false, false)]
+    [InlineData("all", null, 0.3, false, true)]
+    [InlineData("all", 0.3, 0.01, true, true)]
+    [InlineData("{shop}", 0.3, 0.3, true, true)]
+    public async Task A_declared_holiday_is_no_outage_unless_the_load_is_far_below_its_factor(
+        string scope, double? factor, double load, bool isOutage, bool holdsScaleIn)
     {
         await using var loop = await StartAsync(3, at => at < Noon ? 1800 : load * 1800);
         await loop.Plane.Get<IEventDesk>()
-            .AddAsync(new EventInput("Holiday", "once 2026-03-03 12:00", 600, "UTC", "all", factor), "ann", default);
+            .AddAsync(new EventInput("Holiday", "once 2026-03-03 12:00", 600, "UTC", scope, factor), "ann", default);
 
         await loop.RunAsync(TimeSpan.FromMinutes(10));
 
         Assert.Equal(isOutage, loop.Plane.Get<IScalingStatus>().Alerts.Any());
+        Assert.Equal(holdsScaleIn, (await loop.Plane.Get<EvidenceReader>().ReadAsync(default)).IsInDoubt);
     }
 
     [Fact]

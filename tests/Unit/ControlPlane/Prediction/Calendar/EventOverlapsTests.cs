@@ -17,7 +17,7 @@ public sealed class EventOverlapsTests
         EventOverlaps.Warn(
             [
                 (1, holiday), (2, holiday with { Name = "South" }), (3, holiday with { Name = "West" }),
-                (4, sale), (5, sale with { Scope = "{b}" }),
+                (4, sale), (5, sale with { Scope = "{b}" }), (6, sale with { Scope = "segments 3" }),
             ],
             [batch], new(now, now.AddDays(90)), warnings);
 
@@ -25,6 +25,7 @@ public sealed class EventOverlapsTests
             [
                 "line 2 and 1 more: the event has the time, scope and factor of \"North\", so it counts once.",
                 "line 4: the event overlaps \"Batch\", so their factors multiply to 6.",
+                "line 6: the event overlaps \"Batch\", so their factors multiply to 6 in any segment that they share.",
             ],
             warnings.ToList());
     }

@@ -239,6 +239,7 @@ public sealed class ScalingLoopTests
         // The peak of 1440 millicores grows by 2 % a day.
         Assert.InRange(
             report.RunsOut.Single(end => end.Resource == CapacityLimit.Cpu).At!.Value, Midnight.AddDays(12), Midnight.AddDays(17));
+        Assert.Contains(report.RunsOut, end => end.Earliest <= end.At);
         Assert.Null(report.RunsOut.Single(end => end.Resource == CapacityLimit.Memory).At);
         Assert.Equal(
             [(friday, 5)], doubled.Days.Except(report.Days).Where(day => day.Primaries > 4).Select(day => (day.Day, day.Primaries)));
