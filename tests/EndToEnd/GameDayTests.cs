@@ -10,6 +10,7 @@ namespace ShardConsole.EndToEnd;
 public sealed partial class GameDayTests
 {
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_simulated_fleet_is_planned_for_moved_and_labelled_and_the_scripts_of_the_documentation_run_on_it()
     {
         await using var console = await ConsoleProcess.StartAsync(

@@ -14,6 +14,7 @@ public sealed class TransferPlanTests
     public Task A_node_over_its_comfort_zone_hands_a_shard_over_by_an_approved_plan_and_no_write_is_lost() => HandOverAsync(ApprovedAsync);
 
     [Fact]
+    [Trait("Job", "Long")]
     public Task With_steering_it_does_so_without_anybody_s_approval() => HandOverAsync(SteeredAsync);
 
     /// <param name="transferred">Gets leadership off the busy node; the transfer, when it has ended.</param>

@@ -23,6 +23,7 @@ public sealed class ManyClustersTests : IDisposable
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task Switching_needs_no_second_sign_in_and_a_peer_that_stops_responding_is_shown_as_such()
     {
         Chromium.SkipIfMissing();

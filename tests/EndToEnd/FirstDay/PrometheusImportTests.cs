@@ -17,6 +17,7 @@ public sealed class PrometheusImportTests : IDisposable
     public void Dispose() => folder.Delete(recursive: true);
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task The_history_of_each_shard_gives_a_forecast_at_once()
     {
         RunningProgram.SkipWithout("promtool");

@@ -25,6 +25,7 @@ public sealed class DeployTests(Installation installation)
     [InlineData("systemd/shardconsole-valkey@.service", "^ExecStart=\\S+ (.*)")]
     [InlineData("compose.valkey.yaml", "^ +- (--.*)")]
     [InlineData("kubernetes-valkey/control-plane.yaml", "^ +- (--.*)")]
+    [Trait("Job", "Long")]
     public async Task The_Valkey_set_ups_watch_a_cluster(string file, string pattern)
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Valkey);

@@ -60,6 +60,7 @@ public sealed class HelmTests : IDisposable
     }
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task The_chart_watches_by_default_and_its_values_add_the_rest()
     {
         await using var rig = await KubernetesRig.StartAsync(replicas: 3, port: 6379);

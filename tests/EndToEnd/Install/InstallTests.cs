@@ -16,7 +16,7 @@ public sealed partial class InstallTests(Installation installation)
     private readonly string folder = installation.NewFolder();
 
     [Theory]
-    [InlineData(InstallKind.Tool)]
+    [InlineData(InstallKind.Tool, Traits = ["Job", "Long"])]
     [InlineData(InstallKind.Archive)]
     public async Task An_imported_log_is_forecast_and_a_planned_move_loses_no_write(InstallKind kind)
     {

@@ -8,6 +8,7 @@ public sealed class BadProvisionerTests
 {
     // One control plane meets them all. Its fast clock shortens the pauses between attempts. From the fifth failure on, a person approves.
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_bad_delivery_stops_the_plan_with_its_reason_and_only_empty_servers_are_stopped()
     {
         await using var scene = await ScalingScene.StartAsync(

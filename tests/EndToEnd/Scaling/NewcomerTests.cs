@@ -11,6 +11,7 @@ public sealed class NewcomerTests
     [Theory]
     [InlineData(Engine.Valkey, Traits = ["Tier", "Slow"])]
     [InlineData(Engine.Redis8, Traits = ["Tier", "Soak"])]
+    [Trait("Job", "Long")]
     public async Task A_server_that_is_unlike_the_members_is_stopped_before_it_joins_and_a_person_decides_on_the_next(Engine engine)
     {
         await using var scene = await ScalingScene.StartAsync(engine, settings: [App, "maxmemory 100mb"], flags: ["--clock", "60"]);

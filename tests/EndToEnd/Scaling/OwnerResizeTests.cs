@@ -14,6 +14,7 @@ public sealed class OwnerResizeTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task The_redis_cli_example_resizes_Redis_7_under_writes_and_a_kill_does_not_repeat_it()
     {
         await using var cluster = await EngineCluster.StartAsync(Engine.Redis7, [Watcher]);

@@ -15,6 +15,7 @@ public sealed class ResizeTests
     [InlineData(Engine.Redis8, false, StaysEmpty, Traits = ["Tier", "Soak"])]
     [InlineData(Engine.Valkey, true, StaysEmpty, Traits = ["Tier", "Soak"])]
     [InlineData(Engine.Redis8, true, "", Traits = ["Tier", "Soak"])]
+    [Trait("Job", "Long")]
     public async Task Two_cycles_reuse_the_servers_and_clients_notice_nothing(Engine engine, bool hasReplicas, string setting)
     {
         await using var scene = await ScalingScene.StartAsync(engine, hasReplicas, [setting]);
@@ -91,6 +92,7 @@ public sealed class ResizeTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_kill_in_every_step_leaves_no_second_server_and_no_orphan()
     {
         await using var scene = await ScalingScene.StartAsync(Engine.Valkey);

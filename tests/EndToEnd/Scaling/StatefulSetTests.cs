@@ -17,6 +17,7 @@ public sealed class StatefulSetTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_pod_is_joined_at_its_present_address_and_one_that_never_starts_is_taken_back()
     {
         await using var server = new EngineServer(Engine.Valkey);

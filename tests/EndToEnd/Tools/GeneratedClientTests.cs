@@ -14,6 +14,7 @@ public sealed class GeneratedClientTests : IDisposable
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
+    [Trait("Job", "Long")]
     public async Task A_generated_client_goes_from_an_event_to_a_finished_plan()
     {
         await InstallGeneratorAsync();

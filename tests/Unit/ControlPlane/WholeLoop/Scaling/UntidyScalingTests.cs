@@ -14,6 +14,7 @@ public sealed class UntidyScalingTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Job", "Long")]
     public async Task A_drawn_day_holds(int seed)
     {
         var day = UntidyDay.Draw(seed);

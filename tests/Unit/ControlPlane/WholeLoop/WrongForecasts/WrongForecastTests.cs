@@ -24,6 +24,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
 
     [Theory]
     [MemberData(nameof(Names))]
+    [Trait("Job", "Long")]
     public async Task A_case_that_failed_once_holds(string name)
     {
         var (broken, report) = await RunAsync(Fixed[name]);
@@ -34,6 +35,7 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
     [Theory]
     [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
+    [Trait("Job", "Long")]
     public async Task A_drawn_case_holds(int seed)
     {
         var drawn = PeakCase.Draw(seed);
