@@ -4,7 +4,7 @@ namespace ShardConsole.ControlPlane.Core.Scoring;
 internal static class LoadRise
 {
     /// <summary>The least factor on the cluster's load that is a rise.</summary>
-    private const double MinRise = 1.15;
+    public const double MinRise = 1.15;
 
     /// <summary>Load with this factor takes part in any rise. A node that saturates cannot follow a higher one.</summary>
     private const double ClearRise = 1.4;

@@ -76,6 +76,12 @@ internal sealed class HotSpotEvidence
             return true;
         }
 
+        // Minutes of an earlier overload are no evidence for a burst of all traffic that follows it.
+        if (IsMeasured(spot) && isEven.Value && HasJustRisen(spot, window))
+        {
+            return false;
+        }
+
         if (board.Reactive is null && !expected.Model.ShardsOf(spot).Any(s => board.Outlook.Raised.Contains(board.Map.Shards[s].Id)))
         {
             return true;
@@ -130,6 +136,14 @@ internal sealed class HotSpotEvidence
     private bool IsFull(MemberLoad node) => node.IsSaturated
         || (Utilisation(node, board.Measured.Present) > PlanLimits.Full
             && Utilisation(node, segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0) > PlanLimits.Full - PlanLimits.Margin);
+
+    private bool HasJustRisen(Subject spot, LoadWindow window)
+    {
+        var led = expected.CarriedBy(spot).Where(held => held.Role == LoadRole.Lead).Select(held => held.Segment).ToList();
+        var now = Math.Max(led.Sum(board.Measured.Present), led.Sum(segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0));
+        double Load(LoadSample sample) => sample.Sum(LoadRole.Lead, led);
+        return now > LoadRise.MinRise * Load(window.ReachedFor(EvenWaitShare * window.Lasting, Load));
+    }
 
     // The mean takes a minute to follow the end of a load.
     private bool HasJustFallen(Subject spot)

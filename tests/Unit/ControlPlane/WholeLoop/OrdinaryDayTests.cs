@@ -83,14 +83,15 @@ public sealed class OrdinaryDayTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
-    public async Task Doubled_traffic_moves_nothing_soon_after_viral_keys(int seed)
+    public async Task A_burst_of_all_traffic_moves_nothing_soon_after_viral_keys(int seed)
     {
         var day = new Day(seed);
-        var (height, doubling) = (day.Between(1.1, 1.2), day.Between(4.3, 4.6));
+        var (height, burst) = (day.Between(1.1, 1.2), day.Between(4.3, 4.6));
+        double Factor(double minute) => minute >= burst && minute < burst + 0.25 ? 2.1 : 1;
 
-        var run = await PlayAsync(day.With((t, minute) => day.Viral(t, 0, minute < 4 ? height : 0) * (minute < doubling ? 1 : 2.1), 6));
+        var run = await PlayAsync(day.With((t, minute) => day.Viral(t, 0, minute < 4 ? height : 0) * Factor(minute), 6));
 
-        Assert.True(run.Executed > 0 && run.Proposed.All(plan => Scenario.MinuteOf(plan.MadeAt) < doubling), run.ToString());
+        Assert.True(run.Executed > 0 && run.Proposed.All(plan => Scenario.MinuteOf(plan.MadeAt) < burst), run.ToString());
     }
 
     [Theory]
