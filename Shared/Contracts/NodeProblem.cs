@@ -8,6 +8,9 @@ namespace ShardConsole.Shared.Contracts;
 /// <param name="IsFault">The node's replicas cannot take writes, so they do not count toward a quorum.</param>
 public sealed record NodeProblem(string Title, string Detail, bool IsFault = false)
 {
+    /// <summary>The title for a Raft group without a leader. It is on the wire, so never rename it.</summary>
+    public const string NoQuorum = "No quorum";
+
     /// <summary>What it means for the cluster's status. A fault degrades it at least.</summary>
     public Impact Impact { get; init; }
 

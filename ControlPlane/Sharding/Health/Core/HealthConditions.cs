@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Health.Core;
@@ -21,11 +22,15 @@ internal static class HealthConditions
     /// <param name="health">With the status of each shard.</param>
     public static List<Condition> Of(FleetState state, FleetCapabilities can, ClusterHealth health, IReadOnlyList<FleetNode> down)
     {
+        var downIds = down.Select(node => node.Id).ToHashSet();
+        var needed = state.Map.Shards.Where(shard => health.Of(shard.Id) == ClusterStatus.Down)
+            .SelectMany(shard => NeededBy(shard, downIds, can)).ToLookup(id => id);
         List<Condition> found =
         [
-            .. down.Select(node => OfDown(node, state, can, health)),
-            .. state.Nodes.ExceptBy(down.Select(node => node.Id), node => node.Id).SelectMany(node => node.Problems, OfProblem)
-                .Where(condition => condition.Rule != ConditionTable.NoFailover || down.Count == 0),
+            .. down.Select(node => OfDown(node, state, can, needed[node.Id].Count())),
+            .. state.Nodes.ExceptBy(downIds, node => node.Id).SelectMany(node => node.Problems, OfProblem)
+                .Where(condition => condition.Rule != ConditionTable.NoFailover || down.Count == 0)
+                .Where(condition => condition.Instance != NodeProblem.NoQuorum || needed.Count == 0),
         ];
         void Add(ConditionRule rule, string title, string evidence) => found.Add(rule.On("", title, $"{evidence} {rule.Remedy}"));
         string Of(int shards) => $"{shards} of {state.Map.Shards.Length}";
@@ -49,17 +54,31 @@ internal static class HealthConditions
         return found;
     }
 
-    private static Condition OfDown(FleetNode node, FleetState state, FleetCapabilities can, ClusterHealth health)
+    /// <summary>The nodes whose absence explains a shard's outage. A Raft group that still has a majority is only electing.</summary>
+    private static List<NodeId> NeededBy(ShardInfo shard, HashSet<NodeId> down, FleetCapabilities can)
+    {
+        if (can.HasPrimaries)
+        {
+            return down.Contains(shard.PreferredLeader) ? [shard.PreferredLeader] : [];
+        }
+
+        var missing = shard.Replicas.Where(down.Contains).ToList();
+        return 2 * missing.Count >= shard.Replicas.Length ? missing : [];
+    }
+
+    private static Condition OfDown(FleetNode node, FleetState state, FleetCapabilities can, int unavailableShards)
     {
         var (name, rule) = (node.Member.Name, ConditionTable.ServerDown);
-        var ownsSlots = can.HasPrimaries
-            && state.Map.Shards.Any(s => s.PreferredLeader == node.Id && health.Of(s.Id) == ClusterStatus.Down);
+        var isOutage = unavailableShards > 0;
+        var outage = can.HasPrimaries
+            ? "Its slots are not served."
+            : $"Shards that have lost their quorum with it: {unavailableShards} of {state.Map.Shards.Length}. Their keys are not served.";
         var seen = node.HeardAt is { } at
             ? FormattableString.Invariant($"Last seen {at.UtcDateTime:yyyy-MM-dd HH:mm:ss} UTC.")
             : "It has not responded since the control plane started.";
         var error = state.Alerts.FirstOrDefault(alert => alert.Rule == rule && alert.Subject == name)?.Detail;
-        var evidence = IncidentText.Join(ownsSlots ? "Its slots are not served." : "", seen, error ?? rule.Remedy);
-        return rule.On(name, $"Node {name} is down", evidence) with { Impact = rule.ImpactOn(ownsSlots) };
+        var evidence = IncidentText.Join(isOutage ? outage : "", seen, error ?? rule.Remedy);
+        return rule.On(name, $"Node {name} is down", evidence) with { Impact = rule.ImpactOn(ownsSlots: isOutage) };
     }
 
     private static Condition OfProblem(FleetNode node, NodeProblem problem)

@@ -12,6 +12,7 @@ internal sealed class HealthHistory
     public static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(30);
 
     private TimeSpan? differsSince;
+    private int notifiedNodesDown;
 
     public ClusterHealth Current { get; private set; } = ClusterHealth.Unknown;
 
@@ -25,6 +26,7 @@ internal sealed class HealthHistory
         if (!IsSettled)
         {
             (Current, IsSettled) = (seen, seen.Status == ClusterStatus.Ok || now >= StartupGrace);
+            notifiedNodesDown = seen.NodesDown;
             return IsSettled && seen.Status != ClusterStatus.Ok;
         }
 
@@ -36,6 +38,14 @@ internal sealed class HealthHistory
         }
 
         (Current, differsSince) = (seen, null);
-        return differs;
+
+        // Shards lose their leaders some seconds before the nodes count as down, so the first notice may not name those.
+        if (!differs && seen.NodesDown <= notifiedNodesDown)
+        {
+            return false;
+        }
+
+        notifiedNodesDown = seen.NodesDown;
+        return true;
     }
 }

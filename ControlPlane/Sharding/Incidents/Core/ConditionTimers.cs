@@ -95,7 +95,8 @@ internal sealed class ConditionTimers
 
     private static void Hold(ConditionTimer timer, Condition condition, Observation seen)
     {
-        if (timer.Gone > (condition.Group == CauseGroup.Availability ? TimeSpan.Zero : LoadDip))
+        // After a restart, the first polls may not show a condition that has held throughout.
+        if (!timer.IsResumed && timer.Gone > (condition.Group == CauseGroup.Availability ? TimeSpan.Zero : LoadDip))
         {
             timer.Returns++;
         }

@@ -25,7 +25,7 @@ internal sealed class LeaderWatch(long graceMs)
 
     /// <summary>Null while no group is <see cref="Leaderless"/>.</summary>
     public NodeProblem? Problem => Leaderless.Count == 0 ? null : new(
-        "No quorum",
+        NodeProblem.NoQuorum,
         $"No leader for {string.Join(", ", Leaderless.Take(MostNames))}"
         + $"{(Leaderless.Count > MostNames ? $" and {Leaderless.Count - MostNames} more" : "")}: this node reaches no majority of their "
         + "replicas. Start the nodes that are down, or check the network and TLS between the nodes.");

@@ -38,6 +38,19 @@ public sealed class HealthCheckTests
     }
 
     [Fact]
+    public void A_lost_quorum_is_blamed_on_the_nodes_that_are_down_and_an_election_is_not()
+    {
+        var noQuorum = new NodeProblem(NodeProblem.NoQuorum, "") { Impact = Impact.Degraded };
+        static IEnumerable<string> Conditions(FleetState state) =>
+            HealthCheck.Of(state, FleetCapabilities.All, isResponding: true).Conditions.Select(c => $"{c.Key}: {c.Severity}");
+
+        Assert.Equal(
+            ["server-down n2: Critical", "server-down n3: Critical"],
+            Conditions(Serving().WithDown(2, 3).With(n => n with { Problems = [noQuorum] }, 1)));
+        Assert.Equal(["server-down n1: Warning", "shards-unavailable: Critical"], Conditions(Serving(1, 2).WithDown(1)));
+    }
+
+    [Fact]
     public void Nodes_that_are_down_lead_nothing_and_show_no_old_figures()
     {
         var state = Serving(1, 2).WithDown(1, 2);

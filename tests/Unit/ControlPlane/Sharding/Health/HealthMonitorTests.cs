@@ -37,6 +37,18 @@ public sealed class HealthMonitorTests : IDisposable
     }
 
     [Fact]
+    public void An_outage_is_logged_again_when_more_nodes_are_down()
+    {
+        Run(Serving(), seconds: 1);
+        Run(Serving().WithDown(2), seconds: 4);
+        Run(Serving().WithDown(2, 3), seconds: 4);
+        Run(Serving().WithDown(2), seconds: 4);
+        Run(Serving().WithDown(2, 3), seconds: 4);
+
+        Assert.Equal(["Cluster status is down. 6 of 6 shards are unavailable. Nodes n2, n3 are down."], log.Sentences.Skip(1));
+    }
+
+    [Fact]
     public void Short_elections_change_nothing()
     {
         for (var election = 0; election < 5; election++)

@@ -140,7 +140,9 @@ public sealed class IncidentTrackerTests
         var restarted = new IncidentTracker(tracker.Incidents, 1, seen.Now);
         Assert.Empty(restarted.ActionItems(seen));
 
+        restarted.Observe(seen with { Conditions = [] });
         restarted.Observe(seen);
+        Assert.Equal(0, Assert.Single(restarted.Incidents).Recurrences);
         Assert.Single(restarted.ActionItems(seen));
     }
 

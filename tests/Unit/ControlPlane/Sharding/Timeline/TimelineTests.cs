@@ -57,9 +57,9 @@ public abstract class TimelineTests : IDisposable
         await plane.RunAsync(5, Cluster());
         await plane.RunAsync(15, Cluster().WithDown(2, 3));
         Restart(TimeSpan.FromMinutes(5));
-        await plane.RunAsync(40, Cluster().WithDown(2, 3));
+        await plane.RunAsync(170, Cluster().WithDown(2, 3));
         Assert.Equal(["incident"], await MessagesAsync());
-        Assert.Equal("The cluster is down", Assert.Single(plane.Get<IncidentMonitor>().ActionItems).Title);
+        Assert.Equal("Node n2 is down (1 more affected)", Assert.Single(plane.Get<IncidentMonitor>().ActionItems).Title);
 
         await plane.RunAsync(65, Cluster());
         Assert.Equal(["incident", "resolved"], await MessagesAsync());
