@@ -19,6 +19,9 @@ internal static class SlotDeltas
     /// <summary>A slot whose time per byte jumps by this factor, while the process was held, was hit by a stall.</summary>
     private const double StallFactor = 10;
 
+    /// <summary>The share of a server's traffic in the slots that stalls plausibly hit in one interval.</summary>
+    private const double MaxStalledShare = 0.25;
+
     /// <summary>The share of its CPU that a server spends inside its event loop. Waking up takes the rest.</summary>
     private const double WorkingShare = 0.75;
 
@@ -65,8 +68,7 @@ internal static class SlotDeltas
             stayed += Traffic(was);
         }
 
-        // Stalls cannot add up to more than the process was held. The commands have become slower instead, as after a bulk load.
-        if (deltas.Sum(slot => slot.StallMicros) > Math.Max(0, held))
+        if (HaveCommandsSlowed(deltas, held))
         {
             deltas = Array.ConvertAll(deltas, slot => slot with { CpuMicros = slot.CpuMicros + slot.StallMicros, StallMicros = 0 });
         }
@@ -130,6 +132,14 @@ internal static class SlotDeltas
 
         var usual = (long)(Traffic(slot) * lifetime.CpuMicros / Traffic(lifetime));
         return slot.CpuMicros > StallFactor * usual ? slot with { CpuMicros = usual, StallMicros = slot.CpuMicros - usual } : slot;
+    }
+
+    // As after a bulk load. Real stalls hit few of the requests, and cannot add up to more than the process was held.
+    private static bool HaveCommandsSlowed(SlotCounters[] deltas, double held)
+    {
+        var stalled = Array.FindAll(deltas, slot => slot.StallMicros > 0);
+        return stalled.Sum(slot => slot.StallMicros) > Math.Max(0, held)
+            || (stalled.Length > 2 && stalled.Sum(Traffic) > MaxStalledShare * deltas.Sum(Traffic));
     }
 
     // Counters return to 0 on a restart, a change of role and CONFIG RESETSTAT. A server that reports no CPU has only gaps.

@@ -2,13 +2,16 @@ namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
 
 public sealed class ThrottledSplitTests
 {
-    [Fact]
-    public void Costly_commands_after_a_bulk_load_are_not_taken_for_stalls()
+    [Theory]
+    [InlineData(200_000)]
+    [InlineData(600_000)]
+    public void Costly_commands_after_a_bulk_load_are_not_taken_for_stalls(int busyMicros)
     {
         var server = new MeteredServer();
         var slots = Enumerable.Range(0, 16).ToList();
         slots.ForEach(slot => server.Run("set", 1000, 1000, slot, requestBytes: 10_000));
-        server.Poll();
+        server.Add("eventloop_duration_sum", 0).Poll();
+        server.Add("eventloop_duration_sum", busyMicros);
         slots.ForEach(slot => server.Run("lpos", 6, 12_000, slot).Trips(6));
 
         Assert.InRange(server.Poll()!.Polled!.Slots.Sum(slot => slot.Millicores), 36, 40);
