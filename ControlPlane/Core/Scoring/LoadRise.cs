@@ -6,8 +6,8 @@ internal static class LoadRise
     /// <summary>The least factor on the cluster's load that is a rise.</summary>
     public const double MinRise = 1.15;
 
-    /// <summary>Load with this factor takes part in any rise. A node that saturates cannot follow a higher one.</summary>
-    private const double ClearRise = 1.4;
+    /// <summary>A rise is not even if one node has more than this share of it. A light load may double by chance.</summary>
+    private const double MaxNodeShare = 0.75;
 
     /// <summary>A rise is even if this share of the earlier load takes part in it.</summary>
     private const double EvenShare = 0.7;
@@ -64,7 +64,7 @@ internal static class LoadRise
             return false;
         }
 
-        var halfway = Math.Min(ClearRise, (1 + factor) / 2);
+        var halfway = (1 + factor) / 2;
         double before = 0, now = 0, risen = 0;
         for (var segment = 0; segment < baseline.Length; segment++)
         {
@@ -77,7 +77,9 @@ internal static class LoadRise
         }
 
         var risenNodes = nodes.Count(led => led.Sum(measured.Present) > halfway * led.Sum(segment => baseline[segment]));
-        return risen >= EvenShare * total && 2 * risenNodes > nodes.Count;
+        var largest = nodes.Select(led => led.Sum(segment => measured.Present(segment) - baseline[segment])).DefaultIfEmpty().Max();
+        var isShared = nodes.Count == 1 || largest <= MaxNodeShare * (factor - 1) * total;
+        return risen >= EvenShare * total && 2 * risenNodes > nodes.Count && isShared;
     }
 
     private static double? DemandFactor(MeasuredLoad measured, float[] baseline, int[] segments)
