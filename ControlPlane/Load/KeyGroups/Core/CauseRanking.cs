@@ -48,8 +48,9 @@ internal static class CauseRanking
 
     private static bool IsEven(HeatCause cause) => cause.Kind is CauseKind.Spread or CauseKind.Unknown;
 
+    // An estimate that drifts within its own range has not risen.
     private static bool HasRisen(HeatCause cause, double pace) =>
-        cause.Since is not null && cause.Share > Baseline.Rise * pace * cause.UsualShare;
+        cause.Since is not null && cause.Share > Baseline.Rise * pace * cause.UsualShare && !(cause.ShareLow < cause.UsualShare);
 
     private static HeatCause Judge(HeatCause cause, double pace, double onPeers)
     {

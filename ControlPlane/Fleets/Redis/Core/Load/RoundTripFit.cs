@@ -1,4 +1,5 @@
 using MathNet.Numerics.LinearAlgebra;
+using MathNet.Numerics.Statistics;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 
@@ -22,6 +23,9 @@ internal sealed class RoundTripFit
 
     /// <summary>The counters are not read at one instant, so this share of a poll's reads is noise at least.</summary>
     private const double LeastNoise = 0.001;
+
+    /// <summary>On a busy machine, the same makes a slot's rate seem to vary by up to this share.</summary>
+    private const double TimingNoise = 0.03;
 
     private const int LeastPolls = 6;
 
@@ -87,8 +91,10 @@ internal sealed class RoundTripFit
         var divided = Bounded(Array.ConvertAll(weights, weight => reads * weight / sum), work);
         (double, double) DoubtOf(int index)
         {
+            var (own, column) = (work[index].Requests, busiest[work[index].Id].Column);
+            var error = IsSteady(rows, column) ? own : Deviations * errors[column] * own;
+
             // No request takes more than one read.
-            var (own, error) = (work[index].Requests, Deviations * errors[busiest[work[index].Id].Column] * work[index].Requests);
             var (least, most) = (Math.Max(0, reads - (requests - own)), Math.Min(reads, own));
             return (Math.Clamp(divided[index] - least, 0, error), Math.Clamp(most - divided[index], 0, error));
         }
@@ -99,6 +105,13 @@ internal sealed class RoundTripFit
         }
 
         return divided;
+    }
+
+    // If a slot varies against the others only by the counters' timing, the fit favours the best-timed counter, and is sure of it.
+    private static bool IsSteady(Matrix<double> rows, int column)
+    {
+        var ratios = rows.EnumerateRows().Select(row => row[column] / Math.Max(1, row.Sum() - row[column])).ToList();
+        return ratios.PopulationStandardDeviation() < TimingNoise * ratios.Average();
     }
 
     // Of slots whose rates vary together, the fit can give one the reads of all.

@@ -78,6 +78,19 @@ public sealed class ServerMeterTests
     }
 
     [Fact]
+    public void Noise_in_one_slots_counter_does_not_make_the_fit_sure_of_the_other()
+    {
+        var (random, server, report) = (new Random(1), new MeteredServer(), default(LoadReport));
+        for (var poll = 0; poll < 30; poll++)
+        {
+            var counted = random.Next(9850, 10_150);
+            report = server.Get(0, 32_000, depth: 16).Run("get", counted, counted, slot: 1).Trips(10_000).Poll();
+        }
+
+        Assert.InRange(server.Meter.Cpu!.Ranges[1].High * report!.Polled!.Slots[1].Millicores, 42, 46);
+    }
+
+    [Fact]
     public void A_stall_inside_a_command_and_our_own_questions_are_no_load_of_their_slots()
     {
         var server = Steady(new MeteredServer().Get(2, 100).Add("eventloop_duration_sum", 0), 5);
