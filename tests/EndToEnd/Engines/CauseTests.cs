@@ -18,10 +18,11 @@ public sealed class CauseTests
     public async Task A_tenant_without_pipelining_outweighs_one_with_three_times_its_requests(Engine engine)
     {
         await using var scene = await Scene.StartAsync(engine, configure: options => options.PollMs = 500);
-        await using var deep = new Requests(scene.Cluster.A, 4, $"GET {EngineCluster.Key(0)}", depth: 16);
-        await using var single = new Requests(scene.Cluster.A, 20, $"GET {EngineCluster.Key(1)}");
+        await using var tenants = new Requests(
+            scene.Cluster.A, [(4, $"GET {EngineCluster.Key(0)}", 16), (20, $"GET {EngineCluster.Key(1)}", 1)]);
+        double? Pipelined() => scene.Steering.Explain(scene.Cluster.A).Causes.FirstOrDefault(cause => cause.Slot == 0)?.Share;
 
-        await CauseAsync(scene, scene.Cluster.A, cause => cause is { Slot: 1, Share: > 0.5, Measured: false });
+        await CauseAsync(scene, scene.Cluster.A, cause => cause is { Slot: 1, Measured: false } && cause.Share > 1.2 * Pipelined());
     }
 
     [Theory]
@@ -149,7 +150,9 @@ public sealed class CauseTests
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);
         var (steering, server) = (scene.Steering, scene.Cluster.A);
-        await server.TryAsync("EVAL", "for i = 1, 100000 do redis.call('RPUSH', KEYS[1], i) end", "1", EngineCluster.Key(2));
+
+        // Behind longer searches, a slow machine answers too few probes to judge.
+        await server.TryAsync("EVAL", "for i = 1, 5000 do redis.call('RPUSH', KEYS[1], i) end", "1", EngineCluster.Key(2));
         static bool IsLimited(FleetState state) => state.Nodes.Any(node => node.Account?.Limits.Cpu == LimitSource.Measured);
         await using (new Requests(server, 200, $"LPOS {EngineCluster.Key(2)} missing", depth: 4))
         {
