@@ -18,7 +18,7 @@ public enum InstallKind
 
 /// <summary>
 /// ShardConsole installed in each way from one Release build of a clone of HEAD. The clone is deleted before any test runs.
-/// Uncommitted changes are not part of it.
+/// Uncommitted changes are not part of it. A clean checkout that is built at HEAD supplies the compiled assemblies.
 /// </summary>
 public sealed class Installation : IAsyncLifetime
 {
