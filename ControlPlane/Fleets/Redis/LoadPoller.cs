@@ -26,15 +26,20 @@ internal sealed partial class LoadPoller(
     public void Disturb(IEnumerable<string> nodeIds) => disturbed.UnionWith(nodeIds);
 
     /// <param name="view">Of a poll with load.</param>
-    public async Task<LoadReadings> ReportAsync(string clusterId, ClusterView view, CancellationToken cancellation)
+    /// <param name="isJobDue">Key samples and slow logs then wait for a later poll. They take seconds on a saturated source.</param>
+    public async Task<LoadReadings> ReportAsync(string clusterId, ClusterView view, bool isJobDue, CancellationToken cancellation)
     {
         if (!sink.IsStarted)
         {
             await sink.StartAsync(view.Map.SegmentCount, (options.PollMs + 999) / 1000, cancellation);
         }
 
-        await keys.SampleAsync(view);
-        await slowLogs.ReadAsync(view);
+        if (!isJobDue)
+        {
+            await keys.SampleAsync(view);
+            await slowLogs.ReadAsync(view);
+        }
+
         var polled = view.Shards.SelectMany(s => s.Servers.Where(n => n.Now is not null).Select(n => (Shard: s, Server: n))).ToList();
         meters = polled.ToDictionary(p => p.Server.Id, p => meters.GetValueOrDefault(p.Server.Id) ?? new ServerMeter(intake.LiveSeconds));
         polls++;

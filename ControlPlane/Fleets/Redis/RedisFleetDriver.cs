@@ -115,7 +115,7 @@ internal sealed partial class RedisFleetDriver(
         load.Disturb(fleet.Ledger!.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }));
         if (withLoad)
         {
-            await fleet.ShowAsync(await load.ReportAsync(fleet.State.ClusterId, view, stopping));
+            await fleet.ShowAsync(await load.ReportAsync(fleet.State.ClusterId, view, IsJobDue(), stopping));
         }
 
         // Only a poll that read the job lists may decide on moves.

@@ -58,9 +58,12 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
         try
         {
             var connection = client.To(server);
-            var slow = await logs.Slow.ReadAsync(count => connection.AskAsync("SLOWLOG", "GET", count), info, now);
-            var large = !info.IsValkey || info.Release < new Version(8, 1) ? []
-                : await logs.Large.ReadAsync(count => connection.AskAsync("COMMANDLOG", "GET", count, "large-reply"), info, now);
+            var read = await Task.WhenAll(
+                logs.Slow.ReadAsync(count => connection.AskAsync("SLOWLOG", "GET", count), info, now),
+                info.IsValkey && info.Release >= new Version(8, 1)
+                    ? logs.Large.ReadAsync(count => connection.AskAsync("COMMANDLOG", "GET", count, "large-reply"), info, now)
+                    : Task.FromResult<List<(LoggedCommand Entry, double Times)>>([]));
+            var (slow, large) = (read[0], read[1]);
             var elapsed = now - logs.At;
             logs.Found.Add(
                 slow, large, Math.Max(1, elapsed.TotalMilliseconds), 1 - Math.Exp(-elapsed.TotalSeconds / options.LiveSeconds), now);
@@ -69,9 +72,10 @@ internal sealed class SlowLogReader(ClusterClient client, IntakeOptions options)
             // A replica would redirect the question.
             var keys = slow.Concat(large).Select(found => found.Entry).Where(entry => entry is { Key: not null, IsCut: false })
                 .DistinctBy(entry => KeyName.Of(entry.Key)).Take(server.Line.IsPrimary && logs.WeighFrom <= now ? MostWeighed : 0);
-            foreach (var key in keys.Select(entry => entry.Key!))
+            var sizes = await Task.WhenAll(keys.Select(entry => entry.Key!).Select(async key =>
+                (key, await connection.AskAsync("MEMORY", "USAGE", (RedisValue)key, "SAMPLES", ElementsPerKey).OrErrorAsync())));
+            foreach (var (key, (size, error)) in sizes)
             {
-                var (size, error) = await connection.AskAsync("MEMORY", "USAGE", (RedisValue)key, "SAMPLES", ElementsPerKey).OrErrorAsync();
                 logs.WeighFrom = error is null or { Fault: ServerFault.Refused } ? now : now + PauseAfterRefusal;
                 if (size is not null)
                 {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.Shared.Cluster;
@@ -92,16 +93,9 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
     private async Task<NodeSnapshot> ReadAsync(ServerConnection server, PollDepth depth)
     {
         var clusterInfo = await ClusterInfoAsync(server);
-        var (setup, jobs) = (last?.Setup ?? new NodeSetup(MigrationDialect.None, SlotStats.Unsupported), last?.Jobs ?? []);
         var isSetupDue = last is null || depth.HasFlag(PollDepth.Rights) || time.GetUtcNow() - setupAt > SetupKept;
-        var readsJobs = isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || jobs.Any(job => job.IsLive);
-        if (readsJobs)
-        {
-            (setup, jobs) = await SetupProbe.ReadAsync(server, last?.Setup);
-        }
-
-        // Every refusal is an entry in the server's ACL log, so a server that refuses is asked less often.
-        setup = readsJobs || setup.IoThreads is not null ? await SetupProbe.WithConfigAsync(server, access, setup) : setup;
+        var readsJobs = isSetupDue || depth.HasFlag(PollDepth.Jobs) || last!.Info.HasMigrationFork || last.Jobs.Any(job => job.IsLive);
+        var (setup, jobs, nodes) = await ReadTopologyAsync(server, readsJobs);
         var mayStartJob = depth.HasFlag(PollDepth.Jobs) && !jobs.Any(job => job.IsLive);
         isCancelRightDue |= isSetupDue || setup.MayCancel == false;
         if (setup.Dialect == MigrationDialect.Export && isCancelRightDue && depth.HasFlag(PollDepth.Jobs))
@@ -109,7 +103,7 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
             (setup, isCancelRightDue) = (setup with { MayCancel = await SetupProbe.MayCancelAsync(server, access.User) }, false);
         }
 
-        var view = NodeEntry.ParseAll((await server.AskAsync("CLUSTER", "NODES")).ToString());
+        var view = NodeEntry.ParseAll(nodes);
         var self = view.FirstOrDefault(line => line.IsSelf)
             ?? throw new FormatException("CLUSTER NODES has no line for the server itself.");
         if (self.ReplicatesInALoop(view))
@@ -154,6 +148,25 @@ internal sealed class NodeReader(ServerAddress address, RedisAccess access, Time
         {
             Libraries = isSetupDue || mayStartJob || last!.Libraries?.Count == 0 ? await SetupProbe.LibrariesAsync(server) : last.Libraries,
         };
+    }
+
+    // Pipelined, because on a saturated server each round trip waits for all clients, and delays the moves that relieve it.
+    private async Task<(NodeSetup Setup, ImmutableArray<EngineJob> Jobs, string Nodes)> ReadTopologyAsync(
+        ServerConnection server, bool readsJobs)
+    {
+        var listing = readsJobs ? SetupProbe.ReadAsync(server, last?.Setup) : Task.FromResult((last!.Setup, last.Jobs));
+        if (last is null)
+        {
+            // Finding the dialect takes several commands, which have to precede CLUSTER NODES.
+            await listing;
+        }
+
+        // Every refusal is an entry in the server's ACL log, so a server that refuses is asked less often.
+        var config = readsJobs || last!.Setup.IoThreads is not null ? SetupProbe.ConfigAsync(server) : null;
+        var nodes = server.AskAsync("CLUSTER", "NODES");
+        await Task.WhenAll(listing, config ?? Task.CompletedTask, nodes);
+        var (setup, jobs) = await listing;
+        return (config is null ? setup : SetupProbe.WithConfig(setup, await config, access), jobs, (await nodes).ToString());
     }
 
     /// <param name="owned">Null if the poll is not one of the load.</param>

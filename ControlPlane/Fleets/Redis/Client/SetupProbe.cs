@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
+using StackExchange.Redis;
 
 namespace ShardConsole.ControlPlane.Fleets.Redis.Client;
 
@@ -32,12 +33,15 @@ internal static class SetupProbe
         return (setup, jobs);
     }
 
-    /// <summary>Adds the settings that the checks need.</summary>
-    public static async Task<NodeSetup> WithConfigAsync(ServerConnection server, RedisAccess access, NodeSetup setup)
+    /// <summary>Asks for the settings that the checks need.</summary>
+    public static Task<(RedisResult? Reply, ServerException? Error)> ConfigAsync(ServerConnection server) => server.AskAsync(
+        "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
+        "cluster-databases", "cluster-announce-client-ipv?").OrErrorAsync();
+
+    /// <summary>Adds the answer of <see cref="ConfigAsync"/>.</summary>
+    public static NodeSetup WithConfig(NodeSetup setup, (RedisResult? Reply, ServerException? Error) answer, RedisAccess access)
     {
-        var (reply, error) = await server.AskAsync(
-            "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
-            "cluster-databases", "cluster-announce-client-ipv?").OrErrorAsync();
+        var (reply, error) = answer;
         var config = reply?.Texts();
         long? Number(string name) => long.TryParse(config?.GetValueOrDefault(name), out var value) ? value : null;
 
