@@ -12,13 +12,13 @@ internal static class Rescaling
     /// <summary>Values are stored with ten bits.</summary>
     private const double Precision = 0.005;
 
-    /// <summary>Measured values keep their size, and the models misjudge them by the factor. So both have to be small.</summary>
-    private const double MostUnscaledShare = 0.25, MostFactor = 1.5;
+    /// <summary>Measured values keep their size, and are learned again one by one. Beyond six hours of them, training is cheaper.</summary>
+    private const int MaxRelearned = 72;
 
-    /// <summary>The factor between two versions of a series; null if they differ in another way.</summary>
-    public static double? FactorOf(ReadOnlySpan<float> old, ReadOnlySpan<float> now)
+    /// <summary>The factor between two versions of a series, and the leading values that have it; null if those are too few.</summary>
+    public static (double Factor, int Length)? Match(ReadOnlySpan<float> old, ReadOnlySpan<float> now)
     {
-        var (factor, unscaled) = ((double?)null, 0);
+        double? factor = null;
         for (var i = 0; i < old.Length; i++)
         {
             // The sign marks a gap that was filled in.
@@ -28,25 +28,36 @@ internal static class Rescaling
             }
 
             var ratio = (double)now[i] / old[i];
-            if (Math.Abs(ratio - 1) <= Precision)
+            if (!(ratio > 0 && Math.Abs((ratio / (factor ?? ratio)) - 1) <= Precision))
             {
-                unscaled++;
-                continue;
+                return factor is { } found && old.Length - i <= Math.Min(MaxRelearned, old.Length / 4) ? (found, i) : null;
             }
 
             factor ??= ratio;
-            if (!(ratio > 0 && Math.Abs((ratio / factor.Value) - 1) <= Precision))
+        }
+
+        return (factor ?? 1, old.Length);
+    }
+
+    /// <summary>Drops the newest values with their errors, and the forecasts that may rest on them.</summary>
+    public static void Rewind(SeriesState state, int steps)
+    {
+        if (steps == 0)
+        {
+            return;
+        }
+
+        var (cadence, end) = (state.Cadence, state.First + state.Length);
+        for (var g = 0; g < cadence.Grid.Length; g++)
+        {
+            for (var number = end - steps; number < end; number++)
             {
-                return null;
+                state.Residuals[cadence.ResidualAt[g] + (int)(number / cadence.ResidualEvery[g] % cadence.ResidualKept[g])] = Half.NaN;
             }
         }
 
-        if (factor is null || unscaled == 0)
-        {
-            return factor ?? 1;
-        }
-
-        return unscaled <= MostUnscaledShare * old.Length && factor is >= 1 / MostFactor and <= MostFactor ? factor : null;
+        Array.Fill(state.Issued, float.NaN);
+        state.Length -= steps;
     }
 
     /// <summary>Multiplies a series with all that was learned from it.</summary>

@@ -69,15 +69,16 @@ internal sealed class SegmentWorker(Cadence cadence, StreamOptions options)
 
         var values = Packer.Unpack(series).Values[..series.Length];
         var state = Packer.Unpack(trained);
-        if (Rescaling.FactorOf(state.Values.AsSpan((int)skipped, shared), values) is not { } factor)
+        if (Rescaling.Match(state.Values.AsSpan((int)skipped, shared), values) is not var (factor, matching))
         {
             return;
         }
 
+        Rescaling.Rewind(state, shared - matching);
         Rescaling.Apply(state, factor);
-        values.AsSpan(0, shared).CopyTo(state.Values.AsSpan((int)skipped));
+        values.AsSpan(0, matching).CopyTo(state.Values.AsSpan((int)skipped));
         state.Largest = series.Largest;
-        foreach (var value in values.AsSpan(shared))
+        foreach (var value in values.AsSpan(matching))
         {
             Core.Append(state, float.IsNegative(value) ? float.NaN : value);
             ShortFloats.Round(state.Issued);

@@ -20,7 +20,7 @@ internal static class ImportCorrection
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(2);
 
-    /// <summary>Whether the pause after the last correction is over. It doubles, because each correction retrains the forecaster.</summary>
+    /// <summary>Whether the pause after the last correction is over. It doubles, because each correction rereads the history.</summary>
     public static bool IsDue(SourceScale scale, DateTimeOffset now) =>
         scale.Corrections == 0 || now - scale.CorrectedAt >= FirstPause * Math.Pow(2, Math.Min(scale.Corrections - 1, 20));
 

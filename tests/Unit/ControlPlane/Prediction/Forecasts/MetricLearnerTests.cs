@@ -125,11 +125,11 @@ public sealed class MetricLearnerTests : IDisposable
 
     [Theory]
     [InlineData(1.25, 5f, 5f, 5f, 4f)]
-    [InlineData(null, 20f, 20f, 20f, 4f)]
+    [InlineData(5.0, 20f, 20f, 20f, 4f)]
     [InlineData(null, 5f, 6f, 5f, 5f)]
-    [InlineData(null, 5f, 5f, 5f, -4f)]
+    [InlineData(null, 5f, -4f, 5f, 5f)]
     public void Only_a_history_that_differs_by_one_factor_is_rescaled(double? factor, params float[] values) =>
-        Assert.Equal(factor, Rescaling.FactorOf([4, 4, 4, 4], values));
+        Assert.Equal(factor, Rescaling.Match([4, 4, 4, 4], values)?.Factor);
 
     // No time to spare: each turn learns one batch anew.
     private MetricLearner Learner(TestDatabase folder, StreamOptions streams, TimeProvider? time = null) => new(

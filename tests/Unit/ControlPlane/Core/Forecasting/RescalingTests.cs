@@ -1,0 +1,29 @@
+using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
+using ShardConsole.Unit.Support;
+
+namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
+
+public sealed class RescalingTests
+{
+    [Theory]
+    [InlineData(0.2, 3)]
+    [InlineData(1.5, 12)]
+    [InlineData(3.7, 72)]
+    public void Models_that_learned_measured_load_after_a_mispriced_import_forecast_like_retrained_ones(double factor, int measured)
+    {
+        var (history, now) = (SmoothDays.Of(10), TestClock.Start);
+        var import = Array.ConvertAll(history[..^measured], column => Array.ConvertAll(column, load => (float)(load / factor)));
+        var mispriced = SmoothDays.Train(import, now.AddMinutes(-5 * measured));
+        mispriced.Advance(history[^measured..], default);
+        var rescaled = FleetForecaster.Take(history, now, new StreamOptions(), default);
+
+        rescaled.Rescale(mispriced, isCut: false, default);
+
+        Assert.Equal(0, rescaled.Waiting);
+        var errors = Bounds(rescaled).Zip(Bounds(SmoothDays.Train(history, now)), (ours, right) => Math.Abs((ours / right) - 1));
+        Assert.InRange(errors.Average(), 0, 0.04);
+    }
+
+    private static IEnumerable<float> Bounds(FleetForecaster fleet) => SmoothDays.Forecast(fleet).Q95.SelectMany(column => column);
+}
