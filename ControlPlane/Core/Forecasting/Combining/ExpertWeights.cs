@@ -100,7 +100,7 @@ internal sealed class ExpertWeights(StreamOptions options)
     private static double AssumeProfile(SeriesState state, int g, Span<double> errors, double best)
     {
         var (d, h) = (state.Cadence.Day, state.Cadence.Grid[g]);
-        if (double.IsNaN(errors[Experts.Profile]) && state.Length >= d && (state.Length < 3 * d || state.Waits))
+        if (double.IsNaN(errors[Experts.Profile]) && state.Length >= d)
         {
             errors[Experts.Profile] = best == double.MaxValue ? 1 : best * Math.Clamp(1.2 - (6.0 * h / d), 0.4, 1.2);
             best = Math.Min(best, errors[Experts.Profile]);
