@@ -13,6 +13,7 @@ internal static class CapacityText
     {
         CapacityLimit.Cpu => "CPU",
         CapacityLimit.ReplicaCpu => "the replicas' CPU",
+        CapacityLimit.PastBurst => "a burst at that time a day or a week earlier",
         CapacityLimit.Disk => "disk I/O",
         CapacityLimit.HotSlot => "one hot slot",
         CapacityLimit.MissingEvidence => "missing evidence",

@@ -172,10 +172,6 @@ internal static class CapacityOutlook
 
         public Demand Over(Demand demand)
         {
-            var largest = demand.Total > 0 ? demand.Room / demand.Total : 1;
-            var owners = sizes.Zip(board.Map.Owners).GroupBy(segment => segment.Second, segment => Math.Min(segment.First / sum, largest))
-                .Select(owned => owned.Sum()).ToList();
-
             // An even split cannot keep every primary comfortable, so the busiest may be full.
             var ceiling = Math.Max(PlanLimits.Full / board.ComfortZone, 1 + PlanLimits.Far);
             return demand with
@@ -183,9 +179,17 @@ internal static class CapacityOutlook
                 Shares = [.. descending.TakeWhile(size => size > 0).Take(EvenSplit.MaxSegments).Select(size => (float)(size / sum))],
                 Split = new EvenSplit(ceiling, descending[descending.Length / 2] / sum)
                 {
-                    Present = isSplitByCount ? (owners.Count, owners.Max()) : null,
+                    Present = isSplitByCount ? PresentSplit(demand) : null,
                 },
             };
+        }
+
+        private (int Primaries, double BusiestShare) PresentSplit(Demand demand)
+        {
+            var largest = demand.Total > 0 ? demand.Room / demand.Total : 1;
+            var owners = sizes.Zip(board.Map.Owners).GroupBy(segment => segment.Second, segment => Math.Min(segment.First / sum, largest))
+                .Select(owned => owned.Sum()).ToList();
+            return (owners.Count, owners.Max());
         }
     }
 }

@@ -18,6 +18,9 @@ internal enum CapacityLimit
 
     /// <summary>The CPU of a Valkey or Redis primary's replicas, which clients read from.</summary>
     ReplicaCpu,
+
+    /// <summary>The CPU of a burst at this time a day or a week ago. Only resizes count it.</summary>
+    PastBurst,
 }
 
 /// <summary>The cluster's demand for one resource in one step, to be packed onto equal primaries.</summary>

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Capacity;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -38,8 +39,10 @@ internal sealed class EvidenceReader(
             .Where(primary => primary.Node is not null).ToList();
         var capacity = state.Nodes.Select(node => (double)node.Member.Capacity.CpuMillicores).Where(limit => limit > 0)
             .DefaultIfEmpty(UnlimitedMillicores).Min();
-        var evidence = new LoadEvidence(Total(cpu), await UsualAsync(now, cancellation), NoiseShare * capacity)
+        var past = await UsualAsync(now, cancellation);
+        var evidence = new LoadEvidence(Total(cpu), past.Millicores, NoiseShare * capacity)
         {
+            LookBack = past.LookBack,
             Unmeasured = primaries.Find(p => p.HasGaps || p.Node is not { IsServing: true, RefusesPolls: false }).Node?.Member.Name,
             Unreported = primaries.Find(p => p is { HasGaps: true, Node.IsServing: true } && live.UseOf(p.Node.Id) is null)
                 .Node?.Member.Name,
@@ -56,20 +59,21 @@ internal sealed class EvidenceReader(
     private static double Total(float[] column) => column.Where(float.IsFinite).Sum(value => (double)value);
 
     // The lowest load of the two hours around this one counts, so that a peak that is late is no outage.
-    private async Task<double> UsualAsync(DateTimeOffset now, CancellationToken cancellation)
+    private async Task<UsualLoad> UsualAsync(DateTimeOffset now, CancellationToken cancellation)
     {
         var key = (Hour: now.AddTicks(-(now.UtcTicks % Hour.Ticks)), Sources: history.ReadSourcesVersion());
         if (usual is { } known && known.Key == key)
         {
-            return known.Millicores;
+            return known;
         }
 
         var baseline = await totals.BaselineAsync(now, await calendar.EventsAsync(cancellation), cancellation);
         var from = key.Hour - (Hour / 2);
-        return (usual = new UsualLoad(key, baseline?.LowestIn(from, from + (2 * Hour)) ?? double.NaN)).Millicores;
+        var lowest = baseline?.LowestIn(from, from + (2 * Hour)) ?? double.NaN;
+        return usual = new UsualLoad(key, lowest, new LookBack(baseline?.CommonBursts() ?? []));
     }
 
-    private sealed record UsualLoad((DateTimeOffset Hour, long Sources) Key, double Millicores);
+    private sealed record UsualLoad((DateTimeOffset Hour, long Sources) Key, double Millicores, LookBack LookBack);
 
     private sealed record LowLoad(DateTimeOffset Since, LoadEvidence Evidence);
 }

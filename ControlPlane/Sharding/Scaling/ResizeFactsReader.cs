@@ -40,9 +40,9 @@ internal sealed class ResizeFactsReader(
 
         var primaries = state.Nodes.Where(node => state.Map.Shards.Any(shard => shard.PreferredLeader == node.Id)).ToList();
         var doubted = board.Segments.Select((_, s) => board.Field.Means(LoadRole.Lead, s)[0] * (1.0 - board.Outlook.Trust[s])).Sum();
-        var facts = new ResizeFacts(board.MadeAt, values, basis.StepsWithBursts.Value, basis.Rules, known)
+        var facts = new ResizeFacts(board.MadeAt, values, [.. basis.StepsWithBursts.Value.Select(known.LookBack.Cover)], basis.Rules, known)
         {
-            SustainedSteps = basis.Steps,
+            SustainedSteps = [.. basis.Steps.Select(known.LookBack.Cover)],
             HasForecast = board.Reactive is null && forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays >= 1,
             ForecastDoubt = doubted / Math.Max(basis.Steps[0].Cpu.Total, basis.Steps[0].Cpu.Room),
             Nouns = NodeNouns.Of(fleet.Capabilities.HasPrimaries),

@@ -13,6 +13,9 @@ internal sealed class UsualHistory
 {
     private const int Day = ForecastSteps.BucketsPerDay;
 
+    /// <summary>Bursts are common if so many days had one that fits no pattern.</summary>
+    private const int CommonBurstDays = 3;
+
     private readonly SeriesState state = new(Cadence.Of((int)ForecastInput.Bucket.TotalSeconds, Day));
     private readonly Workspace work = new();
     private readonly DateTimeOffset begin;
@@ -77,6 +80,24 @@ internal sealed class UsualHistory
                let number = state.First + i
                select (DateOnly.FromDayNumber((int)(number / Day)), (int)(number % Day * 24 / Day),
                    (MayBeWeekly(i) ? state.Values[i] : Usual(i)) * FactorAt(i, levels));
+    }
+
+    /// <summary>The steps of the last week that were far above the baseline; none unless bursts are common.</summary>
+    public List<(DateTimeOffset At, double Load)> CommonBursts()
+    {
+        var (days, unusual) = (work.Days, work.Unusual);
+        var bursts = unusual.All.Where(stretch => stretch.Kind == StretchKind.Burst && !unusual.FollowsOutage(stretch.From));
+        if (bursts.DistinctBy(stretch => (state.First + stretch.From) / Day).Count() < CommonBurstDays)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from i in Enumerable.Range(0, state.Length).TakeLast(7 * Day)
+               where work.Known[i] && days.Relative[i] > unusual.BurstFactor * days.Typical[i] && !unusual.FollowsOutage(i)
+               select (begin + (ForecastInput.Bucket * order[i]), (double)state.Values[i]),
+        ];
     }
 
     /// <summary>The lowest usual load of a period within a day after the history; NaN if no day shows it.</summary>

@@ -20,6 +20,8 @@ internal sealed record LoadEvidence(double Millicores, double UsualMillicores, d
     /// <summary>A holiday without a factor may have any load. It raises no alert, but cannot rule out an outage either.</summary>
     public bool IsHoliday { get; init; }
 
+    public LookBack LookBack { get; init; } = LookBack.None;
+
     public bool IsFarBelowHistory =>
         Unmeasured is null && Millicores < UsualMillicores / 2 && UsualMillicores - Millicores > NoiseMillicores;
 

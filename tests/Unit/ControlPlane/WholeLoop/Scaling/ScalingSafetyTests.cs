@@ -28,6 +28,23 @@ public sealed class ScalingSafetyTests
         Assert.All(report.Needed, hour => Assert.True(hour is { Primaries: >= 5, Advised: >= 5 }, $"{hour}"));
     }
 
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [InlineData(0, 24)]
+    [InlineData(1, 24, 80, 136)]
+    public async Task Yesterdays_burst_buys_servers_only_where_bursts_are_common(int resizes, params int[] hoursAgo)
+    {
+        await using var loop = await StartAsync(
+            8, 3, at => hoursAgo.Any(hours => (at - Start.AddHours(-hours)).TotalMinutes is >= 30 and < 70) ? 3500 : 900);
+
+        await loop.RunAsync(TimeSpan.FromMinutes(30));
+
+        var plans = await ResizesAsync(loop);
+        Assert.Equal(resizes, plans.Count(plan => plan.Reason.Contains("a burst at that time", StringComparison.Ordinal)));
+        Assert.Equal(3 + (2 * resizes), loop.Fleet.Members.Count);
+        Assert.False((await ReportAsync(loop)).IsShort);
+    }
+
     [Fact]
     [Trait("Tier", "Slow")]
     public async Task A_load_that_would_barely_fit_fewer_primaries_keeps_its_size()
