@@ -8,7 +8,9 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'shardconsole_cluster_status{status="down",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="server-down",impact="outage",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload",impact="none",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleClusterDown", alertstate="firing"})
         eval_time: 30m
@@ -18,7 +20,9 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'shardconsole_cluster_status{status="degraded",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '0x26 1x3 0x30'}
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="server-down",impact="degraded",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload",impact="none",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleClusterDegraded", alertstate="firing"})
         eval_time: 30m
@@ -39,6 +43,7 @@ tests:
     input_series:
       - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="bad"}', values: '1x60'}
       - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="job-failed",severity="info",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleAlertShown", alertstate="firing"})
         eval_time: 30m
@@ -169,8 +174,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="bad"}', values: '1800x60'}
-      - {series: 'shardconsole_shard_time_to_threshold_seconds{shard="s-01",instance="good"}', values: '7200x60'}
+      - {series: 'shardconsole_shard_threshold_cores{shard="s-01",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_shard_threshold_cores{shard="s-01",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload-predicted",detail="s-01",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload-predicted",detail="n1",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleShardNearThreshold", alertstate="firing"})
         eval_time: 30m
@@ -179,10 +186,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_forecast_age_seconds{instance="bad"}', values: '0+60x60'}
-      - {series: 'shardconsole_forecast_age_seconds{instance="good"}', values: '290x60'}
-      - {series: 'shardconsole_forecast_interval_seconds{instance="bad"}', values: '300x60'}
-      - {series: 'shardconsole_forecast_interval_seconds{instance="good"}', values: '300x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="forecast-stale",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleForecastStale", alertstate="firing"})
         eval_time: 30m
@@ -191,8 +196,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_forecast_skill_ratio{horizon="1h",instance="bad"}', values: '-0.2x60'}
-      - {series: 'shardconsole_forecast_skill_ratio{horizon="1h",instance="good"}', values: '0.2x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="skill-lost",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleForecastSkillLost", alertstate="firing"})
         eval_time: 30m
@@ -201,8 +206,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_job_runs_total{name="trim",result="failure",instance="bad"}', values: '0x20 1x40'}
-      - {series: 'shardconsole_job_runs_total{name="trim",result="failure",instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="job-failed",detail="trim",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleJobFailing", alertstate="firing"})
         eval_time: 30m
@@ -211,8 +216,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_plans{state="failed",instance="bad"}', values: '1x20 2x40'}
-      - {series: 'shardconsole_plans{state="failed",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="plan-failed",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsolePlanFailed", alertstate="firing"})
         eval_time: 30m
@@ -221,12 +226,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_cluster_migrations{phase="shadowing",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_migrations{phase="shadowing",instance="good"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_copy_bytes_per_second{instance="bad"}', values: '0x60'}
-      - {series: 'shardconsole_cluster_copy_bytes_per_second{instance="good"}', values: '0x60'}
-      - {series: 'shardconsole_cluster_halted{instance="bad"}', values: '0x60'}
-      - {series: 'shardconsole_cluster_halted{instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="migration-stalled",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="ShardConsoleMigrationStalled", alertstate="firing"})
         eval_time: 30m

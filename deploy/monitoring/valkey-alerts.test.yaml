@@ -8,9 +8,11 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'shardconsole_cluster_status{status="down",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '0x60'}
+      - {series: 'shardconsole_cluster_status{status="down",instance="good"}', values: '1x60'}
       - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
       - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="server-down",impact="outage",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload",impact="none",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyClusterDown", alertstate="firing"})
         eval_time: 45m
@@ -20,9 +22,11 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'shardconsole_cluster_status{status="degraded",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '0x26 1x3 0x30'}
+      - {series: 'shardconsole_cluster_status{status="degraded",instance="good"}', values: '1x60'}
       - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
       - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="server-down",impact="degraded",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="overload",impact="none",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyClusterDegraded", alertstate="firing"})
         eval_time: 45m
@@ -79,10 +83,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '50x60'}
-      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '5x60'}
-      - {series: 'shardconsole_server_commands_per_second{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '1000x60'}
-      - {series: 'shardconsole_server_commands_per_second{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1000x60'}
+      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_errors_per_second{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="error-rate",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="error-rate",server="n2",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyErrorsHigh", alertstate="firing"})
         eval_time: 45m
@@ -103,8 +107,10 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="10.0.0.1:6379",role="primary",instance="bad"}', values: '90000000x60'}
-      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="10.0.0.2:6379",role="primary",instance="good"}', values: '1000x60'}
+      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="n1",role="primary",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_server_replication_lag_bytes{cluster="shop",server="n1",role="primary",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="replica-lag",server="n1",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="replica-lag",server="n2",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyReplicaLagging", alertstate="firing"})
         eval_time: 45m
@@ -113,10 +119,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_capacity_time_to_shortage_seconds{resource="cpu",instance="bad"}', values: '86400x60'}
-      - {series: 'shardconsole_capacity_time_to_shortage_seconds{resource="cpu",instance="good"}', values: '2000000x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="capacity-runs-out",detail="cpu",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyCapacityRunsOut", alertstate="firing"})
         eval_time: 45m
@@ -127,6 +131,7 @@ tests:
     input_series:
       - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",server="n1",instance="bad"}', values: '1x60'}
       - {series: 'shardconsole_condition{cluster="shop",kind="promise-missed",server="n1",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="job-failed",severity="info",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyAlertShown", alertstate="firing"})
         eval_time: 45m
@@ -135,10 +140,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_plans{state="failed",instance="bad"}', values: '0x30 1x30'}
-      - {series: 'shardconsole_plans{state="failed",instance="good"}', values: '2x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="plan-failed",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyPlanFailed", alertstate="firing"})
         eval_time: 45m
@@ -147,12 +150,8 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'shardconsole_forecast_age_seconds{instance="bad"}', values: '3000x60'}
-      - {series: 'shardconsole_forecast_age_seconds{instance="good"}', values: '200x60'}
-      - {series: 'shardconsole_forecast_interval_seconds{instance="bad"}', values: '300x60'}
-      - {series: 'shardconsole_forecast_interval_seconds{instance="good"}', values: '300x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="bad"}', values: '1x60'}
-      - {series: 'shardconsole_cluster_info{cluster="shop",instance="good"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="forecast-stale",instance="bad"}', values: '1x60'}
+      - {series: 'shardconsole_condition{cluster="shop",kind="data-lost",instance="good"}', values: '1x60'}
     promql_expr_test:
       - expr: count by (cluster, instance) (ALERTS{alertname="ValkeyForecastStale", alertstate="firing"})
         eval_time: 45m

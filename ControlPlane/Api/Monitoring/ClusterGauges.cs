@@ -26,17 +26,15 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
     }
 
     /// <param name="open">Null while they are unknown.</param>
-    public void AddIncidents(IReadOnlyList<Incident>? open)
+    public void AddIncidents(IReadOnlyList<Incident>? open, IReadOnlyList<LastingCondition> lasting)
     {
         gauges.Add(
             "shardconsole_incidents", "Open incidents that are not silenced.", ["cluster", "severity"],
             Enum.GetValues<IncidentSeverity>().Select(severity => (
                 new[] { cluster.Name, Show.Word(severity) }, open?.Count(i => !i.Silenced && i.Severity == severity) ?? double.NaN)));
         gauges.Add(
-            "shardconsole_condition", "1 for each condition of an open incident, unless it is silenced.",
-            ["cluster", "kind", "server", "severity"],
-            (open ?? []).SelectMany(incident => incident.Active).Where(condition => !condition.Silenced)
-                .Select(condition => (new[] { cluster.Name, condition.Kind, condition.Subject, Show.Word(condition.Severity) }, 1.0)));
+            "shardconsole_condition", "1 for each condition that has lasted, unless it is silenced.",
+            ["cluster", "kind", "server", "detail", "impact", "severity"], lasting.Select(condition => (LabelsOf(condition), 1.0)));
     }
 
     /// <param name="interval">Model time between two forecasts.</param>
@@ -97,6 +95,9 @@ internal sealed class ClusterGauges(Gauges gauges, ClusterSummary cluster)
         gauges.Add("shardconsole_cluster_copy_bytes_per_second", "Copy rate of all migrations.", cluster.CopyBytesPerSecond);
         gauges.Add("shardconsole_cluster_halted", "1 while rebalancing is paused.", cluster.Halted);
     }
+
+    private string[] LabelsOf(LastingCondition c) =>
+        [cluster.Name, c.Kind, c.Subject, c.Instance, Show.Word(c.Impact), c.Severity is { } severity ? Show.Word(severity) : "info"];
 
     private double RealSeconds(TimeSpan? model) => model is { } span ? Math.Max(0, span.TotalSeconds / cluster.ClockFactor) : double.NaN;
 }

@@ -1,16 +1,19 @@
+using System.Collections.Concurrent;
 using Hangfire.Server;
 using Prometheus;
+using ShardConsole.ControlPlane.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Monitoring;
 
 /// <summary>Counts and times the recurring jobs.</summary>
-internal sealed class JobMetrics : IServerFilter
+internal sealed class JobMetrics : IServerFilter, IJobStatus
 {
     private const string StartedKey = "metrics.started";
 
     private readonly TimeProvider time;
     private readonly Counter runs;
     private readonly Histogram durations;
+    private readonly ConcurrentDictionary<string, bool> hasFailed = [];
 
     public JobMetrics(TimeProvider time)
     {
@@ -25,11 +28,14 @@ internal sealed class JobMetrics : IServerFilter
 
     public CollectorRegistry Registry { get; } = Metrics.NewCustomRegistry();
 
+    public IEnumerable<string> Failing => hasFailed.Where(job => job.Value).Select(job => job.Key);
+
     public void OnPerforming(PerformingContext context) => context.Items[StartedKey] = time.GetTimestamp();
 
     public void OnPerformed(PerformedContext context)
     {
         var name = context.BackgroundJob.Job.Type.Name.Replace("Job", "", StringComparison.Ordinal).ToLowerInvariant();
+        hasFailed[name] = context.Exception is not null;
         durations.WithLabels(name).Observe(time.GetElapsedTime((long)context.Items[StartedKey]).TotalSeconds);
 
         // Both series exist from the first run on, so that increase() sees the first failure.

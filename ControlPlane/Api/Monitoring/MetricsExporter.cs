@@ -30,7 +30,7 @@ internal sealed partial class MetricsExporter(
         var gauges = new Gauges(factory);
         var cluster = new ClusterGauges(gauges, queries.Summary());
         cluster.AddHealth(queries.Nodes());
-        cluster.AddIncidents(incidents.Open);
+        cluster.AddIncidents(incidents.Open, incidents.Lasting);
         cluster.AddForecast(forecasts.LatestResult(LoadMetric.Cpu)?.Skill, schedule.Interval);
         cluster.AddShards(queries.Shards());
         ServerGauges.Add(gauges, queries.Summary(), queries.Nodes(), queries.Clients(TimeSpan.Zero));

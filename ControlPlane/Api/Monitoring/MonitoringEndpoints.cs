@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Api.Security;
+using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Api.Monitoring;
@@ -9,7 +10,8 @@ internal static class MonitoringEndpoints
     private const string MetricsScope = "cluster";
 
     public static IServiceCollection AddMonitoring(this IServiceCollection services) =>
-        services.AddSingleton<Readiness>().AddSingleton<JobMetrics>().AddSingleton<MetricsExporter>();
+        services.AddSingleton<Readiness>().AddSingleton<JobMetrics>().AddSingleton<MetricsExporter>()
+            .AddSingleton<IJobStatus>(provider => provider.GetRequiredService<JobMetrics>());
 
     public static void MapMonitoring(this IEndpointRouteBuilder routes)
     {

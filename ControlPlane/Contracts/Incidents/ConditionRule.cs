@@ -60,7 +60,7 @@ internal enum Consequence
     /// <summary>An item under "Action required", without a message.</summary>
     Notice,
 
-    /// <summary>It shows only among the alerts, or as a webhook event of its own.</summary>
+    /// <summary>It shows only in the metric, among the alerts, or as a webhook event of its own.</summary>
     None,
 }
 
@@ -83,6 +83,8 @@ internal sealed record ConditionRule(string Kind, CauseGroup Group, ClientHarm H
 
     /// <summary>Its <see cref="NeedsYou.Kind"/>.</summary>
     public string ItemKind { get; init; } = "alert";
+
+    public bool OpensIncident => Consequence is Consequence.Incident or Consequence.Acknowledgement;
 
     public Impact ImpactOn(bool ownsSlots) => Harm switch
     {

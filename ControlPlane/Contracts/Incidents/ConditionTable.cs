@@ -228,8 +228,27 @@ internal static class ConditionTable
         clearMinutes: 15);
 
     public static readonly ConditionRule SkillLost = Row("skill-lost", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 0, "the forecast is worse than the previous-day baseline", "Check the Forecast quality page.",
+        holdSeconds: 1800, "the forecast is worse than the previous-day baseline", "Check the Forecast quality page.",
         consequence: Consequence.None, clearMinutes: 0);
+
+    public static readonly ConditionRule ForecastStale = Row("forecast-stale", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 420, "the forecast is older than three intervals", "Read the log.", consequence: Consequence.None);
+
+    public static readonly ConditionRule JobFailed = Row("job-failed", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a job's latest run failed", "Read the log.", consequence: Consequence.None, clearMinutes: 30);
+
+    public static readonly ConditionRule PlanFailed = Row("plan-failed", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 0, "a plan has just failed", "Read its page.", consequence: Consequence.None, clearMinutes: 30);
+
+    public static readonly ConditionRule MigrationStalled = Row("migration-stalled", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 900, "running migrations copy nothing", "Resume or cancel them.", consequence: Consequence.None);
+
+    public static readonly ConditionRule ErrorRate = Row("error-rate", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 300, "over 1 % of a server's commands fail, and more than one a second", "Read INFO errorstats.",
+        consequence: Consequence.None);
+
+    public static readonly ConditionRule ReplicaLag = Row("replica-lag", CauseGroup.Other, ClientHarm.None,
+        holdSeconds: 300, "a replica is 32 MB behind its primary", "Check its CPU and network.", consequence: Consequence.None);
 
     private static readonly Dictionary<string, int> Ranks = Rows.Index().ToDictionary(row => row.Item.Kind, row => row.Index);
 

@@ -132,5 +132,7 @@ internal interface IOpenIncidents
     /// <summary>Null until the stored ones are loaded.</summary>
     IReadOnlyList<Incident>? Open { get; }
 
+    IReadOnlyList<LastingCondition> Lasting { get; }
+
     Task<Outcome> AcknowledgeAsync(long id, string by, string reason, CancellationToken cancellation);
 }

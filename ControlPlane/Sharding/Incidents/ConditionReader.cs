@@ -21,8 +21,8 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents;
 internal sealed partial class ConditionReader(
     IFleet fleet, HealthMonitor health, ScoreKeeper scores, LoadIntake intake, TermsSource terms, PlanStore plans,
     SettingsStore settings, IDbContextFactory<ControlPlaneDb> databases, ModelClock clock, TimeProvider realTime,
-    ILogger<ConditionReader> log, ICapacityQueries? capacity = null, IPromises? promises = null, IScalingStatus? scaling = null,
-    ConfigurationStatus? configuration = null)
+    AdvisoryReader advisories, ILogger<ConditionReader> log, ICapacityQueries? capacity = null, IPromises? promises = null,
+    IScalingStatus? scaling = null, ConfigurationStatus? configuration = null)
 {
     /// <summary>The rows of the plans' log that are searched for plans that have just ended.</summary>
     private const int RecentSteps = 200;
@@ -39,7 +39,7 @@ internal sealed partial class ConditionReader(
     private IReadOnlyList<StoredPlan> known = [];
     private int knownVersion = -1;
     private Relief relief = Relief.None;
-    private List<Condition> ofLoad = [];
+    private List<Condition> periodic = [];
 
     public async Task<List<Condition>> ReadAsync(CancellationToken cancellation)
     {
@@ -47,7 +47,7 @@ internal sealed partial class ConditionReader(
         if (gate.Opens(plans.Version))
         {
             await ReadPlansAsync(cancellation);
-            ofLoad = OfLoad(intake.AsCounted(state));
+            periodic = [.. OfLoad(intake.AsCounted(state)), .. advisories.Read(state)];
         }
 
         var doctor = fleet is IDiagnosis ? new PageLink(Urls.Doctor, "Run the doctor") : null;
@@ -60,7 +60,7 @@ internal sealed partial class ConditionReader(
             .. (configuration?.Alerts ?? []).Select(alert => alert.As(ConditionTable.Configuration, new(Urls.Settings, "View settings"))),
             .. IntegrityConditions.Of(state),
             .. PlanConditions.OfPromises(promises?.Missed),
-            .. ofLoad,
+            .. periodic,
         ];
     }
 
@@ -102,7 +102,8 @@ internal sealed partial class ConditionReader(
     private List<Condition> OfLoad(FleetState state)
     {
         var settled = clock.Ago(Settling);
-        var acting = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled));
+        var current = known.Where(plan => !plan.State.IsEnded() || (plan.Log is [.., var end] && end.At > settled)).ToList();
+        var acting = current.Where(plan => plan.State != PlanState.Failed);
         relief = new Relief([.. acting], state, scores.Options.ComfortZone) { IsGrowthPlanned = scaling?.GrowthAt is not null };
         var report = capacity?.Latest;
         var ofSize = PlanConditions.OfGrowth(report).Append(PlanConditions.OfShortage(report)).OfType<Condition>();
@@ -111,6 +112,7 @@ internal sealed partial class ConditionReader(
             .. scores.Newest is { } board ? new LoadConditions(state, board, relief, terms.Current, HotKeyOf).Find() : [],
             .. displacement.Observe(state, terms.Current),
             .. PlanConditions.OfPlans(known.Where(plan => !IsLeftToPolicy(plan)), state),
+            .. current.Where(plan => plan.State == PlanState.Failed).Select(_ => AdvisoryConditions.OfFailedPlan()),
             .. ofSize.Select(condition => condition with { IsMending = relief.IsGrowthPlanned || relief.IsGrowing }),
         ];
     }
@@ -140,16 +142,16 @@ internal sealed partial class ConditionReader(
         try
         {
             var open = await plans.InAsync(PlanStates.Open, cancellation);
-            var (done, settled) = (new List<StoredPlan?>(), clock.Ago(Settling));
+            var (ended, settled) = (new List<StoredPlan?>(), clock.Ago(Settling));
             await using var db = await databases.CreateDbContextAsync(cancellation);
             var ends = db.PlanLog.OrderByDescending(row => row.Id).Take(RecentSteps)
-                .Where(row => row.State == (byte)PlanState.Done && row.At > settled);
+                .Where(row => (row.State == (byte)PlanState.Done || row.State == (byte)PlanState.Failed) && row.At > settled);
             foreach (var id in await ends.Select(row => row.PlanHash).ToListAsync(cancellation))
             {
-                done.Add(await plans.FindAsync(id, cancellation));
+                ended.Add(await plans.FindAsync(id, cancellation));
             }
 
-            (known, knownVersion) = ([.. open, .. done.OfType<StoredPlan>()], version);
+            (known, knownVersion) = ([.. open, .. ended.OfType<StoredPlan>()], version);
         }
         catch (DbException e)
         {

@@ -30,12 +30,15 @@ internal sealed partial class IncidentMonitor(
     private volatile IReadOnlyList<Incident>? open;
     private volatile IReadOnlyList<Incident>? stored;
     private volatile IReadOnlyList<NeedsYou> items = [];
+    private volatile IReadOnlyList<LastingCondition> lasting = [];
 
     /// <summary>Raised when <see cref="ActionItems"/> has changed. Handlers must not block.</summary>
     public event Action? Changed;
 
     /// <inheritdoc/>
     public IReadOnlyList<Incident>? Open => open;
+
+    public IReadOnlyList<LastingCondition> Lasting => lasting;
 
     /// <summary>The open incidents as they are stored. Only these are announced, so a restart never repeats a message.</summary>
     public IReadOnlyList<Incident>? Stored => stored;
@@ -141,6 +144,7 @@ internal sealed partial class IncidentMonitor(
         };
         incidents.Observe(seen);
         open = [.. incidents.Open];
+        lasting = incidents.Lasting(seen);
         await SaveAsync(incidents, cancellation);
 
         var before = items;

@@ -64,7 +64,7 @@ internal sealed class ConditionTimers
     /// <summary>Returns the lasting conditions that have ended.</summary>
     public List<ConditionTimer> Advance(Observation seen)
     {
-        var holding = seen.Conditions.Where(c => c.Rule.Consequence != Consequence.None).DistinctBy(c => c.Key).ToDictionary(c => c.Key);
+        var holding = seen.Conditions.DistinctBy(c => c.Key).ToDictionary(c => c.Key);
         foreach (var (key, condition) in holding.Where(pair => !pair.Value.IsMending))
         {
             if (!timers.TryAdd(key, new ConditionTimer(condition, seen.Now)))

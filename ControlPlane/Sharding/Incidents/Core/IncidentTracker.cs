@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 
@@ -49,7 +50,7 @@ internal sealed class IncidentTracker
 
         // An acknowledged loss may still be reported, and must not open again.
         var known = Incidents.SelectMany(i => i.AcknowledgedBy is null ? i.Active : i.Conditions).Select(c => c.Key).ToHashSet();
-        foreach (var timer in timers.Lasting.Where(t => t.Condition.Rule.Consequence != Consequence.Notice))
+        foreach (var timer in timers.Lasting.Where(t => t.Condition.Rule.OpensIncident))
         {
             if (!known.Contains(timer.Condition.Key) && timer.Gone == TimeSpan.Zero)
             {
@@ -81,6 +82,14 @@ internal sealed class IncidentTracker
             .GroupBy(condition => (condition.Rule.Kind, condition.Instance), (_, same) => ItemOf([.. same])),
     ];
 
+    /// <summary>The conditions of the open incidents, and the lasting ones that open none. Silenced ones are left out.</summary>
+    public List<LastingCondition> Lasting(Observation seen) =>
+    [
+        .. Open.SelectMany(incident => incident.Active).Where(condition => !condition.Silenced).Select(AsLasting),
+        .. timers.Lasting.Select(timer => timer.Condition).Where(c => !c.Rule.OpensIncident && !seen.IsSilenced(c))
+            .Select(c => new LastingCondition(c.Rule.Kind, c.Subject, c.Instance, c.Impact, Severity: null)),
+    ];
+
     private static NeedsYou ItemOf(List<Condition> conditions) => conditions[0].ToItem() with
     {
         Title = IncidentText.Title(conditions[0].Title, conditions[0].Subject, conditions.Select(condition => condition.Subject)),
@@ -104,6 +113,12 @@ internal sealed class IncidentTracker
 
         var end = incident.Conditions.Max(condition => condition.EndedAt!.Value);
         return incident.Reopenings > 1 && seen.Age(end) < Probation ? incident : incident with { ResolvedAt = end };
+    }
+
+    private LastingCondition AsLasting(IncidentCondition stored)
+    {
+        var current = timers.Find(stored.Key)?.Condition;
+        return new LastingCondition(stored.Kind, stored.Subject, current?.Instance ?? "", current?.Impact ?? Impact.None, stored.Severity);
     }
 
     private NeedsYou? ItemOf(Incident incident)

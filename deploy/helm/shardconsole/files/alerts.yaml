@@ -2,12 +2,14 @@
 # Prometheus alert rules. Test them with: promtool test rules alerts.test.yaml
 # "runbook" is a path in ShardConsole's repository.
 # Rules on shardconsole_condition have no "for": the control plane has applied the hold times of its table, and its silences.
+# The other rules watch a process from its own metrics, because they must also fire while the control plane is down.
 groups:
   - name: shardconsole-cluster
     rules:
       - alert: ShardConsoleClusterDown
-        expr: shardconsole_cluster_status{status="down"} == 1
-        for: 30s
+        expr: >-
+          shardconsole_cluster_status{status="down"} == 1
+          and on (job, instance) shardconsole_condition{impact="outage"}
         labels:
           severity: critical
         annotations:
@@ -15,8 +17,9 @@ groups:
           runbook: docs/operations/troubleshooting.md#the-cluster-is-down
 
       - alert: ShardConsoleClusterDegraded
-        expr: shardconsole_cluster_status{status="degraded"} == 1
-        for: 5m
+        expr: >-
+          shardconsole_cluster_status{status="degraded"} == 1
+          and on (job, instance) shardconsole_condition{impact="degraded"}
         labels:
           severity: warning
         annotations:
@@ -33,7 +36,9 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-process-cannot-be-scraped
 
       - alert: ShardConsoleAlertShown
-        expr: count without (server) (shardconsole_condition{kind!~"memory-runs-out|promise-missed"})
+        expr: >-
+          count without (server, detail, impact) (shardconsole_condition{
+          severity!="info", kind!~"memory-runs-out|promise-missed"})
         annotations:
           summary: "The cluster has an open incident: {{ $labels.kind }}."
           runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
@@ -132,12 +137,13 @@ groups:
   - name: shardconsole-planning
     rules:
       - alert: ShardConsoleShardNearThreshold
-        expr: shardconsole_shard_time_to_threshold_seconds < 3600
-        for: 15m
+        expr: >-
+          shardconsole_shard_threshold_cores and on (job, instance, shard)
+          label_replace(shardconsole_condition{kind=~"shard-overload|overload-predicted"}, "shard", "$1", "detail", "(.*)")
         labels:
           severity: warning
         annotations:
-          summary: "Shard {{ $labels.shard }} exceeds its sharding threshold, or will within an hour."
+          summary: "Shard {{ $labels.shard }} exceeds its sharding threshold or is predicted to, and no plan relieves it."
           runbook: docs/operations/troubleshooting.md#a-shard-nears-its-threshold
 
       - alert: ShardConsoleMemoryRunsOut
@@ -149,8 +155,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#memory-runs-out
 
       - alert: ShardConsoleForecastStale
-        expr: shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120
-        for: 5m
+        expr: shardconsole_condition{kind="forecast-stale"}
         labels:
           severity: warning
         annotations:
@@ -158,8 +163,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#the-forecast-is-stale
 
       - alert: ShardConsoleForecastSkillLost
-        expr: shardconsole_forecast_skill_ratio{horizon="1h"} < -0.05
-        for: 30m
+        expr: shardconsole_condition{kind="skill-lost"}
         labels:
           severity: info
         annotations:
@@ -167,7 +171,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#the-forecast-lost-its-skill
 
       - alert: ShardConsoleJobFailing
-        expr: increase(shardconsole_job_runs_total{result="failure"}[30m]) > 0
+        expr: label_replace(shardconsole_condition{kind="job-failed"}, "name", "$1", "detail", "(.*)")
         labels:
           severity: warning
         annotations:
@@ -175,7 +179,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-job-fails
 
       - alert: ShardConsolePlanFailed
-        expr: delta(shardconsole_plans{state="failed"}[30m]) > 0
+        expr: shardconsole_condition{kind="plan-failed"}
         labels:
           severity: warning
         annotations:
@@ -183,7 +187,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
       - alert: ShardConsolePromiseMissed
-        expr: shardconsole_condition{kind="promise-missed"}
+        expr: count without (detail) (shardconsole_condition{kind="promise-missed"})
         labels:
           severity: warning
         annotations:
@@ -191,11 +195,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-missed-its-promise
 
       - alert: ShardConsoleMigrationStalled
-        expr: >-
-          sum without (phase) (shardconsole_cluster_migrations{phase=~"shadowing|verifying|cuttingover|aborting|rollingback"}) > 0
-          and shardconsole_cluster_copy_bytes_per_second == 0
-          and shardconsole_cluster_halted == 0
-        for: 15m
+        expr: shardconsole_condition{kind="migration-stalled"}
         labels:
           severity: warning
         annotations:

@@ -9,7 +9,7 @@ groups:
         expr: >-
           (shardconsole_cluster_status{status="down"} == 1)
           * on (job, instance) group_left (cluster) shardconsole_cluster_info
-        for: 30s
+          and on (job, instance) shardconsole_condition{impact="outage"}
         labels:
           severity: critical
         annotations:
@@ -20,7 +20,7 @@ groups:
         expr: >-
           (shardconsole_cluster_status{status="degraded"} == 1)
           * on (job, instance) group_left (cluster) shardconsole_cluster_info
-        for: 5m
+          and on (job, instance) shardconsole_condition{impact="degraded"}
         labels:
           severity: warning
         annotations:
@@ -60,10 +60,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#memory-runs-out
 
       - alert: ValkeyErrorsHigh
-        expr: >-
-          shardconsole_server_errors_per_second > 1
-          and shardconsole_server_errors_per_second > 0.01 * shardconsole_server_commands_per_second
-        for: 5m
+        expr: shardconsole_server_errors_per_second and on (job, instance, server) shardconsole_condition{kind="error-rate"}
         labels:
           severity: warning
         annotations:
@@ -79,8 +76,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#clients-get-errors
 
       - alert: ValkeyReplicaLagging
-        expr: shardconsole_server_replication_lag_bytes > 32e6
-        for: 5m
+        expr: shardconsole_server_replication_lag_bytes and on (job, instance, server) shardconsole_condition{kind="replica-lag"}
         labels:
           severity: warning
         annotations:
@@ -88,28 +84,23 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-replica-lags
 
       - alert: ValkeyCapacityRunsOut
-        expr: >-
-          (shardconsole_capacity_time_to_shortage_seconds < 7 * 86400)
-          * on (job, instance) group_left (cluster) shardconsole_cluster_info
-        for: 30m
+        expr: label_replace(shardconsole_condition{kind="capacity-runs-out"}, "resource", "$1", "detail", "(.*)")
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.cluster }} runs out of {{ $labels.resource }} within a week."
+          summary: "{{ $labels.cluster }} runs out of {{ $labels.resource }} within four weeks."
           runbook: docs/operations/troubleshooting.md#capacity-runs-out
 
       - alert: ValkeyAlertShown
         expr: >-
-          count without (server) (shardconsole_condition{
-          kind!~"server-down|saturated|overload-predicted|memory-runs-out|connection-limit|promise-missed"})
+          count without (server, detail, impact) (shardconsole_condition{severity!="info",
+          kind!~"server-down|saturated|overload-predicted|memory-runs-out|connection-limit|promise-missed|capacity-runs-out"})
         annotations:
           summary: "{{ $labels.cluster }} has an open incident: {{ $labels.kind }}."
           runbook: docs/operations/troubleshooting.md#the-console-shows-an-alert
 
       - alert: ValkeyPlanFailed
-        expr: >-
-          (delta(shardconsole_plans{state="failed"}[30m]) > 0)
-          * on (job, instance) group_left (cluster) shardconsole_cluster_info
+        expr: shardconsole_condition{kind="plan-failed"}
         labels:
           severity: warning
         annotations:
@@ -117,7 +108,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-failed
 
       - alert: ValkeyPromiseMissed
-        expr: shardconsole_condition{kind="promise-missed"}
+        expr: count without (detail) (shardconsole_condition{kind="promise-missed"})
         labels:
           severity: warning
         annotations:
@@ -125,10 +116,7 @@ groups:
           runbook: docs/operations/troubleshooting.md#a-plan-missed-its-promise
 
       - alert: ValkeyForecastStale
-        expr: >-
-          (shardconsole_forecast_age_seconds > 3 * shardconsole_forecast_interval_seconds + 120)
-          * on (job, instance) group_left (cluster) shardconsole_cluster_info
-        for: 5m
+        expr: shardconsole_condition{kind="forecast-stale"}
         labels:
           severity: warning
         annotations:

@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.Unit.ControlPlane.Api;
 
@@ -19,6 +20,8 @@ internal sealed class FakePast : ITimeline, IOpenIncidents
     private static readonly ServerExplanation Why = new("n1", 1.02, new(1000, 0, 0, 0), [new(CauseKind.HotKey, 0.6) { Name = Key }], []);
 
     public IReadOnlyList<Incident>? Open => [Loss];
+
+    public IReadOnlyList<LastingCondition> Lasting => [new("data-lost", "n1", "", Impact.None, IncidentSeverity.Critical)];
 
     public List<string> Calls { get; } = [];
 

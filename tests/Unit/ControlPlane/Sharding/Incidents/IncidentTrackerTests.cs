@@ -133,6 +133,31 @@ public sealed class IncidentTrackerTests
         Assert.Empty(tracker.Incidents);
     }
 
+    [Theory]
+    [InlineData(50.0, 0L, "error-rate")]
+    [InlineData(5.0, 90_000_000L, "replica-lag")]
+    public void An_advisory_shows_only_in_the_metric_once_it_has_lasted(double errors, long lag, string kind)
+    {
+        Condition[] holding = [.. AdvisoryConditions.OfClients("a", new(1000, null, null, null, errors, ReplicationLagBytes: lag))];
+        Run(200, holding);
+        Assert.Empty(tracker.Lasting(seen));
+
+        Run(120, holding);
+        Assert.Equal([new LastingCondition(kind, "a", "", Impact.None, null)], tracker.Lasting(seen));
+        Assert.Empty(tracker.Incidents);
+        Assert.Empty(Items);
+    }
+
+    [Fact]
+    public void The_metric_follows_an_outage_that_a_failover_ends()
+    {
+        Run(20, Down("a") with { Impact = Impact.Outage });
+        Assert.Equal(Impact.Outage, Assert.Single(tracker.Lasting(seen)).Impact);
+
+        Run(10, Down("a"));
+        Assert.Equal(Impact.Degraded, Assert.Single(tracker.Lasting(seen)).Impact);
+    }
+
     [Fact]
     public void After_a_restart_an_incident_is_listed_only_once_it_is_seen_again()
     {

@@ -27,6 +27,7 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false) :
         .AddSingleton<IClusterQueries>(new FakeCluster(world.Fleet)).AddSingleton(new IntakeOptions { NoKeyNames = noKeyNames })
         .AddSingleton<HistoryOptions>().AddSingleton<FleetOptions>().AddSingleton<WebhookOptions>().AddSingleton<WebhookStore>()
         .AddSingleton<HealthMonitor>().AddSingleton<TermsSource>().AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>()
+        .AddSingleton<IForecastReader>(new FakeCluster(world.Fleet)).AddSingleton<IForecastTrigger>(new FakeCluster(world.Fleet))
         .AddSingleton(world.Settings).BuildServiceProvider();
 
     public T Get<T>()

@@ -1,0 +1,57 @@
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
+/// <summary>Finds the conditions that open no incident, but have a Prometheus rule.</summary>
+internal static class AdvisoryConditions
+{
+    private const double MinErrorsPerSecond = 1, MinErrorShare = 0.01, MaxLagBytes = 32e6, MinSkill = -0.05;
+    private const int MaxForecastIntervals = 3;
+
+    /// <param name="figures">Null if they are unknown.</param>
+    public static IEnumerable<Condition> OfClients(string server, ClientFigures? figures)
+    {
+        if (figures is { ErrorsPerSecond: > MinErrorsPerSecond } && figures.ErrorsPerSecond > MinErrorShare * figures.CommandsPerSecond)
+        {
+            yield return Of(ConditionTable.ErrorRate, server);
+        }
+
+        if (figures?.ReplicationLagBytes > MaxLagBytes)
+        {
+            yield return Of(ConditionTable.ReplicaLag, server);
+        }
+    }
+
+    /// <param name="age">Null before the first forecast.</param>
+    public static IEnumerable<Condition> OfForecast(TimeSpan? age, TimeSpan interval, double? skill)
+    {
+        if (age > MaxForecastIntervals * interval)
+        {
+            yield return Of(ConditionTable.ForecastStale);
+        }
+
+        if (skill < MinSkill)
+        {
+            yield return Of(ConditionTable.SkillLost);
+        }
+    }
+
+    public static IEnumerable<Condition> OfMigrations(IEnumerable<MigrationStatus> migrations, bool isHalted)
+    {
+        var active = migrations.Where(migration => migration.Phase is MigrationPhase.Shadowing or MigrationPhase.Verifying
+            or MigrationPhase.CuttingOver or MigrationPhase.Aborting or MigrationPhase.RollingBack).ToList();
+        if (!isHalted && active.Count > 0 && active.TrueForAll(migration => migration.BytesPerSecond == 0))
+        {
+            yield return Of(ConditionTable.MigrationStalled);
+        }
+    }
+
+    public static Condition OfFailedJob(string name) => Of(ConditionTable.JobFailed) with { Instance = name };
+
+    public static Condition OfFailedPlan() => Of(ConditionTable.PlanFailed);
+
+    private static Condition Of(ConditionRule rule, string server = "") => rule.On(server, rule.Kind, rule.Evidence);
+}
