@@ -18,6 +18,9 @@ internal sealed record MembershipMoves(IReadOnlyList<RingMove> Moves, string? Re
 /// </summary>
 internal static class MembershipPlanner
 {
+    /// <summary>What a source of a scale-out sends before the next has its turn.</summary>
+    private const long RoundBytes = 256 << 20;
+
     /// <param name="input">Its map is that of <paramref name="state"/>. Its leaders stay if the cluster has primaries.</param>
     public static MembershipMoves Run(FleetState state, PlanningInput input, PlanningOptions options, NodeId node) =>
         Run(state, input, options, [node], isResize: false);
@@ -64,8 +67,21 @@ internal static class MembershipPlanner
         }
 
         var isDrained = drains && leaving.TrueForAll(shard => search.Current.SegmentsOf(model.IndexOf(shard)).Length == 0);
-        return new MembershipMoves(
-            [.. search.Current.Changes.Select(Describe).OrderBy(move => (move.From, move.To, move.Segment))],
-            isDrained ? null : goal.FirstRefusal);
+        var moves = InRounds(search.Current.Changes.Select(Describe), input.SegmentBytes, isResize && !drains ? RoundBytes : long.MaxValue);
+        return new MembershipMoves(moves, isDrained ? null : goal.FirstRefusal);
+    }
+
+    // Sources take turns, or the last one would stay overloaded for the whole copy. A pair's moves of one round can share a job.
+    private static List<RingMove> InRounds(IEnumerable<RingMove> moves, IReadOnlyList<long> segmentBytes, long roundBytes)
+    {
+        var (sent, rounds) = (new Dictionary<ShardId, long>(), new List<(long Round, RingMove Move)>());
+        foreach (var move in moves)
+        {
+            var before = sent.GetValueOrDefault(move.From);
+            sent[move.From] = before + segmentBytes[move.Segment.Value];
+            rounds.Add((before / roundBytes, move));
+        }
+
+        return [.. rounds.OrderBy(r => (r.Round, r.Move.From, r.Move.To, r.Move.Segment)).Select(r => r.Move)];
     }
 }

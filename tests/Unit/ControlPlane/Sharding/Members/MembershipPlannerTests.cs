@@ -38,6 +38,29 @@ public sealed class MembershipPlannerTests
         Assert.InRange(Ranges(cluster, moves), 3, 4);
     }
 
+    [Theory]
+    [InlineData(1_000_000, new[] { 1, 1, 2, 2 })]
+    [InlineData(300_000_000, new[] { 1, 2, 1, 2 })]
+    public void The_sources_of_a_large_scale_out_take_turns(long segmentBytes, int[] sources)
+    {
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, 20, 20, 20, 20, 20, 20).With(2, 20, 20, 20, 20, 20, 20);
+        var input = cluster.Plan() with { LeadersStay = true };
+        input = input with
+        {
+            Scores = Scorer.Run(
+                cluster.Input() with { Members = [.. cluster.Input().Members.Select(WithMuchMemory)] },
+                new ScoringOptions { ThresholdMillicores = 100 }),
+            SegmentBytes = [.. input.SegmentBytes.Select((_, segment) => segment < 12 ? segmentBytes : 0)],
+        };
+
+        var moves = MembershipPlanner.Resize(StateOf(cluster), input, new PlanningOptions(), [ClusterCase.Node(3)]).Moves;
+
+        Assert.Equal(sources, moves.Where(move => move.Segment.Value < 12).Select(move => (int)move.From.Value));
+
+        static MemberLoad WithMuchMemory(MemberLoad node) =>
+            node with { Member = node.Member with { Capacity = node.Member.Capacity with { MemoryBytes = 1L << 34 } } };
+    }
+
     [Fact]
     public void A_drain_spreads_the_load_in_few_ranges()
     {
