@@ -3,8 +3,8 @@ using ShardConsole.ControlPlane.Core.Planning;
 namespace ShardConsole.ControlPlane.Core.Capacity;
 
 /// <summary>
-/// Keeps room for the bursts of a day and of a week ago. The forecast leaves them out, but where bursts are common they often return,
-/// and a scale-out is too slow to follow them.
+/// Keeps room for the long bursts of a day and of a week ago. The forecast leaves a burst out until it has returned, and a scale-out
+/// is too slow to follow that first return.
 /// </summary>
 /// <param name="Bursts">The cluster's load in each five minutes of a burst.</param>
 internal sealed record LookBack(IReadOnlyList<(DateTimeOffset At, double Millicores)> Bursts)

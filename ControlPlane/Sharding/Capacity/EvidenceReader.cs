@@ -70,7 +70,7 @@ internal sealed class EvidenceReader(
         var baseline = await totals.BaselineAsync(now, await calendar.EventsAsync(cancellation), cancellation);
         var from = key.Hour - (Hour / 2);
         var lowest = baseline?.LowestIn(from, from + (2 * Hour)) ?? double.NaN;
-        return usual = new UsualLoad(key, lowest, new LookBack(baseline?.CommonBursts() ?? []));
+        return usual = new UsualLoad(key, lowest, new LookBack(baseline?.LongBursts() ?? []));
     }
 
     private sealed record UsualLoad((DateTimeOffset Hour, long Sources) Key, double Millicores, LookBack LookBack);

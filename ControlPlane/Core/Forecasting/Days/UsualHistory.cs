@@ -13,8 +13,8 @@ internal sealed class UsualHistory
 {
     private const int Day = ForecastSteps.BucketsPerDay;
 
-    /// <summary>Bursts are common if so many days had one that fits no pattern.</summary>
-    private const int CommonBurstDays = 3;
+    /// <summary>A burst of two hours may be the start of a pattern. A shorter one is more likely an accident.</summary>
+    private const int LongBurst = Day / 12;
 
     private readonly SeriesState state = new(Cadence.Of((int)ForecastInput.Bucket.TotalSeconds, Day));
     private readonly Workspace work = new();
@@ -82,23 +82,15 @@ internal sealed class UsualHistory
                    (MayBeWeekly(i) ? state.Values[i] : Usual(i)) * FactorAt(i, levels));
     }
 
-    /// <summary>The steps of the last week that were far above the baseline; none unless bursts are common.</summary>
-    public List<(DateTimeOffset At, double Load)> CommonBursts()
-    {
-        var (days, unusual) = (work.Days, work.Unusual);
-        var bursts = unusual.All.Where(stretch => stretch.Kind == StretchKind.Burst && !unusual.FollowsOutage(stretch.From));
-        if (bursts.DistinctBy(stretch => (state.First + stretch.From) / Day).Count() < CommonBurstDays)
-        {
-            return [];
-        }
-
-        return
-        [
-            .. from i in Enumerable.Range(0, state.Length).TakeLast(7 * Day)
-               where work.Known[i] && days.Relative[i] > unusual.BurstFactor * days.Typical[i] && !unusual.FollowsOutage(i)
-               select (begin + (ForecastInput.Bucket * order[i]), (double)state.Values[i]),
-        ];
-    }
+    /// <summary>The steps of the long bursts that are set aside, without the retries after an outage.</summary>
+    public List<(DateTimeOffset At, double Load)> LongBursts() =>
+    [
+        .. from stretch in work.Unusual.All
+           where stretch.Kind == StretchKind.Burst && stretch.To - stretch.From >= LongBurst && !work.Unusual.FollowsOutage(stretch.From)
+           from i in Enumerable.Range(stretch.From, stretch.To - stretch.From)
+           where work.Known[i]
+           select (begin + (ForecastInput.Bucket * order[i]), (double)state.Values[i]),
+    ];
 
     /// <summary>The lowest usual load of a period within a day after the history; NaN if no day shows it.</summary>
     public double LowestIn(DateTimeOffset from, DateTimeOffset to)

@@ -15,6 +15,7 @@ public sealed class ScalingSafetyTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task An_outage_of_the_clients_is_an_alert_and_no_reason_to_shrink()
     {
         await using var loop = await StartAsync(8, 5, at => at < Start.AddMinutes(10) ? 2900 : 10);
@@ -30,12 +31,12 @@ public sealed class ScalingSafetyTests
 
     [Theory]
     [Trait("Tier", "Slow")]
-    [InlineData(0, 24)]
-    [InlineData(1, 24, 80, 136)]
-    public async Task Yesterdays_burst_buys_servers_only_where_bursts_are_common(int resizes, params int[] hoursAgo)
+    [InlineData(40, 0)]
+    [InlineData(150, 1)]
+    public async Task Yesterdays_burst_buys_servers_only_if_it_lasted_for_hours(int minutes, int resizes)
     {
-        await using var loop = await StartAsync(
-            8, 3, at => hoursAgo.Any(hours => (at - Start.AddHours(-hours)).TotalMinutes is >= 30 and < 70) ? 3500 : 900);
+        var burst = Start.AddDays(-1).AddMinutes(30);
+        await using var loop = await StartAsync(8, 3, at => at >= burst && at < burst.AddMinutes(minutes) ? 3500 : 900);
 
         await loop.RunAsync(TimeSpan.FromMinutes(30));
 
@@ -180,6 +181,7 @@ public sealed class ScalingSafetyTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Failed_scale_outs_are_retried_soon_and_then_wait_for_a_person()
     {
         await using var loop = await StartAsync(0, 3, _ => 2400);
