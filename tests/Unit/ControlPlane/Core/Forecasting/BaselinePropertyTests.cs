@@ -13,7 +13,7 @@ public sealed class BaselinePropertyTests
 
     [Theory]
     [InlineData(0, 30)]
-    [InlineData(30, 400, Traits = ["Tier", "Slow"])]
+    [InlineData(30, 400, Traits = ["Tier", "Slow", "Job", "Long"])]
     public void A_gap_never_raises_the_bound_above_what_was_ever_seen(int firstSeed, int seeds) => Assert.All(
         Enumerable.Range(firstSeed, seeds),
         seed =>

@@ -59,6 +59,7 @@ public sealed class WhatIfDeskTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Twice_the_traffic_is_twice_the_demand()
     {
         var once = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.1 });
@@ -78,6 +79,7 @@ public sealed class WhatIfDeskTests : IDisposable
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Nothing_moves_in_a_freeze_or_to_a_node_that_is_being_emptied()
     {
         // Shard 1 owns all but eight segments, and carries more than the threshold.

@@ -46,6 +46,7 @@ public sealed class ScalingLoopTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task A_surprise_adds_primaries_and_nothing_is_removed_without_a_forecast()
     {
         await using var loop = await StartAsync(11, 0, at => at >= Midnight.AddHours(11.1) && at < Midnight.AddHours(11.75) ? 2800 : 900);
@@ -60,6 +61,7 @@ public sealed class ScalingLoopTests
 
     [Fact]
     [Trait("Tier", "Slow")]
+    [Trait("Job", "Long")]
     public async Task Noise_around_the_limit_of_a_size_resizes_nothing()
     {
         await using var loop = await StartAsync(
