@@ -8,7 +8,8 @@ namespace ShardConsole.ControlPlane.Sharding.Scaling.Core;
 /// <summary>The step that calls for a scale-out.</summary>
 /// <param name="At">When the need is highest.</param>
 /// <param name="ShortAt">When the present size is first too small.</param>
-internal sealed record GrowthCause(Need Need, DateTimeOffset At, DateTimeOffset ShortAt);
+/// <param name="Tolerable">The smallest size that would need no further scale-out, although it may be just short of the need.</param>
+internal sealed record GrowthCause(Need Need, DateTimeOffset At, DateTimeOffset ShortAt, int Tolerable);
 
 /// <summary>Whether to resize, and why or why not.</summary>
 /// <param name="Change">The resize to propose; null if there is none. A scale-out may not be due yet.</param>
@@ -56,13 +57,21 @@ internal sealed record ResizeDecision(SizeChange? Change, ResizeHold? Hold, IRea
     public bool IsServedBy(PlanResize waiting, DateTimeOffset? startAt, DateTimeOffset now) =>
         Change is { } change && waiting.From == change.From && (Cause is null
             ? waiting.Change < 0 && waiting.To >= change.To
-            : waiting.Change > 0 && (waiting.To == change.To || change.StartAt > now + SameStart)
+            : waiting.Change > 0 && ((waiting.To >= Cause.Tolerable && waiting.To <= change.To) || change.StartAt > now + SameStart)
                 && (change.StartAt <= now ? !(startAt > now) : ((startAt ?? now) - change.StartAt).Duration() <= SameStart));
 
     private static GrowthCause CauseOf(ResizeCase @case, SizeChange change)
     {
         var steps = @case.Schedule.Steps.Zip(@case.Schedule.Needs, (step, need) => (step.Start, Need: need)).ToList();
         var peak = steps.Where(step => step.Start < change.Until + @case.Facts.Size.Lead).MaxBy(step => step.Need.Primaries);
-        return new GrowthCause(peak.Need, peak.Start, steps.FirstOrDefault(step => step.Need.Primaries > change.From, steps[0]).Start);
+        var shortAt = steps.FirstOrDefault(step => step.Need.Primaries > change.From, steps[0]).Start;
+        var tolerable = change.To;
+        while (tolerable > Math.Max(change.From + 1, @case.Facts.Size.Minimum)
+            && @case.Schedule.FirstShort(tolerable - 1, change.Until + @case.Facts.Size.Lead) < 0)
+        {
+            tolerable--;
+        }
+
+        return new GrowthCause(peak.Need, peak.Start, shortAt, tolerable);
     }
 }
