@@ -1,6 +1,5 @@
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.ControlPlane.Core.Forecasting.Streaming;
-using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
 
@@ -12,7 +11,7 @@ public sealed class RescalingTests
     [InlineData(3.7, 72)]
     public void Models_that_learned_measured_load_after_a_mispriced_import_forecast_like_retrained_ones(double factor, int measured)
     {
-        var (history, now) = (SmoothDays.Of(10), TestClock.Start);
+        var (history, now) = (SmoothDays.Of(10), SmoothDays.End);
         var import = Array.ConvertAll(history[..^measured], column => Array.ConvertAll(column, load => (float)(load / factor)));
         var mispriced = SmoothDays.Train(import, now.AddMinutes(-5 * measured));
         mispriced.Advance(history[^measured..], default);

@@ -6,6 +6,8 @@ namespace ShardConsole.Unit.ControlPlane.Core.Forecasting;
 /// <summary>Four segments with a daily wave and 10 % of noise.</summary>
 internal static class SmoothDays
 {
+    public static readonly DateTimeOffset End = new(2026, 3, 4, 14, 0, 0, TimeSpan.Zero);
+
     public static float[][] Of(int days)
     {
         var random = new Random(1);

@@ -43,14 +43,15 @@ public sealed class MembershipPlannerTests
     [InlineData(300_000_000, new[] { 1, 2, 1, 2 })]
     public void The_sources_of_a_large_scale_out_take_turns(long segmentBytes, int[] sources)
     {
-        var cluster = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, 20, 20, 20, 20, 20, 20).With(2, 20, 20, 20, 20, 20, 20);
-        var input = cluster.Plan() with { LeadersStay = true };
-        input = input with
+        double[] loads = [20, 20, 20, 20, 20, 20];
+        var cluster = new ClusterCase { Nodes = 3, Shards = 3 }.With(1, loads).With(2, loads).With(1, 0, 0).With(2, 0, 0);
+        var input = cluster.Plan() with
         {
+            LeadersStay = true,
             Scores = Scorer.Run(
                 cluster.Input() with { Members = [.. cluster.Input().Members.Select(WithMuchMemory)] },
                 new ScoringOptions { ThresholdMillicores = 100 }),
-            SegmentBytes = [.. input.SegmentBytes.Select((_, segment) => segment < 12 ? segmentBytes : 0)],
+            SegmentBytes = [.. Enumerable.Range(0, 16).Select(segment => segment < 12 ? segmentBytes : 0)],
         };
 
         var moves = MembershipPlanner.Resize(StateOf(cluster), input, new PlanningOptions(), [ClusterCase.Node(3)]).Moves;
