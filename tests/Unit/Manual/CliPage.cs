@@ -47,7 +47,7 @@ internal static class CliPage
         foreach (var group in repeated.GroupBy(option => described[(option.Name, option.Description)]))
         {
             var names = string.Join(", ", group.Select(option => Code(option.Name)));
-            page.Add($"Also takes {names}, as [{group.Key}](#{group.Key.Replace(' ', '-')}) does.");
+            page.Add($"Also takes [{names}](#{group.Key.Replace(' ', '-')}).");
         }
 
         foreach (var subcommand in command.Subcommands.Where(subcommand => !subcommand.Hidden))
