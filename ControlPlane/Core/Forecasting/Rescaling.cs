@@ -12,10 +12,13 @@ internal static class Rescaling
     /// <summary>Values are stored with ten bits.</summary>
     private const double Precision = 0.005;
 
-    /// <summary>Measured values keep their size, and are learned again one by one. Beyond six hours of them, training is cheaper.</summary>
-    private const int MaxRelearned = 72;
+    /// <summary>The models do not forget what a replaced value taught them, so only a few may have changed in another way.</summary>
+    private const int MaxReplaced = 12;
 
-    /// <summary>The factor between two versions of a series, and the leading values that have it; null if those are too few.</summary>
+    /// <summary>
+    /// The factor between two versions of a series, and the leading values that have it. The rest is measured load, which is unchanged.
+    /// Null if the versions differ in another way.
+    /// </summary>
     public static (double Factor, int Length)? Match(ReadOnlySpan<float> old, ReadOnlySpan<float> now)
     {
         double? factor = null;
@@ -30,7 +33,8 @@ internal static class Rescaling
             var ratio = (double)now[i] / old[i];
             if (!(ratio > 0 && Math.Abs((ratio / (factor ?? ratio)) - 1) <= Precision))
             {
-                return factor is { } found && old.Length - i <= Math.Min(MaxRelearned, old.Length / 4) ? (found, i) : null;
+                var isRestKept = CountReplaced(old[i..], now[i..]) <= Math.Min(MaxReplaced, i / 4);
+                return factor is { } found && isRestKept ? (found, i) : null;
             }
 
             factor ??= ratio;
@@ -85,5 +89,16 @@ internal static class Rescaling
         state.Centre[1] *= factor;
         state.Scale[1] *= factor;
         state.Cycles = [.. state.Cycles.Select(c => c.IsMultiplicative ? c : c with { NoiseFloor = (float)(factor * c.NoiseFloor) })];
+    }
+
+    private static int CountReplaced(ReadOnlySpan<float> old, ReadOnlySpan<float> now)
+    {
+        var count = 0;
+        for (var i = 0; i < old.Length; i++)
+        {
+            count += !float.IsNegative(old[i]) && Math.Abs(now[i] - old[i]) > Precision * old[i] ? 1 : 0;
+        }
+
+        return count;
     }
 }

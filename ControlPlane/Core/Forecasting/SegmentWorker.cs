@@ -78,12 +78,8 @@ internal sealed class SegmentWorker(Cadence cadence, StreamOptions options)
         Rescaling.Apply(state, factor);
         values.AsSpan(0, matching).CopyTo(state.Values.AsSpan((int)skipped));
         state.Largest = series.Largest;
-        foreach (var value in values.AsSpan(matching))
-        {
-            Core.Append(state, float.IsNegative(value) ? float.NaN : value);
-            ShortFloats.Round(state.Issued);
-        }
-
+        Core.Extend(state, values.AsSpan(matching));
+        ShortFloats.Round(state.Issued);
         Packer.Pack(state, series);
     }
 

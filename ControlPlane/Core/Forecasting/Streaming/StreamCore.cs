@@ -92,6 +92,21 @@ internal sealed class StreamCore
         Step(state, state.Length - 1, state.First + state.Length > state.LearnFrom);
     }
 
+    /// <summary>Appends many values to a trained series, at the cost of training on them alone. A negative value is a gap.</summary>
+    public void Extend(SeriesState state, ReadOnlySpan<float> values)
+    {
+        foreach (var value in values)
+        {
+            SeriesIntake.Push(state, float.IsNegative(value) ? float.NaN : value);
+        }
+
+        work.Load(state);
+        for (var i = Math.Max(0, state.Length - values.Length); i < state.Length; i++)
+        {
+            Step(state, i, state.First + i >= state.LearnFrom, Replay.SparseBefore(state));
+        }
+    }
+
     /// <summary>
     /// Makes a series whose values were only taken in ready for a forecast: until <see cref="Fit"/> has learnt from them, which takes a hundred times as long, the profile of its last days
     /// speaks for it (<see cref="SeriesState.Waits"/>).

@@ -9,6 +9,10 @@ public sealed class RescalingTests
     [InlineData(0.2, 3)]
     [InlineData(1.5, 12)]
     [InlineData(3.7, 72)]
+    [InlineData(0.3, 300)]
+    [InlineData(1.3, 700)]
+    [InlineData(3, 1000)]
+    [InlineData(0.7, 2000)]
     public void Models_that_learned_measured_load_after_a_mispriced_import_forecast_like_retrained_ones(double factor, int measured)
     {
         var (history, now) = (SmoothDays.Of(10), SmoothDays.End);
@@ -22,6 +26,18 @@ public sealed class RescalingTests
         Assert.Equal(0, rescaled.Waiting);
         var errors = Bounds(rescaled).Zip(Bounds(SmoothDays.Train(history, now)), (ours, right) => Math.Abs((ours / right) - 1));
         Assert.InRange(errors.Average(), 0, 0.04);
+    }
+
+    [Fact]
+    public void A_history_whose_last_day_was_replaced_is_retrained()
+    {
+        var history = SmoothDays.Of(4);
+        float[][] replaced = [.. history[..^288], .. history[^288..].Select(column => Array.ConvertAll(column, load => load / 10))];
+        var fleet = FleetForecaster.Take(replaced, SmoothDays.End, new StreamOptions(), default);
+
+        fleet.Rescale(SmoothDays.Train(history, SmoothDays.End), isCut: false, default);
+
+        Assert.Equal(4, fleet.Waiting);
     }
 
     private static IEnumerable<float> Bounds(FleetForecaster fleet) => SmoothDays.Forecast(fleet).Q95.SelectMany(column => column);
