@@ -56,6 +56,8 @@ internal sealed class LoadWindow
     /// <summary>False in the first minutes after a start, when no load can be shown to have lasted.</summary>
     public bool IsComplete => covered >= Lasting;
 
+    public LoadSample Newest => samples[^1];
+
     /// <summary>Each leader's typical CPU in the older half of the window.</summary>
     public float[] Earlier => earlier.Value;
 

@@ -24,6 +24,16 @@ internal static class ImportCorrection
     public static bool IsDue(SourceScale scale, DateTimeOffset now) =>
         scale.Corrections == 0 || now - scale.CorrectedAt >= FirstPause * Math.Pow(2, Math.Min(scale.Corrections - 1, 20));
 
+    /// <summary>The median cost since the last correction; null if too little was measured, as just after a restart.</summary>
+    public static (double Read, double Write, double Follow)? TypicalCost(SourceScale scale, IEnumerable<CostSample> samples)
+    {
+        var costs = samples.Where(sample => sample.At > scale.CorrectedAt).Select(sample => sample.Cost)
+            .OrderBy(cost => cost.Read + cost.Write).ToList();
+
+        // A later correction stands for longer, so it needs more evidence.
+        return costs.Count < Math.Max(1, scale.Corrections - 2) ? null : costs[(costs.Count - 1) / 2];
+    }
+
     /// <summary>Returns the scale at the measured cost of requests, or the same scale if it is close enough.</summary>
     /// <param name="cost">Microseconds per request.</param>
     public static SourceScale Reprice(SourceScale scale, RequestTotals stored, (double Read, double Write, double Follow) cost)

@@ -29,9 +29,12 @@ internal sealed partial class ImportCorrector(
         var stored = table.ReadScales();
         var scales = all.ToDictionary(i => i.Source, i => stored.GetValueOrDefault(i.Source, SourceScale.None));
         var due = recent.FindAll(i => ImportCorrection.IsDue(scales[i.Source], now));
-        if (intake.Live?.MeasuredCost is { } cost)
+        foreach (var source in due.Select(i => i.Source))
         {
-            due.ForEach(i => scales[i.Source] = ImportCorrection.Reprice(scales[i.Source], totals[i.Source].Requests, cost));
+            if (ImportCorrection.TypicalCost(scales[source], measured.Costs) is { } cost)
+            {
+                scales[source] = ImportCorrection.Reprice(scales[source], totals[source].Requests, cost);
+            }
         }
 
         // All are decided before any is applied, so that logs that add up get the same factor.

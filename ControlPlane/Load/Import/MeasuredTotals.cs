@@ -5,7 +5,7 @@ using ShardConsole.ControlPlane.Load.Intake;
 
 namespace ShardConsole.ControlPlane.Load.Import;
 
-/// <summary>The cluster's measured CPU per five-minute bucket of the last day, read incrementally. One caller at a time.</summary>
+/// <summary>The cluster's measured CPU and request costs of the last day, read incrementally. One caller at a time.</summary>
 internal sealed class MeasuredTotals(HistoryStore history)
 {
     private const HistoryTier Tier = HistoryTier.FiveMinutes;
@@ -19,9 +19,16 @@ internal sealed class MeasuredTotals(HistoryStore history)
     /// <summary>A burst of seconds can raise two buckets, and would decide the median of a few.</summary>
     private const int MinBuckets = 12;
 
+    /// <summary>Load that has just risen by more than this factor has no sustained level yet.</summary>
+    private const double MaxRise = 2;
+
     private readonly Dictionary<long, double> buckets = [];
     private readonly Dictionary<long, double> liveSamples = [];
+    private readonly List<CostSample> costs = [];
     private long readUntil;
+
+    /// <summary>At most one for each bucket.</summary>
+    public IReadOnlyList<CostSample> Costs => costs;
 
     /// <summary>Reads the buckets that were completed since the last call, and samples the sustained load.</summary>
     /// <param name="since">Earlier buckets are not needed.</param>
@@ -44,8 +51,13 @@ internal sealed class MeasuredTotals(HistoryStore history)
 
         if (live?.Window(clockFactor: 1) is { IsComplete: true } window)
         {
-            var all = Enumerable.Range(0, live.Segments);
-            Store(liveSamples, end, window.ReachedFor(window.Lasting, sample => sample.Sum(LoadRole.Lead, all)).Cpu);
+            SampleSustainedLoad(window, end);
+        }
+
+        costs.RemoveAll(sample => sample.At.ToUnixTimeSeconds() is var at && (at >= end || at < end - RetainedSeconds));
+        if (live?.MeasuredCost is { } cost)
+        {
+            costs.Add(new CostSample(now, cost));
         }
 
         foreach (var at in buckets.Keys.Union(liveSamples.Keys).Where(at => at < end - RetainedSeconds).ToList())
@@ -64,6 +76,16 @@ internal sealed class MeasuredTotals(HistoryStore history)
             ? complete : liveSamples.Where(s => s.Key >= Tier.StartOf(from)).ToDictionary();
     }
 
+    private void SampleSustainedLoad(LoadWindow window, long at)
+    {
+        static double Total(LoadSample sample) => sample.Sum(LoadRole.Lead, Enumerable.Range(0, sample.Cpu.Length));
+        var sustained = window.ReachedFor(window.Lasting, Total);
+        if (Total(window.Newest) <= MaxRise * Total(sustained))
+        {
+            Store(liveSamples, at, sustained.Cpu);
+        }
+    }
+
     private static void Store(Dictionary<long, double> totals, long at, float[] column)
     {
         var (sum, reported) = (0.0, 0);
@@ -78,3 +100,6 @@ internal sealed class MeasuredTotals(HistoryStore history)
         }
     }
 }
+
+/// <param name="Cost">Microseconds per request.</param>
+internal readonly record struct CostSample(DateTimeOffset At, (double Read, double Write, double Follow) Cost);

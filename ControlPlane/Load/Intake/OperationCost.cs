@@ -27,6 +27,7 @@ internal sealed class OperationCost(int segments)
     /// </summary>
     private const double Keep = 0.995;
 
+    private const double RecentKeep = 0.97;
     private const double CostlyMicros = 200;
     private const double MaxWeight = 16;
 
@@ -46,6 +47,7 @@ internal sealed class OperationCost(int segments)
     // Decayed sums, in which each report is weighted by its requests.
     private double reads, writes, kib, cpu;
     private bool isMixed;
+    private (double Requests, double Cpu) recent;
     private double followWrites = 1000, followCpu = 1000 * DefaultFollow;
 
     /// <summary>Whether recent requests outweigh the defaults by far. On an idle cluster the costs drift back to the defaults.</summary>
@@ -117,8 +119,11 @@ internal sealed class OperationCost(int segments)
     private void Add(Operations done, double cpuMicros, double keep)
     {
         // A few costly commands can keep a server busy. They are as much evidence as many cheap ones, and must overrule the defaults.
+        // One costly report among cheap ones is a stall, and gets no such weight.
         var requests = done.Reads + done.Writes;
-        var boost = requests > 0 ? Math.Clamp(cpuMicros / requests / CostlyMicros, 1, MaxWeight) : 1;
+        recent = ((RecentKeep * recent.Requests) + requests, (RecentKeep * recent.Cpu) + cpuMicros);
+        var micros = requests > 0 ? Math.Min(cpuMicros / requests, recent.Cpu / recent.Requests) : 0;
+        var boost = Math.Clamp(micros / CostlyMicros, 1, MaxWeight);
         boost *= boost > 1 ? Math.Clamp(cpuMicros / BusyMicros, 1, MaxBusyWeight) : 1;
         var weight = boost * boost * requests;
         reads = (keep * reads) + (weight * done.Reads);

@@ -98,6 +98,28 @@ public sealed class ImportCorrectorTests : IDisposable
     }
 
     [Fact]
+    public async Task Some_minutes_of_costly_requests_do_not_reprice_the_import()
+    {
+        await ImportAsync();
+
+        foreach (var micros in (int[])[20, 20, 20, 20, 20, 20, 300, 20])
+        {
+            await ServeAsync(minutes: 5, readsPerSecond: 1000, micros);
+        }
+
+        Assert.Empty(table.ReadScales());
+    }
+
+    [Fact]
+    public async Task Traffic_that_has_just_begun_does_not_scale_the_import_down()
+    {
+        await ImportAsync();
+        await ServeAsync(minutes: 1, readsPerSecond: 150, micros: 20);
+        await ServeAsync(minutes: 1, readsPerSecond: 1000, micros: 20);
+        Assert.Empty(table.ReadScales());
+    }
+
+    [Fact]
     public async Task An_idle_cluster_changes_nothing()
     {
         await ImportAsync();

@@ -33,6 +33,20 @@ public sealed class MixedCostTests
     }
 
     [Fact]
+    public void One_stalled_report_hardly_changes_the_cost()
+    {
+        var cost = new OperationCost(1);
+        for (var report = 0; report < 500; report++)
+        {
+            cost.Add([Reports.Load(0, 200, 0, 200 * 60)]);
+        }
+
+        cost.Add([Reports.Load(0, 200, 0, 200_000)]);
+
+        Assert.InRange(cost.Current().Read, 55, 66);
+    }
+
+    [Fact]
     public void A_quarter_of_a_minute_of_few_costly_requests_overrules_the_default()
     {
         var cost = new OperationCost(1);
