@@ -1,3 +1,5 @@
+using ShardConsole.ControlPlane.Sharding.Incidents.Core;
+
 namespace ShardConsole.ControlPlane.Api.Webhooks;
 
 /// <summary>Webhook delivery. Durations are real time.</summary>
@@ -34,7 +36,7 @@ internal sealed class WebhookOptions
     public double NodeLostSeconds { get; set; } = 15;
 
     /// <summary>How far below 0 forecast skill has to fall before it is reported as lost, 0..1.</summary>
-    public double SkillMargin { get; set; } = 0.05;
+    public double SkillMargin { get; set; } = AdvisoryConditions.DefaultSkillMargin;
 
     /// <summary>External address of the console, for links in events. If it is empty, JSON links are paths, and the other formats use the listening address.</summary>
     public string PublicUrl { get; set; } = "";

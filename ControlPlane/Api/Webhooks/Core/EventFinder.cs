@@ -108,7 +108,7 @@ internal static class EventFinder
         if (sight.Skill is { } skill && double.IsFinite(skill) && !sight.IsSilenced(""))
         {
             // Told again only after it was really better in between: a skill that hovers around the limit is one event.
-            skillLost = before.SkillLost ? skill <= 0 : skill < -options.SkillMargin;
+            skillLost = before.SkillLost ? skill <= 0 : AdvisoryConditions.IsSkillLost(skill, options.SkillMargin);
             if (skillLost && !before.SkillLost)
             {
                 events.Add(new WebhookEvent(

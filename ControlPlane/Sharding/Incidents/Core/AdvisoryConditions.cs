@@ -8,7 +8,9 @@ namespace ShardConsole.ControlPlane.Sharding.Incidents.Core;
 /// <summary>Finds the conditions that open no incident, but have a Prometheus rule.</summary>
 internal static class AdvisoryConditions
 {
-    private const double MinErrorsPerSecond = 1, MinErrorShare = 0.01, MaxLagBytes = 32e6, MinSkill = -0.05;
+    public const double DefaultSkillMargin = 0.05;
+
+    private const double MinErrorsPerSecond = 1, MinErrorShare = 0.01, MaxLagBytes = 32e6;
     private const int MaxForecastIntervals = 3;
 
     /// <param name="figures">Null if they are unknown.</param>
@@ -33,11 +35,13 @@ internal static class AdvisoryConditions
             yield return Of(ConditionTable.ForecastStale);
         }
 
-        if (skill < MinSkill)
+        if (IsSkillLost(skill, DefaultSkillMargin))
         {
             yield return Of(ConditionTable.SkillLost);
         }
     }
+
+    public static bool IsSkillLost(double? skill, double margin) => skill < -margin;
 
     public static IEnumerable<Condition> OfMigrations(IEnumerable<MigrationStatus> migrations, bool isHalted)
     {

@@ -16,6 +16,8 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
 
     public ForecastFrame? Forecast { get; set; }
 
+    public ForecastResult? Result { get; set; }
+
     public int SegmentCount { get; set; } = 64;
 
     public DateTimeOffset? Oldest => TestClock.Start.AddDays(-1);
@@ -80,7 +82,7 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
 
     public ForecastFrame? Latest(LoadMetric metric) => Forecast;
 
-    public ForecastResult? LatestResult(LoadMetric metric) => null;
+    public ForecastResult? LatestResult(LoadMetric metric) => Result;
 
     public Task<SegmentMatrix> ForecastOfThePastAsync(LoadMetric metric, TimeSpan lead, DateTimeOffset from, DateTimeOffset to, CancellationToken cancellation) =>
         throw new NotSupportedException();

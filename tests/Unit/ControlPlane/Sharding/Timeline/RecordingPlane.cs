@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using ShardConsole.ControlPlane.Api.Monitoring;
 using ShardConsole.ControlPlane.Api.Webhooks;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -28,7 +29,7 @@ internal sealed class RecordingPlane(PlanWorld world, bool noKeyNames = false) :
         .AddSingleton<HistoryOptions>().AddSingleton<FleetOptions>().AddSingleton<WebhookOptions>().AddSingleton<WebhookStore>()
         .AddSingleton<HealthMonitor>().AddSingleton<TermsSource>().AddSingleton<KeyGroupCache>().AddSingleton<ClientHistory>()
         .AddSingleton<IForecastReader>(new FakeCluster(world.Fleet)).AddSingleton<IForecastTrigger>(new FakeCluster(world.Fleet))
-        .AddSingleton(world.Settings).BuildServiceProvider();
+        .AddSingleton<IJobStatus, JobMetrics>().AddSingleton(world.Settings).BuildServiceProvider();
 
     public T Get<T>()
         where T : notnull => services.GetRequiredService<T>();
