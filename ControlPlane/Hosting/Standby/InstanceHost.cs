@@ -29,7 +29,8 @@ internal static partial class InstanceHost
 
         // The elector needs the server's address, which with port 0 is known only once it listens.
         Elector? elector = null;
-        ElectionState Election() => elector?.State ?? new ElectionState(null, null, IsDatabaseDown: true, CancellationToken.None);
+        var isDatabaseDown = false;
+        ElectionState Election() => elector?.State ?? new ElectionState(null, null, isDatabaseDown, CancellationToken.None);
         using var forwarder = ActivatorUtilities.CreateInstance<RequestForwarder>(front.Services, (Func<ElectionState>)Election);
         var router = new RequestRouter(Election, forwarder, settings.ControlPlane.PathBase);
         front.Run(router.RouteAsync);
@@ -43,7 +44,10 @@ internal static partial class InstanceHost
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation, front.Lifetime.ApplicationStopping);
         try
         {
-            await DatabaseStart.ConnectAsync(database, store, front.Logger, stop.Token);
+            // The first attempt is synchronous, so the task is pending only if that has failed.
+            var connecting = DatabaseStart.ConnectAsync(database, store, front.Logger, stop.Token);
+            isDatabaseDown = !connecting.IsCompleted;
+            await connecting;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {

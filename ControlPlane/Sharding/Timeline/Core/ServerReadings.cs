@@ -18,6 +18,12 @@ internal static class ServerReadings
 
     public static ServerFigures FiguresOf(FleetNode node, ClientFigures? clients)
     {
+        // Our nodes report zeros until their first measurement.
+        if (node is { Account: null, Use: { CpuMillicores: 0, MemoryBytes: 0 } })
+        {
+            return new ServerFigures(node.Member.Name, null, null, null, null, null);
+        }
+
         static double? Known(double? value) => value is { } number && double.IsFinite(number) ? number : null;
         var capacity = node.Member.Capacity;
         var cpu = node.Account is { Cpu: null } ? null : Known(node.Use.CpuMillicores / capacity.CpuMillicores);

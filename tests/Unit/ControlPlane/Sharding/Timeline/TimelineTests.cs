@@ -87,6 +87,13 @@ public abstract class TimelineTests : IDisposable
     }
 
     [Fact]
+    public void A_node_that_has_not_measured_itself_has_no_figures()
+    {
+        var figures = ServerReadings.FiguresOf(Cluster().Nodes[0] with { Use = new(0, 0, 0, 0) }, clients: null);
+        Assert.Equal(new ServerFigures("n1", null, null, null, null, null), figures);
+    }
+
+    [Fact]
     public async Task A_silence_is_audited_survives_a_restart_and_expires()
     {
         await plane.Get<ISilences>().AddAsync(new SilenceRequest(null, 1, "new\0kernel"), "ann", default);
@@ -177,7 +184,7 @@ public abstract class TimelineTests : IDisposable
     }
 
     private static FleetState Cluster(double cpu = 0, string run = "first", long keys = 5000) => HealthWorld.Serving().With(
-        node => node with { Use = new(cpu * node.Member.Capacity.CpuMillicores, 0, 0, 0), RunId = run, Vitals = new(Start, keys, 0) }, 1);
+        node => node with { Use = new(cpu * node.Member.Capacity.CpuMillicores, 1, 0, 0), RunId = run, Vitals = new(Start, keys, 0) }, 1);
 
     private static Incident Overload(long id)
     {
