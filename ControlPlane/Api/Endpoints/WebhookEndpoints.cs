@@ -12,7 +12,7 @@ namespace ShardConsole.ControlPlane.Api.Endpoints;
 internal static class WebhookEndpoints
 {
     private const string List = "deliveries";
-    private const string Words = "events: plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost, "
+    private const string Words = "events: incident, plan-proposed, plan-stale, plan-approved, migration-failed, node-lost, skill-lost, "
         + "cluster-status, capacity-short, capacity-runs-out, resize-failed, plan-finished, overload, promise-missed, resolved. "
         + "form: json (default), slack, alertmanager, or pagerduty with a routingKey. Each delivery has the headers X-ShardConsole-Signature (t=<Unix "
         + "seconds>,v1=<hex HMAC-SHA256 of \"t.body\", keyed with the secret>) and X-ShardConsole-Delivery, which is the same on every "

@@ -167,7 +167,10 @@ internal sealed partial class RedisFleetDriver(
             Raised(log, alert.Title, alert.Detail);
         }
 
-        foreach (var alert in logged.ExceptBy(alerts.Select(a => a.Title), a => a.Title))
+        // An alert is not resolved when it only changes its title, as when a silent server is marked as failed.
+        bool Continues(FleetAlert old) =>
+            alerts.Any(a => a.Title == old.Title || (a.Subject.Length > 0 && (a.Rule, a.Subject) == (old.Rule, old.Subject)));
+        foreach (var alert in logged.Where(old => !Continues(old)))
         {
             Cleared(log, alert.Title);
         }
