@@ -82,10 +82,17 @@ internal sealed class FleetForecaster
     /// <summary>Spares the training of each segment whose history has only changed by a factor; see <see cref="Rescaling"/>.</summary>
     /// <param name="trained">Of as many segments. It is not changed.</param>
     /// <param name="isCut">The history begins later only because its oldest part has aged out.</param>
-    public void Rescale(FleetForecaster trained, bool isCut, CancellationToken cancellation)
+    /// <param name="isEnough">Asked before each segment, from any thread. The remaining segments wait for training.</param>
+    public void Rescale(FleetForecaster trained, bool isCut, Func<bool> isEnough, CancellationToken cancellation)
     {
         var dropped = isCut ? (int)((From - trained.From) / ForecastInput.Bucket) : 0;
-        Each(states.Length, options, cancellation, (s, worker) => worker.MaybeRescale(states[s], trained.states[s], dropped));
+        Each(states.Length, options, cancellation, (s, worker) =>
+        {
+            if (!isEnough())
+            {
+                worker.MaybeRescale(states[s], trained.states[s], dropped);
+            }
+        });
     }
 
     /// <summary>Learns segments that wait for it, until that is enough.</summary>

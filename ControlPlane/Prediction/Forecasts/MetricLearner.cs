@@ -27,6 +27,9 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
 
     private const int MaxCatchUpSegmentDays = 2048;
 
+    /// <summary>No forecast is made meanwhile, so rescaling may take at most one default interval.</summary>
+    private static readonly TimeSpan RescalingTime = TimeSpan.FromMinutes(5);
+
     private bool looked;
     private int unsaved;
 
@@ -75,7 +78,8 @@ internal sealed class MetricLearner(LoadMetric metric, HistoryStore history, For
             fleet = FleetForecaster.Take([.. await QuietAsync(from, now, events, cancellation)], now, streams, cancellation);
             if (trained is not null)
             {
-                fleet.Rescale(trained, isCut: oldest < from, cancellation);
+                var began = realTime.GetTimestamp();
+                fleet.Rescale(trained, isCut: oldest < from, () => realTime.GetElapsedTime(began) >= RescalingTime, cancellation);
             }
 
             known = new LearntState(fleet, new LearntEvents(fleet.SegmentCount, events), streams.Forced, sources);

@@ -21,7 +21,7 @@ public sealed class RescalingTests
         mispriced.Advance(history[^measured..], default);
         var rescaled = FleetForecaster.Take(history, now, new StreamOptions(), default);
 
-        rescaled.Rescale(mispriced, isCut: false, default);
+        rescaled.Rescale(mispriced, isCut: false, () => false, default);
 
         Assert.Equal(0, rescaled.Waiting);
         var errors = Bounds(rescaled).Zip(Bounds(SmoothDays.Train(history, now)), (ours, right) => Math.Abs((ours / right) - 1));
@@ -35,9 +35,20 @@ public sealed class RescalingTests
         float[][] replaced = [.. history[..^288], .. history[^288..].Select(column => Array.ConvertAll(column, load => load / 10))];
         var fleet = FleetForecaster.Take(replaced, SmoothDays.End, new StreamOptions(), default);
 
-        fleet.Rescale(SmoothDays.Train(history, SmoothDays.End), isCut: false, default);
+        fleet.Rescale(SmoothDays.Train(history, SmoothDays.End), isCut: false, () => false, default);
 
         Assert.Equal(4, fleet.Waiting);
+    }
+
+    [Fact]
+    public void Segments_that_are_not_reached_in_time_wait_for_training()
+    {
+        var (history, asked) = (SmoothDays.Of(1), 0);
+        var fleet = FleetForecaster.Take(history, SmoothDays.End, new StreamOptions(), default);
+
+        fleet.Rescale(SmoothDays.Train(history, SmoothDays.End), isCut: false, () => Interlocked.Increment(ref asked) > 1, default);
+
+        Assert.Equal(3, fleet.Waiting);
     }
 
     private static IEnumerable<float> Bounds(FleetForecaster fleet) => SmoothDays.Forecast(fleet).Q95.SelectMany(column => column);
