@@ -23,7 +23,8 @@ internal static class JobsRegistration
     public static IServiceCollection AddJobs(this IServiceCollection services, JobsOptions options, PostgresDatabase? database = null)
     {
         services.AddSingleton(options).AddSingleton<TrimJob>().AddSingleton<ForecastStateFile>().AddSingleton<ForecastJob>().AddSingleton<IForecastTrigger>(p => p.GetRequiredService<ForecastJob>()).AddSingleton<IHorizonQueries>(p => p.GetRequiredService<ForecastJob>());
-        services.AddHangfire(hangfire => hangfire.UseSimpleAssemblyNameTypeSerializer().UseRecommendedSerializerSettings()
+        services.AddHangfire((provider, hangfire) => hangfire.UseSimpleAssemblyNameTypeSerializer().UseRecommendedSerializerSettings()
+            .UseLogProvider(new JobLogProvider(provider.GetRequiredService<ILoggerFactory>()))
             .UseDashboardStylesheet(typeof(JobsRegistration).Assembly, "jobs.css").UseDashboardJavaScript(typeof(JobsRegistration).Assembly, "jobs.js")
             .UseStorage(database is null ? new InMemoryStorage(new() { MaxExpirationTime = TimeSpan.FromHours(3) }) : PostgresJobs.Storage(database)));
         services.AddHangfireServer((provider, server) =>

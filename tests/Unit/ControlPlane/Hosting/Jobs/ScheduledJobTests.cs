@@ -2,6 +2,8 @@ using Hangfire;
 using Hangfire.InMemory;
 using Hangfire.Logging;
 using Hangfire.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using ShardConsole.ControlPlane.Hosting.Jobs;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Prediction.Forecasts;
@@ -9,13 +11,11 @@ using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Hosting.Jobs;
 
-/// <summary>Runs alone, because Hangfire's global log provider may be that of a host which another test disposes.</summary>
+/// <summary>Runs alone, because every host that starts replaces Hangfire's global configuration.</summary>
 [CollectionDefinition(DisableParallelization = true)]
 [Collection(typeof(ScheduledJobTests))]
 public sealed class ScheduledJobTests
 {
-    public ScheduledJobTests() => LogProvider.SetCurrentLogProvider(null);
-
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
     [Theory]
@@ -68,6 +68,18 @@ public sealed class ScheduledJobTests
     [Trait("Tier", "Slow")]
     public void A_lost_schedule_is_restored_in_PostgreSQL() =>
         AssertRestored(PostgresJobs.Storage(PostgresServer.Open(PostgresServer.Shared.CreateMigrated())));
+
+    [Fact]
+    public void Hangfire_can_create_a_logger_after_its_host_is_disposed()
+    {
+        using (var host = new ServiceCollection().AddLogging(logging => logging.AddConsole()).AddJobs(new()).BuildServiceProvider())
+        {
+            host.GetRequiredService<JobStorage>();
+            Assert.True(LogProvider.GetLogger("before").IsErrorEnabled());
+        }
+
+        Assert.False(LogProvider.GetLogger("after").IsErrorEnabled());
+    }
 
     private static void AssertRestored(JobStorage storage)
     {
