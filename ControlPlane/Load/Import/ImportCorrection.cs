@@ -36,9 +36,18 @@ internal static class ImportCorrection
 
     /// <summary>Returns the scale at the measured cost of requests, or the same scale if it is close enough.</summary>
     /// <param name="cost">Microseconds per request.</param>
-    public static SourceScale Reprice(SourceScale scale, RequestTotals stored, (double Read, double Write, double Follow) cost)
+    /// <param name="loadRatio">See <see cref="LoadRatio"/>.</param>
+    public static SourceScale Reprice(
+        SourceScale scale, RequestTotals stored, (double Read, double Write, double Follow) cost, double? loadRatio = null)
     {
         var price = ((stored.Reads * cost.Read) + (stored.Writes * cost.Write)) / 1000 / stored.Cpu;
+
+        // Fewer requests cost more each, so a price must not take the import away from the measured CPU.
+        if (loadRatio is { } ratio && Distance(ratio) <= VolumeTolerance)
+        {
+            price = Math.Clamp(price, scale.Price * Math.Min(1, ratio), scale.Price * Math.Max(1, ratio));
+        }
+
         if (!double.IsFinite(price) || price <= 0 || Distance(price / scale.Price) <= PriceTolerance)
         {
             return scale;
@@ -47,6 +56,10 @@ internal static class ImportCorrection
         var followerPrice = stored is { Writes: > 0, FollowerCpu: > 0 } ? stored.Writes * cost.Follow / 1000 / stored.FollowerCpu : 1;
         return scale with { Price = price, FollowerPrice = followerPrice };
     }
+
+    /// <summary>The median of measured over imported load at the same time of day; null if nothing is comparable.</summary>
+    public static double? LoadRatio(IReadOnlyDictionary<long, double> imported, IReadOnlyDictionary<long, double> measured) =>
+        Compare(imported, measured) is (not null, var ratio) ? ratio : null;
 
     /// <summary>Returns the volume factor that fits the measured load. It prefers 1, then the current factor.</summary>
     /// <param name="unscaled">The imported load at its corrected price.</param>

@@ -29,11 +29,13 @@ internal sealed partial class ImportCorrector(
         var stored = table.ReadScales();
         var scales = all.ToDictionary(i => i.Source, i => stored.GetValueOrDefault(i.Source, SourceScale.None));
         var due = recent.FindAll(i => ImportCorrection.IsDue(scales[i.Source], now));
-        foreach (var source in due.Select(i => i.Source))
+        var ratios = due.ToDictionary(
+            i => i.Source, i => ImportCorrection.LoadRatio(SumOf(i, all, scales, s => s.Price * s.Volume), measured.AllSince(i.CreatedAt)));
+        foreach (var (source, ratio) in ratios)
         {
             if (ImportCorrection.TypicalCost(scales[source], measured.Costs) is { } cost)
             {
-                scales[source] = ImportCorrection.Reprice(scales[source], totals[source].Requests, cost);
+                scales[source] = ImportCorrection.Reprice(scales[source], totals[source].Requests, cost, ratio);
             }
         }
 
@@ -75,14 +77,15 @@ internal sealed partial class ImportCorrector(
         totals = needed;
     }
 
-    private double VolumeOf(Imported import, List<Imported> all, Dictionary<long, SourceScale> scales)
-    {
-        var parts = all.Where(import.AddsTo).Select(i => (totals[i.Source].Cpu, Scale: scales[i.Source])).ToList();
-        Dictionary<long, double> Sum(Func<SourceScale, double> factor) =>
-            totals[import.Source].Cpu.Keys.ToDictionary(at => at, at => parts.Sum(p => p.Cpu.GetValueOrDefault(at) * factor(p.Scale)));
+    private double VolumeOf(Imported import, List<Imported> all, Dictionary<long, SourceScale> scales) => ImportCorrection.Rescale(
+        scales[import.Source].Volume, SumOf(import, all, scales, s => s.Price), SumOf(import, all, scales, s => s.Price * s.Volume),
+        measured.Since(import.CreatedAt));
 
-        return ImportCorrection.Rescale(
-            scales[import.Source].Volume, Sum(s => s.Price), Sum(s => s.Price * s.Volume), measured.Since(import.CreatedAt));
+    private Dictionary<long, double> SumOf(
+        Imported import, List<Imported> all, Dictionary<long, SourceScale> scales, Func<SourceScale, double> factor)
+    {
+        var parts = all.Where(import.AddsTo).Select(i => (totals[i.Source].Cpu, Factor: factor(scales[i.Source]))).ToList();
+        return totals[import.Source].Cpu.Keys.ToDictionary(at => at, at => parts.Sum(p => p.Cpu.GetValueOrDefault(at) * p.Factor));
     }
 
     private sealed record Imported(long Source, string FileName, DateTimeOffset CreatedAt, DateTimeOffset From, DateTimeOffset To)

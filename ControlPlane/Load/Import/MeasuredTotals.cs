@@ -76,6 +76,11 @@ internal sealed class MeasuredTotals(HistoryStore history)
             ? complete : liveSamples.Where(s => s.Key >= Tier.StartOf(from)).ToDictionary();
     }
 
+    /// <summary>The same, or else the few buckets that there are, as just after a restart.</summary>
+    public Dictionary<long, double> AllSince(DateTimeOffset moment) =>
+        Since(moment) is { Count: > 0 } known
+            ? known : buckets.Where(b => b.Key >= Tier.StartOf(moment.ToUnixTimeSeconds())).ToDictionary();
+
     private void SampleSustainedLoad(LoadWindow window, long at)
     {
         static double Total(LoadSample sample) => sample.Sum(LoadRole.Lead, Enumerable.Range(0, sample.Cpu.Length));

@@ -60,6 +60,16 @@ public sealed class ImportCorrectorTests : IDisposable
         Assert.Contains("CPU load is scaled by 1.5 ", Assert.Single(store.List(1)[0].Warnings), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(625, 20)]
+    [InlineData(750, 24)]
+    public async Task Fewer_and_costlier_requests_do_not_price_the_import_above_the_measured_load(int readsPerSecond, int cpu)
+    {
+        await ImportAsync();
+        await ServeAsync(minutes: 3, readsPerSecond, micros: 32);
+        await AssertImportedAsync(cpu, reads: 1000);
+    }
+
     [Fact]
     public async Task A_wrong_volume_correction_is_undone_by_a_new_process_after_the_pause()
     {
