@@ -15,6 +15,9 @@ internal static class LoadRise
     /// <summary>Light segments are pooled up to this share of the load, since a few seconds of their requests are mostly noise.</summary>
     private const double PoolShare = 0.02;
 
+    /// <summary>A load of this share that has ended is enough to hide the rise of its pool.</summary>
+    private const double EndedShare = PoolShare / 8;
+
     /// <summary>A segment has changed if its load has doubled or fallen to a third, by at least this share of its node's load.</summary>
     private const double ChangedShare = 0.01;
 
@@ -50,7 +53,7 @@ internal static class LoadRise
     // Hot keys that have cooled since would hide a rise of all the others.
     private static float[] WithoutEndedLoad(MeasuredLoad measured, float[] baseline)
     {
-        var large = ChangedShare * baseline.Sum();
+        var large = EndedShare * baseline.Sum();
         bool HasEnded(float before, double now) => before - now > large && MaxDemandFactor * now < before;
         return [.. baseline.Select((before, s) => HasEnded(before, measured.Present(s)) ? (float)measured.Present(s) : before)];
     }

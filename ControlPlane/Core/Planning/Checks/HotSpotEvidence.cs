@@ -145,12 +145,13 @@ internal sealed class HotSpotEvidence
         return now > LoadRise.MinRise * Load(window.ReachedFor(EvenWaitShare * window.Lasting, Load));
     }
 
-    // The mean takes a minute to follow the end of a load.
+    // The mean takes a minute to follow the end of a load, and the latest readings some seconds.
     private bool HasJustFallen(Subject spot)
     {
         var fall = expected.CarriedBy(spot).Where(held => held.Role == LoadRole.Lead)
             .Sum(held => (board.Measured.Of(LoadRole.Lead, held.Segment) ?? 0) - board.Measured.Present(held.Segment));
-        return IsMeasured(spot) && expected.SumOf(spot).Mean(0) - fall < (1 - PlanLimits.Margin) * spot.Limit;
+        var mean = expected.SumOf(spot).Mean(0);
+        return IsMeasured(spot) && mean - fall < Math.Max(mean / LoadRise.MinRise, (1 - PlanLimits.Margin) * spot.Limit);
     }
 
     // In a full cluster, one node often dips below the others for some seconds. That is no room.

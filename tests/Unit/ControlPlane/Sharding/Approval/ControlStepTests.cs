@@ -61,6 +61,24 @@ public sealed class ControlStepTests
         Assert.IsType<PlanDecision.Propose>(ControlStep.Decide(new(PlanOccasion.Due, Input with { Scores = level }, Policy, [], [])));
     }
 
+    [Theory]
+    [InlineData(0.95f, true)]
+    [InlineData(0.84f, false)]
+    public void A_sustained_load_gets_no_plan_while_it_is_falling(float latestRatio, bool isPlanned)
+    {
+        var (scores, cpu, lasting) = (Input.Scores, Input.Scores.Measured.Cpu, LoadWindow.DefaultLasting);
+        var measured = scores.Measured with
+        {
+            LatestCpu = [.. cpu.Select(load => latestRatio * load)],
+            Window = new LoadWindow([new LoadSample(2 * lasting, cpu, new float[cpu.Length])], lasting),
+        };
+        scores = scores with { Measured = measured, Outlook = scores.Outlook with { Raised = [.. scores.Map.Shards.Select(s => s.Id)] } };
+
+        var decision = ControlStep.Decide(new(PlanOccasion.Due, Input with { Scores = scores }, Policy, [], []));
+
+        Assert.Equal(isPlanned, decision is PlanDecision.Propose);
+    }
+
     [Fact]
     public void A_request_does_not_wait() =>
         Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Requested, On(1, false), On(2, false))).Approval);
