@@ -11,7 +11,7 @@ internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = n
     public const double JumpWeight = 0.6;
 
     /// <summary>A smaller rise, as a share of the server's CPU, is noise.</summary>
-    private const double LeastShare = 0.01;
+    public const double LeastShare = 0.01;
 
     /// <summary>Time constants. A rise becomes usual more slowly, so that it is still reported minutes later.</summary>
     private const double UsualSeconds = 600, RisenSeconds = 3600;
@@ -37,8 +37,9 @@ internal readonly record struct Baseline(double Usual, DateTimeOffset? Since = n
 
     /// <param name="whole">The server's load.</param>
     /// <param name="seconds">Since the previous reading.</param>
-    public Baseline After(double load, double whole, double seconds, DateTimeOffset now) =>
+    /// <param name="isPartOfRise">The sum that it belongs to has risen.</param>
+    public Baseline After(double load, double whole, double seconds, DateTimeOffset now, bool isPartOfRise = false) =>
         load > (Rise * Usual) + (LeastShare * whole)
             ? new Baseline(double.Lerp(Usual, load, Math.Min(1, seconds / RisenSeconds)), Since ?? now)
-            : new Baseline(double.Lerp(Usual, load, Math.Min(1, seconds / UsualSeconds)));
+            : new Baseline(double.Lerp(Usual, load, Math.Min(1, seconds / (isPartOfRise ? RisenSeconds : UsualSeconds))));
 }

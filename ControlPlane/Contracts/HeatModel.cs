@@ -61,9 +61,12 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
     /// <summary>Its usual load, as a share of the server's present CPU; null if unknown.</summary>
     public double? UsualShare { get; init; }
 
-    /// <summary>Whether both are slots that rose within a few polls of each other, and so are one change.</summary>
+    /// <summary>Nearly all of its load is new. The estimate of a busy slot can double after a move or a stall, which is less.</summary>
+    private bool IsNew => Share > 5 * UsualShare;
+
+    /// <summary>Whether both are slots that rose alike within a few polls of each other, and so are one change.</summary>
     internal bool RoseWith(HeatCause other) =>
-        Slot is not null && other.Slot is not null && (Since - other.Since)?.Duration().TotalSeconds <= 25;
+        Slot is not null && other.Slot is not null && IsNew == other.IsNew && (Since - other.Since)?.Duration().TotalSeconds <= 25;
 
     /// <summary>A weighted mean of its excess over its usual load and over the server's peers, as a share of the present CPU.</summary>
     public double? Excess { get; init; }

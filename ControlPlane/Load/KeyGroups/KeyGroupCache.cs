@@ -3,6 +3,7 @@ using System.Text;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Core.Forecasting;
+using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Load.Intake;
 using ShardConsole.ControlPlane.Load.KeyGroups.Core;
 using ShardConsole.ControlPlane.Platform.Runtime;
@@ -32,7 +33,7 @@ internal sealed class KeyGroupCache
     private readonly KeptAnswer<List<KeyCell>> snapshot;
     private readonly KeptAnswer<List<HotSlot>> hottest;
     private readonly KeptAnswer<ILookup<string, MemoryCause>> stored;
-    private readonly Dictionary<NodeId, long> countedUntil = [];
+    private readonly Dictionary<NodeId, SlotMeans> primaries = [];
     private readonly LoadIntake intake;
     private readonly IFleet fleet;
     private readonly IntakeOptions options;
@@ -67,6 +68,23 @@ internal sealed class KeyGroupCache
     /// <summary>The slots that can explain a node's load. It is far cheaper than the whole report.</summary>
     public IReadOnlyList<HotSlot> Hottest() => hottest.Get([Snapshot(), fleet.State], () =>
         KeyGroupTable.Hottest(Snapshot(), fleet.State.Nodes.SelectMany(node => node.Account?.ReadSlots.Keys ?? []).ToHashSet()));
+
+    /// <summary>
+    /// The usual load of all the node's slots. A primary with counters has it from the slots, so a failover or a move does not reset it.
+    /// </summary>
+    public Baseline? UsualOf(FleetNode node)
+    {
+        if (node.Account is not { Split: LoadSplit.Counters or LoadSplit.Learning, Cpu: { } cpu } || !node.Replicas.Any(FleetNode.Leads))
+        {
+            return node.Account?.UsualSlots;
+        }
+
+        lock (gate)
+        {
+            return primaries.GetValueOrDefault(node.Id)?.Relative is { } relative
+                ? relative with { Usual = relative.Usual * (cpu.Slots + cpu.Replication) } : null;
+        }
+    }
 
     /// <summary>The largest prefixes and keys, by the name of their primary.</summary>
     public ILookup<string, MemoryCause> Stored() => stored.Get([Snapshot()], () => Snapshot().GroupBy(cell => cell.Node)
@@ -150,34 +168,19 @@ internal sealed class KeyGroupCache
 
     private void TakeSlots_NeedsLock(LoadReport taken, PolledLoad polled)
     {
-        var end = taken.BucketUnixMs + taken.BucketMs;
-        var isFirst = !countedUntil.TryGetValue(taken.Node, out var start);
-        var seconds = (isFirst ? taken.BucketMs : Math.Max(1, end - start)) / 1000.0;
-        var (weight, now) = (1 - Math.Exp(-seconds / options.LiveSeconds), DateTimeOffset.FromUnixTimeMilliseconds(end));
-        var readings = polled.Slots.Select(slot => (cells.GetValueOrDefault(slot.Slot)?.Load.Millicores ?? 0, slot.Millicores));
-        if (Baseline.HasJumped(readings, taken.Status.Use.CpuMillicores))
-        {
-            weight = Math.Max(weight, Baseline.JumpWeight);
-        }
-
+        var slots = new List<(SlotMean, SlotLoad)>(polled.Slots.Length);
         foreach (var slot in polled.Slots.Where(s => s.Keys > 0 || s.Millicores > 0 || cells.ContainsKey(s.Slot)))
         {
-            // The first division is its own baseline. A slot that appears later had no load before.
             var cell = At(slot.Slot);
-            var startsAnew = polled.IsResplit || (isFirst && cell.Usual is null);
-            cell.Load = slot with { Millicores = double.Lerp(cell.Load.Millicores, slot.Millicores, startsAnew ? 1 : weight) };
-
-            // The mean takes a minute to forget a load that has ended, which must not outrank one that has just begun.
-            var present = slot.Millicores < cell.Load.Millicores / 4 ? slot.Millicores : cell.Load.Millicores;
-            cell.Usual = startsAnew ? new Baseline(slot.Millicores)
-                : cell.Usual.GetValueOrDefault().After(present, taken.Status.Use.CpuMillicores, seconds, now);
             cell.Stored = slot.Keys > 0 ? cell.Stored : [];
+            slots.Add((cell, slot));
         }
 
-        countedUntil[taken.Node] = end;
-        foreach (var gone in countedUntil.Keys.Where(node => fleet.State.Find(node) is null).ToList())
+        primaries.TryAdd(taken.Node, new SlotMeans(options.LiveSeconds));
+        primaries[taken.Node].Take(taken, slots, hasCounters: fleet.State.LoadEstimated is null);
+        foreach (var gone in primaries.Keys.Where(node => fleet.State.Find(node) is null).ToList())
         {
-            countedUntil.Remove(gone);
+            primaries.Remove(gone);
         }
     }
 
@@ -238,12 +241,10 @@ internal sealed class KeyGroupCache
         }
     }
 
-    private sealed class Cell
+    private sealed class Cell : SlotMean
     {
         private Queue<SampledKey>? requests;
         private KeyMix[]? requested;
-
-        public SlotLoad Load { get; set; }
 
         public KeyMix[] Stored { get; set; } = [];
 
@@ -254,8 +255,6 @@ internal sealed class KeyGroupCache
         public DateTimeOffset RequestedAt { get; private set; }
 
         public long SampledDataset { get; set; }
-
-        public Baseline? Usual { get; set; }
 
         public KeyMix[] Hot { get; set; } = [];
 

@@ -30,6 +30,7 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
 
     private ServerExplanation? Explain(string name) => fleet.State is var state
         && (state.Nodes.FirstOrDefault(n => n.Member.Name == name) ?? state.Nodes.FirstOrDefault(n => n.Aliases.Contains(name))) is { } node
-            ? HeatCauses.Of(node, state, groups.Hottest(), groups.Unknown, forecasts?.LatestResult(LoadMetric.Cpu)?.Usual ?? [])
+            ? HeatCauses.Of(
+                node, state, groups.Hottest(), groups.UsualOf, groups.Unknown, forecasts?.LatestResult(LoadMetric.Cpu)?.Usual ?? [])
             : null;
 }

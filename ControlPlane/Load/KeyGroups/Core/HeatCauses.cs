@@ -20,14 +20,16 @@ internal static class HeatCauses
     private const double LeastRange = 0.1;
 
     /// <param name="slots">The hottest of all nodes.</param>
+    /// <param name="usualOf">The baseline of all slots of a node.</param>
     /// <param name="noKeys">Why key names are missing; null if they are read.</param>
     /// <param name="seasonal">Each segment's seasonal baseline at this time; empty without a forecast.</param>
     public static ServerExplanation Of(
-        FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, string? noKeys, IReadOnlyList<float> seasonal)
+        FleetNode node, FleetState state, IReadOnlyList<HotSlot> slots, Func<FleetNode, Baseline?> usualOf, string? noKeys,
+        IReadOnlyList<float> seasonal)
     {
         var (account, capacity) = (node.Account, node.Member.Capacity);
         var total = TotalOf(node);
-        NodeCauses Of(FleetNode any) => new(TotalOf(any)!.Value, CausesOf(any, TotalOf(any)!.Value, slots, state.HotKeys ?? []));
+        NodeCauses Of(FleetNode any) => new(TotalOf(any)!.Value, CausesOf(any, TotalOf(any)!.Value, usualOf(any), slots, state.HotKeys ?? []));
 
         var peers = state.Nodes.Where(peer => peer.Id != node.Id && TotalOf(peer) > 0 && IsPrimary(peer) == IsPrimary(node));
         var causes = total > 0 ? CauseRanking.Of(Of(node), [.. peers.Select(Of)]) : [];
@@ -44,7 +46,8 @@ internal static class HeatCauses
             causes is [{ Tied: true }, ..] ? "Some clients pipeline, and the load is too steady to tell which slot costs most." : null,
             noKeys,
         ];
-        var isSeasonal = causes is [{ Slot: not null } or { Kind: CauseKind.Spread }, ..] && IsSeasonalRise(node, state, seasonal);
+        var isSeasonal = causes is [{ Slot: not null } or { Kind: CauseKind.Spread }, ..]
+            && usualOf(node) is { } before && IsSeasonalRise(node, before, state, seasonal);
         return new ServerExplanation(
             node.Member.Name, capacity.CpuMillicores > 0 ? total / capacity.CpuMillicores : null, capacity,
             [.. limit, .. causes], [.. unknown.OfType<string>()])
@@ -60,11 +63,11 @@ internal static class HeatCauses
         };
     }
 
-    private static bool IsSeasonalRise(FleetNode node, FleetState state, IReadOnlyList<float> seasonal)
+    private static bool IsSeasonalRise(FleetNode node, Baseline before, FleetState state, IReadOnlyList<float> seasonal)
     {
         var led = state.Map.Shards.Select(shard => shard.Id).Where(shard => state.LeaderOf(shard) == node.Id).ToHashSet();
         var usual = state.Map.Owners.Zip(seasonal).Where(segment => led.Contains(segment.First)).Sum(segment => segment.Second);
-        return node.Account is { Cpu: { } cpu, UsualSlots: { } before } && before.IsRiseTo(usual, cpu.Slots + cpu.Replication);
+        return node.Account is { Cpu: { } cpu } && before.IsRiseTo(usual, cpu.Slots + cpu.Replication);
     }
 
     private static bool IsPrimary(FleetNode node) => node.Replicas.Any(FleetNode.Leads);
@@ -76,7 +79,8 @@ internal static class HeatCauses
         _ => node.Use.CpuMillicores,
     };
 
-    private static List<HeatCause> CausesOf(FleetNode node, double total, IReadOnlyList<HotSlot> hot, IReadOnlyList<ServerHotKey> hotKeys)
+    private static List<HeatCause> CausesOf(
+        FleetNode node, double total, Baseline? usual, IReadOnlyList<HotSlot> hot, IReadOnlyList<ServerHotKey> hotKeys)
     {
         var (account, isPrimary) = (node.Account, IsPrimary(node));
         var isKnown = account?.Split != LoadSplit.Guess && (isPrimary || account?.Split != LoadSplit.Sample);
@@ -90,7 +94,6 @@ internal static class HeatCauses
         var costly = account?.CostlyKeys ?? [];
 
         // What has no baseline of its own is taken to have changed as all slots have.
-        var usual = account?.UsualSlots;
         HeatCause InStep(HeatCause cause) => cause with
         {
             UsualShare = cause.Share * usual?.Usual / Math.Max(1e-9, account?.Cpu?.Slots + account?.Cpu?.Replication ?? 0),

@@ -42,6 +42,15 @@ public sealed class CauseRankingTests
     }
 
     [Fact]
+    public void New_hot_keys_come_before_an_old_one_whose_estimate_rose_with_them()
+    {
+        var ranked =
+            Rank([Cause(CauseKind.HotKey, 0.18, 0.07, 9), .. Enumerable.Range(1, 5).Select(s => Cause(CauseKind.HotKey, 0.05, 0, s))]);
+
+        Assert.Equal([1, 2, 3, 4, 5, 9], ranked.Select(cause => cause.Slot));
+    }
+
+    [Fact]
     public void Hot_keys_that_replace_each_other_are_a_jump_and_noise_is_none()
     {
         Assert.True(Baseline.HasJumped([(20, 0), (0, 20), (80, 80)], 100));
