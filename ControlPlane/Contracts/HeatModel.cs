@@ -61,7 +61,7 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
     /// <summary>Its usual load, as a share of the server's present CPU; null if unknown.</summary>
     public double? UsualShare { get; init; }
 
-    /// <summary>Nearly all of its load is new. The estimate of a busy slot can double after a move or a stall, which is less.</summary>
+    /// <summary>Nearly all of its load is new. A mere doubling may be an error of the estimate.</summary>
     private bool IsNew => Share > 5 * UsualShare;
 
     /// <summary>Whether both are slots that rose alike within a few polls of each other, and so are one change.</summary>

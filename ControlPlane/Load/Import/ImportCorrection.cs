@@ -40,7 +40,8 @@ internal static class ImportCorrection
     public static SourceScale Reprice(
         SourceScale scale, RequestTotals stored, (double Read, double Write, double Follow) cost, double? loadRatio = null)
     {
-        var price = ((stored.Reads * cost.Read) + (stored.Writes * cost.Write)) / 1000 / stored.Cpu;
+        var unbounded = ((stored.Reads * cost.Read) + (stored.Writes * cost.Write)) / 1000 / stored.Cpu;
+        var price = unbounded;
 
         // Fewer requests cost more each, so a price must not take the import away from the measured CPU.
         if (loadRatio is { } ratio && Distance(ratio) <= VolumeTolerance)
@@ -54,7 +55,7 @@ internal static class ImportCorrection
         }
 
         var followerPrice = stored is { Writes: > 0, FollowerCpu: > 0 } ? stored.Writes * cost.Follow / 1000 / stored.FollowerCpu : 1;
-        return scale with { Price = price, FollowerPrice = followerPrice };
+        return scale with { Price = price, FollowerPrice = followerPrice * (price / unbounded) };
     }
 
     /// <summary>The median of measured over imported load at the same time of day; null if nothing is comparable.</summary>

@@ -29,7 +29,8 @@ internal static class HeatCauses
     {
         var (account, capacity) = (node.Account, node.Member.Capacity);
         var total = TotalOf(node);
-        NodeCauses Of(FleetNode any) => new(TotalOf(any)!.Value, CausesOf(any, TotalOf(any)!.Value, usualOf(any), slots, state.HotKeys ?? []));
+        NodeCauses Of(FleetNode any) =>
+            new(TotalOf(any)!.Value, CausesOf(any, TotalOf(any)!.Value, usualOf(any), slots, state.HotKeys ?? []));
 
         var peers = state.Nodes.Where(peer => peer.Id != node.Id && TotalOf(peer) > 0 && IsPrimary(peer) == IsPrimary(node));
         var causes = total > 0 ? CauseRanking.Of(Of(node), [.. peers.Select(Of)]) : [];

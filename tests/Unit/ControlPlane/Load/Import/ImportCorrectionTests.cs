@@ -14,6 +14,13 @@ public sealed class ImportCorrectionTests
         Assert.Equal(expected, ImportCorrection.Reprice(SourceScale.None, new(1000, 0, 20, 0), (readMicros, 60, 30)).Price, 0.001);
 
     [Fact]
+    public void The_measured_load_bounds_the_price_of_followers_too()
+    {
+        var scale = ImportCorrection.Reprice(SourceScale.None, new(0, 1000, 60, 30), (40, 120, 60), loadRatio: 1.25);
+        Assert.Equal((1.25, 1.25), (scale.Price, scale.FollowerPrice));
+    }
+
+    [Fact]
     public void An_import_without_frames_is_not_repriced() =>
         Assert.Equal(SourceScale.None, ImportCorrection.Reprice(SourceScale.None, default, (5, 5, 5)));
 
