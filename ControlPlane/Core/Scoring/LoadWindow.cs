@@ -61,6 +61,13 @@ internal sealed class LoadWindow
     /// <summary>Each leader's typical CPU in the older half of the window.</summary>
     public float[] Earlier => earlier.Value;
 
+    /// <summary>The newest samples that cover a time, oldest first.</summary>
+    public List<LoadSample> Last(TimeSpan duration)
+    {
+        var first = samples.FindLastIndex(sample => (duration -= sample.Span) <= TimeSpan.Zero);
+        return samples[Math.Max(0, first)..];
+    }
+
     /// <summary>The sample with the highest load that was reached for a time in all.</summary>
     /// <param name="duration">If the window is still shorter, two thirds of it are enough.</param>
     public LoadSample ReachedFor(TimeSpan duration, Func<LoadSample, double> load)

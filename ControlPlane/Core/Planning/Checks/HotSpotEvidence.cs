@@ -13,6 +13,9 @@ internal sealed class HotSpotEvidence
     /// <summary>Saturation by an even rise has to last this share of the usual wait. Such bursts are mostly retries or deploys.</summary>
     private const double EvenWaitShare = 1 / 3.0;
 
+    /// <summary>A peer takes part in a node's jump if it has risen by this share of it.</summary>
+    private const double SurgeShare = 0.5;
+
     private readonly ScoreBoard board;
     private readonly Evaluation expected;
     private readonly Lazy<Evaluation> sustained;
@@ -54,7 +57,7 @@ internal sealed class HotSpotEvidence
             return spot.Resource != NodeResource.Memory && expected.SumOf(spot).Mean(0) > PlanLimits.Full * spot.Capacity && !isEven.Value;
         }
 
-        if (expected.Model.NodeOf(spot) is not { } node || !IsFull(node))
+        if (expected.Model.NodeOf(spot) is not { } node || !IsFull(node) || IsInSurge(node))
         {
             return false;
         }
@@ -77,7 +80,7 @@ internal sealed class HotSpotEvidence
         }
 
         // Minutes of an earlier overload are no evidence for a burst of all traffic that follows it.
-        if (IsMeasured(spot) && isEven.Value && HasJustRisen(spot, window))
+        if (IsMeasured(spot) && expected.Model.NodeOf(spot) is { } node && IsInSurge(node))
         {
             return false;
         }
@@ -110,9 +113,17 @@ internal sealed class HotSpotEvidence
             && Enumerable.Range(0, board.Field.StepCount).All(step => expected.Likely(spot, step) - excess <= PlanLimits.Hot * spot.Limit);
     }
 
-    /// <summary>Whether all traffic has risen, and has left no node with room.</summary>
-    public bool IsClusterWide(Subject spot) =>
-        IsMeasured(spot) && expected.Model.NodeOf(spot) is { } node && !HasRoomBeside(node) && (isEven.Value || isEvenInMean.Value);
+    /// <summary>Whether no node has room, because all traffic has risen or the whole cluster is full.</summary>
+    public bool IsClusterWide(Subject spot)
+    {
+        if (!IsMeasured(spot) || expected.Model.NodeOf(spot) is not { } node || HasRoomBeside(node))
+        {
+            return false;
+        }
+
+        var isClusterFull = PeersOf(node).Append(node).Average(member => Math.Min(1, Utilisation(member))) > PlanLimits.Full;
+        return isClusterFull || isEven.Value || isEvenInMean.Value;
+    }
 
     /// <summary>Whether it rests on an unreliable forecast, and is mild enough to wait for a better one or for a measurement.</summary>
     public bool IsDoubtful(Subject spot)
@@ -132,17 +143,36 @@ internal sealed class HotSpotEvidence
     private static Subject? In(Evaluation other, Subject spot) =>
         Array.Find(other.Model.Subjects, s => (s.IsNode, s.Owner, s.Resource) == (spot.IsNode, spot.Owner, spot.Resource));
 
+    // 0 for a node without a CPU limit.
+    private static double ShareOf(MemberLoad node, double millicores) =>
+        node.Member.Capacity.CpuMillicores > 0 ? millicores / node.Member.Capacity.CpuMillicores : 0;
+
     // The mean sizes the plan, so it has to have followed most of the rise.
     private bool IsFull(MemberLoad node) => node.IsSaturated
         || (Utilisation(node, board.Measured.Present) > PlanLimits.Full
             && Utilisation(node, segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0) > PlanLimits.Full - PlanLimits.Margin);
 
-    private bool HasJustRisen(Subject spot, LoadWindow window)
+    // Compares whole nodes with their own last seconds, so it holds whatever the keys did before, and includes new connections.
+    private bool IsInSurge(MemberLoad node)
     {
-        var led = expected.CarriedBy(spot).Where(held => held.Role == LoadRole.Lead).Select(held => held.Segment).ToList();
-        var now = Math.Max(led.Sum(board.Measured.Present), led.Sum(segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0));
-        double Load(LoadSample sample) => sample.Sum(LoadRole.Lead, led);
-        return now > LoadRise.MinRise * Load(window.ReachedFor(EvenWaitShare * window.Lasting, Load));
+        if (board.Measured.Window is not { } window)
+        {
+            return false;
+        }
+
+        double Load(MemberLoad member, LoadSample sample) =>
+            sample.Sum(LoadRole.Lead, LedBy(member)) + (sample.Keyless?.GetValueOrDefault(member.Member.Id) ?? 0);
+        var recent = window.Last(EvenWaitShare * window.Lasting);
+        var sinceLowest = recent[recent.Index().MinBy(sample => Load(node, sample.Item)).Index..];
+        double Rise(MemberLoad member) => ShareOf(member, sinceLowest.Max(sample => Load(member, sample)) - Load(member, sinceLowest[0]));
+        var rise = Rise(node);
+        if (rise < PlanLimits.Far)
+        {
+            return false;
+        }
+
+        var peers = PeersOf(node).Where(peer => LedBy(peer).Length > 0).ToList();
+        return 2 * peers.Count(peer => Rise(peer) >= SurgeShare * rise) > peers.Count;
     }
 
     // The mean takes a minute to follow the end of a load, and the latest readings some seconds.
@@ -157,11 +187,9 @@ internal sealed class HotSpotEvidence
     // In a full cluster, one node often dips below the others for some seconds. That is no room.
     private bool HasRoomBeside(MemberLoad node)
     {
-        double Load(MemberLoad member) => Math.Max(
-            Utilisation(member, board.Measured.Present), Utilisation(member, segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0));
         var edge = board.ComfortZone + PlanLimits.Margin;
-        var room = PeersOf(node).Append(node).Average(Load) < edge ? edge : edge - PlanLimits.Far;
-        return PeersOf(node).Any(peer => Load(peer) < room);
+        var room = PeersOf(node).Append(node).Average(Utilisation) < edge ? edge : edge - PlanLimits.Far;
+        return PeersOf(node).Any(peer => Utilisation(peer) < room);
     }
 
     private IEnumerable<MemberLoad> PeersOf(MemberLoad node) =>
@@ -169,11 +197,13 @@ internal sealed class HotSpotEvidence
 
     private int[] LedBy(MemberLoad node) => [.. hosted.Value[node.Member.Id].Where(h => h.Role == LoadRole.Lead).Select(h => h.Segment)];
 
-    // 0 for a node without a CPU limit.
+    private double Utilisation(MemberLoad node) =>
+        Math.Max(Utilisation(node, board.Measured.Present), Utilisation(node, segment => board.Measured.Of(LoadRole.Lead, segment) ?? 0));
+
     private double Utilisation(MemberLoad node, Func<int, double> leaderCpu)
     {
         var load = node.BaseMillicores + hosted.Value[node.Member.Id]
             .Sum(held => held.Role == LoadRole.Lead ? leaderCpu(held.Segment) : board.Measured.Of(held.Role, held.Segment) ?? 0);
-        return node.Member.Capacity.CpuMillicores > 0 ? load / node.Member.Capacity.CpuMillicores : 0;
+        return ShareOf(node, load);
     }
 }

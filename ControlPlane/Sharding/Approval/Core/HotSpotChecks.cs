@@ -61,7 +61,8 @@ internal static class HotSpotChecks
             (facts, evidence, spot) => facts.Restraints.Any(restraint => !restraint.IsMiss && restraint.Node == evidence.NodeOf(spot))),
         new(HotSpotState.Keyless, NoMove, "it would be within its limit with no more keyless work than its peers have",
             (_, evidence, spot) => evidence.IsKeyless(spot)),
-        new(HotSpotState.ClusterWide, NoMove, "all traffic has risen alike, and no other node has room",
+        new(HotSpotState.ClusterWide, NoMove,
+            "no other node has room, and all traffic has risen alike or the nodes average over 90 %",
             (_, evidence, spot) => evidence.IsClusterWide(spot)),
         new(HotSpotState.Doubtful, NoMove,
             "its forecast errs by over 10 % or has under 50 % confidence, and the mean is within the limit. Beyond two hours, the mean "
@@ -70,7 +71,7 @@ internal static class HotSpotChecks
         new(HotSpotState.Missed, AskPerson, "an earlier plan missed its promise on the node",
             (facts, evidence, spot) => facts.Restraints.Any(restraint => restraint.Node == evidence.NodeOf(spot))),
         new(HotSpotState.Saturated, Relieve,
-            "load that can move takes its node above 90 %. If all traffic has risen alike, that has to last 40 s",
+            "load that can move takes its node above 90 %. If most other nodes rose with it, that has to last 40 s",
             (_, evidence, spot) => evidence.IsSaturated(spot)),
         new(HotSpotState.Sustained, Relieve, "it is measured, and has lasted or was predicted",
             (_, evidence, spot) => evidence.IsMeasured(spot)),

@@ -79,6 +79,40 @@ public sealed class ControlStepTests
         Assert.Equal(isPlanned, decision is PlanDecision.Propose);
     }
 
+    [Theory]
+    [InlineData(0, 0, 450, 10, false)] // A deploy: the traffic returns with new connections.
+    [InlineData(500, 200, 0, 10, false)] // A burst that only reaches the peers' level of some minutes ago.
+    [InlineData(0, 0, 450, 45, true)]
+    [InlineData(500, 400, 0, 10, true)]
+    public void A_saturation_has_to_last_if_the_peers_jumped_too(float own, float peers, double keyless, int seconds, bool isPlanned)
+    {
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 900 }
+            .With(1, [.. Enumerable.Repeat(94.0, 10)]).With(2, 440).With(3, 440).Plan();
+        IEnumerable<LoadSample> Samples(int length, float first, float others, double connections = 0) => Enumerable.Repeat(
+            new LoadSample(TimeSpan.FromSeconds(5), [.. Enumerable.Repeat(first / 10, 10), others, others], new float[12])
+            {
+                Keyless = input.Scores.Members.ToDictionary(node => node.Member.Id, _ => connections),
+            },
+            length / 5);
+        LoadSample[] samples = [.. Samples(150, 550, 440), .. Samples(20, own, peers), .. Samples(seconds, 940, 440, keyless)];
+        var scores = input.Scores with { Measured = input.Scores.Measured with { Window = new(samples, LoadWindow.DefaultLasting) } };
+
+        var decision = ControlStep.Decide(new(PlanOccasion.Due, input with { Scores = scores }, Policy, [], []));
+
+        Assert.Equal(isPlanned, decision is PlanDecision.Propose);
+    }
+
+    [Theory]
+    [InlineData(780, false)]
+    [InlineData(550, true)]
+    public void A_full_cluster_gets_no_plan_although_its_rise_is_forgotten(double lightest, bool isPlanned)
+    {
+        var input = new ClusterCase { Nodes = 3, Shards = 3, Threshold = 2000 }
+            .With(1, [.. Enumerable.Repeat(56.0, 20)]).With(2, 970).With(3, lightest).Plan();
+
+        Assert.Equal(isPlanned, ControlStep.Decide(new(PlanOccasion.Due, input, Policy, [], [])) is PlanDecision.Propose);
+    }
+
     [Fact]
     public void A_request_does_not_wait() =>
         Assert.Null(Assert.IsType<PlanDecision.Propose>(Decide(PlanOccasion.Requested, On(1, false), On(2, false))).Approval);
