@@ -31,7 +31,7 @@ internal static class ScaleBench
 
     private static async Task<int> ReplayAsync(string data, int days, string part)
     {
-        // The second group replays a quarter less, so that the whole run stays under an hour.
+        // The second group replays a quarter less, to shorten the run.
         (string Name, string Prefix, List<ScaleSeries> Series)[] groups =
         [
             ("a daily pattern", "", ScaleSeries.Daily(data, days)),
