@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Runtime.InteropServices;
-using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Cli.Backups;
 using ShardConsole.ControlPlane.Cli.Operator;
@@ -32,8 +31,7 @@ internal static class CommandLine
     {
         if (result.Errors.Count > 0)
         {
-            // A misplaced redis:// address may hold a password.
-            await error.WriteLineAsync($"{Regex.Replace(result.Errors[0].Message, "://.*@", "://***@")} See --help.");
+            await error.WriteLineAsync($"{ParseErrors.Describe(result.Errors[0])} See --help.");
             return StartupException.ExitCode;
         }
 
