@@ -57,6 +57,7 @@ public sealed class CallTests : ConsoleContext
         Assert.Equal(["Forecast", "Planning"], card.FindAll("li:not(.done) b").Select(b => b.TextContent));
         Assert.Contains("redis-cli -c -h 10.0.1.10 -p 6379", TextOf(card), StringComparison.Ordinal);
         Assert.Contains("needs a few minutes of load", TextOf(card), StringComparison.Ordinal);
+        Assert.Contains("uses current load until the first forecast", TextOf(card), StringComparison.Ordinal);
         Cluster.LearntShare = 0.59;
         Assert.Contains("59 % done", TextOf(RenderAs<FirstStepsCard>("operator")), StringComparison.Ordinal);
 

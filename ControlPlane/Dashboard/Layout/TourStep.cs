@@ -21,7 +21,7 @@ internal sealed record TourStep(int Number, string Title, string Text, string Ta
         // A plan's page also answers to a prefix of its id.
         var onPlan = path.StartsWith(Urls.Plans + "/", StringComparison.Ordinal) && plan.StartsWith(path, StringComparison.Ordinal);
         (string, string)? ToPlan(string label) => onPlan ? null : (label, plan);
-        var rollback = canRollBack ? " Each move can be rolled back for a minute." : "";
+        var rollback = canRollBack ? " Each move can be rolled back for up to a minute." : "";
         return progress.Stage switch
         {
             DemoStage.Preparing => new(1, "Learning the load", "The first forecast follows in under a minute.", ""),

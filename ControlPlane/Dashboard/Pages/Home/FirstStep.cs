@@ -21,7 +21,7 @@ internal sealed record FirstStep(string Name, bool Done, string Detail)
             new("Nodes", founded, founded ? $"{Show.Of(nodes, "node")} up" : polled ? "waiting for a server to respond" : "waiting for the first nodes to join"),
             new("Load", loaded || forecast, loaded && polled ? "polled from the servers" : loaded ? $"{Show.Rate(operations, "ops/s")} now" : forecast ? "history available" : "connect a client or import a query log"),
             new("Forecast", forecast, forecast ? "renewed every few minutes" : learnt < 1 ? $"training on the history, {Show.Percent(learnt)} done" : "needs a few minutes of load"),
-            new("Planning", looked, looked ? "the planner runs after each forecast" : "starts after the first forecast"),
+            new("Planning", looked, looked ? "the planner runs after each forecast" : "uses current load until the first forecast"),
         ];
     }
 }
