@@ -27,6 +27,9 @@ internal sealed class RoundTripFit
     /// <summary>On a busy machine, the same makes a slot's rate seem to vary by up to this share.</summary>
     private const double TimingNoise = 0.03;
 
+    /// <summary>One mistimed reading distorts the intervals before and after it, so these are no evidence that a rate varies.</summary>
+    private const int Outliers = 2;
+
     private const int LeastPolls = 6;
 
     /// <summary>With more reads per request than this, no client pipelines enough to matter.</summary>
@@ -111,7 +114,9 @@ internal sealed class RoundTripFit
     private static bool IsSteady(Matrix<double> rows, int column)
     {
         var ratios = rows.EnumerateRows().Select(row => row[column] / Math.Max(1, row.Sum() - row[column])).ToList();
-        return ratios.PopulationStandardDeviation() < TimingNoise * ratios.Average();
+        var median = ratios.Median();
+        var usual = ratios.OrderBy(ratio => Math.Abs(ratio - median)).Take(Math.Max(1, ratios.Count - Outliers)).ToList();
+        return usual.PopulationStandardDeviation() < TimingNoise * usual.Average();
     }
 
     // Of slots whose rates vary together, the fit can give one the reads of all.

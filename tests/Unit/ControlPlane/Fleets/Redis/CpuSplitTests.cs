@@ -66,6 +66,27 @@ public sealed class CpuSplitTests
         Assert.InRange(splits[^1].Slots[0] / splits[^1].Slots.Sum(), 0.2, 0.36);
     }
 
+    [Theory]
+    [InlineData(1, 0.15)]
+    [InlineData(2, -0.3)]
+    [InlineData(3, 0.6)]
+    public void The_ranges_of_steady_slots_contain_their_true_reads_after_one_mistimed_reading(int seed, double shift)
+    {
+        var (random, fit) = (new Random(seed), new RoundTripFit());
+        Work Slot(int slot, double calls) => new((slot, null), 0, calls, 0, calls + random.Next(-20, 20));
+
+        double[] reads = [];
+        for (var poll = 0; poll < 20; poll++)
+        {
+            var factor = poll switch { 7 => 1 + shift, 8 => 1 - shift, _ => 1 };
+            reads = fit.Divide(1500 + 8000 + random.Next(-10, 10), [Slot(1, 24_000), Slot(2, 8000 * factor)], learns: true);
+        }
+
+        // The true reads are 1,500 and 8,000, on the edge of what is possible, so the totals' noise needs a margin.
+        Assert.InRange(1600, reads[0] - fit.Doubts[0].Fewer, reads[0] + fit.Doubts[0].More);
+        Assert.InRange(7900, reads[1] - fit.Doubts[1].Fewer, reads[1] + fit.Doubts[1].More);
+    }
+
     [Fact]
     public void A_slot_that_varies_with_the_others_gets_no_more_reads_than_its_bytes_allow()
     {
