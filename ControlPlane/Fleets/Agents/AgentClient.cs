@@ -50,16 +50,17 @@ internal sealed class AgentClient(HttpClient http, ClusterKey key, FleetOptions 
         }
     }
 
-    /// <summary>Asks a node to do something of its own. True: it does; false: it refuses; null: it does not answer.</summary>
-    public async Task<bool?> TryPostAsync<TBody>(string address, string path, TBody body, CancellationToken cancellation)
+    /// <summary>Posts a request that the node completes before it responds. Returns the status, or null without a response.</summary>
+    public async Task<HttpStatusCode?> TryPostAsync<TBody>(string address, string path, TBody body, CancellationToken cancellation)
     {
         try
         {
             using var timeout = Timeout(cancellation);
+            timeout.CancelAfter(options.ChangeMs);
             using var request = Request(HttpMethod.Post, address, path);
             request.Content = JsonContent.Create(body, options: Json);
             using var response = await http.SendAsync(request, timeout.Token);
-            return response.IsSuccessStatusCode;
+            return response.StatusCode;
         }
         catch (Exception e) when (IsNoAnswer(e, cancellation))
         {

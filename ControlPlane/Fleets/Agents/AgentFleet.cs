@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Net;
 using System.Security.Cryptography;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
@@ -172,21 +173,64 @@ internal sealed partial class AgentFleet(
     /// <inheritdoc/>
     public async Task<IReadOnlyList<ShardId>> CompareAsync(ShardId? shard, string by, string reason, CancellationToken cancellation)
     {
-        // Each node compares what it leads, so all are asked: who leads may have changed since the last look.
-        var answers = await Task.WhenAll(Addresses().Select(a => client.PostAsync<StartCheck, CheckAnswer>(a, AdminRoutes.Checks, new StartCheck(shard, by, reason), cancellation)));
+        var started = realTime.GetTimestamp();
+        var begun = new SortedSet<ShardId>(await StartChecksAsync(new StartCheck(shard, by, reason), cancellation));
+
+        // No node accepts a check during an election or a leader transfer.
+        while (Electable(shard).Except(begun).ToList() is [_, ..] missed
+            && realTime.GetElapsedTime(started).TotalMilliseconds < options.ChangeMs)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(options.RetryMs), realTime, cancellation);
+            var late = await Task.WhenAll(missed.Select(id => StartChecksAsync(new StartCheck(id, by, reason), cancellation)));
+            begun.UnionWith(late.SelectMany(shards => shards));
+        }
+
         PollWanted?.Invoke();
-        return [.. answers.Where(a => a is { Shards.IsDefault: false }).SelectMany(a => a!.Shards).Distinct().Order()];
+        return [.. begun];
     }
 
     /// <inheritdoc/>
     public async Task<FleetAnswer> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
     {
         var path = AdminRoutes.DropOrphan(segment);
-        var taken = await Task.WhenAll(Addresses().Select(a => client.TryPostAsync(a, path, new ChangeMigration(by, reason), cancellation)));
+        var isListed = state.Integrity.Orphans.Any(orphan => orphan.Status.Segment == segment);
+        var statuses = await Task.WhenAll(Addresses().Select(a => client.TryPostAsync(a, path, new ChangeMigration(by, reason), cancellation)));
         PollWanted?.Invoke();
-        return taken.Contains(true) ? FleetAnswer.Accept()
-            : taken.Contains(false) ? FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard has an orphaned copy of segment {segment} that can be dropped. Reload the list.")
+        if (statuses.Contains(HttpStatusCode.Accepted))
+        {
+            return FleetAnswer.Accept();
+        }
+
+        if (statuses.Contains(HttpStatusCode.ServiceUnavailable))
+        {
+            return FleetAnswer.Refuse(
+                FleetRefusal.Unavailable, $"The copy of segment {segment} was not dropped, because the meta group did not confirm the orphan. Try again.");
+        }
+
+        if (statuses.Contains(HttpStatusCode.GatewayTimeout) || (isListed && statuses.Contains(null)))
+        {
+            return FleetAnswer.Refuse(FleetRefusal.Unknown, $"It is unknown whether the copy of segment {segment} was dropped. Reload the list.");
+        }
+
+        return statuses.Any(status => status is not null)
+            ? FleetAnswer.Refuse(FleetRefusal.NoOrphan, $"No shard has an orphaned copy of segment {segment} that can be dropped. Reload the list.")
             : FleetAnswer.Refuse(FleetRefusal.Unavailable, "No node is reachable. Try again when the nodes are up.");
+    }
+
+    // Each node checks the shards that it leads, and leaders may have changed since the last poll.
+    private async Task<IEnumerable<ShardId>> StartChecksAsync(StartCheck request, CancellationToken cancellation)
+    {
+        var answers = await Task.WhenAll(Addresses().Select(a => client.PostAsync<StartCheck, CheckAnswer>(a, AdminRoutes.Checks, request, cancellation)));
+        return answers.Where(a => a is { Shards.IsDefault: false }).SelectMany(a => a!.Shards);
+    }
+
+    /// <summary>The shards with a majority of live replicas, optionally only one of them.</summary>
+    private IEnumerable<ShardId> Electable(ShardId? only)
+    {
+        var now = state;
+        return now.Map.Shards.Where(shard => only is null || shard.Id == only)
+            .Where(shard => 2 * shard.Replicas.Count(node => now.Find(node) is { IsServing: true }) > shard.Replicas.Length)
+            .Select(shard => shard.Id);
     }
 
     // A node that names itself as leader covers the case that the group has moved since the last poll.

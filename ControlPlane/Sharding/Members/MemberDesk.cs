@@ -124,8 +124,13 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
             return begun.Count > 0 ? FleetAnswer.Accept()
                 : FleetAnswer.Refuse(FleetRefusal.Unavailable, shard is null ? "No shard leader is reachable. Retry when the nodes are up." : $"The leader of {shard} is not reachable. Retry when the shard has a leader.");
         });
-        var outcome = await DoneAsync(
-            answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, begun.Count == 1 ? $"Consistency check of {begun[0]} started." : $"Consistency checks of {begun.Count} shards started.", cancellation);
+        var done = begun.Count == 1 ? $"Consistency check of {begun[0]} started." : $"Consistency checks of {begun.Count} shards started.";
+        if (shard is null && fleet.State.Map.Shards.Select(s => s.Id).Except(begun).ToList() is [_, ..] skipped)
+        {
+            done += $" Not checked, because no leader is reachable: {string.Join(", ", skipped)}.";
+        }
+
+        var outcome = await DoneAsync(answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, done, cancellation);
         return answer.Accepted ? outcome with { Id = string.Join(',', begun) } : outcome;
     }
 
@@ -133,7 +138,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
     public async Task<Outcome> DropOrphanAsync(SegmentId segment, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.WithIntegrity(i => i.DropOrphanAsync(segment, by, reason, cancellation));
-        return await DoneAsync(answer, by, "orphan-dropped", $"segment {segment}", reason, $"The copy of segment {segment} will be dropped once the meta group confirms that it is an orphan.", cancellation);
+        return await DoneAsync(answer, by, "orphan-dropped", $"segment {segment}", reason, $"Dropped the orphaned copy of segment {segment}.", cancellation);
     }
 
     private async Task<Outcome> EmptyAsync(NodeId node, MemberChange how, bool thenLeave, string by, string reason, CancellationToken cancellation)

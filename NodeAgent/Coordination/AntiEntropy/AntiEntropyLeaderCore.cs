@@ -72,6 +72,9 @@ internal sealed partial class AntiEntropyLeaderCore
     /// <summary>When the next is due; <see cref="long.MaxValue"/>: never by itself.</summary>
     public long NextAtMs => wanted is not null ? 0 : nextAt;
 
+    /// <summary>The requester of the check that is queued, running or waiting for a retry. Null if there is none.</summary>
+    public string? OpenFor => wanted ?? (Step == CheckStep.Idle ? unanswered : tally.By);
+
     /// <summary>Asks for a comparison now; one that is under way goes on, and another follows.</summary>
     public void Begin(string by) => wanted = by;
 

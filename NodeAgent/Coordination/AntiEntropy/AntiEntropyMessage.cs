@@ -21,6 +21,7 @@ namespace ShardConsole.NodeAgent.Coordination.AntiEntropy;
 [JsonDerivedType(typeof(BucketsAnswer), "buckets")]
 [JsonDerivedType(typeof(NotCaptured), "notCaptured")]
 [JsonDerivedType(typeof(TakeOver), "takeOver")]
+[JsonDerivedType(typeof(OpenCheck), "open")]
 [JsonDerivedType(typeof(SuspectCopy), "suspect")]
 [JsonDerivedType(typeof(AskOwners), "askOwners")]
 [JsonDerivedType(typeof(OwnersAnswer), "owners")]
@@ -32,7 +33,7 @@ internal abstract record AntiEntropyMessage(GroupId Group)
         var held = new HeldSegment(default, SegmentState.Owned, 0);
         foreach (var message in (AntiEntropyMessage[])[
             new CheckProbe(default, 0), new CheckReady(default, 0), new AskRoot(default, 0), new RootAnswer(default, 0, [0]), new AskOwners(default, 0, 0, [held]),
-            new OwnersAnswer(default, 0, 0, [new OwnerRow(held, default, false)])])
+            new OwnersAnswer(default, 0, 0, [new OwnerRow(held, default, false)]), new OpenCheck(default, "")])
         {
             _ = Decode(message.Encode());
         }
@@ -83,6 +84,10 @@ internal sealed record NotCaptured(GroupId Group, ulong Index) : AntiEntropyMess
 
 /// <summary>A leader whose own copy differs from the majority's to the replica to which it hands over: compare again as soon as you lead, and repair mine.</summary>
 internal sealed record TakeOver(GroupId Group) : AntiEntropyMessage(Group);
+
+/// <summary>Announces an unfinished check: see <see cref="CheckSuccession"/>.</summary>
+/// <param name="By">The requester. Null once no check is open.</param>
+internal sealed record OpenCheck(GroupId Group, string? By) : AntiEntropyMessage(Group);
 
 /// <summary>A replica to the leader: bytes of my copy are not those that were written. Compare.</summary>
 internal sealed record SuspectCopy(GroupId Group) : AntiEntropyMessage(Group);

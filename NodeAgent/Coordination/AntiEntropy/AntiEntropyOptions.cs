@@ -11,6 +11,9 @@ internal sealed class AntiEntropyOptions
     /// <summary>Time between two questions whether a segment that is held is an orphan, milliseconds.</summary>
     public long OrphanMs { get; set; } = 60_000;
 
+    /// <summary>How long a request to drop an orphan waits for its outcome, in milliseconds.</summary>
+    public int DropMs { get; set; } = 5_000;
+
     /// <summary>Bytes of one shard's keys and values that are hashed anew per tick, so that damage of memory is found; one pass a period.</summary>
     public long ScrubBytesPerTick { get; set; } = Probe.Threshold(256 << 10, least: 8 << 10);
 

@@ -14,6 +14,7 @@ internal sealed class OrphanCore(ShardMachine machine, ulong term, long periodMs
 {
     private readonly Dictionary<HeldSegment, OrphanStatus> orphans = [];
     private readonly HashSet<SegmentId> toDrop = [];
+    private readonly Dictionary<SegmentId, HeldSegment> proposed = [];
     private ulong question;
     private long askedAt = long.MinValue / 2;
 
@@ -34,6 +35,31 @@ internal sealed class OrphanCore(ShardMachine machine, ulong term, long periodMs
         toDrop.Add(segment);
         Hurry();
         return true;
+    }
+
+    /// <summary>Ends a drop that <see cref="TryDrop"/> accepted. Returns null while it is still running.</summary>
+    /// <param name="givesUp">The deadline has passed or the term is over, so the drop has to end now.</param>
+    public DropOutcome? TryEndDrop(SegmentId segment, bool givesUp)
+    {
+        if (toDrop.Contains(segment))
+        {
+            return givesUp && toDrop.Remove(segment) ? DropOutcome.Unconfirmed : null;
+        }
+
+        if (!proposed.TryGetValue(segment, out var held))
+        {
+            return DropOutcome.NoOrphan;
+        }
+
+        var current = machine.Segment(segment);
+        if (current.State == held.State && current.Migration == held.Migration)
+        {
+            return givesUp && proposed.Remove(segment) ? DropOutcome.Unknown : null;
+        }
+
+        proposed.Remove(segment);
+        orphans.Remove(held);
+        return DropOutcome.Dropped;
     }
 
     /// <summary>The question that is due, to the leader of the meta group; null: none.</summary>
@@ -80,10 +106,13 @@ internal sealed class OrphanCore(ShardMachine machine, ulong term, long periodMs
             if (toDrop.Remove(segment.Id) && segment.State is SegmentState.Importing or SegmentState.Retained)
             {
                 drops.Add(ShardEntryCodec.Drop(segment.Id, segment.State, segment.Migration));
+                proposed[segment.Id] = row.Held;
                 Hurry();
             }
         }
 
+        // A request that this answer did not confirm must not drop a later orphan of the same segment.
+        toDrop.Clear();
         orphans.Clear();
         foreach (var (held, status) in known)
         {

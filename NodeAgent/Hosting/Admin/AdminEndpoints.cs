@@ -1,4 +1,5 @@
 using System.Globalization;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Platform.Primitives;
 using ShardConsole.Shared.Cluster;
@@ -160,9 +161,22 @@ internal static class AdminEndpoints
         var (request, refusal) = await AdminJson.ReadAsync<ChangeMigration>(context.Request);
         return request is null ? refusal!
             : AdminChecks.Check(request) is var (field, problem) ? AdminJson.Invalid(field, problem)
-            : await backend.DropOrphanAsync(new SegmentId(id), request) ? Results.StatusCode(StatusCodes.Status202Accepted)
-            : Results.Problem($"No shard that this node leads has a deletable orphan of segment {id}. GET {AdminRoutes.Integrity} lists the orphans.", statusCode: StatusCodes.Status409Conflict);
+            : ResponseOf(await backend.DropOrphanAsync(new SegmentId(id), request).WaitAsync(context.RequestAborted), id);
     }
+
+    private static IResult ResponseOf(DropOutcome outcome, ushort segment) => outcome switch
+    {
+        DropOutcome.Dropped => Results.StatusCode(StatusCodes.Status202Accepted),
+        DropOutcome.Unconfirmed => Results.Problem(
+            $"The copy of segment {segment} was not dropped, because the meta group did not confirm the orphan. Try again.",
+            statusCode: StatusCodes.Status503ServiceUnavailable),
+        DropOutcome.Unknown => Results.Problem(
+            $"The drop of segment {segment} was proposed, but its outcome is unknown. GET {AdminRoutes.Integrity} lists the orphans.",
+            statusCode: StatusCodes.Status504GatewayTimeout),
+        _ => Results.Problem(
+            $"No shard that this node leads has a deletable orphan of segment {segment}. GET {AdminRoutes.Integrity} lists the orphans.",
+            statusCode: StatusCodes.Status409Conflict),
+    };
 
     private static Task<IResult> HaltAsync(HttpContext context, IAdminBackend backend) => ChangeMetaAsync<SetHalt>(
         context, backend, StatusCodes.Status200OK, AdminChecks.Check, backend.SetHaltAsync);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -53,6 +54,6 @@ internal interface IAdminBackend
     /// <summary>Begins comparisons of the shards that this node leads; answers which.</summary>
     Task<ImmutableArray<ShardId>> CheckAsync(StartCheck request);
 
-    /// <summary>Drops an orphan after asking the meta group once more. False: no shard that is led here holds the segment as one that can be dropped.</summary>
-    Task<bool> DropOrphanAsync(SegmentId segment, ChangeMigration request);
+    /// <summary>Drops an orphan after asking the meta group once more, and waits for the outcome.</summary>
+    Task<DropOutcome> DropOrphanAsync(SegmentId segment, ChangeMigration request);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
 using ShardConsole.NodeAgent.Coordination.Replicas;
 using ShardConsole.NodeAgent.Hosting.Admin;
 using ShardConsole.NodeAgent.Hosting.Node.Health;
@@ -94,8 +95,18 @@ internal sealed class AdminBackend(
     }
 
     /// <inheritdoc/>
-    public Task<MetaAnswer> TransferAsync(ShardId shard, TransferLeader request, CancellationToken cancellation) =>
-        ProposeAsync(new SetLeader(NowMs, shard, request.From, request.To, request.By, request.Reason), cancellation);
+    public Task<MetaAnswer> TransferAsync(ShardId shard, TransferLeader request, CancellationToken cancellation)
+    {
+        // The preference would be stored, and take effect whenever that node returns.
+        var isNew = knowledge.Map.Find(shard) is { } known && known.PreferredLeader != request.To && known.Replicas.Contains(request.To);
+        if (isNew && !knowledge.IsAlive(request.To) && knowledge.Members.TryGetValue(request.To, out var target))
+        {
+            var detail = $"Node {target.Name} is down and cannot lead {shard}. Choose another replica, or bring the node back.";
+            return Task.FromResult(new MetaAnswer(false, 0, "dead-node", detail));
+        }
+
+        return ProposeAsync(new SetLeader(NowMs, shard, request.From, request.To, request.By, request.Reason), cancellation);
+    }
 
     /// <inheritdoc/>
     public Task<MetaAnswer> CancelReplicasAsync(ulong change, ChangeMigration request, CancellationToken cancellation) =>
@@ -114,7 +125,7 @@ internal sealed class AdminBackend(
         integrity.BeginAsync(request.Shard, request.Reason.Length > 0 ? $"{request.By}: {request.Reason}" : request.By);
 
     /// <inheritdoc/>
-    public Task<bool> DropOrphanAsync(SegmentId segment, ChangeMigration request) => integrity.DropAsync(segment);
+    public Task<DropOutcome> DropOrphanAsync(SegmentId segment, ChangeMigration request) => integrity.DropAsync(segment);
 
     private ImmutableArray<ShardId> LedBy(NodeId node) => [.. (host.Meta?.Machine.State ?? MetaState.Empty).Map.Shards.Where(s => s.PreferredLeader == node).Select(s => s.Id)];
 

@@ -57,8 +57,12 @@ internal sealed partial class AntiEntropyDriver(
     public Task<ImmutableArray<ShardId>> BeginAsync(ShardId? shard, string by) => OnLoop(
         [], () => shards.Where(s => (shard is null || s.Key == GroupId.Of(shard.Value)) && s.Value.TryBegin(by, Now)).Select(s => s.Key.Shard).Order().ToImmutableArray());
 
-    /// <summary>Drops an orphan of a shard that this node leads, after asking the meta group once more. From any thread. False: it is none here.</summary>
-    public Task<bool> DropAsync(SegmentId segment) => OnLoop(false, () => shards.Values.Any(s => s.TryDrop(segment, Now)));
+    /// <summary>Drops an orphan of a shard that this node leads, after asking the meta group once more. From any thread.</summary>
+    public async Task<DropOutcome> DropAsync(SegmentId segment)
+    {
+        var drop = await OnLoop(null, () => shards.Values.Select(s => s.TryDrop(segment, Now)).FirstOrDefault(begun => begun is not null));
+        return drop is null ? DropOutcome.NoOrphan : await drop;
+    }
 
     /// <summary>To the leader of the meta group.</summary>
     public void ToMeta(AntiEntropyMessage message) => Send(knowledge.MetaLeader.Node, message);
@@ -227,8 +231,9 @@ internal sealed partial class AntiEntropyDriver(
         var answer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
         host.Loop.Post(() =>
         {
-            answer.TrySetResult(ask());
+            var result = ask();
             Publish();
+            answer.TrySetResult(result);
         });
         return answer.Task;
     }

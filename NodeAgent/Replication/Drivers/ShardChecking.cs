@@ -13,14 +13,12 @@ namespace ShardConsole.NodeAgent.Replication.Drivers;
 /// <summary>A shard's part in comparisons: its pictures as a replica, and, while this node leads it, the cores that compare. On the raft loop's thread.</summary>
 internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica replica) : IShardChecking
 {
-    /// <summary>A leader that hands over because of its copy is followed by a comparison if the successor leads within this time.</summary>
-    private const int TakeOverMs = 60_000;
-
     private readonly AntiEntropyReplicaCore pictures = new(replica.Id);
     private readonly List<ShardProposal> held = [];
+    private readonly CheckSuccession succession = new(replica.Id);
+    private readonly Dictionary<SegmentId, (TaskCompletionSource<DropOutcome> Outcome, long Deadline)> dropRequests = [];
     private AntiEntropyLeaderCore? core;
     private OrphanCore? orphans;
-    private long takeOverUntil;
     private long nextScrubAt;
     private ulong scrubCursor;
     private int scrubSegment;
@@ -53,6 +51,12 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
             return;
         }
 
+        if (core?.OpenFor is { } interrupted)
+        {
+            succession.OnDeposed(interrupted, now, driver.UnixMs);
+        }
+
+        EndDrops(now: long.MaxValue);
         (core, orphans) = (null, null);
         if (servingTerm != 0)
         {
@@ -65,12 +69,10 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
             });
             orphans = new OrphanCore(replica.Machine, servingTerm, driver.Options.OrphanMs);
             ended = 0;
-            if (now < takeOverUntil)
+            if (succession.OpenFor is { } by)
             {
-                core.Begin("hand-over");
+                core.Begin(by);
             }
-
-            takeOverUntil = 0;
         }
 
         Release(now);
@@ -115,6 +117,12 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
             driver.ToMeta(question);
         }
 
+        if (core is null && !replica.Leader.IsNone && succession.OnFollowing(now) is { } reminder)
+        {
+            _ = driver.Send(replica.Leader, reminder);
+        }
+
+        EndDrops(now);
         Scrub(now);
     }
 
@@ -127,9 +135,10 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
                 core?.Begin($"damage at {from}");
                 return;
             case TakeOver:
-                // It may come before this node leads, or after.
-                takeOverUntil = core is null ? now + TakeOverMs : 0;
-                core?.Begin("hand-over");
+                Inherit("hand-over", now);
+                return;
+            case OpenCheck open:
+                Inherit(open.By, now);
                 return;
             case OwnersAnswer m when orphans is not null:
                 var (drops, alarms) = orphans.OnAnswer(m, driver.UnixMs);
@@ -163,12 +172,23 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
         return core is not null;
     }
 
-    /// <summary>Drops an orphan after asking the meta group once more. False: it is none, or not led here.</summary>
-    public bool TryDrop(SegmentId segment, long now)
+    /// <summary>Drops an orphan once the meta group confirms it. Returns null if it is no orphan, or not led here.</summary>
+    public Task<DropOutcome>? TryDrop(SegmentId segment, long now)
     {
-        var known = orphans?.TryDrop(segment) == true;
+        if (dropRequests.TryGetValue(segment, out var running))
+        {
+            return running.Outcome.Task;
+        }
+
+        if (orphans?.TryDrop(segment) != true)
+        {
+            return null;
+        }
+
+        var outcome = new TaskCompletionSource<DropOutcome>(TaskCreationOptions.RunContinuationsAsynchronously);
+        dropRequests[segment] = (outcome, now + driver.Options.DropMs);
         Tick(now);
-        return known;
+        return outcome.Task;
     }
 
     /// <summary>What is known here; null where this node does not lead and has never compared.</summary>
@@ -176,11 +196,51 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
         ? new ShardIntegrity(
             replica.Shard, true, core.Step == CheckStep.Idle ? "" : core.Step.ToString(),
             core.NextAtMs == long.MaxValue ? 0 : driver.UnixMs + Math.Max(0, core.NextAtMs - now), last, orphans?.Orphans ?? [])
-        : last is not null ? new ShardIntegrity(replica.Shard, false, "", 0, last, []) : null;
+        : (succession.Interrupted ?? last) is { } report ? new ShardIntegrity(replica.Shard, false, "", 0, report, []) : null;
+
+    /// <summary>Takes over another leader's check. Its message can arrive before or after this node's election.</summary>
+    private void Inherit(string? by, long now)
+    {
+        if (core is null)
+        {
+            succession.OnAnnounced(by, now);
+        }
+        else if (by is not null && core.OpenFor is null)
+        {
+            core.Begin(by);
+        }
+    }
+
+    private void Announce(OpenCheck announcement)
+    {
+        foreach (var member in GroupPicture.Of(replica.Core).Configuration.Members().Where(member => member != driver.Self.Value))
+        {
+            _ = driver.Send(new NodeId(member), announcement);
+        }
+    }
+
+    private void EndDrops(long now)
+    {
+        foreach (var (segment, request) in dropRequests)
+        {
+            if (orphans!.TryEndDrop(segment, givesUp: now >= request.Deadline) is { } outcome)
+            {
+                dropRequests.Remove(segment);
+                request.Outcome.SetResult(outcome);
+            }
+        }
+    }
 
     private void Look(long now)
     {
         var work = core!.Look(GroupPicture.Of(replica.Core), now, driver.UnixMs);
+
+        // Before the other messages, so that the end of this check does not cancel the TakeOver that follows it.
+        if (succession.OnLeading(core.OpenFor) is { } announcement)
+        {
+            Announce(announcement);
+        }
+
         foreach (var (to, message) in work.Messages)
         {
             core.Exchanged(driver.Send(to, message));

@@ -267,12 +267,40 @@ public sealed class AgentFleetTests : IDisposable
         Assert.Equal([Reports.S1, Reports.S2], await fleet.CompareAsync(null, "ann", "", default));
         Assert.True((await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Accepted);
         agents.Silent.Add(7301);
+        real.Advance(TimeSpan.FromSeconds(6));
+        await fleet.PollAsync(default);
         Assert.Equal([Reports.S2], await fleet.CompareAsync(null, "ann", "", default));
 
         // The other one answers, and has no such orphan.
         Assert.Equal("no-orphan", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Code);
         agents.Silent.Add(7302);
         Assert.Equal("unavailable", (await fleet.DropOrphanAsync(new SegmentId(3), "ann", "", default)).Code);
+    }
+
+    [Fact]
+    public async Task A_check_that_is_requested_during_an_election_starts_at_the_new_leader()
+    {
+        var fleet = Fleet();
+        await fleet.PollAsync(default);
+        await fleet.PollAsync(default);
+        agents.Silent.Add(7301);
+
+        var begun = fleet.CompareAsync(null, "ann", "", default);
+        agents.Silent.Clear();
+        real.Advance(TimeSpan.FromMilliseconds(200));
+
+        Assert.Equal([Reports.S1, Reports.S2], await begun.WaitAsync(Patience.Limit));
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.Conflict, "no-orphan")]
+    [InlineData(HttpStatusCode.ServiceUnavailable, "unavailable")]
+    [InlineData(HttpStatusCode.GatewayTimeout, "unknown")]
+    public async Task A_failed_drop_says_whether_it_may_have_run(HttpStatusCode status, string code)
+    {
+        agents.DropStatus = status;
+
+        Assert.Equal(code, (await Fleet().DropOrphanAsync(new SegmentId(3), "ann", "", default)).Code);
     }
 
     [Fact]
@@ -387,6 +415,8 @@ public sealed class AgentFleetTests : IDisposable
         /// <summary>With what migrations were asked for.</summary>
         public List<string> Queries { get; } = [];
 
+        public HttpStatusCode? DropStatus { get; set; }
+
         public int MetaPort { get; set; } = 7301;
 
         /// <summary>They do not know that moves can be started together.</summary>
@@ -435,6 +465,11 @@ public sealed class AgentFleetTests : IDisposable
             if (request.RequestUri.AbsolutePath == AdminRoutes.Checks)
             {
                 return Reply(HttpStatusCode.Accepted, new CheckAnswer([port == 7301 ? Reports.S1 : Reports.S2]));
+            }
+
+            if (DropStatus is { } status)
+            {
+                return Task.FromResult(new HttpResponseMessage(status));
             }
 
             Changes.Add((port, $"{request.Method} {request.RequestUri.AbsolutePath}"));

@@ -197,6 +197,7 @@ public sealed class CheckTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_million_equal_keys_are_compared_with_less_than_64_KiB_and_one_that_differs_too()
     {
         var group = new CheckGroup(replicas: 2);

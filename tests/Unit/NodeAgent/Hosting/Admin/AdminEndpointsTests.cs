@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using ShardConsole.NodeAgent.Coordination.AntiEntropy;
 using ShardConsole.NodeAgent.Hosting.Admin;
 using ShardConsole.NodeAgent.Platform.Options;
 using ShardConsole.NodeAgent.Platform.Primitives;
@@ -110,6 +111,8 @@ public sealed class AdminEndpointsTests
         Assert.Equal(400, (await SendAsync("POST", "/v1/integrity/checks", """{"shard":"s-02","by":"","reason":""}""")).Status);
         Assert.Equal(202, (await SendAsync("POST", "/v1/integrity/orphans/7/drop", Change)).Status);
         Assert.Equal(409, (await SendAsync("POST", "/v1/integrity/orphans/8/drop", Change)).Status);
+        Assert.Equal(503, (await SendAsync("POST", "/v1/integrity/orphans/5/drop", Change)).Status);
+        Assert.Equal(504, (await SendAsync("POST", "/v1/integrity/orphans/6/drop", Change)).Status);
         Assert.Equal(400, (await SendAsync("POST", "/v1/integrity/orphans/x/drop", Change)).Status);
     }
 
@@ -346,10 +349,16 @@ public sealed class AdminEndpointsTests
             return Task.FromResult<System.Collections.Immutable.ImmutableArray<ShardId>>([request.Shard ?? new ShardId(1)]);
         }
 
-        public Task<bool> DropOrphanAsync(SegmentId segment, ChangeMigration request)
+        public Task<DropOutcome> DropOrphanAsync(SegmentId segment, ChangeMigration request)
         {
             Asked.Add((segment, request));
-            return Task.FromResult(segment.Value == 7);
+            return Task.FromResult(segment.Value switch
+            {
+                5 => DropOutcome.Unconfirmed,
+                6 => DropOutcome.Unknown,
+                7 => DropOutcome.Dropped,
+                _ => DropOutcome.NoOrphan,
+            });
         }
 
         private Task<MetaAnswer> Note(object request)
