@@ -44,9 +44,9 @@ internal static class StateCopy
     {
         RequireEmpty(target);
         var scratch = Directory.CreateTempSubdirectory("shardconsole-copy-");
+        var snapshot = Path.Combine(scratch.FullName, DataFolder.DatabaseName);
         try
         {
-            var snapshot = Path.Combine(scratch.FullName, DataFolder.DatabaseName);
             Snapshot(source, snapshot);
             DataRegistration.Migrate(source, snapshot);
             target.Migrate();
@@ -68,7 +68,7 @@ internal static class StateCopy
         }
         finally
         {
-            SqliteConnection.ClearAllPools();
+            DataRegistration.CloseConnections(snapshot);
             scratch.Delete(recursive: true);
         }
     }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Data.Common;
+using Microsoft.AspNetCore.Identity;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
@@ -59,7 +60,7 @@ internal static class AdminCommand
         using var folder = DatabaseFlags.OpenExisting(data, database);
         await using var services = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = services.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
-        var users = new UserStore(databases, security, TimeProvider.System);
+        var users = new UserStore(databases, security, TimeProvider.System, new PasswordHasher<UserRow>());
         using var audit = new AuditTrail(databases, TimeProvider.System);
         try
         {

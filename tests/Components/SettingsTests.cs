@@ -169,6 +169,7 @@ public sealed class SettingsTests : ConsoleContext
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task What_is_typed_into_a_policy_stays_while_somebody_else_saves_it()
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/settings?tab=policies");

@@ -11,7 +11,7 @@ namespace ShardConsole.EndToEnd;
 [Trait("Tier", "Slow")]
 public sealed class ThreeNodeTests
 {
-    private static readonly int Guard = (int)Eventually.Guard.TotalMilliseconds;
+    private static int Guard => (int)Eventually.Guard.TotalMilliseconds;
 
     // Alone: this client repeats nothing whose fate is unknown, and sees no second leader while it counts.
     [Fact(DisableParallelization = true)]

@@ -4,7 +4,7 @@ public sealed class AddressTests
 {
     [Theory]
     [InlineData(3)]
-    [InlineData(5)]
+    [InlineData(5, Traits = ["Tier", "Slow"])]
     public void The_cluster_follows_nodes_that_move_alone_move_all_at_once_or_are_wiped(int nodes)
     {
         var (moves, massMoves, replaced) = (0, 0, 0);

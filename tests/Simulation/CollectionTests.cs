@@ -4,8 +4,8 @@ public sealed class CollectionTests
 {
     [Theory]
     [InlineData("migration", 1)]
-    [InlineData("integrity", 2)]
-    [InlineData("disk", 391720)] // An expiry ends a hold, and the next hold has to wait for the writes that were queued behind it.
+    [InlineData("integrity", 2, Traits = ["Tier", "Slow"])]
+    [InlineData("disk", 391720, Traits = ["Tier", "Slow"])] // An expiry ends a hold, and the next hold has to wait for the writes that were queued behind it.
     public void Collections_stay_whole_and_linearizable(string profile, int seed) => Run(profile, seed);
 
     [Theory]

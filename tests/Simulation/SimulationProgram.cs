@@ -18,9 +18,9 @@ internal static class SimulationProgram
 
     private static int Main(string[] args)
     {
-        if (!args.Any(a => a is "--seed" or "--seeds" or "--planted" or "--help"))
+        if (args.Contains("--server") || !args.Any(a => a is "--seed" or "--seeds" or "--planted" or "--help"))
         {
-            return Xunit.Runner.InProc.SystemConsole.ConsoleRunner.Run(args).GetAwaiter().GetResult();
+            return Tests.TestProgram.Main(args).GetAwaiter().GetResult();
         }
 
         if (args is ["--planted", "list"])

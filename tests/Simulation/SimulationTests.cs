@@ -11,6 +11,7 @@ public sealed class SimulationTests
     public static TheoryData<int> FixedSeeds => [.. Enumerable.Range(1, 12)];
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(FixedSeeds))]
     public void Nothing_is_lost_and_everything_ends_under_loss_delay_partitions_and_crashes(int seed)
     {
@@ -20,6 +21,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_sample_of_seeds_holds_too_and_meets_every_way_that_a_migration_can_go()
     {
         var (activated, aborted, restarts, rolledBack) = (0, 0, 0, 0);
@@ -35,24 +37,25 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_move_whose_cut_over_takes_too_long_is_tried_again_and_succeeds() =>
         Assert.Contains(Seeds.Sample(MostSeeds), seed => Seeds.Run(SimOptions.Of("migration", seed)!).Retried > 0);
 
     [Theory]
     [InlineData("chaos", 3)]
     [InlineData("disk", 3)]
-    [InlineData("stall", 3)]
-    [InlineData("stall", 5)]
-    [InlineData("network", 3)]
-    [InlineData("clock", 5)]
+    [InlineData("stall", 3, Traits = ["Tier", "Slow"])]
+    [InlineData("stall", 5, Traits = ["Tier", "Slow"])]
+    [InlineData("network", 3, Traits = ["Tier", "Slow"])]
+    [InlineData("clock", 5, Traits = ["Tier", "Slow"])]
     [InlineData("migration", 3)]
     [InlineData("replicas", 3)]
-    [InlineData("churn", 3)]
-    [InlineData("wipe", 3)]
-    [InlineData("wipe", 5)]
-    [InlineData("connections", 3)]
+    [InlineData("churn", 3, Traits = ["Tier", "Slow"])]
+    [InlineData("wipe", 3, Traits = ["Tier", "Slow"])]
+    [InlineData("wipe", 5, Traits = ["Tier", "Slow"])]
+    [InlineData("connections", 3, Traits = ["Tier", "Slow"])]
     [InlineData("joins", 3)]
-    [InlineData("store", 3)]
+    [InlineData("store", 3, Traits = ["Tier", "Slow"])]
     public void Every_profile_of_faults_is_survived(string profile, int nodes)
     {
         foreach (var seed in Seeds.Sample(2))
@@ -67,6 +70,7 @@ public sealed class SimulationTests
     /// <param name="steps">Virtual milliseconds of disturbance.</param>
     /// <param name="nodes">Nodes of the cluster.</param>
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData("network", 6, 8000)] // A segment that no client had ever written stayed in Shadowing: its stream stood at index 0, which meant "nowhere".
     [InlineData("clock", 6, 6000)] // The cursor of a retained segment counted the buckets of the replica's own table: other replicas had another.
     [InlineData("replicas", 4, 6000)] // A replica that was deleted and opened again voted with an empty log for a former peer of the old configuration: two leaders.
@@ -141,6 +145,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Replicas_come_and_go_and_nothing_is_lost()
     {
         var replaced = 0;
@@ -155,6 +160,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Nodes_come_with_shards_and_go_with_them_and_nothing_is_lost()
     {
         var (born, removed, killed, waited) = (0, 0, 0, 0);
@@ -171,6 +177,7 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Copies_that_are_changed_behind_their_log_are_found_and_repaired_while_clients_write()
     {
         var repaired = 0;
@@ -205,5 +212,6 @@ public sealed class SimulationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void One_seed_is_one_run() => Assert.Equal(Seeds.Run(new SimOptions(3)), Seeds.Run(new SimOptions(3)));
 }

@@ -18,7 +18,7 @@ internal sealed record User(long Id, string Name, string Role, string Stamp, Dat
 }
 
 /// <summary>People who may sign in. Passwords are kept as salted PBKDF2 hashes.</summary>
-internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time)
+internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityOptions options, TimeProvider time, IPasswordHasher<UserRow> hasher)
 {
     /// <summary>The refusal of anything that needs a local account while those are off.</summary>
     public const string LocalAccountsOff =
@@ -27,7 +27,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
     /// <summary>Precedes the hash of a reset link that the command line made. Persisted.</summary>
     private const string FromCommand = "command:";
 
-    private static readonly PasswordHasher<UserRow> Hasher = new();
+    private readonly Lazy<UserRow> nobody = new(() => new() { PasswordHash = hasher.HashPassword(new UserRow(), NewStamp()) });
 
     /// <summary>What the audit calls the program's own parts: a person of such a name would stand there as one of them.</summary>
     private static readonly string[] OwnNames = [.. AutomaticActors.Names, "system", "somebody"];
@@ -79,7 +79,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
     {
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var row = new UserRow { Name = name.Trim(), Role = role, Stamp = NewStamp(), CreatedAt = time.GetUtcNow() };
-        row.PasswordHash = Hasher.HashPassword(row, password);
+        row.PasswordHash = hasher.HashPassword(row, password);
         if ((await db.Users.Select(u => u.Name).ToListAsync(cancellation)).Contains(row.Name, StringComparer.OrdinalIgnoreCase))
         {
             return null;
@@ -101,7 +101,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         return await WithAsync(id, (role is not null && role != Roles.Administrator) || disabled == true, async (db, row) =>
         {
             row.Role = role ?? row.Role;
-            row.PasswordHash = password is null ? row.PasswordHash : Hasher.HashPassword(row, password);
+            row.PasswordHash = password is null ? row.PasswordHash : hasher.HashPassword(row, password);
             row.Disabled = disabled ?? row.Disabled;
             row.Stamp = NewStamp();
             await db.Sessions.Where(s => s.UserId == id).ExecuteDeleteAsync(cancellation);
@@ -167,7 +167,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         }
 
         db.PasswordResets.Remove(reset);
-        row.PasswordHash = Hasher.HashPassword(row, password);
+        row.PasswordHash = hasher.HashPassword(row, password);
         row.Stamp = NewStamp();
         await db.Sessions.Where(s => s.UserId == row.Id).ExecuteDeleteAsync(cancellation);
         await db.SaveChangesAsync(cancellation);
@@ -181,7 +181,8 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         var row = await db.Users.FirstOrDefaultAsync(
             u => u.Name == name && !u.PasswordHash.StartsWith(ProviderIdentity.Prefix), cancellation);
-        var verdict = Hasher.VerifyHashedPassword(row ?? Nobody, (row ?? Nobody).PasswordHash, password);
+        var standIn = nobody.Value;
+        var verdict = hasher.VerifyHashedPassword(row ?? standIn, (row ?? standIn).PasswordHash, password);
         if (row is null || verdict == PasswordVerificationResult.Failed)
         {
             return null;
@@ -189,7 +190,7 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
 
         if (verdict == PasswordVerificationResult.SuccessRehashNeeded)
         {
-            row.PasswordHash = Hasher.HashPassword(row, password);
+            row.PasswordHash = hasher.HashPassword(row, password);
         }
 
         row.SignedInAt = row.Disabled ? row.SignedInAt : time.GetUtcNow();
@@ -216,8 +217,6 @@ internal sealed class UserStore(IDbContextFactory<ControlPlaneDb> dbs, SecurityO
         await using var db = await dbs.CreateDbContextAsync(cancellation);
         return await db.Users.AnyAsync(u => u.Name == name, cancellation);
     }
-
-    private static readonly UserRow Nobody = new() { PasswordHash = Hasher.HashPassword(new UserRow(), NewStamp()) };
 
     // One change at a time counts the administrators and writes, so that two at once cannot remove the last two.
     private async Task<(User? User, string? Refusal)> WithAsync(long id, bool ends, Func<ControlPlaneDb, UserRow, Task> change, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.DataProtection;
+using Microsoft.AspNetCore.Identity;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Administration.Identity;
@@ -25,7 +26,8 @@ internal static class SecurityRegistration
             o.Cookie.SecurePolicy = CookieSecurePolicy.SameAsRequest;
         });
         services.AddSingleton(options).AddSingleton<SignInThrottle>();
-        services.AddSingleton(p => new UserStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), options, TimeProvider.System));
+        services.AddSingleton<IPasswordHasher<UserRow>>(new PasswordHasher<UserRow>());
+        services.AddSingleton(p => ActivatorUtilities.CreateInstance<UserStore>(p, options, TimeProvider.System));
         services.AddSingleton(p => new SessionStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), options, TimeProvider.System));
         services.AddSingleton(p => new ApiKeyStore(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System, options));
         services.AddSingleton(p => new AuditTrail(p.GetRequiredService<Microsoft.EntityFrameworkCore.IDbContextFactory<ControlPlaneDb>>(), TimeProvider.System));

@@ -11,12 +11,15 @@ internal static class DataRegistration
     /// <summary>How long a writer waits for another one, seconds.</summary>
     private const int BusySeconds = 15;
 
+    /// <summary>Creating a context costs about as much as a small query.</summary>
+    private const int PooledContexts = 16;
+
     /// <summary>Adds the data folder and the factory of its database.</summary>
     public static IServiceCollection AddData(this IServiceCollection services, DataFolder folder) => folder.Postgres is { } postgres
         ? services.AddSingleton(folder).AddSingleton<IDbContextFactory<ControlPlaneDb>>(postgres)
             .AddSingleton(p => new DatabaseWatch(postgres.ProbeAsync, TimeProvider.System, p.GetRequiredService<ILoggerFactory>().CreateLogger<DatabaseWatch>()))
             .AddHostedService(p => p.GetRequiredService<DatabaseWatch>()).AddSingleton(typeof(ILogger<>), typeof(OutageLogger<>))
-        : services.AddSingleton(folder).AddDbContextFactory<ControlPlaneDb>(options => Configure(options, folder.DatabasePath));
+        : services.AddSingleton(folder).AddPooledDbContextFactory<ControlPlaneDb>(options => Configure(options, folder.DatabasePath), PooledContexts);
 
     /// <summary>Brings the SQLite database of a folder to this version's schema.</summary>
     /// <param name="copy">A file to migrate in its place.</param>
@@ -47,8 +50,17 @@ internal static class DataRegistration
 
     /// <summary>Chooses SQLite at <paramref name="path"/>.</summary>
     public static void Configure(DbContextOptionsBuilder options, string path) =>
-        options.UseSqlite(new SqliteConnectionStringBuilder { DataSource = path, DefaultTimeout = BusySeconds }.ToString())
-            .AddInterceptors(FullSyncInterceptor.Instance);
+        options.UseSqlite(ConnectionString(path)).AddInterceptors(FullSyncInterceptor.Instance);
+
+    /// <summary>Closes the idle connections to one SQLite file, so that it can be copied or deleted.</summary>
+    public static void CloseConnections(string path)
+    {
+        using var connection = new SqliteConnection(ConnectionString(path));
+        SqliteConnection.ClearPool(connection);
+    }
+
+    private static string ConnectionString(string path) =>
+        new SqliteConnectionStringBuilder { DataSource = path, DefaultTimeout = BusySeconds }.ToString();
 
     /// <summary>Lets the tool that writes migrations make a context.</summary>
     internal sealed class DesignTimeFactory : IDesignTimeDbContextFactory<ControlPlaneDb>

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Forecasting;
 using ShardConsole.Shared.Cluster;
@@ -9,12 +11,16 @@ namespace ShardConsole.Components.Fakes;
 /// <summary>A cluster of six nodes and twelve shards that stands still at 03:10, with one plan waiting. Everything may be emptied or made to fail.</summary>
 internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastReader, IForecastTrigger
 {
+    private static readonly ShardId[] ShardIds = [.. Enumerable.Range(1, 12).Select(i => new ShardId((ushort)i))];
+    private static readonly ImmutableArray<ShardId> FirstOwners = PlacementRing.Assign(1024, ShardIds);
+    private static readonly ConditionalWeakTable<ShardMap, Dictionary<ShardId, int[]>> SegmentsByShard = [];
+    private static FakeLoad? sharedLoad;
+
     private readonly FakeLoad load;
 
     public FakeCluster()
     {
-        var shards = Enumerable.Range(1, 12).Select(i => new ShardId((ushort)i)).ToArray();
-        var owners = PlacementRing.Assign(1024, shards);
+        var (shards, owners) = (ShardIds, FirstOwners);
         CurrentMap = new ShardMap
         {
             Epoch = 412,
@@ -22,7 +28,7 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
             Shards = [.. shards.Select(s => new ShardInfo(s, [NodeOf(s), new NodeId((ulong)(s.Value % 6) + 1)], NodeOf(s)))],
             Exceptions = [new PlacementException(new SegmentId(5), owners[5], "s-03 was over its threshold")],
         };
-        load = new FakeLoad(Now, owners);
+        load = sharedLoad ??= new FakeLoad(Now, owners);
         Forecast = MakeForecast();
     }
 
@@ -212,16 +218,18 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
         var made = Now.AddMinutes(-2);
         DateTimeOffset[] starts = [.. Enumerable.Range(0, 12).Select(i => Now.AddMinutes(i * 5)), .. Enumerable.Range(0, 23).Select(i => Now.AddHours(1 + i))];
         TimeSpan[] spans = [.. Enumerable.Repeat(TimeSpan.FromMinutes(5), 12), .. Enumerable.Repeat(TimeSpan.FromHours(1), 23)];
-        float[][] median = [.. starts.Select((t, i) => Enumerable.Range(0, 1024).Select(s => (float)load.Cpu(s, t + (spans[i] / 2))).ToArray())];
+        float[][] median = [.. starts.Select((t, i) => Array.ConvertAll(load.Column(t + (spans[i] / 2)), cpu => (float)cpu))];
         float[][] Scale(float k) => [.. median.Select(c => c.Select(v => v * k).ToArray())];
         return new ForecastFrame(made, LoadMetric.Cpu, starts, spans, median, Scale(0.8f), median, Scale(1.22f), [.. Enumerable.Repeat("Holt-Winters, day", 1024)], [.. Enumerable.Repeat(0.6f, 1024)]);
     }
 
-    private IEnumerable<int> Segments(ShardId shard) => Enumerable.Range(0, SegmentCount).Where(s => CurrentMap.Owners[s] == shard);
+    private int[] Segments(ShardId shard) => SegmentsByShard
+        .GetValue(CurrentMap, map => Enumerable.Range(0, map.SegmentCount).GroupBy(s => map.Owners[s]).ToDictionary(g => g.Key, g => g.ToArray()))
+        .GetValueOrDefault(shard, []);
 
     private double ShardSum(float[] column, ShardId shard) => Segments(shard).Sum(s => (double)column[s]);
 
-    private double Fleet(DateTimeOffset at) => Enumerable.Range(0, SegmentCount).Sum(s => load.Cpu(s, at));
+    private double Fleet(DateTimeOffset at) => load.Column(at).Take(SegmentCount).Sum();
 
     private static IEnumerable<double> Sums(IReadOnlyList<float[]>? columns) => (columns ?? []).Select(c => c.Sum(v => (double)v));
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Components.Fakes;
@@ -7,11 +8,20 @@ internal sealed class FakeLoad(DateTimeOffset now, IReadOnlyList<ShardId> owners
 {
     private static readonly TimeSpan Berlin = TimeSpan.FromHours(1);
 
+    private readonly ConcurrentDictionary<DateTimeOffset, double[]> columns = [];
+
     /// <summary>The moment at which the sale is at its height.</summary>
     public DateTimeOffset SaleAt { get; } = new(now.UtcDateTime.Date.AddHours(8).AddMinutes(20), TimeSpan.Zero);
 
     /// <summary>CPU of a segment, mcore.</summary>
-    public double Cpu(int segment, DateTimeOffset at)
+    public double Cpu(int segment, DateTimeOffset at) => Column(at)[segment];
+
+    /// <summary>The CPU of all segments. It is cached, because every test reads the same moments.</summary>
+    public double[] Column(DateTimeOffset at) => columns.GetOrAdd(at, static (moment, load) => load.Compute(moment), this);
+
+    private double[] Compute(DateTimeOffset at) => [.. Enumerable.Range(0, owners.Count).Select(segment => Compute(segment, at))];
+
+    private double Compute(int segment, DateTimeOffset at)
     {
         var hash = Hash(segment);
         var level = Math.Exp((hash - 0.5) * 2.6) * 9;

@@ -20,12 +20,14 @@ internal sealed class EngineServer : IAsyncDisposable
     private readonly string program;
     private readonly string[] settings;
     private Process? process;
+    private string finalLog = "";
 
     /// <param name="settings">Lines of the configuration file. {port} and {tls} stand for the server's ports.</param>
     public EngineServer(Engine engine, params string[] settings)
     {
         (Engine, program, this.settings) = (engine, EnginePrograms.Require(engine), settings);
         (Port, BusPort, TlsPort) = FreePorts.Take(3) is var ports ? (ports[0], ports[1], ports[2]) : default;
+        Evidence.Add($"{engine} at {Name}", () => Log, async () => IsUp ? (await RunAsync("CLUSTER NODES")).Text! : "killed or stalled");
     }
 
     public Engine Engine { get; }
@@ -46,7 +48,7 @@ internal sealed class EngineServer : IAsyncDisposable
     /// <summary>The CPU time of its main thread.</summary>
     public double CpuMs => long.Parse(File.ReadAllText($"/proc/{process!.Id}/schedstat").Split(' ')[0], null) / 1e6;
 
-    public string Log => File.ReadAllText(Path.Combine(folder.FullName, "log"));
+    public string Log => Path.Combine(folder.FullName, "log") is var path && File.Exists(path) ? File.ReadAllText(path) : finalLog;
 
     /// <summary>Sets the cluster state that the server starts with.</summary>
     public void WriteNodesFile(params string[] lines) => File.WriteAllLines(Path.Combine(folder.FullName, "nodes.conf"), lines);
@@ -145,6 +147,7 @@ internal sealed class EngineServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await KillAsync();
+        finalLog = Log;
         folder.Delete(recursive: true);
     }
 

@@ -219,6 +219,7 @@ public sealed class FleetContractCollection;
 public sealed class AgentFleetContractTests(AgentFleetHost host) : FleetContract(host), IClassFixture<AgentFleetHost>;
 
 [Collection<FleetContractCollection>]
+[Trait("Tier", "Slow")]
 public sealed class SimulatedFleetContractTests(SimulatedFleetHost host) : FleetContract(host), IClassFixture<SimulatedFleetHost>;
 
 [Collection<FleetContractCollection>]

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -43,7 +42,9 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
             new WebApplicationOptions { ApplicationName = "ShardConsole.ControlPlane", ContentRootPath = AppContext.BaseDirectory });
         builder.Configuration.AddCommandLine(
             [$"ControlPlane:Data={directory.FullName}", "ControlPlane:Port=0", .. settings, .. await StartClusterAsync()]);
-        builder.Logging.ClearProviders();
+        var log = new MemoryLog();
+        builder.Logging.ClearProviders().AddProvider(log);
+        Evidence.Add("the control plane", log.ToString, () => Task.FromResult(Describe(Fleet.State)));
         var options = HostSettings.Read(builder.Configuration);
         builder.WebHost.UseUrls(options.ControlPlane.ListenUrls);
         folder = DataFolder.Open(directory.FullName, exclusive: true);
@@ -68,8 +69,12 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
             await app.DisposeAsync();
         }
 
-        folder?.Dispose();
-        SqliteConnection.ClearAllPools();
+        if (folder is not null)
+        {
+            DataRegistration.CloseConnections(folder.DatabasePath);
+            folder.Dispose();
+        }
+
         await Teardown.DeleteAsync(directory.FullName);
         GC.SuppressFinalize(this);
     }
@@ -86,17 +91,23 @@ public abstract class FleetHost(params string[] settings) : IAsyncLifetime
         try
         {
             Check();
-            return await found.Task.WaitAsync(Eventually.Guard);
-        }
-        catch (TimeoutException)
-        {
-            throw new TimeoutException($"Waited {Eventually.Guard.TotalSeconds:0} s until {what}.");
+            await Eventually.EndsAsync(what, found.Task);
+            return await found.Task;
         }
         finally
         {
             Fleet.Changed -= Check;
         }
     }
+
+    private static string Describe(FleetState state) => string.Join('\n', (string[])
+    [
+        $"epoch {state.Map.Epoch}, meta leader {state.MetaLeader}, halted: {state.Halted}",
+        .. state.Nodes.Select(node => $"{node.Member.Name} ({node.Id}): {node.Health}"),
+        .. state.Map.Shards.Select(shard => $"{shard.Id}: leader {state.ClaimedLeaderOf(shard.Id)}, preferred {shard.PreferredLeader}"),
+        .. state.Migrations.Select(move => $"migration {move.Id} of segment {move.Segment}: {move.Log.LastOrDefault()}"),
+        .. state.Integrity.Shards.Select(check => check.ToString()),
+    ]);
 }
 
 public sealed class AgentFleetHost() : FleetHost("LocalCluster:Nodes=3", "LocalCluster:BasePort=0", "Fleet:PollMs=200");

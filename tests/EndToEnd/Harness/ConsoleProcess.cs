@@ -20,6 +20,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         this.environment = environment;
         arguments = argumentsIn(folder.FullName);
         process = Launch();
+        Evidence.Add("the control plane", () => Output);
     }
 
     /// <summary>The program that is tested: the one of the same configuration as this assembly.</summary>

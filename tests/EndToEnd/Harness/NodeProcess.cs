@@ -86,6 +86,11 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     /// <summary>Starts the node; with <paramref name="failpoint"/> it dies or fails where that says.</summary>
     public void Start(string failpoint = "")
     {
+        if (output.IsEmpty)
+        {
+            Evidence.Add(name, () => Output);
+        }
+
         process?.Dispose();
         var thresholds = Thresholds();
         output.Enqueue($"(starts) {failpoint} {thresholds}");
@@ -136,11 +141,7 @@ internal sealed class NodeProcess(string name, int[] ports, string folder, IRead
     /// <summary>SIGCONT.</summary>
     public void Resume() => Signal(18);
 
-    public async Task WaitForExitAsync()
-    {
-        using var guard = new CancellationTokenSource(Eventually.Guard);
-        await process!.WaitForExitAsync(guard.Token);
-    }
+    public Task WaitForExitAsync() => Eventually.EndsAsync($"{name} exits", process!.WaitForExitAsync());
 
     /// <summary>Ends the node when its test is over, and leaves its process to a later test where it can.</summary>
     public Task ReleaseAsync()

@@ -19,7 +19,7 @@ internal sealed class RestClient : IDisposable
 
         // The certificates of these tests are made by themselves, for nobody.
         handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, _) => true;
-        http = new HttpClient(handler) { BaseAddress = address, Timeout = TimeSpan.FromMinutes(5) };
+        http = new HttpClient(handler) { BaseAddress = address, Timeout = Eventually.Guard };
     }
 
     public static RestClient WithKey(Uri address, string key)

@@ -23,6 +23,7 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         (this.folder, Key, this.nodes, this.seed) = (folder, key, nodes, seed);
         Admin = new AdminClient(key, () => Nodes.Where(n => n.IsRunning && !paused.Contains(n)));
+        Evidence.Add("the nodes", state: async () => string.Join('\n', await Task.WhenAll(Nodes.Select(DescribeAsync))));
     }
 
     private readonly HashSet<NodeProcess> paused = [];
@@ -307,5 +308,23 @@ internal sealed class TestCluster : IAsyncDisposable
         Teardown.DeleteAfter(Task.WhenAll(Nodes.Select(node => node.ReleaseAsync())), folder);
         Admin.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private async Task<string> DescribeAsync(NodeProcess node)
+    {
+        if (!node.IsRunning || paused.Contains(node))
+        {
+            return $"{node.Name}: {(node.IsRunning ? "paused" : "not running")}";
+        }
+
+        try
+        {
+            var status = (await Admin.StateAsync(node)).Status;
+            return $"{node.Name}: {await Admin.HealthAsync(node)}, epoch {status.Epoch}\n  {string.Join("\n  ", status.Replicas)}";
+        }
+        catch (HttpRequestException e)
+        {
+            return $"{node.Name}: {e.Message}";
+        }
     }
 }

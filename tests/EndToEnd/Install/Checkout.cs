@@ -8,7 +8,7 @@ internal static class Checkout
 
     public static string Dotnet { get; } = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") ?? "dotnet";
 
-    /// <summary>Skips the analyzers, which the checkout's own build runs, and reuses that build's compiler server.</summary>
+    /// <summary>Skips the analyzers, which released commits run in every build, and reuses the checkout's compiler server.</summary>
     public static string[] QuickBuild { get; } = ["-nodeReuse:false", "-p:RunAnalyzers=false"];
 
     public static bool HasGit => RunningProgram.IsOnPath("git") && Path.Exists(Path.Combine(Root, ".git"));

@@ -31,6 +31,7 @@ internal sealed class RunningProgram : IDisposable
         process.ErrorDataReceived += Collect;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
+        Evidence.Add(Path.GetFileName(command[0]), () => Output);
     }
 
     public int Id => process.Id;
@@ -78,8 +79,7 @@ internal sealed class RunningProgram : IDisposable
 
     public async Task<int> WaitForExitAsync()
     {
-        using var guard = new CancellationTokenSource(Eventually.Guard);
-        await process.WaitForExitAsync(guard.Token);
+        await Eventually.EndsAsync($"{process.StartInfo.FileName} exits", process.WaitForExitAsync());
         return process.ExitCode;
     }
 

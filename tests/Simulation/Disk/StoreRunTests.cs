@@ -8,8 +8,19 @@ public sealed class StoreRunTests
     private const int MostSeeds = 1000;
     private const int Lives = 12;
 
+    [Fact]
+    public void A_store_survives_the_crashes_of_a_fixed_seed()
+    {
+        using var run = new StoreRun(1);
+
+        run.Live(Lives);
+
+        Assert.True(run.Acknowledged > 0);
+    }
+
     /// <summary>Other seeds in every run; SIM_SEED repeats one that failed, SIM_COUNT runs more.</summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_store_that_dies_at_any_operation_of_its_files_opens_again_with_all_that_was_acknowledged()
     {
         var first = int.TryParse(Environment.GetEnvironmentVariable("SIM_SEED"), out var given) ? given : System.Security.Cryptography.RandomNumberGenerator.GetInt32(1, 1_000_000_000);

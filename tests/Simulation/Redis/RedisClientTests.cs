@@ -4,7 +4,7 @@ public sealed class RedisClientTests
 {
     [Theory]
     [InlineData("chaos", 1)]
-    [InlineData("migration", 2)]
+    [InlineData("migration", 2, Traits = ["Tier", "Slow"])]
     public void Commands_transactions_and_scripts_on_every_type_stay_linearizable(string profile, int seed)
     {
         using var world = new World(Options(profile, seed));
@@ -27,6 +27,7 @@ public sealed class RedisClientTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_job_that_commits_after_its_key_has_changed_is_found()
     {
         // Seed 4 finds it. If the simulator changes, the search goes on.

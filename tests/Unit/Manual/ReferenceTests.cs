@@ -58,6 +58,6 @@ public sealed class ReferenceTests
 
         Assert.True(
             File.ReadAllText(path).ReplaceLineEndings() == generated.ReplaceLineEndings(),
-            $"docs/reference/{name} is outdated. Run: UPDATE_GOLDEN=1 dotnet test tests/Unit --filter Manual");
+            $"docs/reference/{name} is outdated. Run: UPDATE_GOLDEN=1 dotnet test --project tests/Unit --filter Manual");
     }
 }

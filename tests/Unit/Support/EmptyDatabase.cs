@@ -1,4 +1,3 @@
-using Microsoft.Data.Sqlite;
 using ShardConsole.ControlPlane.Platform.Data;
 
 namespace ShardConsole.Unit.Support;
@@ -15,7 +14,7 @@ internal static class EmptyDatabase
             DataRegistration.Migrate(folder);
 
             // Closing the last connection moves the write-ahead log into the file.
-            SqliteConnection.ClearAllPools();
+            DataRegistration.CloseConnections(folder.DatabasePath);
             file = File.ReadAllBytes(folder.DatabasePath);
         }
 

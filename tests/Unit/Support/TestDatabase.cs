@@ -1,5 +1,5 @@
-using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Npgsql;
 using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Data.Postgres;
@@ -9,7 +9,7 @@ namespace ShardConsole.Unit.Support;
 /// <summary>A control plane's data folder with an empty database, gone with the test.</summary>
 internal sealed class TestDatabase : IDbContextFactory<ControlPlaneDb>, IDisposable
 {
-    private readonly DbContextOptions options;
+    private readonly Func<ControlPlaneDb> create;
 
     /// <param name="postgres">An empty, migrated database to use instead of SQLite.</param>
     public TestDatabase(PostgresDatabase? postgres = null)
@@ -17,14 +17,15 @@ internal sealed class TestDatabase : IDbContextFactory<ControlPlaneDb>, IDisposa
         Folder = DataFolder.Open(Directory.CreateTempSubdirectory("shardconsole-unit-").FullName, exclusive: false, postgres);
         if (postgres is not null)
         {
-            options = new DbContextOptionsBuilder<PostgresDb>(PostgresDb.OptionsFor(postgres.ConnectionString)).AddInterceptors(Crashes).Options;
+            var options = new DbContextOptionsBuilder<PostgresDb>(PostgresDb.OptionsFor(postgres.ConnectionString)).AddInterceptors(Crashes).Options;
+            create = () => new PostgresDb(options);
             return;
         }
 
         File.WriteAllBytes(Folder.DatabasePath, EmptyDatabase.Bytes);
         var builder = new DbContextOptionsBuilder<ControlPlaneDb>();
         DataRegistration.Configure(builder, Folder.DatabasePath);
-        options = builder.AddInterceptors(Crashes).Options;
+        create = new PooledDbContextFactory<ControlPlaneDb>(builder.AddInterceptors(Crashes).Options).CreateDbContext;
     }
 
     public DataFolder Folder { get; }
@@ -32,11 +33,11 @@ internal sealed class TestDatabase : IDbContextFactory<ControlPlaneDb>, IDisposa
     /// <summary>Ends the program at a write that a test chooses; lets all pass until then.</summary>
     public CrashingSaves Crashes { get; } = new();
 
-    public ControlPlaneDb CreateDbContext() => options is DbContextOptions<PostgresDb> postgres ? new PostgresDb(postgres) : new ControlPlaneDb(options);
+    public ControlPlaneDb CreateDbContext() => create();
 
     public void Dispose()
     {
-        SqliteConnection.ClearAllPools();
+        DataRegistration.CloseConnections(Folder.DatabasePath);
         if (Folder.Postgres is { } postgres)
         {
             using var connection = (NpgsqlConnection)postgres.CreateConnection();

@@ -108,7 +108,7 @@ public sealed class ApiServer : IAsyncLifetime
         builder.Services.AddSingleton<HeatmapSource>().AddSingleton<IMapHistory, FakeMaps>().AddSingleton(World.Database.Folder);
         builder.Services.AddSingleton<ITimeline, FakePast>().AddSingleton<IOpenIncidents, FakePast>()
             .AddSingleton<ISilences>(_ => new SilenceStore(World.Database, World.Audit, World.Fleet, World.Real));
-        builder.Services.AddApi(Options);
+        builder.Services.AddSingleton(Support.QuickPasswords.Hasher).AddApi(Options);
         app = builder.Build();
         PathBase.Use(app, Prefix);
         TrustedProxies.Use(app, Security.TrustedProxies);

@@ -33,6 +33,7 @@ public sealed class EndpointTests
     ];
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Every_endpoint_is_open_to_exactly_the_roles_of_a_table()
     {
         using var database = new TestDatabase();
@@ -63,6 +64,7 @@ public sealed class EndpointTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData("/sign-in", 200)]
     [InlineData("/fleet", 302)]
     [InlineData("/swagger/v1/swagger.json", 302)]

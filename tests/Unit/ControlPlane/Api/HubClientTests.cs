@@ -80,6 +80,7 @@ public sealed class HubClientTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_connection_ends_with_the_session_that_it_was_opened_with()
     {
         await using var server = new ApiServer();

@@ -88,6 +88,7 @@ public sealed class OpenApiSchemaTests(ApiServer server) : IClassFixture<ApiServ
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_query_parameter_lists_the_values_that_it_accepts()
     {
         var parameters =

@@ -18,9 +18,9 @@ public sealed class IrregularForecastTests : IDisposable
 
     [Theory]
     [InlineData(8, 1)]
-    [InlineData(8, 7)]
-    [InlineData(15, 1)]
-    [InlineData(28, 7)]
+    [InlineData(8, 7, Traits = ["Tier", "Slow"])]
+    [InlineData(15, 1, Traits = ["Tier", "Slow"])]
+    [InlineData(28, 7, Traits = ["Tier", "Slow"])]
     public async Task An_outage_across_the_peak_and_its_retries_do_not_change_the_next_peak(int days, int daysAgo)
     {
         var end = Monday.AddDays(2);
@@ -68,10 +68,10 @@ public sealed class IrregularForecastTests : IDisposable
 
     [Theory]
     [InlineData("2026-03-28T12:00Z")]
-    [InlineData("2026-03-29T12:00Z")]
-    [InlineData("2026-03-30T12:00Z")]
-    [InlineData("2026-10-24T12:00Z")]
-    [InlineData("2026-10-25T12:00Z")]
+    [InlineData("2026-03-29T12:00Z", Traits = ["Tier", "Slow"])]
+    [InlineData("2026-03-30T12:00Z", Traits = ["Tier", "Slow"])]
+    [InlineData("2026-10-24T12:00Z", Traits = ["Tier", "Slow"])]
+    [InlineData("2026-10-25T12:00Z", Traits = ["Tier", "Slow"])]
     public async Task A_job_that_follows_UTC_stays_inside_the_upper_bound_through_a_clock_change(string origin)
     {
         static double Job(DateTimeOffset at) => at is { Hour: 3, Minute: < 30 } ? 400 : 100;

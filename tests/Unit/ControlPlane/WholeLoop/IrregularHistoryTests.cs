@@ -15,7 +15,7 @@ public sealed class IrregularHistoryTests
     private static readonly DateTimeOffset Noon = new(2026, 3, 3, 12, 0, 0, TimeSpan.Zero);
 
     [Theory]
-    [InlineData(10)]
+    [InlineData(10, Traits = ["Tier", "Slow"])]
     [InlineData(21, Traits = ["Tier", "Slow"])]
     public async Task The_load_score_has_a_daily_peak_whatever_disturbed_its_history(int days)
     {

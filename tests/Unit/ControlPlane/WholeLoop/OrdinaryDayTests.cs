@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 
@@ -13,13 +14,12 @@ public sealed class OrdinaryDayTests
     };
 
     /// <summary>Odd seeds have no history.</summary>
-    public static TheoryData<int> Seeds =>
-    [
-        .. Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_LOOP_CASES"), out var count) ? count : 2)
-            .Select(seed => new TheoryDataRow<int>(seed) { Traits = { ["Tier"] = [seed == 1 ? "Fast" : "Slow"] } }),
-    ];
+    public static TheoryData<int> Seeds => Tiers.Rows(
+        Enumerable.Range(1, int.TryParse(Environment.GetEnvironmentVariable("SHARDCONSOLE_SOAK_LOOP_CASES"), out var count) ? count : 2),
+        quick: 1);
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task Routine_moves_nothing_and_asks_for_no_server(int seed)
     {
@@ -45,6 +45,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task Viral_keys_are_relieved_at_once_with_few_moves_also_when_they_change(int seed)
     {
@@ -69,6 +70,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task Doubled_traffic_moves_nothing_and_asks_for_servers_only_while_it_is_sustained(int seed)
     {
@@ -82,6 +84,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task A_burst_of_all_traffic_moves_nothing_soon_after_viral_keys(int seed)
     {
@@ -95,6 +98,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public async Task A_plan_that_waits_for_a_person_stays_the_same_and_expires_when_its_load_has_ended(int seed)
     {
@@ -107,6 +111,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Lasting_work_without_a_key_moves_nothing()
     {
         var day = new Day(1);
@@ -117,6 +122,7 @@ public sealed class OrdinaryDayTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_policy_stops_at_its_daily_budget_and_leaves_the_rest_to_a_person()
     {
         var day = new Day(1);

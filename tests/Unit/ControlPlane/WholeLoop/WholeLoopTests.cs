@@ -5,8 +5,7 @@ namespace ShardConsole.Unit.ControlPlane.WholeLoop;
 /// <summary>Runs each of the <see cref="Scenarios"/> from load reports through forecast and planner to the rollout.</summary>
 public sealed class WholeLoopTests(ITestOutputHelper output)
 {
-    public static TheoryData<string> Names => Tiers.Rows(
-        Scenarios.All.Select(s => s.Name), "daily step, identical days", "replicated surprise", "keyless load", "25 minutes of history");
+    public static TheoryData<string> Names => Tiers.Rows(Scenarios.All.Select(s => s.Name), "daily step, identical days");
 
     [Theory]
     [MemberData(nameof(Names))]

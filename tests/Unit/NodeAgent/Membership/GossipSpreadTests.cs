@@ -5,7 +5,7 @@ public sealed class GossipSpreadTests
 {
     [Theory]
     [InlineData(100, 0.0, 31)]
-    [InlineData(100, 0.25, 32)]
+    [InlineData(100, 0.25, 32, Traits = ["Tier", "Slow"])]
     public void Every_rumour_reaches_every_live_node_push_pull_included(int nodes, double loss, int seed)
     {
         var figures = GossipSpread.Measure(nodes, loss, 10, seed);
@@ -16,6 +16,7 @@ public sealed class GossipSpreadTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void At_five_percent_loss_nobody_who_lives_is_taken_for_dead()
     {
         var figures = new GossipSpread(60, 33).Measure(0.05, 20, observeSeconds: 60);

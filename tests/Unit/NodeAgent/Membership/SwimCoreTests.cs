@@ -329,11 +329,11 @@ public sealed class SwimCoreTests
 
     [Theory]
     [InlineData(101)]
-    [InlineData(102)]
-    [InlineData(103)]
-    [InlineData(104)]
-    [InlineData(105)]
-    [InlineData(106)]
+    [InlineData(102, Traits = ["Tier", "Slow"])]
+    [InlineData(103, Traits = ["Tier", "Slow"])]
+    [InlineData(104, Traits = ["Tier", "Slow"])]
+    [InlineData(105, Traits = ["Tier", "Slow"])]
+    [InlineData(106, Traits = ["Tier", "Slow"])]
     public void After_any_crashes_losses_and_partitions_the_living_agree_once_the_network_is_well(int seed)
     {
         const int Count = 9;

@@ -5,7 +5,7 @@ public sealed class RaftChaosTests
 {
     [Theory]
     [InlineData(3)]
-    [InlineData(5)]
+    [InlineData(5, Traits = ["Tier", "Slow"])]
     public void Under_loss_reordering_pauses_and_crashes_nothing_committed_is_lost_and_the_group_recovers(int nodes)
     {
         var (committed, elections, reads, leases, fetches) = (0, 0, 0, 0, 0);
@@ -21,6 +21,7 @@ public sealed class RaftChaosTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void While_members_are_added_demoted_and_removed_nothing_committed_is_lost_and_the_group_recovers()
     {
         for (var seed = 1; seed <= 12; seed++)

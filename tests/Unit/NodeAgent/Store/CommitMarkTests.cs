@@ -108,7 +108,7 @@ public sealed class CommitMarkTests : IDisposable
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(2, Traits = ["Tier", "Slow"])]
     public void However_a_node_ends_between_commits_and_moves_of_its_log_it_opens_again_with_everything(int seed)
     {
         var random = new Random(seed);

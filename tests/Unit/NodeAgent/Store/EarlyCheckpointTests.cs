@@ -46,6 +46,7 @@ public sealed class EarlyCheckpointTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Of_a_page_that_has_changed_since_it_was_moved_the_newest_counts()
     {
         using var folder = new StoreFolder();

@@ -47,8 +47,8 @@ public sealed class GroupLogTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [InlineData(2, Traits = ["Tier", "Slow"])]
+    [InlineData(3, Traits = ["Tier", "Slow"])]
     public void A_log_of_which_much_is_released_says_the_same_as_one_in_memory(int seed)
     {
         var random = new Random(seed);

@@ -262,10 +262,10 @@ public sealed class NodeStoreLogTests : IDisposable
 
     [Theory]
     [InlineData(1, 256 << 20)]
-    [InlineData(2, 256 << 20)]
-    [InlineData(3, 256 << 20)]
-    [InlineData(4, 0)]
-    [InlineData(5, 0)]
+    [InlineData(2, 256 << 20, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 256 << 20, Traits = ["Tier", "Slow"])]
+    [InlineData(4, 0, Traits = ["Tier", "Slow"])]
+    [InlineData(5, 0, Traits = ["Tier", "Slow"])]
     public void After_any_commits_and_kills_the_logs_are_what_was_acknowledged(int seed, int keptFree)
     {
         StoreOptions Little(StoreFolder at) => at.Options with { MaxFreeLogBytes = keptFree };

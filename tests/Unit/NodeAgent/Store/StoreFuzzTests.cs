@@ -63,6 +63,7 @@ public sealed class StoreFuzzTests : IDisposable
     /// that no page is covered by SQLite's log.
     /// </summary>
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_flipped_bit_in_the_head_of_any_page_is_detected_or_harmless()
     {
         using var original = Closed();

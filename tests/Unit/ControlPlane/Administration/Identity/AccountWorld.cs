@@ -3,6 +3,7 @@ using System.Security.Claims;
 using ShardConsole.ControlPlane.Administration.Identity;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.Unit.ControlPlane.Sharding.Approval;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Administration.Identity;
 
@@ -15,7 +16,7 @@ internal sealed class AccountWorld : IDisposable
 
     public AccountWorld()
     {
-        Users = new UserStore(Plans.Database, Options, Plans.Real);
+        Users = new UserStore(Plans.Database, Options, Plans.Real, QuickPasswords.Hasher);
         Keys = new ApiKeyStore(Plans.Database, Plans.Real, Options);
         Sessions = new SessionStore(Plans.Database, Options, Plans.Real);
         Enrolment = new Enrolment(Users, new SignInThrottle(Options), new SetupCode(DateTimeOffset.MaxValue), Plans.Audit, Plans.Real);

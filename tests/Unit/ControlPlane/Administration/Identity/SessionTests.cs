@@ -19,7 +19,7 @@ public sealed class SessionTests : IDisposable
 
     public SessionTests()
     {
-        users = new UserStore(database, new SecurityOptions(), time);
+        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher);
         sessions = new SessionStore(database, new SecurityOptions { MaxSessions = 2 }, time);
     }
 

@@ -92,7 +92,7 @@ public sealed class ConfigurationTextTests
 
         Assert.True(
             File.ReadAllText(SchemaFile) == generated,
-            "Run: UPDATE_GOLDEN=1 dotnet test tests/Unit/ControlPlane --filter schema_is_current");
+            "Run: UPDATE_GOLDEN=1 dotnet test --project tests/Unit/ControlPlane --filter schema_is_current");
     }
 
     [Fact]

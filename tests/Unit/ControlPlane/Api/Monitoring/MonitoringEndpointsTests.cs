@@ -18,6 +18,7 @@ namespace ShardConsole.Unit.ControlPlane.Api.Monitoring;
 public sealed class MonitoringEndpointsTests
 {
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Probes_and_metrics_respond_without_a_session_and_metrics_can_require_a_key()
     {
         using var database = new TestDatabase();

@@ -16,7 +16,7 @@ public sealed class PeopleTests : IDisposable
 
     public PeopleTests()
     {
-        users = new UserStore(database, new SecurityOptions(), time);
+        users = new UserStore(database, new SecurityOptions(), time, QuickPasswords.Hasher);
         keys = new ApiKeyStore(database, time);
         sessions = new SessionStore(database, new SecurityOptions(), time);
     }

@@ -145,6 +145,7 @@ public sealed class ChangeCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_Valkey_cluster_is_listed_despite_its_null_fields_and_names_the_actions_that_it_lacks()
     {
         var servers = new FakeServers { State = FleetState.Unknown with { AdviceOnly = "Watch only." } };

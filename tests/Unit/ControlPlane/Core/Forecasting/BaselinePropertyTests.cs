@@ -49,8 +49,8 @@ public sealed class BaselinePropertyTests
     }
 
     [Theory]
-    [InlineData(1.5, 1)]
-    [InlineData(3, 2)]
+    [InlineData(1.5, 1, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 2, Traits = ["Tier", "Slow"])]
     [InlineData(8, 3, Traits = ["Tier", "Slow"])]
     public void Hot_keys_that_come_and_go_add_up_to_the_load_and_are_not_repeated(double days, int seed)
     {
@@ -63,7 +63,7 @@ public sealed class BaselinePropertyTests
     }
 
     [Theory]
-    [InlineData(3)]
+    [InlineData(3, Traits = ["Tier", "Slow"])]
     [InlineData(6, Traits = ["Tier", "Slow"])]
     public void A_daily_peak_among_such_keys_is_still_planned_for(int days)
     {

@@ -244,6 +244,7 @@ public sealed class EventTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Noise_alone_proposes_nothing()
     {
         var proposed = Enumerable.Range(1, 20).Count(seed => Proposals(Histories.Of(20 * Day, t => Histories.Daily(t), noise: 0.6, seed)).Count > 0);

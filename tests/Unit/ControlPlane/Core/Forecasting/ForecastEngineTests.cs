@@ -197,6 +197,7 @@ public sealed class ForecastEngineTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Bands_catch_about_what_they_promise()
     {
         int inside = 0, all = 0;

@@ -37,6 +37,7 @@ public sealed class LocalTimeTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(3)]
     [InlineData(10)]
     public void What_comes_bucket_by_bucket_through_a_change_goes_on_bit_for_bit_after_a_restart(int month)

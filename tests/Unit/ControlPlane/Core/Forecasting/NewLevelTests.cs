@@ -8,12 +8,12 @@ public sealed class NewLevelTests
 
     [Theory]
     [InlineData(3, 0.03)]
-    [InlineData(3, 0.1)]
-    [InlineData(2, 0.1)]
-    [InlineData(0.3, 0.03)]
-    [InlineData(0.3, 0.1)]
-    [InlineData(0.6, 0.1)]
-    [InlineData(1.6, 0.1)]
+    [InlineData(3, 0.1, Traits = ["Tier", "Slow"])]
+    [InlineData(2, 0.1, Traits = ["Tier", "Slow"])]
+    [InlineData(0.3, 0.03, Traits = ["Tier", "Slow"])]
+    [InlineData(0.3, 0.1, Traits = ["Tier", "Slow"])]
+    [InlineData(0.6, 0.1, Traits = ["Tier", "Slow"])]
+    [InlineData(1.6, 0.1, Traits = ["Tier", "Slow"])]
     public void An_hour_of_a_new_level_is_followed_for_half_an_hour_but_not_for_half_a_day(double factor, double noise)
     {
         for (var phase = 0; phase < 4; phase++)

@@ -7,12 +7,12 @@ public sealed class RescalingTests
 {
     [Theory]
     [InlineData(0.2, 3)]
-    [InlineData(1.5, 12)]
-    [InlineData(3.7, 72)]
-    [InlineData(0.3, 300)]
-    [InlineData(1.3, 700)]
-    [InlineData(3, 1000)]
-    [InlineData(0.7, 2000)]
+    [InlineData(1.5, 12, Traits = ["Tier", "Slow"])]
+    [InlineData(3.7, 72, Traits = ["Tier", "Slow"])]
+    [InlineData(0.3, 300, Traits = ["Tier", "Slow"])]
+    [InlineData(1.3, 700, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 1000, Traits = ["Tier", "Slow"])]
+    [InlineData(0.7, 2000, Traits = ["Tier", "Slow"])]
     public void Models_that_learned_measured_load_after_a_mispriced_import_forecast_like_retrained_ones(double factor, int measured)
     {
         var (history, now) = (SmoothDays.Of(10), SmoothDays.End);

@@ -116,6 +116,7 @@ public sealed class UnusualStretchTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Random_bursts_of_many_segments_do_not_add_up_to_a_planned_peak()
     {
         var random = new Random(5);

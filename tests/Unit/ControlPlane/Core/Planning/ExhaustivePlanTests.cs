@@ -12,6 +12,7 @@ public sealed class ExhaustivePlanTests
     private static readonly int Cases = Matrix.Size(sample: 60, full: 500);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Nearly_every_overload_that_some_placement_ends_is_ended() =>
         Assert.InRange(Worse(new PlanningOptions { SoonFirst = false, MinGainMinutes = 0 }).Count, 0, Cases / 20);
 

@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
@@ -10,7 +11,7 @@ public sealed class PlanCourseTests
     /// <summary>What is over its limit as soon as this cannot be relieved in time.</summary>
     private static readonly TimeSpan TooSoon = TimeSpan.FromMinutes(15);
 
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1000, 80), 1140, 1180, 1399];
+    public static TheoryData<int> Seeds => Tiers.Rows(Enumerable.Range(1000, 80), 1140, 1180, 1399);
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -1,13 +1,14 @@
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Planning.Checks;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
 /// <summary>Seeded random clusters: every result passes the verifier, and the same seed gives the same result.</summary>
 public sealed class RandomPlanTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 60)];
+    public static TheoryData<int> Seeds => Tiers.Rows(Enumerable.Range(1, 60), [.. Enumerable.Range(1, 20)]);
 
     public static TheoryData<int> ManySeeds => [.. Enumerable.Range(1, 300)];
 
@@ -25,6 +26,7 @@ public sealed class RandomPlanTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(ManySeeds))]
     public void With_little_memory_freezes_and_much_under_way_every_result_is_sound(int seed)
     {
@@ -47,6 +49,7 @@ public sealed class RandomPlanTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Seeds))]
     public void Whoever_approves_a_plan_at_once_gets_all_of_it(int seed)
     {

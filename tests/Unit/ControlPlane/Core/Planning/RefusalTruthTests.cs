@@ -3,13 +3,14 @@ using System.Text.RegularExpressions;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 
 /// <summary>The reasons of what was refused, computed again: they have to be true of the very segment that they are given for.</summary>
 public sealed partial class RefusalTruthTests
 {
-    public static TheoryData<int> Seeds => [.. Enumerable.Range(1000, 90), 1177, 1399];
+    public static TheoryData<int> Seeds => Tiers.Rows(Enumerable.Range(1000, 90), 1000, 1177, 1399);
 
     [Theory]
     [MemberData(nameof(Seeds))]

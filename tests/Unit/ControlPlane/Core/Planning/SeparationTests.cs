@@ -99,6 +99,7 @@ public sealed class SeparationTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Random_clusters_with_a_low_threshold_get_sound_plans_that_run_in_full()
     {
         var options = new PlanningOptions { MaxEvaluations = 5000 };

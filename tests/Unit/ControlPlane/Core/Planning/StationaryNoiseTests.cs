@@ -10,11 +10,11 @@ public sealed class StationaryNoiseTests
 
     [Theory]
     [InlineData(1, 0.1, 1.35)]
-    [InlineData(2, 0.1, 1.35)]
-    [InlineData(3, 0.1, 1.35)]
-    [InlineData(4, 0.25, 1.16)]
-    [InlineData(5, 0.25, 1.16)]
-    [InlineData(6, 0.3, 1.2)]
+    [InlineData(2, 0.1, 1.35, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 0.1, 1.35, Traits = ["Tier", "Slow"])]
+    [InlineData(4, 0.25, 1.16, Traits = ["Tier", "Slow"])]
+    [InlineData(5, 0.25, 1.16, Traits = ["Tier", "Slow"])]
+    [InlineData(6, 0.3, 1.2, Traits = ["Tier", "Slow"])]
     public void No_move_is_reversed_in_a_day_of_stationary_noise(int seed, double noise, double room)
     {
         var random = new Random(seed);

@@ -44,6 +44,7 @@ public sealed class CommandProvisionerTests : IDisposable
         Assert.InRange((await StartAsync("head -c 20000000 /dev/zero")).Problem!.Length, 200, 500);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_server_that_keeps_the_pipes_open_does_not_hold_the_call() =>
         Assert.Equal(["db:1"], (await StartAsync("""(while [ -e "$0" ]; do sleep 0.1; done) & echo db:1""")).Names);
 

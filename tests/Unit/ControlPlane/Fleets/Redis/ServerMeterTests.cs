@@ -10,14 +10,14 @@ public sealed class ServerMeterTests
 
     [Theory]
     [InlineData("expire_cycle_cpu_milliseconds", 400, 0, CommandLoad.Expiry)]
-    [InlineData("errorstat_MOVED", 20_000, 20_000, CommandLoad.Redirects)]
-    [InlineData("total_error_replies", 20_000, 20_000, CommandLoad.Rejected)]
-    [InlineData("total_connections_received", 6600, 6600, CommandLoad.Connections)]
-    [InlineData("total_forks", 1, 0, CommandLoad.Fork)]
-    [InlineData("sync_full", 1, 0, CommandLoad.Sync)]
-    [InlineData("evicted_keys", 100_000, 0, CommandLoad.Eviction)]
-    [InlineData("active_defrag_hits", 900_000, 0, CommandLoad.Defrag)]
-    [InlineData("cluster_stats_messages_received", 40_000, 0, CommandLoad.ClusterBus)]
+    [InlineData("errorstat_MOVED", 20_000, 20_000, CommandLoad.Redirects, Traits = ["Tier", "Slow"])]
+    [InlineData("total_error_replies", 20_000, 20_000, CommandLoad.Rejected, Traits = ["Tier", "Slow"])]
+    [InlineData("total_connections_received", 6600, 6600, CommandLoad.Connections, Traits = ["Tier", "Slow"])]
+    [InlineData("total_forks", 1, 0, CommandLoad.Fork, Traits = ["Tier", "Slow"])]
+    [InlineData("sync_full", 1, 0, CommandLoad.Sync, Traits = ["Tier", "Slow"])]
+    [InlineData("evicted_keys", 100_000, 0, CommandLoad.Eviction, Traits = ["Tier", "Slow"])]
+    [InlineData("active_defrag_hits", 900_000, 0, CommandLoad.Defrag, Traits = ["Tier", "Slow"])]
+    [InlineData("cluster_stats_messages_received", 40_000, 0, CommandLoad.ClusterBus, Traits = ["Tier", "Slow"])]
     public void Work_without_a_key_is_named_and_hiding_its_counter_changes_no_slot(string counter, int count, int reads, string name)
     {
         foreach (var (hidden, expected) in new[] { ((string?)null, name), (counter, CommandLoad.Unexplained) })

@@ -19,9 +19,9 @@ public sealed class SlotGroupingTests
 
     [Theory]
     [InlineData(2)]
-    [InlineData(7)]
-    [InlineData(100)]
-    [InlineData(400)]
+    [InlineData(7, Traits = ["Tier", "Slow"])]
+    [InlineData(100, Traits = ["Tier", "Slow"])]
+    [InlineData(400, Traits = ["Tier", "Slow"])]
     public void Randomly_scattered_slots_end_in_small_segments_with_one_owner(int primaries)
     {
         var random = new Random(primaries);

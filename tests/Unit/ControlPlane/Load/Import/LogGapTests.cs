@@ -16,11 +16,11 @@ public sealed class LogGapTests
 
     [Theory]
     [InlineData("a day is missing", true)]
-    [InlineData("an hour is missing", true)]
-    [InlineData("an office's day is missing", true)]
-    [InlineData("quiet nights", false)]
-    [InlineData("quiet weekends", false)]
-    [InlineData("few requests", false)]
+    [InlineData("an hour is missing", true, Traits = ["Tier", "Slow"])]
+    [InlineData("an office's day is missing", true, Traits = ["Tier", "Slow"])]
+    [InlineData("quiet nights", false, Traits = ["Tier", "Slow"])]
+    [InlineData("quiet weekends", false, Traits = ["Tier", "Slow"])]
+    [InlineData("few requests", false, Traits = ["Tier", "Slow"])]
     public async Task A_silence_is_a_gap_only_if_other_days_are_busy_then(string kind, bool isGap)
     {
         var (random, start) = (new Random(3), new DateTimeOffset(Now.UtcDateTime.Date.AddDays(-16)));

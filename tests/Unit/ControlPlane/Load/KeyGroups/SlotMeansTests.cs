@@ -16,8 +16,8 @@ public sealed class SlotMeansTests
 
     [Theory]
     [InlineData(0.02, false)]
-    [InlineData(0.02, true)]
-    [InlineData(2, false)]
+    [InlineData(0.02, true, Traits = ["Tier", "Slow"])]
+    [InlineData(2, false, Traits = ["Tier", "Slow"])]
     public void A_new_primary_keeps_the_usual_load_of_its_slots(double firstLevel, bool isResplit)
     {
         Serve(first, seconds: 60, level: 1);

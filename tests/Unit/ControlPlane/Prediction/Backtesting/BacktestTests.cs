@@ -19,6 +19,7 @@ public sealed class BacktestTests : IDisposable
     public void Dispose() => database.Dispose();
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Origins_roll_over_the_last_days_and_know_only_what_had_come()
     {
         // The last six hours double: who knew them beforehand would not err there.
@@ -35,6 +36,7 @@ public sealed class BacktestTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Noise_is_not_repeated_as_yesterday_repeats_it()
     {
         var result = Run(Columns(4 * Day, t => Histories.Daily(t), noise: 0.2), days: 2)!;

@@ -50,6 +50,7 @@ public sealed class EventForecastTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task An_accepted_spike_is_forecast_once_at_once_a_day_later_and_after_it_is_removed()
     {
         await BeginAsync();
@@ -84,6 +85,7 @@ public sealed class EventForecastTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task After_a_restart_the_skill_is_told_as_before_until_the_next_forecast()
     {
         await BeginAsync();

@@ -36,6 +36,7 @@ public sealed class MetricLearnerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Segments_that_wait_to_be_learnt_anew_keep_the_calendar_that_their_profile_was_learnt_by()
     {
         await BeginAsync();
@@ -55,6 +56,7 @@ public sealed class MetricLearnerTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Another_model_gets_bands_of_its_own_errors_and_so_does_the_combination_after_it()
     {
         await BeginAsync();
@@ -105,6 +107,7 @@ public sealed class MetricLearnerTests : IDisposable
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(0.2)]
     [InlineData(3.7)]
     public async Task A_new_price_of_an_import_gives_the_retrained_forecast_without_training(double price)

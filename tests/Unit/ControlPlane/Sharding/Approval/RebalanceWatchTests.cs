@@ -42,6 +42,7 @@ public sealed class RebalanceWatchTests : IDisposable
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(true, 7 * 24)]
     [InlineData(false, 24)]
     public async Task The_next_plan_waits_a_week_after_a_rejection_and_a_day_after_an_expiry(bool rejects, int hours)

@@ -101,6 +101,7 @@ public sealed class SteeringDeskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Of_ended_plans_of_steering_only_the_newest_are_kept_and_all_others_stay()
     {
         var other = await world.ProposeAsync(PlanWorld.Of("for a person", 2));

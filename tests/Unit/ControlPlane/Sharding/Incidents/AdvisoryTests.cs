@@ -25,6 +25,7 @@ public sealed class AdvisoryTests : RolloutCase
     private static readonly ForecastFrame Forecast = new(TestClock.Start, LoadMetric.Cpu, [], [], [], [], [], [], [], []);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_forecast_that_is_not_renewed_becomes_stale()
     {
         using var plane = new RecordingPlane(World);
@@ -35,6 +36,7 @@ public sealed class AdvisoryTests : RolloutCase
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(-0.2, "skill-lost")]
     [InlineData(-0.01, "")]
     [InlineData(double.NaN, "")]
@@ -48,6 +50,7 @@ public sealed class AdvisoryTests : RolloutCase
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(MigrationPhase.Shadowing, 0, false, "migration-stalled")]
     [InlineData(MigrationPhase.Shadowing, 1000, false, "")]
     [InlineData(MigrationPhase.Shadowing, 0, true, "")]
@@ -63,6 +66,7 @@ public sealed class AdvisoryTests : RolloutCase
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_failed_plan_is_reported_for_half_an_hour()
     {
         using var plane = new RecordingPlane(World);

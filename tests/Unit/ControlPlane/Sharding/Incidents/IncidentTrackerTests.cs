@@ -73,8 +73,8 @@ public sealed class IncidentTrackerTests
 
     [Theory]
     [InlineData(0.3, 0.3)]
-    [InlineData(0.02, 0.05)]
-    [InlineData(0.001, 0.1)]
+    [InlineData(0.02, 0.05, Traits = ["Tier", "Slow"])]
+    [InlineData(0.001, 0.1, Traits = ["Tier", "Slow"])]
     public void A_hundred_flapping_servers_give_few_incidents_and_messages(double fails, double recovers)
     {
         var (random, isDown, revisions) = (new Random(5), new bool[100], new Dictionary<long, int>());

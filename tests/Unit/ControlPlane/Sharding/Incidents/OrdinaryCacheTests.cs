@@ -12,8 +12,8 @@ public sealed class OrdinaryCacheTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [InlineData(2, Traits = ["Tier", "Slow"])]
+    [InlineData(3, Traits = ["Tier", "Slow"])]
     public void The_routine_requires_no_action(int seed)
     {
         var (day, random) = (new OrdinaryCache(seed), new Random(seed));

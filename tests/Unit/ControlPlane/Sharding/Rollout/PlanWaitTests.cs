@@ -16,7 +16,8 @@ namespace ShardConsole.Unit.ControlPlane.Sharding.Rollout;
 /// <summary>A plan that makes no progress says why, and no refusal holds it for good.</summary>
 public sealed class PlanWaitTests : RolloutCase
 {
-    public static TheoryData<string> Refusals => [.. Enum.GetValues<FleetRefusal>().Select(FleetAnswer.CodeOf), "from-a-newer-node"];
+    public static TheoryData<string> Refusals =>
+        Tiers.Rows(Enum.GetValues<FleetRefusal>().Select(FleetAnswer.CodeOf), "limit", "unavailable", "from-a-newer-node");
 
     [Theory]
     [MemberData(nameof(Refusals))]

@@ -18,6 +18,7 @@ public sealed class ReplacementRolloutTests
     private static readonly ReplicaReplacement Third = new(1, S(1), N(3), N(4), false, 100, ReplacementCause.Dead, "because");
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_simulated_node_is_emptied_by_plan_a_few_replicas_at_a_time_and_the_plan_is_taken_back()
     {
         var fleet = new SimulatedFleet(new SimulatedOptions { Nodes = 6, Segments = 64 }, MigrationLimits.Default with { NodeBytesPerSecond = long.MaxValue / 100 }, TestClock.Real());

@@ -12,7 +12,7 @@ public sealed class RolloutCrashTests
 
     [Theory]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = ["Tier", "Slow"])]
     public async Task A_plan_is_carried_out_exactly_once_whatever_write_the_control_plane_dies_at(bool afterIt)
     {
         var writes = 0;

@@ -12,6 +12,7 @@ public sealed class PaperForecasterTests
     private const int Day = 288;
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_forecast_knows_nothing_of_what_comes_after_it()
     {
         var loads = Waves(6, 5 * Day);
@@ -66,6 +67,7 @@ public sealed class PaperForecasterTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_daily_peak_that_was_seen_is_planned_for_before_it_comes()
     {
         // n1's three segments double for four hours each day; n2 has room for one of them.

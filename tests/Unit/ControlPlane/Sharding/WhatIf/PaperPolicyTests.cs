@@ -116,6 +116,7 @@ public sealed class PaperPolicyTests
     }
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
@@ -152,6 +153,7 @@ public sealed class PaperPolicyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_policy_sees_nothing_of_what_is_to_come()
     {
         var (cluster, loads) = Drawn(new Random(7), minutes: 240);

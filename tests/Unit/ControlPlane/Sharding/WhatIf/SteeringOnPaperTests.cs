@@ -25,8 +25,8 @@ public sealed class SteeringOnPaperTests
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
+    [InlineData(2, Traits = ["Tier", "Slow"])]
+    [InlineData(3, Traits = ["Tier", "Slow"])]
     public void In_a_day_of_stationary_noise_just_below_the_limits_leadership_comes_to_rest(int seed)
     {
         var random = new Random(seed);

@@ -20,6 +20,7 @@ public sealed class WhatIfDeskTests : IDisposable
     private FakeMaps Maps => field ??= new FakeMaps(new FakeCluster(world.Fleet));
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task No_moves_gets_no_credit_for_the_moves_since_the_start_unless_their_source_is_gone(bool isGone)
@@ -70,6 +71,7 @@ public sealed class WhatIfDeskTests : IDisposable
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Without_a_node_the_others_bear_its_load()
     {
         var run = await DoneAsync(new WhatIfChange { Days = 1, Traffic = 0.1, Without = ["n2"] });

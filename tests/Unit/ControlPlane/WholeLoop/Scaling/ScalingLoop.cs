@@ -1,4 +1,3 @@
-using Microsoft.Data.Sqlite;
 using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Administration.Settings;
 using ShardConsole.ControlPlane.Contracts;
@@ -139,7 +138,7 @@ internal sealed class ScalingLoop : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Plane.DisposeAsync();
-        SqliteConnection.ClearAllPools();
+        DataRegistration.CloseConnections(folder.DatabasePath);
         folder.Dispose();
         Directory.Delete(folder.Path, recursive: true);
     }

@@ -108,6 +108,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task One_hot_slot_is_explained_and_adds_no_primary()
     {
         await using var loop = await ScalingLoop.StartAsync(
@@ -134,6 +135,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task No_scale_in_leaves_fewer_nodes_than_the_meta_group_has_replicas()
     {
         await using var loop = await ScalingLoop.StartAsync(new(Midnight, 2, 6, _ => Spread(300)) { Gigabytes = 1, MetaReplicas = 5 });
@@ -157,6 +159,7 @@ public sealed class ScalingLoopTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task Scale_in_waits_for_its_setting()
     {
         await using var loop = await StartAsync(11, 2, _ => 900, 5);

@@ -141,6 +141,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_scale_out_that_is_due_but_not_approved_hides_no_peak_from_the_planner()
     {
         await using var loop = await StartAsync(0, 3, _ => 2400);
@@ -163,6 +164,7 @@ public sealed class ScalingSafetyTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public async Task A_rejected_scale_in_does_not_delay_a_scale_out()
     {
         var surgeAt = DateTimeOffset.MaxValue;

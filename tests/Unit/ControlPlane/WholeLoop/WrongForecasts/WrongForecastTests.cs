@@ -1,5 +1,4 @@
 using System.Globalization;
-using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.ControlPlane.WholeLoop.WrongForecasts;
 
@@ -18,11 +17,12 @@ public sealed class WrongForecastTests(ITestOutputHelper output)
             new() { Nodes = 8, Quiet = 0.17, Height = 4.63, Minutes = 29, Told = 1.43, LateMinutes = -18, WrongTenants = true },
     };
 
-    public static TheoryData<string> Names => Tiers.Rows(Fixed.Keys, "twice too high");
+    public static TheoryData<string> Names => [.. Fixed.Keys];
 
     public static TheoryData<int> Seeds => [.. Enumerable.Range(Variable("FIRST") ?? 1, Variable("CASES") ?? 3)];
 
     [Theory]
+    [Trait("Tier", "Slow")]
     [MemberData(nameof(Names))]
     [Trait("Job", "Long")]
     public async Task A_case_that_failed_once_holds(string name)

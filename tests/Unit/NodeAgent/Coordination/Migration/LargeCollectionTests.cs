@@ -8,6 +8,7 @@ public sealed class LargeCollectionTests
     private static readonly MigrationOptions Options = new() { WindowMessages = 2 };
 
     [Fact]
+    [Trait("Tier", "Slow")]
     [Trait("Soak", "Matrix")]
     public void One_huge_key_migrates_in_bounded_chunks_while_it_changes()
     {
@@ -31,9 +32,9 @@ public sealed class LargeCollectionTests
 
     [Theory]
     [InlineData("DEL big", 0, false)]
-    [InlineData("SET big text", 1, false)]
-    [InlineData("RENAME big other", 1, false)]
-    [InlineData("COPY big other", 2, true)]
+    [InlineData("SET big text", 1, false, Traits = ["Tier", "Slow"])]
+    [InlineData("RENAME big other", 1, false, Traits = ["Tier", "Slow"])]
+    [InlineData("COPY big other", 2, true, Traits = ["Tier", "Slow"])]
     public void A_key_that_is_half_copied_may_be_replaced(string command, int keys, bool overflows)
     {
         var pair = new StreamPair(Options with { MaxLogBytes = 256 << 10 });

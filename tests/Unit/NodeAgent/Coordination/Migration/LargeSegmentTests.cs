@@ -18,6 +18,7 @@ public sealed class LargeSegmentTests
     private static readonly long MostOnTheWay = Options.WindowBytes + (2 << 20);
 
     [Fact]
+    [Trait("Tier", "Slow")]
     [Trait("Soak", "Matrix")]
     public void Very_many_small_keys_arrive_in_bounded_steps()
     {
@@ -39,6 +40,7 @@ public sealed class LargeSegmentTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void Values_of_16_MiB_travel_one_by_one()
     {
         const int largest = 16 << 20;

@@ -34,7 +34,7 @@ public sealed class ReadPrefetcherTests : OneNodeScript
         lock (Replica.Gate(new(SegmentOfA)))
         {
             thread.Start();
-            Assert.True(thread.Join(TimeSpan.FromMinutes(5)));
+            Assert.True(thread.Join(Support.Patience.Limit));
         }
     }
 

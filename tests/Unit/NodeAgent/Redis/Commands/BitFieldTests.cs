@@ -25,8 +25,8 @@ public sealed class BitFieldTests
     /// <summary>A few hundred bytes, and a string so long that it is changed in place and its ends are too far apart for one part.</summary>
     [Theory]
     [InlineData(1, 1_000)]
-    [InlineData(2, 1_000)]
-    [InlineData(3, 1_500_000)]
+    [InlineData(2, 1_000, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 1_500_000, Traits = ["Tier", "Slow"])]
     public async Task Random_steps_do_what_they_do_to_a_list_of_bits(int seed, int bits)
     {
         var random = new Random(seed);

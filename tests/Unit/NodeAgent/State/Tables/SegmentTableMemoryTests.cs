@@ -56,6 +56,7 @@ public sealed class SegmentTableMemoryTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void A_part_is_changed_in_place_only_where_there_is_room_and_nobody_reads_the_value()
     {
         using var table = new SegmentTable(arena);

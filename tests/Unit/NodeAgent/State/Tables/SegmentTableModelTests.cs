@@ -1,4 +1,5 @@
 using ShardConsole.NodeAgent.State.Tables;
+using ShardConsole.Unit.Support;
 
 namespace ShardConsole.Unit.NodeAgent.State.Tables;
 
@@ -7,7 +8,7 @@ public sealed class SegmentTableModelTests
 {
     private const int Operations = 6000;
 
-    public static TheoryData<int> Seeds => [1, 2, 3, 4, 5, 6, 7, 8];
+    public static TheoryData<int> Seeds => Tiers.Rows(Enumerable.Range(1, 8), quick: 1);
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -131,6 +131,7 @@ public sealed class SteeringPlannerTests
     }
 
     [Fact]
+    [Trait("Tier", "Slow")]
     public void In_random_clusters_no_rule_is_broken_nobody_is_taken_over_a_limit_and_overload_falls()
     {
         var plans = 0;

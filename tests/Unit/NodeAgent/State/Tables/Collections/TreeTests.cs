@@ -15,8 +15,8 @@ public sealed class TreeTests : IDisposable
 
     [Theory]
     [InlineData(1, 0)]
-    [InlineData(2, 0)]
-    [InlineData(3, 600)]
+    [InlineData(2, 0, Traits = ["Tier", "Slow"])]
+    [InlineData(3, 600, Traits = ["Tier", "Slow"])]
     public void A_sorted_tree_behaves_like_a_sorted_list(int seed, int sharedPrefix)
     {
         var (random, model) = (new Random(seed), new List<(string Key, string Value)>());
@@ -47,7 +47,7 @@ public sealed class TreeTests : IDisposable
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
+    [InlineData(2, Traits = ["Tier", "Slow"])]
     public void A_positional_tree_behaves_like_a_list(int seed)
     {
         var (random, model) = (new Random(seed), new List<(string Key, string Value)>());
