@@ -11,12 +11,8 @@ permissions:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        job: ["", long]
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     # .ci/run installs Debian's packages, some of which Ubuntu lacks.
     container:
       image: debian:13
@@ -25,7 +21,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates curl bzip2 libicu-dev procps tzdata
       - uses: actions/checkout@v5
         with:
-          # The lint tells new files from old ones by the history.
+          # The history tells the lint which files are new, and selects the part of the long tests.
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v5
@@ -34,11 +30,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run ${{ matrix.job }}
+      - run: .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-results${{ matrix.job }}
+          name: test-results
           path: artifacts/test-results/*.*
 
   smoke:
@@ -56,4 +52,4 @@ jobs:
       - run: dotnet test
       - name: Run the demo, with a migration and a restart
         if: ${{ !cancelled() }}
-        run: dotnet test tests/EndToEnd --no-build --filter DemoSmokeTests
+        run: dotnet test --project tests/EndToEnd --no-build --filter DemoSmokeTests

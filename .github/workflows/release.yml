@@ -67,7 +67,7 @@ jobs:
       - name: Run its demo, with a migration and a restart
         env:
           SHARDCONSOLE_TEST_PROGRAM: ${{ github.workspace }}/artifacts/archive/unpacked/shardconsole${{ runner.os == 'Windows' && '.exe' || '' }}
-        run: dotnet test tests/EndToEnd --filter DemoSmokeTests
+        run: dotnet test --project tests/EndToEnd --filter DemoSmokeTests
 
   image:
     needs: [test, start-archive]

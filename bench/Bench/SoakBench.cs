@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using ShardConsole.Bench.Flakes;
 
 namespace ShardConsole.Bench;
 
@@ -23,13 +24,14 @@ internal static partial class SoakBench
         var seed = Given.Whole("--seed", Environment.ProcessId % 100_000 * 1000, "The first seed; another one each time", least: 0);
         var loops = Given.Whole("--loops", 300, "Peaks with a wrong forecast, each through the whole control loop");
         var clusters = Given.Whole("--clusters", 12, "Clusters of real nodes with tiny thresholds");
-        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices");
-        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, seed, only };
-        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(seed), given.GetValue(only)));
+        var repeats = Given.Whole("--repeats", 30, "Rounds of the default tier's tests that use real processes, sockets or time");
+        var only = Given.Only("One matrix alone", "rare", "season", "fsync", "phases", "upgrade", "scenarios", "loop", "scaling", "seeds", "matrices", "flakes");
+        var command = new Command("soak", "The large matrices, of which the tests run a sample: kills at every fsync, kills by phase and role, a rolling upgrade, seeds of the simulator, random plans and messages.") { fsyncs, first, rounds, seeds, loops, clusters, repeats, seed, only };
+        command.SetAction((given, _) => RunAsync(given.GetValue(fsyncs), given.GetValue(first), given.GetValue(rounds), given.GetValue(seeds), given.GetValue(loops), given.GetValue(clusters), given.GetValue(repeats), given.GetValue(seed), given.GetValue(only)));
         return command;
     }
 
-    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int loops, int clusters, int seed, string? only)
+    private static async Task<int> RunAsync(int fsyncs, int first, int rounds, int seeds, int loops, int clusters, int repeats, int seed, string? only)
     {
         Part[] parts =
         [
@@ -72,6 +74,12 @@ internal static partial class SoakBench
             }
 
             cases += part.Size;
+        }
+
+        if (only is null or "flakes")
+        {
+            failed += await FlakeHunt.RunAsync(repeats, seed);
+            cases += repeats;
         }
 
         Console.WriteLine($"RESULT soak cases={cases} failed={failed} seed={seed}");
