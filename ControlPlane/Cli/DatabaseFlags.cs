@@ -41,6 +41,21 @@ internal sealed class DatabaseFlags
         return folder;
     }
 
+    /// <summary>Says where an import goes. Call it before the folder is opened, which creates it.</summary>
+    public static string ImportNote(string data, PostgresDatabase? database)
+    {
+        if (database is not null)
+        {
+            return $"Importing into the {database.Name}.";
+        }
+
+        var path = Path.GetFullPath(data, Environment.CurrentDirectory);
+        return File.Exists(Path.Combine(path, DataFolder.DatabaseName))
+            ? $"Importing into the existing data folder {path}."
+            : $"Importing into a new data folder, {path}, which no control plane has used. "
+                + "To upload to a running one, set SHARDCONSOLE_URL and SHARDCONSOLE_KEY, and leave out --data, --clock and --segments.";
+    }
+
     /// <summary>Whether the flag itself names a database.</summary>
     public bool IsGiven(ParseResult parsed) => parsed.GetValue(url) is { Length: > 0 };
 

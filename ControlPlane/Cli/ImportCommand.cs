@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using Microsoft.EntityFrameworkCore;
+using ShardConsole.ControlPlane.Cli.Operator;
+using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Patterns;
 using ShardConsole.ControlPlane.Load.AccessLog;
@@ -15,17 +17,17 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Cli;
 
-/// <summary>import: reads a request log into the history of a data folder, whether its control plane runs or not.</summary>
+/// <summary>import: uploads a request log to a control plane, or reads it into a data folder, whether its control plane runs or not.</summary>
 internal static class ImportCommand
 {
     private const int DefaultSegments = 1024;
 
     /// <summary>The command.</summary>
-    public static Command Create()
+    public static Command Create(Func<CommandHost> host)
     {
         var file = FileFlags.Log();
         file.Arity = ArgumentArity.ZeroOrOne;
-        var data = new Option<string>("--data") { Description = "Data folder of the control plane; with --prometheus the default is data/redis", DefaultValueFactory = _ => "data" };
+        var data = new Option<string>("--data") { Description = "Data folder to write instead of uploading; with --prometheus the default is data/redis", DefaultValueFactory = _ => "data" };
         var shift = new Option<ImportShift>("--shift") { Description = "None keeps the log's times; EndNow makes it end now; Auto shifts it by whole weeks if it is outside the retained history", DefaultValueFactory = _ => ImportShift.Auto };
         var amplify = new Option<int>("--amplify") { Description = "Count each request this many times", DefaultValueFactory = _ => 1 };
         var spread = new Option<double>("--spread") { Description = "Log seconds over which an amplified request is spread" };
@@ -34,29 +36,66 @@ internal static class ImportCommand
         var (columns, zone, timeFormat) = (FileFlags.LogColumns(), FileFlags.LogZone(), FileFlags.TimeFormat());
         var clock = new Option<double?>("--clock") { Description = "Model seconds per real second that rates are imported at. Default: the data folder's" };
         var segments = new Option<int>("--segments") { Description = "The cluster's segment count, if the data folder does not know it yet", DefaultValueFactory = _ => DefaultSegments };
-        var command = new Command("import", "Imports a query log or the history in Prometheus, so that forecasts have history to learn from.") { file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments };
+        var verb = new Verb(
+            "import",
+            "Imports a query log or the history in Prometheus, so that forecasts have history to learn from. "
+            + "With an address and an API key it sends the import to that control plane; otherwise it writes a data folder.",
+            host);
+        var wait = new WaitOptions("the import has ended");
+        var command = wait.AddTo(verb.Command, alwaysWaits: true);
+        Option[] remoteOptions = [.. command.Options];
         var flags = new DatabaseFlags(command);
+        Option[] folderOptions = [data, clock, segments, .. command.Options.Except(remoteOptions)];
+        command.With(file, data, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments);
         var prometheus = new PrometheusFlags(command, shift, amplify, spread, writeShare, over, columns, zone, timeFormat, clock, segments);
 
         // A control plane that watches a Valkey or Redis Cluster has its own default folder.
         string Watching(ParseResult parsed) => parsed.GetResult(data) is { Implicit: false } ? parsed.GetValue(data)! : Path.Combine("data", "redis");
-        command.SetAction((parsed, cancellation) => flags.RunAsync(parsed, database => prometheus.IsGiven(parsed)
-            ? prometheus.RunAsync(parsed, Watching(parsed), database, cancellation) : RunAsync(
-            parsed.GetValue(file)!, parsed.GetValue(data)!, database, new ImportSettings(
+        command.SetAction((parsed, cancellation) =>
+        {
+            var isRemote = IsRemote(parsed, remoteOptions, folderOptions, host());
+            if (prometheus.IsGiven(parsed))
+            {
+                return isRemote
+                    ? verb.InvokeAsync(parsed, run => prometheus.SendAsync(run, wait), cancellation)
+                    : flags.RunAsync(parsed, database => prometheus.RunAsync(parsed, Watching(parsed), database, cancellation));
+            }
+
+            var log = parsed.GetValue(file)!;
+            var settings = new ImportSettings(
                 parsed.GetValue(shift), parsed.GetValue(amplify), parsed.GetValue(writeShare), parsed.GetValue(spread), parsed.GetValue(over), parsed.GetValue(columns)!,
-                parsed.GetValue(zone)!, parsed.GetValue(timeFormat)),
-            parsed.GetValue(clock), parsed.GetValue(segments), cancellation)));
+                parsed.GetValue(zone)!, parsed.GetValue(timeFormat));
+            if (settings.Problems().FirstOrDefault() is { } problem)
+            {
+                throw new StartupException(problem);
+            }
+
+            return isRemote
+                ? verb.InvokeAsync(parsed, run => LogUpload.RunAsync(run, log, settings, wait), cancellation)
+                : flags.RunAsync(parsed, database => RunAsync(
+                    log, parsed.GetValue(data)!, database, settings, parsed.GetValue(clock), parsed.GetValue(segments), host().Error, cancellation));
+        });
         return command;
     }
 
-    private static async Task<int> RunAsync(
-        string file, string data, PostgresDatabase? database, ImportSettings settings, double? factor, int segments, CancellationToken cancellation)
+    /// <summary>Flags choose the destination, and without any the environment does.</summary>
+    private static bool IsRemote(ParseResult parsed, Option[] remoteOptions, Option[] folderOptions, CommandHost host)
     {
-        if (settings.Problems().FirstOrDefault() is { } problem)
+        Option? FirstGiven(Option[] options) => options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
+        return (FirstGiven(remoteOptions), FirstGiven(folderOptions)) switch
         {
-            throw new StartupException(problem);
-        }
+            (null, null) => ConnectionOptions.IsInEnvironment(host.Environment),
+            (_, null) => true,
+            (null, _) => false,
+            var (remote, folder) => throw new StartupException(
+                $"{remote.Name} applies to an upload, and {folder.Name} to an import into a data folder or database. Leave one out."),
+        };
+    }
 
+    private static async Task<int> RunAsync(
+        string file, string data, PostgresDatabase? database, ImportSettings settings, double? factor, int segments, TextWriter error,
+        CancellationToken cancellation)
+    {
         if (!Slot.IsSegmentCount(segments))
         {
             throw new StartupException($"--segments {segments} is not a power of two from 64 to {Slot.Count}.");
@@ -69,6 +108,7 @@ internal static class ImportCommand
 
         // Held open, or the writer of a named pipe would see its reader leave.
         await using var opened = UserFile.Open(file);
+        await error.WriteLineAsync(DatabaseFlags.ImportNote(data, database));
         using var folder = DatabaseFlags.OpenMigrated(data, database);
         var now = TimeProvider.System.GetUtcNow();
         var anchor = ModelClockAnchor.Peek(folder.Documents) ?? ModelClockAnchor.Fresh(now, factor ?? 1);
@@ -111,8 +151,7 @@ internal static class ImportCommand
         }
 
         await patterns.LeaveAsync(task.Patterns!, task.Now, cancellation);
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"{last.Rows} rows imported as {last.From:u} to {last.To:u} of model time, {last.Rejected} rejected. Import {task.Source}."));
+        Console.WriteLine(LogUpload.Headline(task.Source, last.Rows, last.Rejected, last.From, last.To));
         Console.WriteLine($"Read {last.Summary}");
         return 0;
     }

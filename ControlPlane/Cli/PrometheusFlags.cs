@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Text.Json;
 using Microsoft.EntityFrameworkCore;
 using ShardConsole.ControlPlane.Cli.Operator;
+using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Load.History;
 using ShardConsole.ControlPlane.Load.Prometheus;
@@ -12,10 +14,11 @@ using ShardConsole.Shared.Startup;
 
 namespace ShardConsole.ControlPlane.Cli;
 
-/// <summary>import --prometheus: shows which series become which shard, and stores their history in a data folder.</summary>
+/// <summary>import --prometheus: shows which series become which shard, and has a control plane or a data folder store them.</summary>
 internal sealed class PrometheusFlags
 {
     private const int MaxFileChars = 1 << 20;
+    private static readonly TimeSpan RemoteTimeout = TimeSpan.FromMinutes(30);
 
     private readonly Option<string> url = new(
         "--prometheus")
@@ -58,17 +61,14 @@ internal sealed class PrometheusFlags
 
     public async Task<int> RunAsync(ParseResult parsed, string data, PostgresDatabase? database, CancellationToken cancellation)
     {
-        var source = new PrometheusSource(
-            parsed.GetValue(url), parsed.GetValue(selector), parsed.GetValue(days), parsed.GetValue(user), Read(parsed.GetValue(password)),
-            Read(parsed.GetValue(token)), Read(parsed.GetValue(ca)),
-            [.. (parsed.GetValue(headers) ?? [])
-                .SelectMany(h => h.StartsWith('@') ? Read(h[1..])!.Split('\n', StringSplitOptions.TrimEntries) : [h])]);
+        var source = SourceOf(parsed);
         if (database is null && !Directory.Exists(data))
         {
             throw new StartupException(
                 $"The data folder {data} does not exist. Give the --data of the control plane that watches the cluster.");
         }
 
+        await Console.Error.WriteLineAsync(DatabaseFlags.ImportNote(data, database));
         using var folder = DatabaseFlags.OpenMigrated(data, database);
         await using var provider = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = provider.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
@@ -78,14 +78,14 @@ internal sealed class PrometheusFlags
         {
             var prepared = await import.PrepareAsync(source, now, ModelClockAnchor.Peek(folder.Documents)?.Factor ?? 1, cancellation);
             Print(printer, prepared.Preview);
-            if (parsed.GetValue(dryRun) || !(parsed.GetValue(yes) || Console.IsInputRedirected || Console.IsOutputRedirected || Confirms()))
+            if (parsed.GetValue(dryRun) || (NeedsConfirmation(parsed) && !Confirms()))
             {
-                printer.Line($"Nothing was kept. The import would hold {prepared.Preview.Summary}");
+                printer.Line(Verdict(prepared.Preview));
                 return 0;
             }
 
             var kept = await import.KeepAsync(prepared, "command line", now, cancellation);
-            printer.Line($"Imported {kept.Summary} Import {kept.Id}.");
+            printer.Line(Verdict(kept));
             return 0;
         }
         catch (PrometheusException e)
@@ -94,6 +94,42 @@ internal sealed class PrometheusFlags
             return 1;
         }
     }
+
+    /// <summary>Has the control plane read Prometheus. After a confirmation it reads a second time, since it keeps no preview.</summary>
+    public async Task<int> SendAsync(Invocation run, WaitOptions wait)
+    {
+        var (source, timeout) = (SourceOf(run.Parsed), wait.Timeout(run.Parsed) ?? RemoteTimeout);
+        Task<JsonElement> ImportAsync(bool isDryRun) => run.Api.SendAsync(
+            HttpMethod.Post, $"query-logs/prometheus?dryRun={(isDryRun ? "true" : "false")}", source, run.Cancellation, timeout);
+
+        run.Print.Note($"The control plane at {run.Api.Address} reads {source}");
+        var asks = !run.Parsed.GetValue(dryRun) && !run.Print.IsJson && NeedsConfirmation(run.Parsed);
+        var result = await ImportAsync(isDryRun: asks || run.Parsed.GetValue(dryRun));
+        if (!run.Print.IsJson)
+        {
+            Print(run.Print, result.Read<PrometheusPreview>());
+        }
+
+        if (asks && Confirms())
+        {
+            result = await ImportAsync(isDryRun: false);
+        }
+
+        run.Print.Result(result, () => run.Print.Line(Verdict(result.Read<PrometheusPreview>())));
+        return 0;
+    }
+
+    private PrometheusSource SourceOf(ParseResult parsed) => new(
+        parsed.GetValue(url), parsed.GetValue(selector), parsed.GetValue(days), parsed.GetValue(user), Read(parsed.GetValue(password)),
+        Read(parsed.GetValue(token)), Read(parsed.GetValue(ca)),
+        [.. (parsed.GetValue(headers) ?? [])
+            .SelectMany(h => h.StartsWith('@') ? Read(h[1..])!.Split('\n', StringSplitOptions.TrimEntries) : [h])]);
+
+    private bool NeedsConfirmation(ParseResult parsed) =>
+        !(parsed.GetValue(yes) || Console.IsInputRedirected || Console.IsOutputRedirected);
+
+    private static string Verdict(PrometheusPreview import) =>
+        import.Id is null ? $"Nothing was kept. The import would hold {import.Summary}" : $"Imported {import.Summary} Import {import.Id}.";
 
     private static void Print(Printer printer, PrometheusPreview preview)
     {

@@ -66,7 +66,7 @@ internal static class CommandLine
         root.Subcommands.Add(DatabaseCommand.Create(error));
         root.Subcommands.Add(ExportCommand.Create(error));
         root.Subcommands.Add(ReplayCommand.Create());
-        root.Subcommands.Add(ImportCommand.Create());
+        root.Subcommands.Add(ImportCommand.Create(CommandHost.OfProcess));
         root.Subcommands.Add(ForecastCommand.Create(error));
         root.Subcommands.Add(BacktestCommand.Create());
         return root;

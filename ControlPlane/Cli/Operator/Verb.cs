@@ -48,21 +48,24 @@ internal sealed class Verb
         return SetAction(subcommand, action);
     }
 
+    /// <summary>Connects and runs an action.</summary>
+    public async Task<int> InvokeAsync(ParseResult parsed, Func<Invocation, Task<int>> action, CancellationToken cancellation)
+    {
+        var host = createHost();
+        using var api = connection.Connect(parsed, host.Environment, host.Handler);
+        try
+        {
+            return await action(new Invocation(parsed, api, new Printer(host, parsed.GetValue(json)), host, cancellation));
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            throw new RemoteException(ExitCodes.Interrupted, "Interrupted. Work that the cluster has accepted continues.");
+        }
+    }
+
     private Command SetAction(Command command, Func<Invocation, Task<int>> action)
     {
-        command.SetAction(async (parsed, cancellation) =>
-        {
-            var host = createHost();
-            using var api = connection.Connect(parsed, host.Environment, host.Handler);
-            try
-            {
-                return await action(new Invocation(parsed, api, new Printer(host, parsed.GetValue(json)), host, cancellation));
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                throw new RemoteException(ExitCodes.Interrupted, "Interrupted. Work that the cluster has accepted continues.");
-            }
-        });
+        command.SetAction((parsed, cancellation) => InvokeAsync(parsed, action, cancellation));
         return command;
     }
 }

@@ -12,11 +12,12 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
     private const int MaxBodyBytes = 64 << 20;
     private const int MaxPages = 10_000;
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan UploadIdleTimeout = TimeSpan.FromMinutes(5);
 
     private readonly HttpClient http = new(handler)
     {
         BaseAddress = new Uri(address, "api/v1/"),
-        Timeout = RequestTimeout,
+        Timeout = Timeout.InfiniteTimeSpan,
         MaxResponseContentBufferSize = MaxBodyBytes,
         DefaultRequestHeaders = { Authorization = new AuthenticationHeaderValue("Bearer", key) },
     };
@@ -46,27 +47,49 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
     }
 
     /// <summary>Sends an optional JSON body and returns the JSON response.</summary>
-    public async Task<JsonElement> SendAsync(HttpMethod method, string path, object? body, CancellationToken cancellation)
+    /// <param name="timeout">Replaces the usual limit, for a request that does its work before it responds.</param>
+    public async Task<JsonElement> SendAsync(
+        HttpMethod method, string path, object? body, CancellationToken cancellation, TimeSpan? timeout = null)
     {
         using var request = new HttpRequestMessage(method, path);
         request.Content = body is null ? null : new StringContent(ResponseJson.Write(body), new MediaTypeHeaderValue("application/json"));
-        using var response = await SendAsync(request, HttpCompletionOption.ResponseContentRead, cancellation);
-        return await ParseAsync(response, cancellation) ?? throw NotTheApi(response);
+        return await ExchangeAsync(request, timeout ?? RequestTimeout, cancellation);
+    }
+
+    /// <summary>Posts a file and returns the JSON response. It times out only while no data moves.</summary>
+    public async Task<JsonElement> UploadAsync(string path, UploadContent content, CancellationToken cancellation)
+    {
+        // With "Expect: 100-continue", a refusal arrives before the file is sent.
+        using var request = new HttpRequestMessage(HttpMethod.Post, path) { Content = content, Headers = { ExpectContinue = true } };
+        return await ExchangeAsync(request, UploadIdleTimeout, cancellation);
     }
 
     /// <summary>Returns a successful response once its headers arrive. The caller disposes of it and limits its reads.</summary>
     public Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancellation) =>
-        SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        SendAsync(request, HttpCompletionOption.ResponseHeadersRead, RequestTimeout, cancellation);
 
     public void Dispose() => http.Dispose();
 
-    private async Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, HttpCompletionOption until, CancellationToken cancellation)
+    private async Task<JsonElement> ExchangeAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken cancellation)
     {
+        using var response = await SendAsync(request, HttpCompletionOption.ResponseContentRead, timeout, cancellation);
+        return await ParseAsync(response, cancellation) ?? throw NotTheApi(response);
+    }
+
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, HttpCompletionOption until, TimeSpan timeout, CancellationToken cancellation)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        limit.CancelAfter(timeout);
+        if (request.Content is UploadContent upload)
+        {
+            upload.Sent += _ => limit.CancelAfter(timeout);
+        }
+
         var isChange = request.Method != HttpMethod.Get;
         try
         {
-            var response = await http.SendAsync(request, until, cancellation);
+            var response = await http.SendAsync(request, until, limit.Token);
             if (response.IsSuccessStatusCode)
             {
                 return response;
@@ -74,7 +97,7 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
 
             using (response)
             {
-                await response.Content.LoadIntoBufferAsync(MaxBodyBytes, cancellation);
+                await response.Content.LoadIntoBufferAsync(MaxBodyBytes, limit.Token);
                 throw Refusal(response, await ParseAsync(response, cancellation), isChange);
             }
         }
@@ -89,9 +112,9 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
             throw new RemoteException(
                 ExitCodes.Unreachable, $"TLS with {address} failed: {e.GetBaseException().Message} For a private CA, use --ca.");
         }
-        catch (Exception e) when (e is HttpRequestException || (e is TaskCanceledException && !cancellation.IsCancellationRequested))
+        catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            var cause = e is TaskCanceledException ? $"timed out after {RequestTimeout.TotalSeconds} s." : e.GetBaseException().Message;
+            var cause = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds} s." : e.GetBaseException().Message;
             throw NoResult($"No response from {address}: {cause}", isChange);
         }
     }
@@ -101,6 +124,12 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
         var status = (int)response.StatusCode;
         if (Text(body, "code") is not { } code || Text(body, "detail") is not { } detail)
         {
+            if (status == 413)
+            {
+                return new RemoteException(
+                    ExitCodes.Failed, $"A proxy at {address} refused the request's size. Raise its limit (nginx: client_max_body_size).");
+            }
+
             return status >= 500 ? NoResult($"{address} responded with HTTP {status}.", isChange) : NotTheApi(response);
         }
 

@@ -10,6 +10,8 @@ internal sealed class FakeImports : IImportDesk
 {
     public List<(string FileName, string Content, string By)> Taken { get; } = [];
 
+    public ImportSettings? LastSettings { get; private set; }
+
     public List<ImportRow> Ended { get; } = [];
 
     public IReadOnlyList<ImportRow> List() => [.. Ended, .. Taken.Select((t, i) => new ImportRow(
@@ -24,6 +26,7 @@ internal sealed class FakeImports : IImportDesk
             return new Outcome("invalid", $"{fileName} is empty.");
         }
 
+        LastSettings = settings;
         Taken.Add((fileName, text, by));
         return new Outcome(null, "queued", Taken.Count.ToString(CultureInfo.InvariantCulture));
     }

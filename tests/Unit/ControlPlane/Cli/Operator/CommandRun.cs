@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using ShardConsole.ControlPlane.Cli;
 using ShardConsole.ControlPlane.Cli.Operator;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Hosting;
@@ -43,6 +44,7 @@ internal sealed class CommandRun(ApiServer server)
         };
         var root = new RootCommand();
         OperatorCommands.Create(() => host).ToList().ForEach(root.Subcommands.Add);
+        root.Subcommands.Add(ImportCommand.Create(() => host));
         var exitCode = await CommandLine.InvokeAsync(root.Parse(arguments), error, TestContext.Current.CancellationToken);
         return new CommandResult(exitCode, output.ToString(), error.ToString());
     }
