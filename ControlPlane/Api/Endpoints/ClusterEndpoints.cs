@@ -1,10 +1,8 @@
 using System.ComponentModel.DataAnnotations;
 using System.Globalization;
-using Microsoft.AspNetCore.Mvc;
 using ShardConsole.ControlPlane.Api.Answers;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Contracts;
-using ShardConsole.ControlPlane.Contracts.Incidents;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Api.Endpoints;
@@ -29,14 +27,12 @@ internal static class ClusterEndpoints
         api.MapGet("/nodes", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("nodes", queries.Nodes(), _ => 0, n => n.Name, limit, cursor, http))
             .WithTags("cluster").WithName("ListNodes").WithSummary("List nodes with their state, utilisation, comfort zone and predicted peak").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<NodeRow>>().ProducesValidationProblem();
-        api.MapGet("/nodes/{name}/causes", ExplainAsync)
-            .WithTags("cluster").WithName("ExplainNode").WithSummary("Rank what a node's CPU is spent on, each cause with its share and its remedy")
-            .WithDescription("name: as in GET /nodes, such as 10.0.0.1:6379. It sends nothing to the cluster. "
-                + "at: a past model time, for the leading causes that were recorded then.")
-            .Produces<ServerExplanation>().ProducesValidationProblem().ProducesProblem(404);
+        NodeEndpoints.Map(api);
         api.MapGet("/shards", (int? limit, string? cursor, HttpContext http, IClusterQueries queries) => Paging.Rows("shards", queries.Shards(), s => -s.Id.Value, _ => "", limit, cursor, http))
             .WithTags("cluster").WithName("ListShards").WithSummary("List shards with their replicas, load scores and predicted time of overload").WithDescription(Paging.ArrayWords)
             .Produces<IReadOnlyList<ShardRow>>().ProducesValidationProblem();
+        api.MapGet("/shards/{id}", GetShard).WithTags("cluster").WithName("GetShard").WithSummary("Get one shard, as in the list of shards")
+            .Produces<ShardRow>().ProducesValidationProblem().ProducesProblem(404);
         api.MapGet("/segments", ListSegments).WithTags("segments").WithName("ListSegments").WithSummary("List segments with their shard, load and load scores").WithDescription(Paging.Words)
             .Produces<Page<SegmentRow>>().ProducesValidationProblem();
         api.MapGet("/segments/{id}", GetSegmentAsync).WithTags("segments").WithName("GetSegment")
@@ -61,45 +57,24 @@ internal static class ClusterEndpoints
         return check.Refusal ?? Results.Ok(WithRootedLinks(string.IsNullOrEmpty(at) ? await queries.OverviewAsync(cancellation) : await queries.OverviewAtAsync(moment, cancellation)));
     }
 
-    private static async Task<IResult> ExplainAsync(
-        string name, string? at, IClusterQueries queries, [FromServices] ITimeline timeline, CancellationToken cancellation)
-    {
-        var (check, cluster) = (new RequestCheck(), queries.Summary());
-        var present = cluster.Terms.Explain(name);
-        if (string.IsNullOrEmpty(at))
-        {
-            return present is null
-                ? Refusals.NotFound($"There is no node {name}. GET /api/v1/nodes lists their names.") : Results.Ok(present);
-        }
-
-        var time = check.Time("at", at, cluster.Now);
-        if (time > cluster.Now)
-        {
-            check.Add("at", $"{time:u} is in the future. Use a time up to {cluster.Now:u}.");
-        }
-
-        if (check.Refusal is { } refusal)
-        {
-            return refusal;
-        }
-
-        var servers = await timeline.ServersAtAsync(time, cancellation);
-        if (servers.Count == 0)
-        {
-            return Refusals.NotFound($"No server was recorded at {time:u}. The timeline shows such gaps.");
-        }
-
-        return servers.FirstOrDefault(server => server.Figures.Server == (present?.Node ?? name))?.Explanation is { } past
-            ? Results.Ok(past)
-            : Refusals.NotFound($"No causes of {name} are stored for {time:u}. The timeline shows whether it was up then.");
-    }
-
     private static Overview WithRootedLinks(Overview overview) => overview with { Needs = [.. overview.Needs.Select(n => n with { Link = Urls.Rooted(n.Link) })] };
 
     private static IResult GetMap(HttpContext http, IClusterQueries queries)
     {
         var map = queries.Map();
         return EntityTag.Answer(http, string.Create(CultureInfo.InvariantCulture, $"\"{map.Epoch}-{map.Digest():x16}\""), map);
+    }
+
+    private static IResult GetShard(string id, IClusterQueries queries)
+    {
+        if (!ShardId.TryParse(id, out var shard))
+        {
+            return Refusals.Invalid("id", $"\"{id}\" is not a shard. Use a form like s-07 or 7.");
+        }
+
+        return queries.Shards().FirstOrDefault(row => row.Id == shard) is { } found
+            ? Results.Ok(found)
+            : Refusals.NotFound($"There is no shard {shard}. GET /api/v1/shards lists them.");
     }
 
     private static IResult ListSegments(string? shard, int? offset, int? limit, string? cursor, HttpContext http, ISegmentList segments, ApiOptions options)

@@ -160,7 +160,7 @@ internal static class PlanEndpoints
     {
         var check = new RequestCheck();
         var reason = check.Text("reason", body.Reason, 0, MaxReason);
-        var when = check.Word("when", body.When, PlanTiming.At);
+        var when = body.When == "lowest-load" ? PlanTiming.Trough : check.Word("when", body.When, PlanTiming.At);
         if (when == PlanTiming.At && body.StartAt is null)
         {
             check.Add("startAt", "A start time, in model time, is required.");

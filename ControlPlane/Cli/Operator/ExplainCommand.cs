@@ -10,7 +10,7 @@ internal static class ExplainCommand
     public static Command Create(Func<CommandHost> host)
     {
         var verb = new Verb("explain", "Ranks what a server's CPU is spent on, each cause with its share and its remedy.", host);
-        var server = new Argument<string>("server") { Description = "HOST:PORT, or a name from \"nodes\"" };
+        var server = new Argument<string>("server") { Description = "HOST:PORT, a name from \"nodes\", or a shard for its leader" };
         var at = new Option<string>("--at") { Description = "A past time, as ISO 8601. Without an offset it is UTC", HelpName = "time" };
         verb.Command.With(server, at);
         return verb.Runs(async run =>

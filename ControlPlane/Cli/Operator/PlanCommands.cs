@@ -37,7 +37,7 @@ internal sealed class PlanCommands
     public static ScheduleBody ScheduleOf(string text, string? reason) => text switch
     {
         "window" => new ScheduleBody(null, reason, "window"),
-        "lowest-load" => new ScheduleBody(null, reason, "trough"),
+        "lowest-load" or "trough" => new ScheduleBody(null, reason, "trough"),
         _ when DateTimeOffset.TryParseExact(
             text.Replace(' ', 'T'), TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
             new ScheduleBody(time, reason),

@@ -53,7 +53,7 @@ internal static class TopCommand
             {
                 run.Print.Table(["KEY", "SEGMENT", "SHARE OF SEGMENT"], keys.Select(Row));
             }
-            else if (!bySlots)
+            else if (!bySlots && slots.TrueForAll(slot => slot.Read<HotSlot>().Key is null))
             {
                 run.Print.Note(unknown ?? "No hot keys have been sampled.");
             }

@@ -24,7 +24,12 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
             return new MoveResult(new Outcome("invalid", problem));
         }
 
-        return await MakeAsync(MoveSelection.Of(request, state.Layout), by, null, cancellation);
+        var result = await MakeAsync(MoveSelection.Of(request, state.Layout), by, null, cancellation);
+
+        // Only the response has this warning, because a plan stores no key's name.
+        return result.Proposal is { } proposal
+            ? result with { Proposal = proposal with { Warnings = [.. ManualText.PatternWarnings(request.Keys), .. proposal.Warnings] } }
+            : result;
     }
 
     /// <summary>Proposes the same request again. "The best target" is chosen anew.</summary>

@@ -64,6 +64,11 @@ internal static class ManualText
             : $"This move raises the peak of {spot.Name} from {Words.Number(spot.Before)} to {Words.Millicores(spot.After)}, "
                 + $"beyond its limit of {Words.Number(spot.Limit)}.");
 
+    /// <summary>One sentence for each key that looks like a pattern. The console shows a prefix as "feed:*".</summary>
+    public static IEnumerable<string> PatternWarnings(IEnumerable<string> keys) => keys
+        .Where(key => key.Contains('*', StringComparison.Ordinal)).Distinct().Take(MaxListed)
+        .Select(key => $"\"{key}\" is taken as the name of one key, not as a pattern. Name each key, or a hash tag that they share.");
+
     private static string Along(SlotSet others, ClusterTerms terms)
     {
         var slots = others.Slots.ToHashSet();

@@ -31,7 +31,7 @@ internal sealed class FakeCluster(ScriptedFleet fleet) : IClusterQueries, IHisto
     public void RaiseChanged() => Changed?.Invoke();
 
     /// <summary>Changes the summary, to stand for another kind of cluster.</summary>
-    public Func<ClusterSummary, ClusterSummary> Shape { get; init; } = summary => summary;
+    public Func<ClusterSummary, ClusterSummary> Shape { get; set; } = summary => summary;
 
     public SlotLayout? OwnLayout() => fleet.State.OwnLayout;
 

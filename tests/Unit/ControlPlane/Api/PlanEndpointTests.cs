@@ -119,6 +119,7 @@ public sealed class PlanEndpointTests(ApiServer server) : IClassFixture<ApiServe
     [InlineData("schedule", """{"startAt":"2026-03-02T11:00:00Z"}""", "not in the future")]
     [InlineData("schedule", """{"when":"now","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"now\"")]
     [InlineData("schedule", """{"when":"window","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"window\"")]
+    [InlineData("schedule", """{"when":"lowest-load","startAt":"2026-03-02T13:00:00Z"}""", "sets the start time itself")]
     [InlineData("schedule", """{"when":"trough","startAt":"2026-03-02T13:00:00Z"}""", "\"when\":\"trough\"")]
     public async Task A_start_that_would_be_passed_over_is_refused(string verb, string json, string problem)
     {

@@ -37,6 +37,13 @@ public sealed class MoveCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_key_that_looks_like_a_pattern_gets_a_warning()
+    {
+        Assert.Contains("\"feed:*\" is taken as the name of one key", (await RunAsync("move --key feed:* --dry-run")).Output);
+        Assert.DoesNotContain("pattern", (await RunAsync("move --key feed:1 --dry-run")).Output);
+    }
+
+    [Fact]
     public async Task A_move_is_scheduled_retimed_and_started()
     {
         var (first, second) = (TestClock.Start.AddDays(2), TestClock.Start.AddDays(3));

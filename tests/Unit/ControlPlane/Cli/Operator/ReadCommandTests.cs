@@ -52,6 +52,21 @@ public sealed class ReadCommandTests(ApiServer server) : IClassFixture<ApiServer
     }
 
     [Fact]
+    public async Task Top_does_not_deny_a_hot_key_that_it_names()
+    {
+        var handler = new CannedHandler(request => request.RequestUri!.AbsolutePath switch
+        {
+            "/api/v1/cluster" => """{"hotKeysUnknown":"No server has reported hot keys."}""",
+            "/api/v1/key-groups/slots" => """{"items":[{"slot":10778,"name":"user:1","key":"user:1","node":"n1"}]}""",
+            _ => """{"items":[]}""",
+        });
+
+        var result = await new CommandRun(server) { Handler = handler }.RunAsync("top");
+
+        Assert.Equal(("user:1", ""), (Columns(result, 0).Last(), result.Error));
+    }
+
+    [Fact]
     public async Task Top_reads_every_page_and_orders_by_load()
     {
         var handler = new CannedHandler(request => request.RequestUri!.PathAndQuery switch
