@@ -8,7 +8,9 @@ internal static partial class RealWorldTests
 {
     public static List<string> ClassesIn(string folder)
     {
-        var files = Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories).Select(File.ReadAllText).ToList();
+        // The tidy tests only mention such calls, in order to forbid them.
+        var files = Directory.EnumerateFiles(folder, "*.cs", SearchOption.AllDirectories)
+            .Where(path => Directory.GetParent(path)?.Name != "Tidy").Select(File.ReadAllText).ToList();
         var real = files.Where(file => RealWorld().IsMatch(file)).ToHashSet();
         while (true)
         {
@@ -24,7 +26,7 @@ internal static partial class RealWorldTests
     }
 
     [GeneratedRegex(
-        @"TimeProvider\.System|Task\.(Delay|Run|Yield)|new Thread|Patience\.Limit|WaitAsync\(|ProcessStartInfo|Process\.Start|/bin/sh"
+        @"TimeProvider\.System|Task\.(Delay|Run|Yield)|new Thread|Patience\.Limit|ProcessStartInfo|Process\.Start|/bin/sh"
         + @"|System\.Net\.Sockets|WebApplication")]
     private static partial Regex RealWorld();
 
