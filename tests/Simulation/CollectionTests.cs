@@ -5,7 +5,9 @@ public sealed class CollectionTests
     [Theory]
     [InlineData("migration", 1)]
     [InlineData("integrity", 2, Traits = ["Tier", "Slow"])]
-    [InlineData("disk", 391720, Traits = ["Tier", "Slow"])] // An expiry ends a hold, and the next hold has to wait for the writes that were queued behind it.
+
+    // An expiry ends a hold, and the next hold has to wait for the writes that were queued behind it.
+    [InlineData("disk", 391720, Traits = ["Tier", "Slow"])]
     public void Collections_stay_whole_and_linearizable(string profile, int seed) => Run(profile, seed);
 
     [Theory]
