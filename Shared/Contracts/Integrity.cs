@@ -57,7 +57,7 @@ public sealed record OrphanStatus(SegmentId Segment, string State, ulong Migrati
 /// <param name="Leads">It leads the shard: only then the rest but <paramref name="Last"/> is told.</param>
 /// <param name="Step">"" at rest; else what is being done.</param>
 /// <param name="NextUnixMs">When the next comparison is due; 0: only on demand.</param>
-/// <param name="Last">The last that this node carried through, in whatever term; null: none since its start.</param>
+/// <param name="Last">The newest result of this node or of a leader that it followed; null: none since its start.</param>
 public sealed record ShardIntegrity(
     ShardId Shard, bool Leads, string Step, long NextUnixMs, CheckReport? Last, ImmutableArray<OrphanStatus> Orphans);
 

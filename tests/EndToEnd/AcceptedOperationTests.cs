@@ -37,6 +37,20 @@ public sealed class AcceptedOperationTests
     }
 
     [Fact]
+    public async Task The_result_of_a_check_outlives_its_leader()
+    {
+        await using var cluster = await TestCluster.StartAsync(3, null, 1);
+        var (shard, leader, followers) = await StartBlockedCheckAsync(cluster);
+        followers[0].Start();
+        await ReportAsync(cluster, shard, report => report.Outcome == CheckOutcome.Equal);
+
+        await leader.KillAsync();
+        leader.Start();
+
+        Assert.Equal(3, (await ReportAsync(cluster, shard, report => report.Outcome == CheckOutcome.Equal)).Compared.Length);
+    }
+
+    [Fact]
     public async Task A_leader_transfer_to_a_node_that_is_down_is_refused()
     {
         await using var cluster = await TestCluster.StartAsync(3, null, 1);

@@ -127,7 +127,7 @@ internal sealed class MemberDesk(IFleet fleet, DrainStore drains, IMemberQueries
         var done = begun.Count == 1 ? $"Consistency check of {begun[0]} started." : $"Consistency checks of {begun.Count} shards started.";
         if (shard is null && fleet.State.Map.Shards.Select(s => s.Id).Except(begun).ToList() is [_, ..] skipped)
         {
-            done += $" Not checked, because no leader is reachable: {string.Join(", ", skipped)}.";
+            done += $" No leader responded for {string.Join(", ", skipped)}. Retry those when their nodes are up.";
         }
 
         var outcome = await DoneAsync(answer, by, "comparison-started", shard?.ToString() ?? "all shards", reason, done, cancellation);

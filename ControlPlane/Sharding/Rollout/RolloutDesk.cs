@@ -31,7 +31,7 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
     public async Task<Outcome> LeadAsync(ShardId shard, NodeId from, NodeId to, string by, string reason, CancellationToken cancellation)
     {
         var answer = await fleet.WithReplicas(r => r.TransferLeaderAsync(shard, new TransferLeader(from, to, by, reason), cancellation));
-        return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is taking over as leader of {shard}.", cancellation);
+        return await DoneAsync(answer, by, "leader-transferred", shard.ToString(), $"from {from} to {to}: {reason}", $"{fleet.State.Find(to)?.Member.Name ?? to.ToString()} is taking over as leader of {shard}. If it is down or behind, it takes over once it has caught up.", cancellation);
     }
 
     /// <inheritdoc/>

@@ -6,6 +6,7 @@ using System.Text.Json.Serialization;
 using ShardConsole.NodeAgent.State.Machines.Shard;
 using ShardConsole.NodeAgent.State.Tables;
 using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
 
 namespace ShardConsole.NodeAgent.Coordination.AntiEntropy;
 
@@ -87,7 +88,8 @@ internal sealed record TakeOver(GroupId Group) : AntiEntropyMessage(Group);
 
 /// <summary>Announces an unfinished check: see <see cref="CheckSuccession"/>.</summary>
 /// <param name="By">The requester. Null once no check is open.</param>
-internal sealed record OpenCheck(GroupId Group, string? By) : AntiEntropyMessage(Group);
+/// <param name="Last">The leader's newest result, which would otherwise be lost with it.</param>
+internal sealed record OpenCheck(GroupId Group, string? By, CheckReport? Last = null) : AntiEntropyMessage(Group);
 
 /// <summary>A replica to the leader: bytes of my copy are not those that were written. Compare.</summary>
 internal sealed record SuspectCopy(GroupId Group) : AntiEntropyMessage(Group);

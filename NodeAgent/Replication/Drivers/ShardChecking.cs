@@ -138,6 +138,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
                 Inherit("hand-over", now);
                 return;
             case OpenCheck open:
+                last = open.Last?.EndedUnixMs > (last?.EndedUnixMs ?? 0) ? open.Last : last;
                 Inherit(open.By, now);
                 return;
             case OwnersAnswer m when orphans is not null:
@@ -191,7 +192,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
         return outcome.Task;
     }
 
-    /// <summary>What is known here; null where this node does not lead and has never compared.</summary>
+    /// <summary>What is known here; null where this node does not lead and knows no result.</summary>
     public ShardIntegrity? Status(long now) => core is not null
         ? new ShardIntegrity(
             replica.Shard, true, core.Step == CheckStep.Idle ? "" : core.Step.ToString(),
@@ -238,7 +239,7 @@ internal sealed class ShardChecking(AntiEntropyDriver driver, ShardReplica repli
         // Before the other messages, so that the end of this check does not cancel the TakeOver that follows it.
         if (succession.OnLeading(core.OpenFor) is { } announcement)
         {
-            Announce(announcement);
+            Announce(announcement with { Last = core.Last });
         }
 
         foreach (var (to, message) in work.Messages)
