@@ -41,19 +41,19 @@ internal sealed class DatabaseFlags
         return folder;
     }
 
-    /// <summary>Says where an import goes. Call it before the folder is opened, which creates it.</summary>
-    public static string ImportNote(string data, PostgresDatabase? database)
+    /// <summary>Says where an import goes, with a hint if no control plane has used that folder.</summary>
+    public static string ImportNote(DataFolder folder, bool isNew)
     {
-        if (database is not null)
+        if (folder.Postgres is { } database)
         {
             return $"Importing into the {database.Name}.";
         }
 
-        var path = Path.GetFullPath(data, Environment.CurrentDirectory);
-        return File.Exists(Path.Combine(path, DataFolder.DatabaseName))
-            ? $"Importing into the existing data folder {path}."
-            : $"Importing into a new data folder, {path}, which no control plane has used. "
-                + "To upload to a running one, set SHARDCONSOLE_URL and SHARDCONSOLE_KEY, and leave out --data, --clock and --segments.";
+        var note = $"Importing into {(isNew ? "a new data folder," : "the existing data folder")} {Path.GetFullPath(folder.Path)}.";
+        return folder.ClusterId.Length > 0
+            ? note
+            : $"{note} It belongs to no cluster yet. To reach a running control plane, give its folder with --data "
+                + "(data/redis for --fleet redis), or set SHARDCONSOLE_URL and SHARDCONSOLE_KEY instead.";
     }
 
     /// <summary>Whether the flag itself names a database.</summary>

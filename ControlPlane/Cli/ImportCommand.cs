@@ -57,7 +57,7 @@ internal static class ImportCommand
             if (prometheus.IsGiven(parsed))
             {
                 return isRemote
-                    ? verb.InvokeAsync(parsed, run => prometheus.SendAsync(run, wait), cancellation)
+                    ? SendAsync(verb, parsed, run => prometheus.SendAsync(run, wait), cancellation)
                     : flags.RunAsync(parsed, database => prometheus.RunAsync(parsed, Watching(parsed), database, cancellation));
             }
 
@@ -71,11 +71,24 @@ internal static class ImportCommand
             }
 
             return isRemote
-                ? verb.InvokeAsync(parsed, run => LogUpload.RunAsync(run, log, settings, wait), cancellation)
+                ? SendAsync(verb, parsed, run => LogUpload.RunAsync(run, log, settings, wait), cancellation)
                 : flags.RunAsync(parsed, database => RunAsync(
                     log, parsed.GetValue(data)!, database, settings, parsed.GetValue(clock), parsed.GetValue(segments), host().Error, cancellation));
         });
         return command;
+    }
+
+    private static async Task<int> SendAsync(Verb verb, ParseResult parsed, Func<Invocation, Task<int>> send, CancellationToken cancellation)
+    {
+        try
+        {
+            return await verb.InvokeAsync(parsed, send, cancellation);
+        }
+        catch (RemoteException e) when (e.Status == StatusCodes.Status400BadRequest)
+        {
+            // An empty log or an unreachable Prometheus has the same exit code as in an import into a folder.
+            throw new RemoteException(ExitCodes.Failed, e.Message);
+        }
     }
 
     /// <summary>Flags choose the destination, and without any the environment does.</summary>
@@ -84,12 +97,24 @@ internal static class ImportCommand
         Option? FirstGiven(Option[] options) => options.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
         return (FirstGiven(remoteOptions), FirstGiven(folderOptions)) switch
         {
-            (null, null) => ConnectionOptions.IsInEnvironment(host.Environment),
+            (null, null) => HasAddressAndKey(host),
             (_, null) => true,
             (null, _) => false,
             var (remote, folder) => throw new StartupException(
                 $"{remote.Name} applies to an upload, and {folder.Name} to an import into a data folder or database. Leave one out."),
         };
+    }
+
+    private static bool HasAddressAndKey(CommandHost host)
+    {
+        var hasAddress = !string.IsNullOrWhiteSpace(host.Environment("SHARDCONSOLE_URL"));
+        var hasKey = !string.IsNullOrWhiteSpace(host.Environment("SHARDCONSOLE_KEY"));
+        if (hasAddress != hasKey)
+        {
+            host.Error.WriteLine($"warning: {(hasKey ? "SHARDCONSOLE_URL" : "SHARDCONSOLE_KEY")} is not set, so nothing is uploaded.");
+        }
+
+        return hasAddress && hasKey;
     }
 
     private static async Task<int> RunAsync(
@@ -108,8 +133,9 @@ internal static class ImportCommand
 
         // Held open, or the writer of a named pipe would see its reader leave.
         await using var opened = UserFile.Open(file);
-        await error.WriteLineAsync(DatabaseFlags.ImportNote(data, database));
+        var isNew = !File.Exists(Path.Combine(data, DataFolder.DatabaseName));
         using var folder = DatabaseFlags.OpenMigrated(data, database);
+        await error.WriteLineAsync(DatabaseFlags.ImportNote(folder, isNew));
         var now = TimeProvider.System.GetUtcNow();
         var anchor = ModelClockAnchor.Peek(folder.Documents) ?? ModelClockAnchor.Fresh(now, factor ?? 1);
         using var provider = new ServiceCollection().AddData(folder).BuildServiceProvider();

@@ -68,7 +68,6 @@ internal sealed class PrometheusFlags
                 $"The data folder {data} does not exist. Give the --data of the control plane that watches the cluster.");
         }
 
-        var destination = DatabaseFlags.ImportNote(data, database);
         using var folder = DatabaseFlags.OpenMigrated(data, database);
         await using var provider = new ServiceCollection().AddData(folder).BuildServiceProvider();
         var databases = provider.GetRequiredService<IDbContextFactory<ControlPlaneDb>>();
@@ -84,7 +83,7 @@ internal sealed class PrometheusFlags
                 return 0;
             }
 
-            printer.Note(destination);
+            printer.Note(DatabaseFlags.ImportNote(folder, isNew: false));
             var kept = await import.KeepAsync(prepared, "command line", now, cancellation);
             printer.Line(Verdict(kept));
             return 0;

@@ -31,22 +31,50 @@ internal static class LogUpload
 
     private static async Task<string> UploadAsync(Invocation run, string file, ImportSettings settings)
     {
-        await using var opened = UserFile.Open(file);
+        await using var opened = await OpenAsync(file, run.Cancellation);
         using var content = new UploadContent(opened);
-        var (step, noted) = (Math.Max(MinBytesPerNote, (content.TotalBytes ?? 0) / 20), 0L);
-        var ofTotal = content.TotalBytes is { } total ? $" of {Show.Bytes(total)}" : "";
+        var (step, noted) = (Math.Max(MinBytesPerNote, content.TotalBytes / 20), 0L);
         content.Sent += bytes =>
         {
             if (bytes - noted >= step)
             {
                 noted = bytes;
-                run.Print.Note($"{Show.Bytes(bytes)}{ofTotal} uploaded");
+                run.Print.Note($"{Show.Bytes(bytes)} of {Show.Bytes(content.TotalBytes)} uploaded");
             }
         };
 
         run.Print.Note($"Uploading {file} to {run.Api.Address}");
         var outcome = await run.Api.UploadAsync($"query-logs{Query(file, settings)}", content, run.Cancellation);
         return outcome.Read<Outcome>().Id ?? throw ResponseJson.Unexpected("the import has no id");
+    }
+
+    // The server ends an upload that stalls, so a pipe is read to its end first.
+    private static async Task<FileStream> OpenAsync(string file, CancellationToken cancellation)
+    {
+        var source = UserFile.Open(file);
+        if (source.CanSeek)
+        {
+            return source;
+        }
+
+        await using var pipe = source;
+        FileStream? copy = null;
+        try
+        {
+            copy = new FileStream(Path.GetTempFileName(), FileMode.Open, FileAccess.ReadWrite, FileShare.Delete, bufferSize: 0);
+
+            // The open file stays usable, and nothing is left behind however the command ends.
+            File.Delete(copy.Name);
+            await pipe.CopyToAsync(copy, cancellation);
+            copy.Position = 0;
+            return copy;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            copy?.Dispose();
+            throw new RemoteException(
+                ExitCodes.Failed, $"{file} cannot be buffered in {Path.GetTempPath()} ({e.Message}). Set TMPDIR, or name a file.");
+        }
     }
 
     private static QueryString Query(string file, ImportSettings settings) => QueryString.Create(new Dictionary<string, string?>

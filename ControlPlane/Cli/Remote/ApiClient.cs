@@ -114,8 +114,8 @@ internal sealed class ApiClient(Uri address, string key, HttpMessageHandler hand
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancellation.IsCancellationRequested))
         {
-            var cause = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds} s." : e.GetBaseException().Message;
-            throw NoResult($"No response from {address}: {cause}", isChange);
+            var cause = e is OperationCanceledException ? $"timed out after {timeout.TotalSeconds} s" : e.GetBaseException().Message;
+            throw NoResult($"No response from {address}: {cause.TrimEnd('.')}.", isChange);
         }
     }
 

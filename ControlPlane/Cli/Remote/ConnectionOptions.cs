@@ -38,10 +38,6 @@ internal sealed partial class ConnectionOptions
         command.Options.Add(ca);
     }
 
-    /// <summary>Whether the environment has both an address and a key.</summary>
-    public static bool IsInEnvironment(Func<string, string?> environment) =>
-        !string.IsNullOrWhiteSpace(environment("SHARDCONSOLE_URL")) && !string.IsNullOrWhiteSpace(environment("SHARDCONSOLE_KEY"));
-
     /// <summary>Creates a client. Nothing is sent yet.</summary>
     /// <param name="environment">Reads a variable; null: the process's environment.</param>
     /// <param name="handler">Replaces the network in tests.</param>

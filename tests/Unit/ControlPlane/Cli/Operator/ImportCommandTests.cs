@@ -57,7 +57,16 @@ public sealed class ImportCommandTests(ApiServer server) : IClassFixture<ApiServ
 
         Assert.Equal((0, ExitCodes.Usage, uploads), (first.ExitCode, both.ExitCode, server.Imports.Taken.Count));
         Assert.Contains($"a new data folder, {data}", first.Error);
-        Assert.Contains($"the existing data folder {data}", second.Error);
+        Assert.Contains($"the existing data folder {data}. It belongs to no cluster yet.", second.Error);
+    }
+
+    [Fact]
+    public async Task An_empty_log_has_the_exit_code_of_a_failed_import()
+    {
+        var result = await new CommandRun(server) { Url = Url }.RunAsync("import", WriteLog(""));
+
+        Assert.Equal(ExitCodes.Failed, result.ExitCode);
+        Assert.Contains("is empty", result.Error);
     }
 
     [Fact]
@@ -82,10 +91,10 @@ public sealed class ImportCommandTests(ApiServer server) : IClassFixture<ApiServ
         Assert.Equal(14, Assert.Single(((FakePrometheus)server.Of<IHistoryLoader>()).Kept).Days);
     }
 
-    private string WriteLog()
+    private string WriteLog(string text = Rows)
     {
         var path = Path.Combine(server.World.Database.Folder.Path, "a&b #1.csv");
-        File.WriteAllText(path, Rows);
+        File.WriteAllText(path, text);
         return path;
     }
 
