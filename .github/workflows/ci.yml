@@ -11,6 +11,10 @@ permissions:
 
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        job: ["", long]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # .ci/run installs Debian's packages, some of which Ubuntu lacks.
@@ -30,11 +34,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.job }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-results
+          name: test-results${{ matrix.job }}
           path: artifacts/test-results/*.*
 
   smoke:

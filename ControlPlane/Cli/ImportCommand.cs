@@ -78,7 +78,8 @@ internal static class ImportCommand
         return command;
     }
 
-    private static async Task<int> SendAsync(Verb verb, ParseResult parsed, Func<Invocation, Task<int>> send, CancellationToken cancellation)
+    private static async Task<int> SendAsync(
+        Verb verb, ParseResult parsed, Func<Invocation, Task<int>> send, CancellationToken cancellation)
     {
         try
         {

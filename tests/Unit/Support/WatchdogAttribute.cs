@@ -38,7 +38,7 @@ internal sealed class WatchdogAttribute : BeforeAfterTestAttribute
         }
     }
 
-    // xUnit reports an unhandled exception to the runner, which does not show this program's standard error.
+    // A test cannot be aborted. An unhandled exception ends the program, and the runner prints it.
     private static void GiveUp(IXunitTest test, ITestOutputHelper? output) => throw new TimeoutException(
         $"{test.TestDisplayName} has not ended after {Limit.TotalSeconds:0} s.\n"
         + $"Running tests: {string.Join(", ", Running.Keys.Select(other => other.TestDisplayName))}\n{output?.Output}");
