@@ -46,6 +46,9 @@ internal sealed record HotSlot(
     int? Slot, int Segment, string? Name, string Node, double Millicores, double Utilisation, double ShareOfNode, long Keys, long Bytes,
     bool LoadMeasured)
 {
+    /// <summary>Only a slot with this ratio of its node's CPU capacity is called hot.</summary>
+    public const double HotFrom = 0.05;
+
     /// <summary>The server measures the memory of each slot. Otherwise it is estimated from a sample of its keys.</summary>
     public bool MemoryMeasured { get; init; }
 
@@ -54,6 +57,11 @@ internal sealed record HotSlot(
 
     /// <summary>It is far hotter than slots of keys without a tag get, so it probably has one hot key. A MONITOR window names it.</summary>
     public bool HidesHotKey { get; init; }
+
+    /// <summary>Its keys and bytes are 0 only because no sample has met a stored key of it.</summary>
+    public bool SizeUnknown { get; init; }
+
+    internal bool IsHot => Utilisation >= HotFrom;
 
     /// <summary>Null if it is not followed.</summary>
     internal Baseline? Usual { get; init; }

@@ -39,7 +39,7 @@ internal sealed class DemoDirector(
 
         var due = scaling.IsAllowed ? new DemoSale(DemoStory.PeakHour(origin)) : null;
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(0.5), realTime);
-        while (current.Stage != DemoStage.Ended || clock.GetUtcNow() < origin + DemoProfile.FirstPeak || sale != due)
+        while (current.Stage != DemoStage.Ended || clock.GetUtcNow() < DemoStory.PeakHour(origin) || sale != due)
         {
             await timer.WaitForNextTickAsync(stopping);
             var (known, now) = (await plans.ListAsync(stopping), clock.GetUtcNow());

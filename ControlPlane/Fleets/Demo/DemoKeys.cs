@@ -6,15 +6,18 @@ namespace ShardConsole.ControlPlane.Fleets.Demo;
 
 /// <summary>
 /// The keys of a marketplace with one shop per segment, such as <c>cart:{tickets-316}:4</c>. Ticket shops cause the day's first peak, and
-/// pizza shops the second.
+/// pizza shops the second. Users, such as <c>user:17</c>, have no hash tag, nor has the hot key, a poll.
 /// </summary>
 internal sealed class DemoKeys
 {
+    private const int UserNumber = 3;
+
     private static readonly string[] PeakTrades = ["tickets", "pizza"];
     private static readonly string[] QuietTrades = ["books", "shoes", "toys", "garden", "tools", "bikes", "tea"];
     private static readonly string[] Prefixes = ["cart", "product", "price", "session"];
 
     private readonly string[] shops;
+    private readonly string[] untagged;
 
     public DemoKeys(ShardMap map)
     {
@@ -24,27 +27,39 @@ internal sealed class DemoKeys
             Array.ForEach(hot, segment => trades[segment] = trade);
         }
 
-        // A shop gets the first number with which its name hashes to its segment.
-        shops = new string[trades.Length];
-        foreach (var (trade, count) in trades.CountBy(trade => trade))
+        shops = Numbered(trades, '-');
+        HotSegment = DemoWorkload.HotKeySegmentOf(map);
+        untagged = Numbered([.. trades.Select((_, segment) => segment == HotSegment ? "poll" : "user")], ':');
+    }
+
+    /// <summary>The segment whose bitmap is the hot key.</summary>
+    public int HotSegment { get; }
+
+    /// <summary>The key of a segment's bitmap.</summary>
+    public string BitmapOf(int segment) => segment == HotSegment ? untagged[segment] : $"visitors:{{{shops[segment]}}}";
+
+    /// <summary>Key number <paramref name="number"/> of a segment.</summary>
+    public string Of(int segment, int number) => number == UserNumber && segment != HotSegment ? untagged[segment]
+        : string.Create(CultureInfo.InvariantCulture, $"{Prefixes[number % Prefixes.Length]}:{{{shops[segment]}}}:{number}");
+
+    // Each segment's word gets the first number with which it hashes to that segment.
+    private static string[] Numbered(string[] words, char separator)
+    {
+        var names = new string[words.Length];
+        foreach (var (word, count) in words.CountBy(word => word))
         {
             for (int number = 1, missing = count; missing > 0; number++)
             {
-                var shop = string.Create(CultureInfo.InvariantCulture, $"{trade}-{number}");
-                var segment = SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(shop)), shops.Length).Value;
-                if (trades[segment] == trade && shops[segment] is null)
+                var name = string.Create(CultureInfo.InvariantCulture, $"{word}{separator}{number}");
+                var segment = SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(name)), names.Length).Value;
+                if (words[segment] == word && names[segment] is null)
                 {
-                    shops[segment] = shop;
+                    names[segment] = name;
                     missing--;
                 }
             }
         }
+
+        return names;
     }
-
-    /// <summary>The key of a segment's bitmap.</summary>
-    public string BitmapOf(int segment) => $"visitors:{{{shops[segment]}}}";
-
-    /// <summary>Key number <paramref name="number"/> of a segment.</summary>
-    public string Of(int segment, int number) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Prefixes[number % Prefixes.Length]}:{{{shops[segment]}}}:{number}");
 }

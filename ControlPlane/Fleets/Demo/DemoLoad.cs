@@ -103,6 +103,10 @@ internal sealed class DemoLoad(IDatabase database, DemoKeys keys, int segments, 
             {
                 Track(database.StringBitCountAsync(keys.BitmapOf(segment)));
             }
+            else if (!isWrite && segment == keys.HotSegment)
+            {
+                Track(database.StringGetBitAsync(keys.BitmapOf(segment), random.Next(8 * BitmapBytes)));
+            }
             else
             {
                 Send(segment, random.Next(options.KeysPerSegment), isWrite);

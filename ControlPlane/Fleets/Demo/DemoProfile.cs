@@ -40,6 +40,9 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
     /// <summary>The band's height on weekends, relative to weekdays.</summary>
     public double BandOnWeekends { get; init; } = WeekendFactor;
 
+    /// <summary>A segment that takes a steady share of the base load.</summary>
+    public (int Segment, double Share) HotKey { get; init; }
+
     /// <summary>Requests a second of each segment at a moment.</summary>
     public double[] Rates(DateTimeOffset at)
     {
@@ -59,9 +62,10 @@ internal sealed class DemoProfile(int segments, DateTimeOffset origin, double ba
 
         for (var i = 0; i < segments; i++)
         {
-            rates[i] = (baseOps * season * popularity[i]) + (bandWeight > 0 ? band * InBand(i, centre) * (drawn?[i] ?? 1) / bandWeight : 0);
+            rates[i] = (baseOps * (1 - HotKey.Share) * season * popularity[i]) + (bandWeight > 0 ? band * InBand(i, centre) * (drawn?[i] ?? 1) / bandWeight : 0);
         }
 
+        rates[HotKey.Segment] += baseOps * HotKey.Share;
         return rates;
     }
 

@@ -16,9 +16,15 @@ internal static class DemoStory
     private static readonly TimeSpan ResultShown = TimeSpan.FromHours(3);
     private static readonly TimeSpan Length = TimeSpan.FromHours(16);
 
-    /// <summary>The start of the hour in which the load first peaks.</summary>
-    public static DateTimeOffset PeakHour(DateTimeOffset origin) =>
-        (origin + DemoProfile.FirstPeak).AddTicks(-(origin + DemoProfile.FirstPeak).UtcTicks % TimeSpan.TicksPerHour);
+    /// <summary>
+    /// The start of the hour in which the load first peaks. The peak's flank has to stay beyond <see cref="Planner.Near"/> until the first
+    /// plan is made, or that plan would cover only the flank.
+    /// </summary>
+    public static DateTimeOffset PeakHour(DateTimeOffset origin)
+    {
+        var peak = origin + FirstPlanWithin + DemoProfile.FirstPeak;
+        return peak.AddTicks(-peak.UtcTicks % TimeSpan.TicksPerHour);
+    }
 
     /// <summary>The origin of a workload that peaks in the middle of that hour, so that one forecast step holds the peak.</summary>
     public static DateTimeOffset WorkloadOrigin(DateTimeOffset origin) => PeakHour(origin).AddMinutes(30) - DemoProfile.FirstPeak;

@@ -3,16 +3,20 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Fleets.Demo;
 
 /// <summary>
-/// The demo's load in millicores: a background on all segments, and two daily peaks on a few segments of two shards that different
-/// nodes lead. Pure.
+/// The demo's load in millicores: a background on all segments, one hot key, and two daily peaks on a few segments of two shards that
+/// different nodes lead. Pure.
 /// </summary>
 internal sealed class DemoWorkload
 {
     /// <summary>Enough that each is well below the threshold, and few enough for a plan that fits on a screen.</summary>
     private const int HotSegments = 12;
 
+    /// <summary>Of the background load. It makes the key hot, and leaves its shard well below the threshold.</summary>
+    private const double HotKeyShare = 0.25;
+
     private readonly DemoOptions options;
     private readonly int segments;
+    private readonly int hotKey;
     private readonly DateTimeOffset origin;
     private readonly double[][] heat;
     private readonly DemoProfile background;
@@ -20,7 +24,7 @@ internal sealed class DemoWorkload
 
     public DemoWorkload(ShardMap map, DateTimeOffset origin, DemoOptions options)
     {
-        (this.options, this.origin, segments) = (options, origin, map.SegmentCount);
+        (this.options, this.origin, segments, hotKey) = (options, origin, map.SegmentCount, HotKeySegmentOf(map));
         heat = Array.ConvertAll(HotSegmentsOf(map), Heat);
         background = Profile(options.BaseMillicores, 0);
         peaks = Profile(0, options.BandMillicores);
@@ -34,6 +38,16 @@ internal sealed class DemoWorkload
 
         var bySize = map.Shards.OrderByDescending(s => map.Owners.Count(o => o == s.Id)).ThenBy(s => s.Id).ToList();
         return [Last(bySize[0]), Last(bySize.Find(s => s.PreferredLeader != bySize[0].PreferredLeader) ?? bySize[^1])];
+    }
+
+    /// <summary>The hot key's segment: on a node without a daily peak, if there is one.</summary>
+    public static int HotKeySegmentOf(ShardMap map)
+    {
+        NodeId LeaderOf(int segment) => map.Find(map.Owners[segment])!.PreferredLeader;
+
+        var peaking = HotSegmentsOf(map).SelectMany(hot => hot).ToList();
+        var busy = peaking.Select(LeaderOf).ToHashSet();
+        return Enumerable.Range(0, map.SegmentCount).Except(peaking).MaxBy(segment => (!busy.Contains(LeaderOf(segment)), segment));
     }
 
     /// <summary>The whole load as requests per second, if each costs <paramref name="micros"/>.</summary>
@@ -59,7 +73,12 @@ internal sealed class DemoWorkload
 
     // The peak has to be as high on a Sunday as on any day.
     private DemoProfile Profile(double baseLoad, double peakLoad) =>
-        new(segments, origin, baseLoad, peakLoad, options.Seed, heat) { BandWidth = double.PositiveInfinity, BandOnWeekends = 1 };
+        new(segments, origin, baseLoad, peakLoad, options.Seed, heat)
+        {
+            BandWidth = double.PositiveInfinity,
+            BandOnWeekends = 1,
+            HotKey = (hotKey, HotKeyShare),
+        };
 
     private double[] Heat(int[] hot) =>
     [

@@ -1,4 +1,6 @@
 using System.Text;
+using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Demo;
 using ShardConsole.Shared.Cluster;
@@ -61,6 +63,28 @@ public sealed class DemoWorkloadTests
     }
 
     [Fact]
+    public void No_shard_is_over_its_threshold_in_the_hours_that_the_first_plan_would_cover_alone()
+    {
+        foreach (var origin in Enumerable.Range(0, 60).Select(minute => TestClock.Start.AddMinutes(minute)))
+        {
+            var last = origin.AddMinutes(29) + Planner.Near;
+            var rates = new DemoWorkload(Map, DemoStory.WorkloadOrigin(origin), new()).Rates(last.AddMinutes(60 - last.Minute), _ => 1000);
+
+            var busiest = rates.Index().GroupBy(rate => Map.Owners[rate.Index], rate => rate.Item).Max(shard => shard.Sum());
+            Assert.InRange(busiest, 1, new DerivedThreshold(DemoOptions.NodeMillicores, 4).Millicores);
+        }
+    }
+
+    [Fact]
+    public void One_key_without_a_tag_is_hot_from_the_start()
+    {
+        var (keys, rates) = (new DemoKeys(Map), new DemoWorkload(Map, TestClock.Start, new()).Rates(TestClock.Start, _ => 1000));
+
+        var hot = Assert.Single(rates.Index(), rate => rate.Item > HotSlot.HotFrom * DemoOptions.NodeMillicores);
+        Assert.Matches(@"^poll:\d+ user:\d+$", $"{keys.BitmapOf(hot.Index)} {keys.Of(0, 3)}");
+    }
+
+    [Fact]
     public void Every_segment_has_a_shop_and_the_ticket_shops_cause_the_first_peak()
     {
         static int SegmentOf(string key) => SegmentId.OfSlot(Slot.Of(Encoding.ASCII.GetBytes(key)), Map.SegmentCount).Value;
@@ -70,7 +94,7 @@ public sealed class DemoWorkloadTests
         Assert.Equal(all, all.Select(segment => SegmentOf(keys.Of(segment, 7))));
         Assert.Equal(all, all.Select(segment => SegmentOf(keys.BitmapOf(segment))));
         Assert.Equal(
-            all.OrderByDescending(segment => peak[segment]).Take(12).Order(),
+            all.Except([keys.HotSegment]).OrderByDescending(segment => peak[segment]).Take(12).Order(),
             all.Where(segment => keys.Of(segment, 0).StartsWith("cart:{tickets-", StringComparison.Ordinal)));
     }
 
