@@ -73,7 +73,10 @@ internal sealed record ClusterSummary(
     /// <summary>Why the history's split among slots is only estimated; null if it is not.</summary>
     public string? HistoryEstimated { get; init; }
 
-    internal bool IsStarting { get; init; }
+    /// <summary>Set while the cluster is starting: until then (real time), the status down opens no incident.</summary>
+    public DateTimeOffset? StartingUntil { get; init; }
+
+    internal bool IsStarting => StartingUntil is not null;
 
     internal bool HasPeers { get; init; }
 

@@ -6,11 +6,11 @@ using ShardConsole.Shared.Plans;
 namespace ShardConsole.ControlPlane.Contracts;
 
 /// <summary>
-/// Names things as the cluster's operators do. For Valkey and Redis those are slots, addresses and per cent; for our own nodes they are
-/// segments, shards and millicores.
+/// Names things as the cluster's operators do. For Valkey and Redis those are slots and addresses; for our own nodes they are segments
+/// and shards.
 /// </summary>
 /// <param name="Primaries">The address of each shard's primary, by the shard's name; null in a cluster without primaries.</param>
-/// <param name="Capacity">A primary's CPU in millicores.</param>
+/// <param name="Capacity">The largest node's CPU in millicores. Load is shown as a share of it, if it is known.</param>
 internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>? Primaries, double Capacity)
 {
     public static readonly ClusterTerms OwnNodes = new(null, 0);
@@ -38,6 +38,12 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
 
     public bool HasPrimaries => Primaries is not null;
 
+    /// <summary>Without a CPU capacity, load is shown in millicores.</summary>
+    public bool HasCapacity => Capacity > 0;
+
+    /// <summary>What follows a load to say whose share it is.</summary>
+    public string OfCpu => HasCapacity ? $" of a {(HasPrimaries ? "primary" : "node")}'s CPU" : "";
+
     public NodeNouns Nouns => NodeNouns.Of(HasPrimaries);
 
     public string SegmentHeading => HasPrimaries ? "Slots" : "Segment";
@@ -48,9 +54,13 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     public string Limit => HasPrimaries ? "load limit" : "threshold";
 
     /// <summary>The terms of a cluster that is known by its rows alone.</summary>
-    public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes) => !nodes.Any(node => node.Role is not null) ? OwnNodes : new(
-        nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name)).DistinctBy(p => p.Shard).ToDictionary(),
-        nodes.Max(node => node.Capacity.CpuMillicores));
+    public static ClusterTerms Of(IReadOnlyCollection<NodeRow> nodes)
+    {
+        var primaries = nodes.SelectMany(node => node.Leads, (node, shard) => (Shard: shard.ToString(), node.Name)).DistinctBy(p => p.Shard);
+        return new(
+            nodes.Any(node => node.Role is not null) ? primaries.ToDictionary() : null,
+            nodes.Max(node => (double?)node.Capacity.CpuMillicores) ?? 0);
+    }
 
     /// <summary>Translates a fixed text of the product. It must not be given a user's text.</summary>
     public string Say(string text) => !HasPrimaries ? text : Term().Replace(text, term =>
@@ -67,11 +77,11 @@ internal sealed partial record ClusterTerms(IReadOnlyDictionary<string, string>?
     /// <summary>"{tenant-3}" or "258", in the first column of a list of moves.</summary>
     public string MoveCell(SegmentId segment) => HasPrimaries ? NameOf(segment.Value) ?? "" : segment.ToString();
 
-    /// <summary>"32 %" of a primary's CPU, or "320 millicores".</summary>
-    public string Load(double millicores) => HasPrimaries ? Show.FinePercent(millicores / Capacity) : Show.Score(millicores);
+    /// <summary>"32 %" of a node's CPU, or "320 millicores".</summary>
+    public string Load(double millicores) => HasCapacity ? Show.FinePercent(millicores / Capacity) : Show.Score(millicores);
 
     /// <summary>The same for a plan's reason, which has no special spaces.</summary>
-    public string PlainLoad(double millicores) => HasPrimaries ? Words.Percent(millicores / Capacity) : Words.Millicores(millicores);
+    public string PlainLoad(double millicores) => HasCapacity ? Words.Percent(millicores / Capacity) : Words.Millicores(millicores);
 
     /// <summary>"slots 4128–4143" or "segment 258".</summary>
     public string Segment(int segment) => HasPrimaries && segment < Layout?.SegmentCount

@@ -48,7 +48,7 @@ internal static class FindingText
                 ? $"is at {Words.Percent(measured)}, and needs an estimated {load}" : $"is at {load}"
             : $"is predicted to reach {load} at {Words.Time(finding.PeakAt > now ? finding.PeakAt : now, now)}";
         return finding.SubjectKind == SubjectKind.Node ? $"{peak} (comfort zone {limit})"
-            : terms.HasPrimaries ? $"{peak} (load limit {limit})" : $"{peak} (threshold {Words.Number(finding.Limit)})";
+            : terms.HasCapacity ? $"{peak} ({terms.Limit} {limit})" : $"{peak} (threshold {Words.Number(finding.Limit)})";
     }
 
     /// <summary>"83 %", "137 millicores".</summary>
@@ -61,7 +61,7 @@ internal static class FindingText
 
     /// <summary>"83 % of its CPU", "137 millicores".</summary>
     public static string Load(PlanFinding finding, double value, ClusterTerms terms) => Value(finding, value, terms)
-        + (finding.SubjectKind == SubjectKind.Node ? $" of its {Of(finding.Resource)}" : terms.HasPrimaries ? " of a primary's CPU" : "");
+        + (finding.SubjectKind == SubjectKind.Node ? $" of its {Of(finding.Resource)}" : terms.OfCpu);
 
     public static string Of(FindingResource resource) => Words.Of(resource switch
     {

@@ -97,7 +97,11 @@ internal sealed record HeatCause(CauseKind Kind, double? Share)
     /// <summary>The cause in words.</summary>
     public string Summary => HeatText.Subject(this);
 
-    public string Remedy => HeatText.Remedy(this);
+    /// <summary>Its server is calm, and it neither stalls clients nor takes much of the capacity.</summary>
+    public bool Harmless { get; init; }
+
+    /// <summary>Empty if it is harmless.</summary>
+    public string Remedy => Harmless ? "" : HeatText.Remedy(this);
 }
 
 /// <summary>Why a server is as busy as it is.</summary>

@@ -34,6 +34,7 @@ internal static class HeatText
         {
             { Kind: CauseKind.Tenant } => $"{cause.Name ?? "the keys"}{slot}",
             { Kind: CauseKind.HotKey, Name: null } => $"probably one hot key{slot}",
+            { Kind: CauseKind.HotKey, Harmless: true } => $"the key {cause.Name}{slot}",
             { Kind: CauseKind.HotKey } => $"the hot key {cause.Name}{slot}",
             { Kind: CauseKind.BigKey } =>
                 $"{(command is null ? "" : $"{command} of ")}the big key {cause.Name} ({Words.Bytes(cause.Bytes ?? 0)}){slot}{longest}",
@@ -93,6 +94,11 @@ internal static class HeatText
         List<HeatCause> risen = first.Slot is null ? [first] : [.. causes.Where(first.RoseWith)];
         var several = $"{Show.Word(risen.Count)} {(risen.Exists(cause => cause.Kind == CauseKind.Tenant) ? "slots" : "keys")}";
         var (from, to) = (utilisation * risen.Sum(cause => cause.UsualShare ?? 0), utilisation * risen.Sum(cause => cause.Share ?? 0));
+        if (Words.Percent(from) == Words.Percent(to))
+        {
+            return null;
+        }
+
         var subject = risen.Count > 1 ? several : Subject(first, isBrief: true);
         return $"{subject} rose from {Words.Percent(from)} to {Words.Percent(to)} of the capacity at "
             + FormattableString.Invariant($"{risen.Min(cause => cause.Since)?.UtcDateTime:HH:mm} UTC")
@@ -116,7 +122,7 @@ internal static class HeatText
 
         var share = cause.Share is null ? "" : $", with {Share(cause)} of the server's CPU";
         var change = server.Change is null ? "" : $" What changed: {server.Change}.";
-        var remedy = withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {cause.Remedy}" : "";
+        var remedy = withRemedy && (!cause.MoveHelps || cause.Kind == CauseKind.CpuLimit) ? $" {Remedy(cause)}" : "";
         return $" Main cause: {cause.Summary}{share}.{change}{remedy}";
     }
 

@@ -49,7 +49,7 @@ internal static class PlanText
             + (isProblem ? MainCause(main!, now, terms, withRemedy: main!.After > main.Limit) : "");
         var worded = new Plan(
             plan.Kind, plan.MadeAt, plan.Epoch, reason,
-            [.. plan.Moves.Select(m => m with { Reason = KeysOf(m, terms) + Cause(result.Causes[m.Number - 1], terms) })],
+            [.. plan.Moves.Select(m => m with { Reason = Cause(result.Causes[m.Number - 1], terms) + KeysOf(m, terms) })],
             plan.Preconditions, [.. plan.Transfers.Select(t => t with { Reason = Cause(result.Causes[t.Number - 1], terms) })]);
         return result with { Plan = worded, Headline = headline, Reason = reason };
     }
@@ -167,7 +167,7 @@ internal static class PlanText
     private static string InSentence(string name) => name.AsSpan().ContainsAny('{', ':', '*') ? name : $"key “{name}”";
 
     private static string KeysOf(Move move, ClusterTerms terms) =>
-        terms.NameOf(move.Segment.Value) is null ? "" : $"{terms.Keys(move.Segment.Value)}: ";
+        terms.NameOf(move.Segment.Value) is null ? "" : $" Keys: {terms.Keys(move.Segment.Value)}.";
 
     private static string Cause(ActionCause cause, ClusterTerms terms)
     {

@@ -77,8 +77,8 @@ internal static class Urls
     /// <summary>A kept replay.</summary>
     public static string WhatIfRun(string run) => $"{WhatIf}?run={Uri.EscapeDataString(run)}";
 
-    /// <summary>The heatmap of one shard.</summary>
-    public static string HeatmapOf(ShardId shard) => $"{Heatmap}?order=shard&shard={shard.Value.ToString(CultureInfo.InvariantCulture)}";
+    /// <summary>The heatmap of one shard's segments, the hottest first.</summary>
+    public static string HeatmapOf(ShardId shard) => $"{Heatmap}?order=hot&shard={shard.Value.ToString(CultureInfo.InvariantCulture)}";
 
     /// <summary>How good the forecasts of one segment are.</summary>
     public static string QualityOf(SegmentId segment) => $"{Quality}?scope={segment}";

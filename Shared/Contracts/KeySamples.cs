@@ -13,7 +13,17 @@ public sealed record KeySampleRequest(IReadOnlyList<int> Segments)
 
     /// <summary>A node ignores further segments.</summary>
     public const int MaxSegments = 64;
+
+    /// <summary>A node ignores further keys.</summary>
+    public const int MaxKeys = 256;
+
+    /// <summary>Keys of those segments that are to be weighed. Older nodes ignore them.</summary>
+    public IReadOnlyList<string>? Keys { get; init; }
 }
 
-/// <summary>The keys that were drawn from one segment, with replacement.</summary>
-public sealed record KeySample(int Segment, IReadOnlyList<SampledKey> Keys);
+/// <summary>All keys of a small segment, or some that were drawn from a larger one, with replacement.</summary>
+public sealed record KeySample(int Segment, IReadOnlyList<SampledKey> Keys)
+{
+    /// <summary>The keys of the request that the segment has. Null from older nodes.</summary>
+    public IReadOnlyList<SampledKey>? Weighed { get; init; }
+}

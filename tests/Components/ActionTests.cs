@@ -31,7 +31,7 @@ public sealed class ActionTests : ConsoleContext
     public void A_plan_shows_its_moves_effects_and_refusals()
     {
         var page = RenderAs<PlanPage>("operator", p => p.Add(x => x.Id, PlanId[..4]));
-        Assert.Contains("Moves 12 segments off s-07 before 08:55. n3 peaks at 69 % instead of 91 %.", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("Moves 12 segments off s-07 before 08:55, so that n3 peaks at 69 % instead of 91 %.", TextOf(page), StringComparison.Ordinal);
         Assert.Equal(12, page.FindAll("table.grid > tbody > tr").Count);
         Assert.Equal(6, page.FindAll(".dumbbell").Count);
         Assert.Contains("8 candidates ruled out", TextOf(page), StringComparison.Ordinal);

@@ -36,7 +36,7 @@ public sealed class HealthTests : ConsoleContext
     [Fact]
     public void A_new_cluster_that_is_starting_raises_no_alarm()
     {
-        Cluster.Shape = s => s with { Status = ClusterStatus.Down, IsStarting = true };
+        Cluster.Shape = s => s with { Status = ClusterStatus.Down, StartingUntil = s.Now.AddMinutes(5) };
 
         Assert.Equal("Starting", RenderAs<GlobalBar>("viewer").Find(".health:not(:has(.err))").TextContent);
         Assert.Empty(RenderAs<BannerLine>("viewer").FindAll(".banner.err, .banner.warn"));

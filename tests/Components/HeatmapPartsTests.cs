@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Components;
 using Microsoft.Extensions.DependencyInjection;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Dashboard.Controls;
 using ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 
 namespace ShardConsole.Components;
@@ -17,7 +18,7 @@ public sealed class HeatmapPartsTests : ConsoleContext
     [InlineData("s-07", "/heatmap?shard=7")]
     [InlineData(" 7 ", "/heatmap?shard=7")]
     [InlineData("nobody", "/heatmap?node=nobody")]
-    [InlineData("", "/heatmap")]
+    [InlineData("", "/heatmap?rows=seg")]
     public void One_field_takes_nodes_and_shards(string typed, string expected)
     {
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?node=n1");
@@ -76,6 +77,23 @@ public sealed class HeatmapPartsTests : ConsoleContext
         Assert.False(opening.IsCompleted);
         dropping.SetVoidResult();
         await opening;
+    }
+
+    [Theory]
+    [InlineData("", "One row per shard")]
+    [InlineData("?range=7d", "One row per shard")]
+    [InlineData("?rows=seg", "By slot")]
+    [InlineData("?s0=16&s1=40", "By slot")]
+    [InlineData("?order=shard&shard=7", "By shard")]
+    public async Task It_opens_with_shards_unless_the_link_is_about_segments_and_a_row_opens_its_hottest(string query, string rows)
+    {
+        Services.GetRequiredService<NavigationManager>().NavigateTo($"heatmap{query}");
+        var page = RenderAs<HeatmapPage>("viewer");
+        Assert.Contains(rows, page.FindComponents<Pick>().Select(pick => pick.Instance.Value));
+
+        await page.InvokeAsync(() => page.Instance.OpenRow(3, null));
+
+        Assert.Contains("order=hot&shard=3", Address, StringComparison.Ordinal);
     }
 
     [Fact]

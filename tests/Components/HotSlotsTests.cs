@@ -25,7 +25,7 @@ public sealed class HotSlotsTests : ConsoleContext
         var card = RenderAs<HotSlots>(Roles.Viewer);
         card.Render();
 
-        Assert.Equal("user:1", card.Find("td.key-name").TextContent.Trim());
+        Assert.Equal("user:1", card.Find("td.key-name code").TextContent.Trim());
         Assert.Distinct(card.FindAll("td a").Select(link => link.TextContent));
     }
 

@@ -28,8 +28,8 @@ public sealed class OverviewWordsTests : ConsoleContext
     }
 
     [Theory]
-    [InlineData(2700, "0.96× within limit", "A plan is waiting for approval.")]
-    [InlineData(2900, "1.04× over limit", "does not resolve")]
+    [InlineData(2700, "48 % within limit", "A plan is waiting for approval.")]
+    [InlineData(2900, "52 % over limit", "does not resolve")]
     public void A_plan_passes_for_the_answer_only_where_it_is_one(double peakAfterPlan, string figure, string answer)
     {
         (Cluster.PeakAfterPlan, Cluster.ShapeNode) = (peakAfterPlan, WithoutLimits);

@@ -2,6 +2,8 @@ using Bunit;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
+using ShardConsole.ControlPlane.Load.KeyGroups.Core;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Components;
 
@@ -13,9 +15,8 @@ public sealed class PatternsTests : ConsoleContext
     {
         var page = RenderAs<PatternsPage>("viewer");
         var text = TextOf(page);
-        Assert.Contains("of co-accesses stay within one shard", text, StringComparison.Ordinal);
+        Assert.Contains("of them across shards", text, StringComparison.Ordinal);
         Assert.Contains("cart:{eu-1}", text, StringComparison.Ordinal);
-        Assert.Contains("dominates its segment", text, StringComparison.Ordinal);
         Assert.Contains("Strong daily cycle", text, StringComparison.Ordinal);
         Assert.Equal((7, 168), (page.FindAll(".season tbody tr").Count, page.FindAll(".season tbody td").Count));
         Assert.Equal((3, 5), (page.FindAll(".pg-edge").Count, page.FindAll(".pg-dot").Count));
@@ -24,11 +25,10 @@ public sealed class PatternsTests : ConsoleContext
     }
 
     [Fact]
-    public void Hot_keys_follow_the_key_groups_and_name_their_shard()
+    public void The_most_requested_keys_name_their_shard()
     {
-        var first = RenderAs<PatternsPage>("viewer").FindAll("section")[1];
+        var first = RenderAs<PatternsPage>("viewer").Find("#hot-keys");
 
-        Assert.Equal("hot-keys", first.Id);
         Assert.Equal(["611", Cluster.CurrentMap.Owners[611].ToString()], first.QuerySelectorAll("tbody td").Skip(1).Take(2).Select(c => c.TextContent));
     }
 
@@ -72,6 +72,21 @@ public sealed class PatternsTests : ConsoleContext
         Assert.Contains("No requests sampled yet", TextOf(viewer), StringComparison.Ordinal);
         Assert.Empty(viewer.FindAll(".face-empty .btn"));
         Assert.Equal(Urls.Import, RenderAs<PatternsPage>("operator").Find(".face-empty .btn").GetAttribute("href"));
+    }
+
+    [Theory]
+    [InlineData(49, "No key is hot", 0)]
+    [InlineData(51, "The hottest is feed:1", 1)]
+    public void Only_load_that_matters_to_a_node_is_hot_and_groups_have_their_keys_names(double millicores, string answer, int hot)
+    {
+        KeyMix[] key = [new(KeyName.Of("feed:1"u8), 1, 1)];
+        Cluster.Groups = KeyGroupTable.Of([new KeyCell(null, 400, "n1", 1000, millicores, 1, 100) { Stored = key, Requested = key }]);
+
+        var page = RenderAs<PatternsPage>("viewer");
+
+        Assert.StartsWith(answer, page.Find(".answer").TextContent.Trim(), StringComparison.Ordinal);
+        Assert.Equal(hot, page.FindAll(".chip.warn").Count);
+        Assert.Contains("feed:1", page.FindAll("#together td a").Select(link => link.TextContent));
     }
 
     [Fact]

@@ -326,7 +326,7 @@ public sealed class SettingsTests : ConsoleContext
         Services.GetRequiredService<NavigationManager>().NavigateTo("/heatmap?segment=2");
         var linked = RenderAs<SegmentDrawer>("viewer");
         Assert.Empty(linked.FindAll("#score-parts"));
-        Assert.Equal(["1", "3"], linked.FindAll("#asked-together tbody tr td:first-child").Select(c => c.TextContent));
+        Assert.Equal(["1", "3"], linked.FindAll("#asked-together tbody tr a").Select(c => c.TextContent));
         Assert.All(linked.FindAll("#asked-together tbody tr"), r => Assert.StartsWith("50", r.Children[2].TextContent, StringComparison.Ordinal));
     }
 

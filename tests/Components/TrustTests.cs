@@ -297,7 +297,7 @@ public sealed class TrustTests : ConsoleContext
         var page = RenderAs<QualityPage>("operator");
         string[] Rows(IRenderedComponent<IComponent> of) => [.. of.FindAll("[aria-labelledby=kept] tbody tr").Select(r => string.Join(' ', r.Children.Select(c => c.TextContent.Trim())).Replace('\u00A0', ' ').Replace('\u202F', ' '))];
         Assert.Equal(["1 h +50 % 100 % 20 h 00 min", "24 h needs 6 h of data 0 s"], Rows(page));
-        Assert.Equal(["1 h", "0.50", "0.03"], page.Find("#advanced tbody tr").Children.Select(c => c.TextContent));
+        Assert.Equal(["1 h", "0.50", "0.03"], page.Find("[aria-labelledby=errors] tbody tr").Children.Select(c => c.TextContent));
         Quality.Hours = 5;
         Assert.StartsWith("1 h needs 6 h", Rows(RenderAs<QualityPage>("viewer"))[0], StringComparison.Ordinal);
         Assert.Equal(8, page.FindAll("[aria-labelledby=weak] tbody tr").Count);

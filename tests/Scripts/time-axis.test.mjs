@@ -4,7 +4,7 @@ import test from "node:test";
 
 // The module reads the time zone when it loads.
 process.env.TZ = "Europe/Berlin";
-const { evenTicks } = await import("../../wwwroot-assets/js/time-axis.js");
+const { evenTicks, span } = await import("../../wwwroot-assets/js/time-axis.js");
 
 function texts(from, to, width) {
   const [t0, t1] = [Date.parse(from), Date.parse(to)];
@@ -22,4 +22,9 @@ test("days stay on midnight across a daylight saving change", () => {
 
 test("long ranges show dates", () => {
   assert.deepEqual(texts("2026-11-01T00:00+01:00", "2026-11-29T00:00+01:00", 224), ["1 Nov", "8 Nov", "15 Nov", "22 Nov", "29 Nov"]);
+});
+
+test("a cell's two ends differ, however short or long it is", () => {
+  const at = Date.parse("2027-01-01T22:40:10Z");
+  assert.deepEqual([10, 300, 86400].map((s) => span(at, s)), ["Fri 23:40:10–23:40:20", "Fri 23:40–23:45", "Fri 23:40–Sat 23:40"]);
 });

@@ -60,7 +60,10 @@ export class HeatmapCanvas {
     this.map.addEventListener("pointerdown", (e) => this.onDown(e));
     this.map.addEventListener("pointerup", (e) => this.onUp(e));
     this.map.addEventListener("pointerleave", () => { if (!this.drag) this.leave(); });
-    this.map.addEventListener("dblclick", () => this.page.invokeMethodAsync("ZoomOut"));
+    this.map.addEventListener("dblclick", () => {
+      clearTimeout(this.opening);
+      this.page.invokeMethodAsync("ZoomOut");
+    });
     this.map.addEventListener("wheel", (e) => this.onWheel(e), { passive: false });
     this.map.addEventListener("keydown", (e) => this.onKey(e));
     this.map.addEventListener("blur", () => this.leave());
@@ -94,7 +97,10 @@ export class HeatmapCanvas {
   }
 
   hotSpots() {
-    return this.frame.marks.hot.flatMap((spot) => this.labels.filter((label) => label.shard === spot.shard).map((label) => ({ ...spot, ...label })));
+    const { marks, shard, first } = this.frame;
+    const ofShards = marks.rows !== "Shards" ? [] : marks.limits.flatMap(({ row, over }) => over.filter((run) => run.column1 >= first - 1)
+      .slice(0, 1).map((run) => ({ ...run, row0: row, row1: row, shard: this.shardName(shard[row]) })));
+    return [...marks.hot, ...ofShards].flatMap((spot) => this.labels.filter((label) => label.shard === spot.shard).map((label) => ({ ...spot, ...label })));
   }
 
   // The cluster says that there is something newer.
@@ -169,9 +175,9 @@ export class HeatmapCanvas {
 
   draw() {
     const { frame, view } = this;
-    this.place = layout(frame, this.map.clientWidth, this.map.clientHeight, Boolean(view.zoom), view.zoom);
-    this.title.textContent = `${frame.marks.metric} per ${{ Segments: frame.marks.hasPrimaries ? "slot range" : "segment", Shards: "shard", Nodes: "node" }[frame.marks.rows]}`;
-    this.unit.textContent = frame.marks.unit !== "mcore" ? frame.marks.unit : frame.marks.capacity ? "% of a primary" : "millicores";
+    this.place = layout(frame, this.map.clientWidth, this.map.clientHeight, view.zoom, this.place?.hotSegments);
+    this.title.textContent = `${frame.marks.metric} per ${{ Segments: frame.marks.hasPrimaries ? "slot range" : "segment", Shards: frame.marks.hasPrimaries ? "primary" : "shard", Nodes: "node" }[frame.marks.rows]}`;
+    this.unit.textContent = frame.marks.unit !== "mcore" ? frame.marks.unit : frame.marks.capacity ? `% of a ${frame.marks.hasPrimaries ? "primary" : "node"}` : "millicores";
     this.sliderValue.textContent = view.brightness > 0 ? `+${view.brightness}` : view.brightness < 0 ? `−${-view.brightness}` : "0";
     this.nodes.replaceChildren(...this.nodeNames(frame));
     drawLegend(this.legend, frame, view.brightness);
@@ -182,6 +188,7 @@ export class HeatmapCanvas {
     this.placeChanges();
     this.drawTop();
     this.map.setAttribute("aria-label", this.summary());
+    this.element.dataset.rows = frame.marks.rows;
     this.element.dataset.sequence = frame.sequence;
     this.element.dataset.known = frame.cells.some((code) => code !== noData) ? 1 : 0;
   }
@@ -201,7 +208,7 @@ export class HeatmapCanvas {
   summary() {
     const { frame } = this;
     const hot = this.labels.map((label) => label.text);
-    return `${this.title.textContent}, ${frame.rows} rows, from ${dayAndClock(frame.start[0] ?? frame.now)} to ${dayAndClock((frame.start.at(-1) ?? frame.now) + (frame.span.at(-1) ?? 0) * 1000)}. ${hot.length ? hot.join(". ") : "No hot spots"}. Use the arrow keys to read cells, B and then Space to select, and T to show a table.`;
+    return `${this.title.textContent}, ${frame.rows} rows, from ${dayAndClock(frame.start[0] ?? frame.now)} to ${dayAndClock((frame.start.at(-1) ?? frame.now) + (frame.span.at(-1) ?? 0) * 1000)}. ${hot.length ? hot.join(". ") : "No hot spots"}. Use the arrow keys to read cells, Enter to open a row, B and then Space to select, and T to show a table.`;
   }
 
   drawTop() {
@@ -211,7 +218,7 @@ export class HeatmapCanvas {
   }
 
   dispose() {
-    for (const timer of [this.timer, this.later, this.resized, this.hovering, this.wheeling, this.brightening, this.telling]) clearTimeout(timer);
+    for (const timer of [this.timer, this.later, this.resized, this.hovering, this.wheeling, this.brightening, this.telling, this.opening]) clearTimeout(timer);
     this.again = false;
     this.abort?.abort();
     this.observer.disconnect();

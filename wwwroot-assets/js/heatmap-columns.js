@@ -1,8 +1,8 @@
-// Draws what is above and below the heatmap's columns: captions, resolutions, sums and the time axis.
+// Draws what is above and below the heatmap's columns: captions, sums and the time axis.
 import { overlaps } from "./chart-labels.js";
 import { quantity } from "./chart-numbers.js";
-import { limitName, shownUnit } from "./heatmap-slots.js";
-import { clock, ticks } from "./time-axis.js";
+import { cpuText, limitName, shownUnit } from "./heatmap-slots.js";
+import { clock, evenTicks } from "./time-axis.js";
 import { fade, isDark, sans, token } from "./tokens.js";
 import { noData } from "./heatmap-frame.js";
 import { forecastArea, timeToX } from "./heatmap-layout.js";
@@ -32,34 +32,18 @@ export function captions(context, frame, place) {
   const parts = [[pastCaptions(frame), "text2", plot.x, plot.w - ahead.w], [["Forecast (median)", "Forecast"], "forecast", ahead.x, ahead.w]];
   for (const [texts, ink, x, w] of parts) {
     context.fillStyle = token(ink);
-    context.fillText(texts.find((text) => context.measureText(text).width + 6 < w) ?? "", x + 2, plot.y - 30);
+    context.fillText(texts.find((text) => context.measureText(text).width + 6 < w) ?? "", x + 4, plot.y - 15);
+    context.fillRect(x, plot.y - 4, w, ink === "forecast" ? 2 : 1);
   }
 }
 
-const stepName = (seconds) => (seconds < 60 ? `${seconds} s` : seconds < 3600 ? `${seconds / 60} min` : `${seconds / 3600} h`);
-
-export function tierRuler(context, frame, { plot, phone, X }) {
-  for (let c = 0; c < frame.columns;) {
-    let end = c + 1;
-    while (end < frame.columns && frame.tier[end] === frame.tier[c] && frame.kind[end] === frame.kind[c]) end++;
-    const [x0, x1] = [plot.x + X[c], plot.x + X[end]];
-    const ahead = frame.kind[c] === 1;
-    context.fillStyle = token(ahead ? "forecast" : "line-input");
-    context.fillRect(x0 + 1, plot.y - 4, Math.max(1, x1 - x0 - 2), ahead ? 2 : 1);
-    const long = `${stepName(frame.span[c])} per column`;
-    context.font = `11px ${sans}`;
-    const text = context.measureText(long).width < x1 - x0 - 30 && (c === 0 || end === frame.columns) ? long : stepName(frame.span[c]);
-    if (context.measureText(text).width < x1 - x0 - 4) {
-      context.fillStyle = token(ahead ? "forecast" : "text3");
-      context.textAlign = "center";
-      context.fillText(text, (x0 + x1) / 2, plot.y - 13);
-    }
-    c = end;
-  }
+export function headings(context, frame, { plot, phone }) {
   if (phone) return;
   context.fillStyle = token("text3");
   context.textAlign = "left";
-  const heading = frame.marks.limits.length > 0 ? [`× ${limitName(frame.marks)}`, "Past peak"] : ["Row mean"];
+  context.font = `11px ${sans}`;
+  const limits = [...new Set(frame.marks.limits.map((mark) => `limit ${cpuText(frame.marks, mark.limit)}`))];
+  const heading = limits.length > 0 ? [limits.length === 1 ? limits[0] : "limits differ", "Past peak"] : ["Row mean"];
   heading.forEach((text, line) => context.fillText(text, plot.x + plot.w + 8, plot.y - 13 - 14 * line));
 }
 
@@ -77,7 +61,8 @@ export function columnSums(context, frame, { plot, X, sums }) {
   context.font = `11px ${sans}`;
   context.textAlign = "right";
   const [factor, unit] = shownUnit(frame.marks);
-  quantity(most * factor, unit).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 4 + 11 * i));
+  const total = quantity(most * factor, unit);
+  (unit === "%" ? [total.join(" ")] : total).forEach((text, i) => context.fillText(text, plot.x - 6, sums.y + 4 + 11 * i));
   context.fillText("Total", plot.x - 6, sums.y + sums.h - 4);
 }
 
@@ -88,7 +73,7 @@ export function axis(context, frame, place, now) {
   if (frame.columns === 0) return boxes;
   const t1 = frame.start[frame.columns - 1] + frame.span[frame.columns - 1] * 1000;
   context.textAlign = "center";
-  for (const tick of ticks(frame.start[0], t1, (ms) => timeToX(frame, place, ms))) {
+  for (const tick of evenTicks(frame.start[0], t1, (ms) => timeToX(frame, place, ms))) {
     if (tick.x < 6 || tick.x > plot.w - 2) continue;
     context.fillStyle = fade(token("text2"), tick.day ? 0.55 : 0.22);
     context.fillRect(plot.x + tick.x, sums.y, 1, sums.h + 4);

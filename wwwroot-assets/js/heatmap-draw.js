@@ -1,11 +1,11 @@
 // Draws a frame's cells and their legend, and composes what surrounds them.
 import { legend, legendLabels } from "./heatmap-legend.js";
 import { shownUnit } from "./heatmap-slots.js";
-import { fit, hatch, ramp, sans, token } from "./tokens.js";
+import { fit, ramp, sans, token } from "./tokens.js";
 import { colours, noData, word } from "./heatmap-frame.js";
 import { drawHistory } from "./heatmap-history.js";
 import { forecastArea } from "./heatmap-layout.js";
-import { axis, captions, columnSums, nowLine, tierRuler } from "./heatmap-columns.js";
+import { axis, captions, columnSums, headings, nowLine } from "./heatmap-columns.js";
 import { hotSpots, moved } from "./heatmap-marks.js";
 import { rowLabels, rowNames, rowPeaks, rowSums, stripe } from "./heatmap-rows.js";
 
@@ -22,14 +22,17 @@ export function drawCells(canvas, frame, place, brightness) {
   const image = context.createImageData(w, h);
   const pixels = new Uint32Array(image.data.buffer);
   const left = Int32Array.from(X, (x) => Math.round(x * ratio.x));
+  const strength = (code) => (code === noData ? -1 : Math.abs(code - (frame.mode === 1 ? 127 : 0)));
   const line = new Uint32Array(w);
   for (let r = 0; r < frame.rows; r++) {
     const [y0, y1] = [Math.round(Y[r] * ratio.y), Math.round(Y[r + 1] * ratio.y)];
     // A row without a pixel of its own draws nothing; there are many where a view has more rows than pixels.
     if (y0 === y1) continue;
     const gaps = [];
-    for (let c = 0; c < frame.columns; c++) {
-      const code = frame.cells[c * frame.rows + r];
+    for (let c = 0, code = noData; c < frame.columns; c++) {
+      // Columns that share a pixel show the strongest, so that a short peak stays visible.
+      const own = frame.cells[c * frame.rows + r];
+      code = left[c] === left[c - 1] && strength(code) > strength(own) ? code : own;
       line.fill(table[code], left[c], left[c + 1]);
       if (code === noData) gaps.push(c);
     }
@@ -44,26 +47,18 @@ export function drawCells(canvas, frame, place, brightness) {
 // Returns the boxes of the time axis' labels.
 export function drawFurniture(canvas, frame, place, spots) {
   const context = fit(canvas, place.width, place.height);
-  const { plot, X } = place;
   context.textBaseline = "middle";
-  tierRuler(context, frame, place);
+  headings(context, frame, place);
   stripe(context, frame, place);
   rowLabels(context, frame, place);
   (frame.marks.limits.length > 0 ? rowPeaks : rowSums)(context, frame, place);
   columnSums(context, frame, place);
-  if (frame.first < frame.columns) {
-    const x = plot.x + X[frame.first];
-    context.save();
-    context.translate(x, plot.y);
-    context.fillStyle = hatch(context);
-    context.fillRect(0, 0, plot.w - X[frame.first], plot.h);
-    context.restore();
-  }
   const times = axis(context, frame, place, nowLine(context, frame, place));
   captions(context, frame, place);
   drawHistory(context, frame, place);
   (frame.marks.moved.length > 0 ? moved : rowNames)(context, frame, place);
-  hotSpots(context, spots, place, forecastArea(frame, place));
+  // A shard's row has its outline already.
+  if (frame.marks.rows === "Segments") hotSpots(context, spots, place, forecastArea(frame, place));
   return times;
 }
 

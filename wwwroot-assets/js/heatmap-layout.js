@@ -6,47 +6,59 @@ const sumsHeight = 34;
 // For the marks of moves, between the plot and its sums.
 const laneHeight = 24;
 // The right gutter where it holds the names of hot rows or a plan's targets, or peaks.
-const wideGutter = { names: 170, peaks: 124 };
+const wideGutter = { names: 200, peaks: 124 };
 // For the peaks of nodes before and after a plan, beside their names.
 const peaksWidth = 46;
 
-// A row that stands far above the others gets this height, out of the share of the plot that is set aside for such rows.
+// Rows that stand far above the others get up to this height, out of the share of the plot that is set aside for them.
 const hotHeight = 18;
-export const hotShare = 0.25;
+export const hotShare = 0.4;
+const rankedShare = 0.7;
+const nameHeight = 10;
 
-function hotRows(frame, height) {
-  if (frame.marks.rows !== "Segments" || height / frame.rows >= hotHeight) return [];
+// Equal loads look equal, so the hot rows end at a clear step in load. A row of `former` stays until its load has halved.
+function hotRows(frame, former) {
+  if (frame.marks.rows !== "Segments") return [];
   const loads = Array.from(frame.rowSum, (v) => (Number.isFinite(v) ? Math.abs(v) : 0));
-  const least = Math.max(loads.reduce((a, b) => a + b, 0) * Math.max(0.02, 4 / frame.rows), 1e-9);
-  return [...loads.keys()].filter((r) => loads[r] >= least).sort((a, b) => loads[b] - loads[a]).slice(0, Math.floor((height * hotShare) / hotHeight));
+  const ranked = [...loads.keys()].sort((a, b) => loads[b] - loads[a]);
+  const least = Math.max(4 * loads[ranked[frame.rows >> 1]], loads[ranked[0]] / 10, 1e-9);
+  const candidates = ranked.filter((r) => loads[r] >= least / 2);
+  let count = candidates.findLastIndex((r) => loads[r] >= least || former.has(frame.segment[r])) + 1;
+  while (count > 0 && count < candidates.length && loads[candidates[count]] >= 0.8 * loads[candidates[count - 1]]) count++;
+  return candidates.slice(0, count);
 }
 
 // The rows that a plan fills share the room of the hot ones: at one pixel, their outline would hide them.
 function rowHeights(frame, hot, height) {
   const tall = new Set(hot);
   for (const mark of frame.marks.moved) for (let r = mark.row0; r <= mark.row1; r++) tall.add(r);
-  const each = Math.max(height / frame.rows, Math.min(hotHeight, (height * hotShare) / tall.size));
+  const share = frame.marks.order === "HottestAhead" ? rankedShare : hotShare;
+  const each = Math.max(height / frame.rows, Math.min(hotHeight, (height * share) / tall.size));
   const rest = (height - tall.size * each) / Math.max(1, frame.rows - tall.size);
   return Array.from({ length: frame.rows }, (_, r) => (tall.has(r) ? each : rest));
 }
 
-export function layout(frame, width, height, zoomed, clip) {
+// `clip` is the zoomed span, and `former` has the hot segments of the previous layout.
+export function layout(frame, width, height, clip, former = new Set()) {
   // A phone has no room for the sums beside the rows.
   const phone = width < 480;
   const h = Math.max(40, height - gutter.top - gutter.bottom);
-  const hot = hotRows(frame, h);
-  const right = phone ? 6 : rightGutter(frame, hot);
+  const hot = hotRows(frame, former);
+  const heights = rowHeights(frame, hot, h);
+  const named = [...heights.keys()].filter((r) => heights[r] >= nameHeight && rowName(frame, r));
+  const right = phone ? 6 : rightGutter(frame, named);
   const left = gutter.left + (phone ? 0 : namesWidth(frame.marks)) + (frame.mode === 2 && isByNode(frame.marks) && !phone ? peaksWidth : 0);
   const plot = { x: left, y: gutter.top, w: Math.max(40, width - left - right), h };
-  const X = edges(columnWeights(frame, zoomed, clip), plot.w);
-  const Y = edges(rowHeights(frame, hot, plot.h), plot.h);
+  const X = edges(durations(frame, clip), plot.w);
+  const Y = edges(heights, plot.h);
   const lane = { y: plot.y + plot.h, h: laneHeight };
   const sums = { y: lane.y + lane.h + 2, h: sumsHeight };
-  return { plot, hot, phone, rowSumRoom: phone ? 0 : right - 12, X, Y, lane, sums, axisY: sums.y + sums.h + 6, width, height };
+  const [hotSegments, rowSumRoom] = [new Set(hot.map((r) => frame.segment[r])), phone ? 0 : right - 12];
+  return { plot, hotSegments, named, phone, rowSumRoom, X, Y, lane, sums, axisY: sums.y + sums.h + 6, width, height };
 }
 
-function rightGutter(frame, hot) {
-  if (frame.marks.moved.length > 0 || hot.some((r) => rowName(frame, r))) return wideGutter.names;
+function rightGutter(frame, named) {
+  if (frame.marks.moved.length > 0 || named.length > 0) return wideGutter.names;
   return frame.marks.limits.length > 0 ? wideGutter.peaks : gutter.right;
 }
 
@@ -76,24 +88,10 @@ function namesWidth(marks) {
   return Math.min(200, Math.max(0, ...marks.nodes.map((node) => 8 * node.name.length - 46)));
 }
 
-// Unzoomed, the forecast keeps about 40 % of the width, and its hours are a little wider than its five minutes. Zoomed, time is linear.
-function columnWeights(frame, zoomed, clip) {
-  const weight = new Array(frame.columns).fill(1);
-  if (zoomed) {
-    for (let c = 0; c < frame.columns; c++) {
-      const from = Math.max(frame.start[c], c === frame.first ? frame.now : -Infinity, clip?.t0 ?? -Infinity);
-      const to = Math.min(frame.start[c] + frame.span[c] * 1000, clip?.t1 ?? Infinity);
-      weight[c] = Math.max(1, to - from);
-    }
-    return weight;
-  }
-  let ahead = 0;
-  for (let c = frame.first; c < frame.columns; c++) ahead += weight[c] = frame.span[c] >= 3600 ? 13 : 10;
-  if (frame.first > 0 && ahead > 0) {
-    const measured = (ahead * 0.59) / 0.41 / frame.first;
-    for (let c = 0; c < frame.first; c++) weight[c] = measured;
-  }
-  return weight;
+// Time has one scale, whatever the length of the columns.
+function durations(frame, clip) {
+  return Array.from({ length: frame.columns }, (_, c) =>
+    Math.max(1, Math.min(columnEnd(frame, c), clip?.t1 ?? Infinity) - Math.max(columnStart(frame, c), clip?.t0 ?? -Infinity)));
 }
 
 function edges(weights, pixels) {

@@ -1,5 +1,5 @@
 // Reading the heatmap: the cell under pointer or cursor, its facts, its words and the tip beside it.
-import { firstSlot, limitName, rowName, shownUnit, slotWords, sourceOf, timesLimit } from "./heatmap-slots.js";
+import { firstSlot, limitName, rowName, shownUnit, slotWords, sourceOf } from "./heatmap-slots.js";
 import { causeWords, changeWords } from "./heatmap-changes.js";
 import { clock, span } from "./time-axis.js";
 import { nodeColour, ramp, token } from "./tokens.js";
@@ -174,7 +174,7 @@ export class HeatmapReading extends HeatmapCanvas {
     }
     if (frame.assumed[this.cell.c]) row("Shard map", "assumed, not recorded", "warn");
     const limit = frame.marks.limits.find((mark) => mark.row === this.cell.r);
-    if (limit && facts.v >= 0) row("Load", `${timesLimit(facts.v, limit)} ${limitName(frame.marks)}`, facts.v > limit.limit ? "warn" : "");
+    if (limit && facts.v >= 0) row("Limit", `${this.amount(limit.limit)} (${limitName(frame.marks)})`, facts.v > limit.limit ? "warn" : "");
     const change = frame.marks.changes.find((mark) => mark.column === this.cell.c);
     if (change) row("At this time", `${changeWords(change, frame.marks.hasPrimaries)} (${causeWords(change)})`);
     if (facts.spot) row("Hot spot", facts.spot.brief, "warn");
@@ -182,9 +182,9 @@ export class HeatmapReading extends HeatmapCanvas {
     if (frame.mode === 2 && carrier?.after != null) row(`Peak CPU of ${carrier.name}`, `${Math.round(carrier.before * 100)} → ${Math.round(carrier.after * 100)} %`, "after");
     if (facts.move && frame.marks.plan) row(`Plan ${frame.marks.plan}`, `moves to ${facts.move.to}`, "after");
     const foot = make("div", "hm-tip-foot", tip);
-    make("span", "", foot).textContent = "Click to pin";
+    make("span", "", foot).textContent = "Click to open";
     const keys = make("span", "", foot);
-    for (const [key, text] of [["Enter", "open"], ["P", "create plan"]]) {
+    for (const [key, text] of [["Space", "pin"], ["P", "create plan"]]) {
       make("kbd", "", keys).textContent = key;
       keys.append(` ${text} `);
     }

@@ -1,15 +1,15 @@
 // Draws what is left and right of the heatmap's rows: their owners, labels, sums and peaks.
-import { firstSlot, rowName, timesLimit } from "./heatmap-slots.js";
+import { cpuText, firstSlot, rowName } from "./heatmap-slots.js";
 import { fade, nodeColour, sans, token } from "./tokens.js";
 import { isByNode } from "./heatmap-layout.js";
 
 // Beside the plot: the named rows are the hottest, so their cells matter most.
-export function rowNames(context, frame, { plot, hot, Y, rowSumRoom }) {
+export function rowNames(context, frame, { plot, named, Y, rowSumRoom }) {
   context.font = `600 11px ${sans}`;
   context.textAlign = "left";
   context.fillStyle = token("text");
-  for (const r of rowSumRoom > 0 ? hot : []) {
-    let name = rowName(frame, r) ?? "";
+  for (const r of rowSumRoom > 0 ? named : []) {
+    let name = rowName(frame, r);
     while (name.length > 2 && context.measureText(name).width > rowSumRoom - 4) name = `${name.slice(0, -2)}…`;
     context.fillText(name, plot.x + plot.w + 11, plot.y + (Y[r] + Y[r + 1]) / 2);
   }
@@ -114,16 +114,16 @@ export function rowPeaks(context, frame, { plot, rowSumRoom, Y }) {
     context.fillStyle = token(mark.peak > mark.limit ? "warn" : "text3");
     context.font = `${mark.peak > mark.limit ? 600 : 400} 11px ${sans}`;
     context.fillRect(x, y + (h - bar) / 2, w, bar);
-    if (h >= 11) context.fillText(timesLimit(mark.peak, mark), x + w + 4, y + h / 2);
+    if (h >= 11) context.fillText(cpuText(frame.marks, mark.peak), x + w + 4, y + h / 2);
   }
 }
 
-export function rowSums(context, frame, { plot, hot, rowSumRoom, Y }) {
+export function rowSums(context, frame, { plot, named, rowSumRoom, Y }) {
   if (rowSumRoom === 0) return;
   const most = Math.sqrt(Math.max(1e-9, ...frame.rowSum.map((v) => (Number.isFinite(v) ? Math.abs(v) : 0))));
   const [plain, behindName] = [fade(token("text2"), 0.62), fade(token("text2"), 0.25)];
   for (let r = 0; r < frame.rows; r++) {
-    context.fillStyle = hot.includes(r) && rowName(frame, r) ? behindName : plain;
+    context.fillStyle = named.includes(r) ? behindName : plain;
     const v = Math.abs(frame.rowSum[r]);
     if (v > 0) context.fillRect(plot.x + plot.w + 8, plot.y + Y[r], (Math.sqrt(v) / most) * rowSumRoom, Math.max(1, Y[r + 1] - Y[r]));
   }

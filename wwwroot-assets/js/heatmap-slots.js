@@ -10,11 +10,14 @@ export function slotWords(marks, segment) {
   return `${first}–${first + marks.slotsPerSegment - 1}`;
 }
 
-// With primaries, CPU is a percentage of one primary: what to multiply a frame's values by, and their unit.
+// CPU is a percentage of one node: what to multiply a frame's values by, and their unit.
 export const shownUnit = (marks) => (marks.capacity && marks.unit === "mcore" ? [100 / marks.capacity, "%"] : [1, marks.unit]);
 
-// The CPU of a shard as a multiple of its threshold, and of a node as a multiple of its comfort zone.
-export const timesLimit = (load, { limit }) => `${Number((load / limit).toFixed(2))}×`;
+export function cpuText({ capacity }, millicores) {
+  if (!capacity) return `${Math.round(millicores)}m`;
+  const percent = (100 * millicores) / capacity;
+  return `${percent.toFixed(percent > 0 && percent < 9.95 ? 1 : 0)} %`;
+}
 
 export function limitName(marks) {
   if (marks.rows === "Nodes") return "comfort zone";

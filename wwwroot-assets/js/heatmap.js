@@ -189,11 +189,20 @@ class Heatmap extends HeatmapReading {
     const { drag } = this;
     this.drag = null;
     if (!drag) return;
-    if (!drag.moved) return this.pin(drag.from);
+    if (!drag.moved) return e.shiftKey ? this.pin(drag.from) : this.open(drag.from.r);
     if (!drag.pan) return this.showBar();
     const { t0, t1 } = this.view.zoom;
     const shift = ((drag.x - e.clientX) / this.place.plot.w) * (t1 - t0);
     this.zoomTo(t0 + shift, t1 + shift, this.range().s0, this.range().s1);
+  }
+
+  // A shard's or node's row opens its segments, and a segment's row its drawer. A zoomed view first waits for a double click.
+  open(r) {
+    const { marks, segment, shard, leader } = this.frame;
+    const node = marks.nodes[leader[r]]?.name;
+    const call = { Segments: ["Open", segment[r]], Shards: ["OpenRow", shard[r], null], Nodes: ["OpenRow", 0, node] };
+    clearTimeout(this.opening);
+    this.opening = setTimeout(() => this.page.invokeMethodAsync(...call[marks.rows]), this.view.zoom ? 300 : 0);
   }
 
   range() {
@@ -279,7 +288,7 @@ class Heatmap extends HeatmapReading {
       ArrowUp: () => go(cell.c, cell.r - by), ArrowDown: () => go(cell.c, cell.r + by),
       Home: () => go(0, cell.r), End: () => go(frame.columns - 1, cell.r),
       n: () => go(frame.first, cell.r), h: () => this.nextHotSpot(), " ": () => (this.view.brushing ? this.corner(cell) : this.pin(cell)),
-      Enter: () => (this.brush ? this.showBar() : frame.count[cell.r] > 0 && this.page.invokeMethodAsync("Open", frame.segment[cell.r])),
+      Enter: () => (this.brush ? this.showBar() : this.open(cell.r)),
       p: () => this.planFor(this.brush ? this.brushed().segments : this.rowSegments(cell.r)),
       "+": () => this.keyZoom(cell, 0.5), "-": () => this.keyZoom(cell, 2), 0: () => this.page.invokeMethodAsync("ResetZoom"),
       b: () => this.selecting(!this.view.brushing),

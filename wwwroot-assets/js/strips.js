@@ -1,7 +1,7 @@
 // Shards over time as heat: one row per shard, its name and leader at the left, its peak at the right.
 import { placeLabels } from "./chart-labels.js";
 import { evenTicks } from "./time-axis.js";
-import { fit, hatch, isDark, nodeColour, onTheme, ramp, sans, token } from "./tokens.js";
+import { fit, isDark, nodeColour, onTheme, ramp, sans, token } from "./tokens.js";
 
 const rowHeight = 24;
 const bottom = 26;
@@ -31,7 +31,7 @@ class Strips {
       link.href = row.link;
       const name = row.node ? `${row.name} on ${row.node}` : row.name;
       link.setAttribute("aria-label", `${name}, peak ${row.peak} ${when(row)}`);
-      link.title = `${name}: peak ${row.peak} of its ${row.node ? "threshold" : "CPU"} ${when(row)}`;
+      link.title = `${name}: peak CPU ${row.peak} ${when(row)}`;
       return link;
     }));
     this.draw();
@@ -95,11 +95,8 @@ class Strips {
     });
     const now = edges[Math.min(model.firstForecast, n)];
     if (model.plain) return this.axis(pen, height, width, []);
-    pen.save();
-    pen.translate(now, 0);
-    pen.fillStyle = hatch(pen);
-    pen.fillRect(0, 1, x1 - now, height - 2);
-    pen.restore();
+    pen.fillStyle = token("forecast");
+    pen.fillRect(now, height, x1 - now, 2);
     pen.fillStyle = isDark() ? "#FFFFFF" : token("text");
     pen.fillRect(now - 1, 0, 2, height + 4);
     this.axis(pen, height, width, [

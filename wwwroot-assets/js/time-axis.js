@@ -24,7 +24,11 @@ export function dayAndClock(ms) {
   return `${p.weekday} ${p.hour}:${p.minute}`;
 }
 
-export function span(ms, seconds) { return `${dayAndClock(ms)}–${clock(ms + seconds * 1000)}`; }
+export function span(ms, seconds) {
+  const end = ms + seconds * 1000;
+  if (seconds < 60) return `${dayAndClock(ms)}:${split(ms).second}–${clock(end)}:${split(end).second}`;
+  return `${dayAndClock(ms)}–${seconds < 86400 ? clock(end) : dayAndClock(end)}`;
+}
 
 export function duration(seconds) {
   const minutes = Math.round(seconds / 60);

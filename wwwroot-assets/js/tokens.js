@@ -65,19 +65,3 @@ export function fit(canvas, width, height) {
   context.clearRect(0, 0, width, height);
   return context;
 }
-
-// The forecast's hatch: 45 degrees, one pixel every seven.
-export function hatch(context, colour = isDark() ? "rgba(255,255,255,.085)" : fade(token("text"), 0.1), step = 7) {
-  const tile = document.createElement("canvas");
-  tile.width = tile.height = step;
-  const pen = tile.getContext("2d");
-  pen.strokeStyle = colour;
-  pen.lineWidth = 1;
-  pen.beginPath();
-  for (const shift of [-step, 0, step]) {
-    pen.moveTo(shift, step);
-    pen.lineTo(shift + step, 0);
-  }
-  pen.stroke();
-  return context.createPattern(tile, "repeat");
-}

@@ -33,7 +33,7 @@ internal static class ExplainCommand
         ]);
         print.Table(
             ["SHARE", "REASON"],
-            server.Causes.Select(cause => new Cell[] { HeatText.Share(cause), $"{cause.Summary}. {cause.Remedy}" }));
+            server.Causes.Select(cause => new Cell[] { HeatText.Share(cause), $"{cause.Summary}. {cause.Remedy}".TrimEnd() }));
         if (server.Memory is { } memory)
         {
             print.Table(

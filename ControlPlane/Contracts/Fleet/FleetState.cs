@@ -68,6 +68,9 @@ internal sealed record FleetState(
     /// <summary>Set only while the meta group's leader cannot be reached.</summary>
     public MigrationGossip? MigrationGossip { get; init; }
 
+    /// <summary>The CPU capacity of the largest node in millicores; NaN without a node.</summary>
+    public double LargestCpu => Nodes.Max(node => (double?)node.Member.Capacity.CpuMillicores) ?? double.NaN;
+
     /// <summary>The node, or null when it is no member.</summary>
     public FleetNode? Find(NodeId node) => Nodes.FirstOrDefault(n => n.Id == node);
 

@@ -17,6 +17,7 @@ public sealed partial class ApproveDialog : IDisposable
     private DateTimeOffset now;
     private string comment = "";
     private readonly Deed deed = new();
+    private bool isLoaded;
     private bool changed;
     private bool isRetiming;
     private MigrationLimits? limits;
@@ -68,6 +69,7 @@ public sealed partial class ApproveDialog : IDisposable
     {
         Queries.Changed += OnChanged;
         await LoadAsync();
+        isLoaded = true;
         isRetiming = plan?.Summary.State == PlanState.Scheduled;
     }
 
@@ -111,6 +113,8 @@ public sealed partial class ApproveDialog : IDisposable
                 return "That time has passed. Choose a later one, or start the plan now.";
             }
 
+            // The checks compute before they first wait, and the dialog would show nothing meanwhile.
+            await Task.Yield();
             var outcome = await Plans.ApproveAsync(plan!.Summary.Id, plan.Etag, at, By, comment.Trim(), CancellationToken.None);
             changed = outcome.Code is "changed" or "stale" || (outcome.Code == "conflict" && !isRetiming);
             return outcome.Done ? null : outcome.Detail;

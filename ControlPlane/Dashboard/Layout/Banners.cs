@@ -47,13 +47,18 @@ internal static class Banners
     {
         var banners = new List<Banner>();
         var hasPrimaries = summary.Capabilities.HasPrimaries;
-        if (summary.ClusterId.Length == 0)
+        if (summary.StartingUntil is { } until)
+        {
+            var deadline = $"{zone.Clock(until)}{(summary.ClockFactor == 1 ? "" : " real time")}";
+            banners.Add(new Banner("accent", "The cluster is starting.", $"It counts as down if it does not serve by {deadline}."));
+        }
+        else if (summary.ClusterId.Length == 0)
         {
             banners.Add(!hasPrimaries ? new Banner("accent", "Waiting for nodes.", "A new cluster is bootstrapped as soon as enough nodes have joined.")
                 : summary.Alerts is [var first, ..] ? new Banner("err", "Not connected to the cluster.", first.Detail)
                 : new Banner("warn", "Not connected to the cluster.", "Retrying."));
         }
-        else if (summary is { Status: ClusterStatus.Down, IsStarting: false })
+        else if (summary.Status == ClusterStatus.Down)
         {
             banners.Add(new Banner("err", "The cluster is down.", $"{summary.StatusReason} {(summary.Alerts is [var cause, ..] && hasPrimaries ? cause.Detail : "")}".TrimEnd()));
         }

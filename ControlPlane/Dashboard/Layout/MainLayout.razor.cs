@@ -1,7 +1,5 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
-using Microsoft.AspNetCore.Components.Routing;
-using Microsoft.AspNetCore.Components.Web;
 using Microsoft.JSInterop;
 using MudBlazor;
 using ShardConsole.ControlPlane.Contracts;
@@ -15,7 +13,6 @@ namespace ShardConsole.ControlPlane.Dashboard.Layout;
 public sealed partial class MainLayout
 {
     private readonly List<Func<string, bool>> listeners = [];
-    private ErrorBoundary? boundary;
     private readonly List<IJSObjectReference> modules = [];
     private IJSObjectReference? charts;
     private DotNetObjectReference<MainLayout>? self;
@@ -50,9 +47,6 @@ public sealed partial class MainLayout
 
     /// <summary>How high the rows of tables are: "compact", "normal" or "comfortable".</summary>
     public string Rows { get; private set; } = "normal";
-
-    /// <summary>The browser was as narrow as a phone when it came.</summary>
-    public bool Narrow { get; private set; }
 
     private string SkipLink => new Uri(Navigation.Uri).PathAndQuery + "#content";
 
@@ -155,7 +149,6 @@ public sealed partial class MainLayout
         Rows = browser?.Rows ?? "normal";
         Zone.TrySet(browser?.Zone);
         menuOpen = browser?.Wide ?? true;
-        Narrow = browser is { Wide: false };
         Live.Hide(browser is { Seen: false });
         foreach (var name in new[] { "keys", "press" })
         {
@@ -166,19 +159,13 @@ public sealed partial class MainLayout
             }
         }
 
-        Navigation.LocationChanged += OnLocationChanged;
         ready = true;
         StateHasChanged();
     }
 
-    private void OnLocationChanged(object? sender, LocationChangedEventArgs e) => boundary?.Recover();
-
-    private void Recover() => boundary?.Recover();
-
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        Navigation.LocationChanged -= OnLocationChanged;
         try
         {
             foreach (var module in modules)

@@ -24,6 +24,7 @@ public sealed partial class SegmentDrawer
     private static readonly LoadMetric[] Metrics = [LoadMetric.Cpu, LoadMetric.Reads, LoadMetric.Writes, LoadMetric.BytesOut];
 
     private SegmentDetail? detail;
+    private IReadOnlyList<HeatCause> causes = [];
     private ChartModel? chart;
     private HorizonReport? learnt;
     private SegmentId? learntOf;
@@ -78,6 +79,8 @@ public sealed partial class SegmentDrawer
         detail = ushort.TryParse(id, out var number) && number < Queries.Map().SegmentCount ? await Queries.SegmentAsync(new SegmentId(number), cancellation) : null;
         if (detail is { } d)
         {
+            var slots = SlotSet.Parse(d.Slots).Slots.ToHashSet();
+            causes = [.. Terms.Explain(NameOf(d.Leader))?.Causes.Where(cause => slots.Contains(cause.Slot ?? -1)) ?? []];
             learnt = await Horizons.HorizonsAsync(LoadMetric.Cpu, [d.Id.Value], cancellation).SoonOr(learntOf == d.Id ? learnt : null);
             learntOf = d.Id;
             chart = await FanAsync(d, Metrics[Array.IndexOf(Tabs, Tab)], cancellation);
@@ -92,15 +95,13 @@ public sealed partial class SegmentDrawer
         var series = metric == LoadMetric.Cpu ? d.Series
             : LoadSeries.Of(metric.Unit(), segment, Forecasts.Latest(metric), await Past.ReadAsync(metric, from, now, ForecastInput.Bucket, cancellation));
         var told = await Forecasts.ForecastOfThePastAsync(metric, TimeSpan.FromDays(1), from, now, cancellation);
-        var scale = metric == LoadMetric.Cpu && Terms.HasPrimaries ? Terms.Capacity : 1;
-        var unit = metric == LoadMetric.Cpu ? Terms.HasPrimaries ? "percent" : series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
+        var scale = metric == LoadMetric.Cpu && Terms.HasCapacity ? Terms.Capacity : 1;
+        var unit = metric == LoadMetric.Cpu ? Terms.HasCapacity ? "percent" : series.Unit : metric == LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(
             ChartModels.WithShortForecast(series, now), now, $"segment|{d.Id}|{metric}|{now.ToUnixTimeSeconds() / 10}", $"{metric.Label()} of {Terms.Segment(segment)}: {Terms.Say("load score")} now {Terms.Load(d.ScoreNow)}, predicted peak {Terms.Load(d.ScorePeak)}.", unit, scale);
         var before = new ChartSeries("day-ahead forecast", "forecast", "line", ChartModels.Millis(told.Starts), [.. told.Values.Select(v => ChartModels.Known(v[segment] / scale))], 1.2, true);
         return model with { Series = before.Values.Any(v => v is not null) ? [.. model.Series, before] : model.Series };
     }
-
-    private double Threshold(SegmentDetail segment) => Shards.FirstOrDefault(s => s.Id == segment.Shard)?.Threshold ?? double.NaN;
 
     private static string PinName(SegmentId segment) => $"segment {segment}";
 

@@ -22,6 +22,9 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Shards by id.</summary>
     private protected IReadOnlyList<ShardRow> Shards { get; private set; } = [];
 
+    /// <summary>The sharding threshold in millicores; NaN without a shard.</summary>
+    private protected double Threshold => Shards is [var any, ..] ? any.Threshold : double.NaN;
+
     /// <summary>Whether anything is predicted for the nodes: without a forecast nothing can be said of their comfort zones.</summary>
     private protected bool IsForecast => Nodes.Any(n => n.Dimensions.Any(d => double.IsFinite(d.Peak)));
 

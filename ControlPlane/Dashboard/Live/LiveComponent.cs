@@ -9,7 +9,7 @@ namespace ShardConsole.ControlPlane.Dashboard.Live;
 /// A component that shows something of the cluster and follows it: loads once, then again after each change, at most once per
 /// <see cref="Throttle"/>. A failed load keeps the last good data and shows the error; it never takes the page down.
 /// </summary>
-public abstract class LiveComponent : ComponentBase, IDisposable
+public abstract partial class LiveComponent : ComponentBase, IDisposable
 {
     private readonly CancellationTokenSource gone = new();
     private ITimer? timer;
@@ -34,6 +34,11 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 
     [Inject]
     private protected DisplayZone Zone { get; set; } = null!;
+
+    [Inject]
+    private ILogger<LiveComponent> Log { get; set; } = null!;
+
+    internal bool IsLoading => loading && !gone.IsCancellationRequested;
 
     /// <summary>What the cluster can measure and how it moves data. Constant for the life of the process.</summary>
     private protected FleetCapabilities Can => capabilities ??= Queries.Summary().Capabilities;
@@ -129,10 +134,18 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 #pragma warning disable CA1031 // A page shows whatever went wrong, with Retry, instead of ending the circuit.
         catch (Exception e)
         {
+            if (LoadError != e.Message)
+            {
+                LoadFailed(Log, GetType().Name, e);
+            }
+
             LoadError = e.Message;
         }
 #pragma warning restore CA1031
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "The console could not load {Part}")]
+    private static partial void LoadFailed(ILogger logger, string part, Exception error);
 
     /// <summary>Something that is shown has changed: it is loaded again when its time has come.</summary>
     private protected void OnChanged()

@@ -18,7 +18,7 @@ public static class Glossary
 
     /// <summary>The measure of load.</summary>
     public static readonly GlossaryEntry LoadScore =
-        new("load score", "The CPU load of a segment, shard or node in millicores. 1,000 millicores are one core.",
+        new("load score", "The CPU load of a segment or shard, as a share of one node's CPU: the largest node's, if they differ.",
             "The share of a primary's CPU that is in use.");
 
     /// <summary>A shard's limit.</summary>

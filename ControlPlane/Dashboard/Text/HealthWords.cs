@@ -26,6 +26,11 @@ internal static class HealthWords
     /// <summary>"2 nodes down, 12 shards unavailable".</summary>
     public static string Counts(ClusterSummary summary)
     {
+        if (summary.IsStarting)
+        {
+            return "waiting for nodes and leaders";
+        }
+
         (int Count, string Noun, string State)[] counts =
         [
             (summary.NodesDown, "node", "down"),

@@ -4,8 +4,7 @@ using ShardConsole.Shared.Cluster;
 namespace ShardConsole.ControlPlane.Dashboard.Text;
 
 /// <summary>
-/// A shard or one resource of a node, compared with its limit. Loads are ratios, of a shard's threshold or of a node's capacity, and NaN
-/// where unknown.
+/// A shard or one resource of a node, compared with its limit. Loads are ratios of a node's capacity, and NaN where unknown.
 /// </summary>
 /// <param name="ExceedsAt">Start of the first forecast step over the limit; null if there is none.</param>
 internal sealed record HotSpot(
@@ -28,7 +27,7 @@ internal sealed record HotSpot(
 
     public string LimitName { get; private init; } = Glossary.ComfortZone.Name;
 
-    /// <summary>Its loads are multiples of the sharding threshold. Per cent is kept for a node's capacity.</summary>
+    /// <summary>No node has a CPU capacity, so its loads are multiples of the sharding threshold.</summary>
     public bool IsOfThreshold { get; private init; }
 
     public bool IsOverNow => Now > Limit;
@@ -71,17 +70,16 @@ internal sealed record HotSpot(
         return ranked;
     }
 
-    /// <summary>A primary's load is a ratio of its CPU, as everywhere else.</summary>
     public static HotSpot Of(ShardRow shard, ClusterTerms? terms = null)
     {
         terms ??= ClusterTerms.OwnNodes;
-        var whole = terms.HasPrimaries ? terms.Capacity : shard.Threshold;
+        var whole = terms.HasCapacity ? terms.Capacity : shard.Threshold;
         return new(
             terms.Shard(shard.Id), Urls.HeatmapOf(shard.Id), shard.Now / whole, shard.Peak / whole, shard.PeakAt, shard.Threshold / whole,
             shard.CrossesAt)
         {
             Shard = shard.Id,
-            IsOfThreshold = !terms.HasPrimaries,
+            IsOfThreshold = !terms.HasCapacity,
             LimitName = terms.Say(Glossary.ShardingThreshold.Name),
             PeakAfterPlan = shard.PeakAfterPlan / whole,
             StepsAfterPlan = [.. shard.PerStepAfterPlan.Select(load => load / whole)],

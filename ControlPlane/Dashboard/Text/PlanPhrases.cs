@@ -19,7 +19,8 @@ internal static class PlanPhrases
         _ => null,
     };
 
-    public static string Value(PlanHotSpot spot, double value) => spot.IsNode ? Show.Percent(value) : Show.Score(value);
+    public static string Value(PlanHotSpot spot, double value, ClusterTerms terms) =>
+        spot.IsNode ? Show.Percent(value) : terms.Load(value);
 
     public static GlossaryEntry Limit(PlanHotSpot spot) => spot.IsNode ? Glossary.ComfortZone : Glossary.ShardingThreshold;
 
@@ -31,7 +32,7 @@ internal static class PlanPhrases
             + (plan.ReassessedAt is { } at ? $" The time over the limit was recomputed at {zone.When(at, now)}." : "");
 
     /// <summary>The hot spots that a plan leaves, or that a revert brings back; null if there are none.</summary>
-    public static string? Remaining(PlanSummary plan)
+    public static string? Remaining(PlanSummary plan, ClusterTerms terms)
     {
         // The measurement overrules the prediction.
         if (plan.Promise is { Verdict: PromiseVerdict.Kept })
@@ -44,7 +45,8 @@ internal static class PlanPhrases
             .OrderByDescending(s => s.After / s.Limit).ToList();
         var returning = plan.Reverts is null ? [] : spots.FindAll(s => s.After > s.Before);
         var named = returning.Count > 0 ? returning : spots;
-        var list = string.Join(", ", named.Take(MaxNames).Select(Excess)) + (named.Count > MaxNames ? " and others" : "");
+        var list = string.Join(", ", named.Take(MaxNames).Select(spot => Excess(spot, terms)))
+            + (named.Count > MaxNames ? " and others" : "");
         return spots.Count == 0 ? null
             : returning.Count > 0 ? $"Reverting brings back {(named.Count == 1 ? "a hot spot" : "hot spots")}: {list}."
             : $"Not resolved by this plan: {list}.";
@@ -57,9 +59,9 @@ internal static class PlanPhrases
         + (plan.MovesCancelled > 0 ? $", {plan.MovesCancelled} cancelled" : "")
         + (plan.MovesFailed > 0 ? $", {plan.MovesFailed} failed" : "");
 
-    private static string Excess(PlanHotSpot spot)
+    private static string Excess(PlanHotSpot spot, ClusterTerms terms)
     {
-        var (peak, limit) = (Value(spot, spot.After), Value(spot, spot.Limit));
+        var (peak, limit) = (Value(spot, spot.After, terms), Value(spot, spot.Limit, terms));
         return $"{spot.Name} ({(peak == limit ? $"just over its limit of {limit}" : $"peak {peak}, limit {limit}")})";
     }
 }

@@ -29,10 +29,10 @@ internal sealed class AgentKeySampler(
     /// <summary>Returns why the node gave no sample; null if it did.</summary>
     private async Task<string?> SampleAsync(FleetNode node, List<int> segments, CancellationToken cancellation)
     {
-        var addresses = node.Member.Addresses;
+        var (addresses, request) = (node.Member.Addresses, groups.RequestFor(segments));
         var samples = await client.PostAsync<KeySampleRequest, List<KeySample>>(
-            addresses.Endpoint(addresses.AdminPort), KeySampleRequest.Route, new KeySampleRequest(segments), cancellation);
-        samples?.FindAll(sample => segments.Contains(sample.Segment)).ForEach(sample => groups.Record(sample.Segment, sample.Keys));
+            addresses.Endpoint(addresses.AdminPort), KeySampleRequest.Route, request, cancellation);
+        samples?.FindAll(sample => segments.Contains(sample.Segment)).ForEach(sample => groups.Record(request, sample));
         return samples is null ? $"Node {node.Member.Name} gives no key names. It does not respond, or needs an upgrade." : null;
     }
 }

@@ -25,6 +25,8 @@ internal sealed partial class LocalClusterSupervisor(
     // Held by the node that is being replaced because this program has another address now: the others serve meanwhile.
     private readonly SemaphoreSlim replacing = new(1, 1);
 
+    private bool IsStopping => lifetime.ApplicationStopping.IsCancellationRequested;
+
     /// <inheritdoc/>
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, realTime, stoppingToken);
 
@@ -157,6 +159,12 @@ internal sealed partial class LocalClusterSupervisor(
                     return;
                 }
 
+                // Ctrl+C reaches the nodes too.
+                if (IsStopping)
+                {
+                    return;
+                }
+
                 Ended(log, node.Name, process.ExitCode);
             }
             catch (OperationCanceledException)
@@ -262,7 +270,9 @@ internal sealed partial class LocalClusterSupervisor(
     [LoggerMessage(Level = LogLevel.Error, Message = "{Node} cannot start; the cluster continues without it")]
     private static partial void CannotJoin(ILogger logger, string node);
 
-    private static void Forward(ILogger logger, NodeLine line) => Said(logger, line.Level, line.Text);
+    // Nodes that stop together warn that they have lost each other and the control plane.
+    private void Forward(ILogger logger, NodeLine line) =>
+        Said(logger, IsStopping && line.Level == LogLevel.Warning ? LogLevel.Debug : line.Level, line.Text);
 
     [LoggerMessage(Message = "{Text}")]
     private static partial void Said(ILogger logger, LogLevel level, string text);

@@ -23,6 +23,9 @@ internal sealed class KeyGroupCache
     /// <summary>A sample stands for other slots until its server's data has changed by this share.</summary>
     private const double RecentChange = 0.03;
 
+    /// <summary>Below this ratio of its node's CPU, a segment's most requested key changes by chance, and is not weighed.</summary>
+    private const double WeighedFrom = 0.002;
+
     private static readonly TimeSpan RequestsKept = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan SampleKept = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan RecentFor = TimeSpan.FromMinutes(1), HotKept = TimeSpan.FromMinutes(2.5);
@@ -90,7 +93,7 @@ internal sealed class KeyGroupCache
     public ILookup<string, MemoryCause> Stored() => stored.Get([Snapshot()], () => Snapshot().GroupBy(cell => cell.Node)
         .SelectMany(node => StoredKeys.Of([.. node]), (node, part) => (node.Key, part)).ToLookup(found => found.Key, found => found.part));
 
-    /// <summary>The cells of each node whose sample is missing, old or of a much smaller size: the busiest, then the largest.</summary>
+    /// <summary>The cells of each node whose sample is missing or outdated: the busiest, then the largest.</summary>
     public ILookup<string, int> Due(int perNode)
     {
         var now = time.GetUtcNow();
@@ -99,7 +102,8 @@ internal sealed class KeyGroupCache
             lock (gate)
             {
                 return cells.GetValueOrDefault(cell.Slot ?? cell.Segment) is not { } known
-                    || now - known.SampledAt > SampleKept || cell.Keys > 2 * known.SampledKeys;
+                    || now - known.SampledAt > SampleKept || cell.Keys > 2 * known.SampledKeys
+                    || Math.Abs(cell.Bytes - known.SampledBytes) > known.SampledBytes / 4 || BusyKeysOf(cell).Except(known.Asked).Any();
             }
         }
 
@@ -109,9 +113,23 @@ internal sealed class KeyGroupCache
             .ToLookup(cell => cell.Node, cell => cell.Slot ?? cell.Segment);
     }
 
+    /// <summary>Asks for samples of some segments, and for the sizes of the keys that make them busy.</summary>
+    public KeySampleRequest RequestFor(IReadOnlyList<int> segments) =>
+        new(segments) { Keys = [.. Snapshot().Where(cell => segments.Contains(cell.Segment)).SelectMany(BusyKeysOf)] };
+
     /// <summary>Replaces a segment's sample of stored keys.</summary>
-    public void Record(int segment, IReadOnlyCollection<SampledKey> sample) =>
-        Record(segment, sample, intake.Live?.Levels.TryGet(segment, out var keys, out _) == true ? keys : 0, 0);
+    public void Record(KeySampleRequest request, KeySample sample)
+    {
+        var (keys, bytes) = (0L, 0L);
+        _ = intake.Live?.Levels.TryGet(sample.Segment, out keys, out bytes);
+        var mix = KeyMix.Of(sample, keys, bytes);
+        lock (gate)
+        {
+            var cell = At(sample.Segment);
+            (cell.Stored, cell.SampledAt, cell.SampledKeys, cell.SampledBytes) = (mix, time.GetUtcNow(), keys, bytes);
+            (cell.Asked, version) = (request.Keys ?? [], new object());
+        }
+    }
 
     /// <summary>Replaces a slot's sample of stored keys.</summary>
     /// <param name="keys">All of the slot's.</param>
@@ -140,6 +158,9 @@ internal sealed class KeyGroupCache
             }
         }
     }
+
+    private static IEnumerable<string> BusyKeysOf(KeyCell cell) =>
+        cell.Millicores < WeighedFrom * cell.Capacity ? [] : cell.Requested.Select(mix => mix.Name.Key).OfType<string>();
 
     private Cell At(int number) => CollectionsMarshal.GetValueRefOrAddDefault(cells, number, out _) ??= new Cell();
 
@@ -251,6 +272,11 @@ internal sealed class KeyGroupCache
         public DateTimeOffset SampledAt { get; set; }
 
         public long SampledKeys { get; set; }
+
+        public long SampledBytes { get; set; }
+
+        /// <summary>The keys whose sizes were requested with the sample.</summary>
+        public IReadOnlyList<string> Asked { get; set; } = [];
 
         public DateTimeOffset RequestedAt { get; private set; }
 

@@ -19,9 +19,8 @@ internal sealed class TermsSource(IFleet fleet, KeyGroupCache groups, TimeProvid
         fleet is { Capabilities.HasPrimaries: true, State: var state }
         ? state.Map.Shards.ToDictionary(s => s.Id.ToString(), s => state.Find(s.PreferredLeader)?.Member.Name ?? s.Id.ToString()) : null;
 
-    private ClusterTerms Of(FleetState state) => !fleet.Capabilities.HasPrimaries
-        ? ClusterTerms.OwnNodes with { KeyGroups = groups.Report, Explain = Explain }
-        : new ClusterTerms(PrimariesOf(fleet), state.Nodes.Max(node => (double?)node.Member.Capacity.CpuMillicores) ?? double.NaN)
+    private ClusterTerms Of(FleetState state) =>
+        new(PrimariesOf(fleet), state.LargestCpu)
         {
             Layout = state.OwnLayout,
             KeyGroups = groups.Report,

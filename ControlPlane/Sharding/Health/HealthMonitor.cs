@@ -1,6 +1,7 @@
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Platform.Data;
 using ShardConsole.ControlPlane.Platform.Runtime;
 using ShardConsole.ControlPlane.Sharding.Health.Core;
 
@@ -8,11 +9,14 @@ namespace ShardConsole.ControlPlane.Sharding.Health;
 
 /// <summary>Publishes the cluster's health and logs each change. It needs no database, so it works while the disk is full.</summary>
 internal sealed partial class HealthMonitor(
-    IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log, Punctuality? punctuality = null) : BackgroundService
+    IFleet fleet, FleetOptions options, TimeProvider time, ILogger<HealthMonitor> log, Punctuality? punctuality = null,
+    DataFolder? folder = null) : BackgroundService
 {
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(250);
 
-    private readonly HealthHistory history = new();
+    // A Valkey or Redis Cluster was up before it was first watched.
+    private readonly HealthHistory history = new(isNew: folder is { ClusterId: "" } && !fleet.Capabilities.HasPrimaries);
+    private readonly DateTimeOffset createdAt = time.GetUtcNow();
     private long? started;
     private volatile ClusterHealth current = ClusterHealth.Unknown;
     private volatile bool isSettled;
@@ -35,6 +39,9 @@ internal sealed partial class HealthMonitor(
 
     /// <summary>The health to notify others of; null while the cluster may still be starting.</summary>
     public ClusterHealth? Settled => isSettled ? current : null;
+
+    /// <summary>When the startup grace ends, in real time; null once it has.</summary>
+    public DateTimeOffset? GraceEndsAt => isSettled ? null : createdAt + history.GraceEnd;
 
     /// <summary>Checks the fleet once. One caller at a time.</summary>
     public void Check()

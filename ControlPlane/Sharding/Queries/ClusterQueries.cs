@@ -65,9 +65,7 @@ internal sealed class ClusterQueries(
             ForecastHistoryDays = forecasts.LatestResult(LoadMetric.Cpu)?.HistoryDays,
             Status = health.Status,
             StatusReason = health.Reason,
-
-            // Down only because a new cluster's nodes are still in their startup grace.
-            IsStarting = health.Status == ClusterStatus.Down && monitor.Settled is null && !fleet.Capabilities.HasPrimaries && forecasts.Latest(LoadMetric.Cpu) is null,
+            StartingUntil = health.Status == ClusterStatus.Down && !fleet.Capabilities.HasPrimaries ? monitor.GraceEndsAt : null,
             NodesDown = health.NodesDown,
             ShardsUnavailable = health.ShardsUnavailable,
             ShardsUnderReplicated = health.ShardsUnderReplicated,

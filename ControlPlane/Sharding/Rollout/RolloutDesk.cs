@@ -58,7 +58,7 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
             }
 
             var answer = await fleet.SetLimitsAsync(limits, cancellation);
-            return await DoneAsync(answer, by, "limits-changed", "cluster", limits.ToString(), "Changed the limits.", cancellation);
+            return await DoneAsync(answer, by, "limits-changed", "cluster", Describe(limits), "Changed the limits.", cancellation);
         }
         finally
         {
@@ -80,6 +80,12 @@ internal sealed class RolloutDesk(IFleet fleet, AuditTrail audit) : IRolloutDesk
         : limits.BatchSegments is < 1 or > 256 ? $"batchSegments: {limits.BatchSegments} is outside 1..256."
         : limits.CutOverAttempts is < 1 or > 16 ? $"cutOverAttempts: {limits.CutOverAttempts} is outside 1..16."
         : null;
+
+    private static string Describe(MigrationLimits limits) =>
+        $"{limits.MaxConcurrentMoves} moves at once, {limits.MaxNodeMoves} per node, {limits.BatchSegments} segments per batch; "
+        + $"{limits.NodeBytesPerSecond} B/s per node, {limits.ClusterBytesPerSecond} B/s in total; "
+        + $"client p99 guard {limits.ClientP99GuardMicros} µs; rollback window {limits.RetainSeconds} s; "
+        + $"cut-over limit {limits.CutOverLimitMs} ms, {limits.CutOverAttempts} attempts";
 
     private async Task<Outcome> DoneAsync(
         FleetAnswer answer, string by, string action, string subject, string detail, string done, CancellationToken cancellation)

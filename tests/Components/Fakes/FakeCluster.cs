@@ -97,7 +97,7 @@ internal sealed class FakeCluster : IClusterQueries, IHistoryReader, IForecastRe
     private ClusterSummary OwnSummary() => new(
         CurrentMap.SegmentCount == 0 ? "" : "c-9f31", "orders-eu", true, MetaLeader, CurrentMap.Epoch, Halted, Halted ? "ops-1" : "", Forecast?.MadeAt, null,
         MigrationRows.Count(m => !m.Status.Phase.IsEnded() && m.Status.Phase is not (MigrationPhase.Retaining or MigrationPhase.Cleaning)), Waiting ?? (MigrationRows.Count > 0 ? 3 : 0), Limits, MigrationRows.Sum(m => m.Status.BytesPerSecond), 1, Now, 1, false)
-        { HaltedAt = Halted ? Now.AddMinutes(-5) : null };
+        { HaltedAt = Halted ? Now.AddMinutes(-5) : null, Terms = new(null, 5600) { KeyGroups = KeyGroups } };
 
     public ShardMap Map() => Failure is null ? CurrentMap : throw Failure;
 

@@ -28,7 +28,7 @@ public sealed class OperatorTermsTests
 
     [Fact]
     public void The_default_range_can_be_chosen_on_a_young_cluster() =>
-        Assert.Equal("?range=48h", HeatmapView.Default.ToQuery(HeatmapView.Fitting(TimeSpan.Zero)));
+        Assert.Equal("?range=48h&rows=seg", HeatmapView.Default.ToQuery(HeatmapView.Fitting(TimeSpan.Zero)));
 
     [Theory]
     [InlineData(NoPlan.NoMoveHelps, 1.1, true)]

@@ -50,7 +50,7 @@ internal sealed class TargetExplainer(LocalSearch search, Objective objective)
                     return new TargetChoice.DiskIo(name);
                 }
             }
-            else if (search.Price.RoundTripMicros(placement, from, rival) > search.Price.RoundTripMicros(placement, from, to))
+            else if (IsClearlyNearer(from, to, rival))
             {
                 var trips = (MeasuredMicros(from, to), MeasuredMicros(from, rival));
                 return new TargetChoice.Distance(name, trips is ( > 0, > 0) ? trips : null);
@@ -58,6 +58,15 @@ internal sealed class TargetExplainer(LocalSearch search, Objective objective)
         }
 
         return null;
+    }
+
+    // A move within a node uses no network, and two nodes of one host differ only in how busy they are.
+    private bool IsClearlyNearer(int from, int to, int rival)
+    {
+        string HostOf(int shard) => search.Model.Members[search.Current.LeaderOf(shard)].Member.Addresses.Host;
+
+        var near = search.Price.RoundTripMicros(search.Current, from, to);
+        return near > 0 && search.Price.RoundTripMicros(search.Current, from, rival) >= 2 * near && HostOf(rival) != HostOf(to);
     }
 
     private Objective WithoutDiskCeiling()

@@ -137,6 +137,7 @@ internal static class HeatmapBuilder
         });
         nodes = nodes.Concat(owners.NodeNames.Skip(input.Nodes.Count).Select(name => new NodeMark(name, null, null)));
         var rows = (grid as SegmentGrid)?.Current;
+        var shown = view.IsFiltered ? grid.Segments.SelectMany(row => row).ToHashSet() : null;
         return new HeatmapMarks(
             input.Map.SegmentCount, input.Map.SlotsPerSegment, view.Metric.Label(input.Capabilities), view.Metric.Unit(), view.Order.ToString(), view.Rows.ToString(), [.. nodes],
             view.Mode == HeatmapMode.ActualAndForecast && rows is not null && view.Metric == LoadMetric.Cpu
@@ -150,7 +151,7 @@ internal static class HeatmapBuilder
             Slots = input.Layout is { } layout ? [.. Enumerable.Range(0, layout.SegmentCount).Select(s => layout.SlotsOf(new SegmentId((ushort)s)).Brief())] : null,
             HasPrimaries = input.Capabilities.HasPrimaries,
             Capacity = double.IsFinite(input.Terms.Capacity) ? input.Terms.Capacity : 0,
-            Names = input.Terms.KeyGroups().Segments.Values is var named && named.Any()
+            Names = input.Terms.KeyGroups().Segments.Values.Where(s => shown?.Contains(s.Segment) != false).ToList() is [_, ..] named
                 ? named.OrderByDescending(s => s.Millicores).Take(MostNames).Union(named.OrderByDescending(s => s.Bytes).Take(MostNames)).ToDictionary(s => s.Segment, s => s.Label) : null,
         };
     }

@@ -50,7 +50,7 @@ internal sealed record HeatmapMarks(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long EstimatedUntil { get; init; }
 
-    /// <summary>A primary's CPU in millicores, for percentages; left out without primaries.</summary>
+    /// <summary>The largest node's CPU in millicores, for percentages; left out if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public double Capacity { get; init; }
 

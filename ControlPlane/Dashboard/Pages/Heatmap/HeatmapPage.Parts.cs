@@ -14,6 +14,14 @@ public sealed partial class HeatmapPage
 
     private IEnumerable<string> Parts => Nodes.Select(n => n.Name).Concat(Shards.Select(s => s.Id.ToString()));
 
+    private HeatmapView AllShards =>
+        View with { Rows = HeatmapRows.Shards, Order = HeatmapOrder.Keyspace, Shard = 0, Node = null, Pin = null };
+
+    /// <summary>Opens the segments of a shard's or a node's row, the hottest first.</summary>
+    [JSInvokable]
+    public void OpenRow(ushort shard, string? node) =>
+        Go(View with { Rows = HeatmapRows.Segments, Order = HeatmapOrder.HottestAhead, Shard = shard, Node = node, Pin = null });
+
     /// <summary>Opens what was selected: one segment's drawer, or the table with the forecast of each.</summary>
     [JSInvokable]
     public async Task OpenAll(int[] segments)

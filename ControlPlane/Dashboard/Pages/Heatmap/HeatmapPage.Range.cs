@@ -19,7 +19,7 @@ public sealed partial class HeatmapPage
         choosingRange = word == HeatmapChoices.CustomRange && !choosingRange;
         if (word != HeatmapChoices.CustomRange)
         {
-            Go(View with { Range = HeatmapChoices.RangeOf(word), From = null, To = null });
+            Go(View.WithRange(HeatmapChoices.RangeOf(word)));
         }
     }
 

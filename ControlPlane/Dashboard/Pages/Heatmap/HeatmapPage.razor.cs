@@ -220,13 +220,12 @@ public sealed partial class HeatmapPage : IAsyncDisposable
 
     private void Go(HeatmapView view, bool replace = false)
     {
-        var query = view.ToQuery(Opening);
-        var segments = Shell is { Narrow: true } && view.Rows == HeatmapRows.Segments ? (query.Length == 0 ? "?" : "&") + "rows=seg" : "";
-
         // The segment's drawer lies over the view and stays where it is.
         var drawer = QueryHelpers.ParseQuery(new Uri(Navigation.Uri).Query).Where(q => q.Key is Urls.SegmentParameter or SegmentDrawer.TabParameter).ToDictionary(q => q.Key, q => (string?)q.Value.ToString());
-        Navigation.NavigateTo(QueryHelpers.AddQueryString(Urls.Heatmap + query + segments, drawer), replace: replace);
+        Navigation.NavigateTo(QueryHelpers.AddQueryString(UrlOf(view), drawer), replace: replace);
     }
+
+    private string UrlOf(HeatmapView view) => Urls.Heatmap + view.ToQuery(Opening);
 
     private void Navigate(string url) => Navigation.NavigateTo(url);
 
@@ -257,18 +256,12 @@ public sealed partial class HeatmapPage : IAsyncDisposable
         }
 
         View = view ?? HeatmapView.Default;
-        if (!query.ContainsKey("range"))
+        View = View with { Range = query.ContainsKey("range") ? View.Range : Opening.Range };
+        View = View with
         {
-            var fitsAhead = !query.ContainsKey("ahead") && View is { From: null, Mode: not HeatmapMode.AfterPlan };
-            View = View with { Range = Opening.Range, AheadHours = fitsAhead ? Opening.AheadHours : View.AheadHours };
-        }
-
-        if (Shell is { Narrow: true } && !query.ContainsKey("rows"))
-        {
-            // A phone has the height for shards, not for segments.
-            View = View with { Rows = HeatmapRows.Shards };
-        }
-
+            AheadHours = query.ContainsKey("ahead") ? View.AheadHours : View.ImpliedAheadHours,
+            Rows = query.ContainsKey("rows") ? View.Rows : View.ImpliedRows,
+        };
         ViewError = error;
     }
 

@@ -132,7 +132,7 @@ internal sealed class HeatmapSource(
         }
 
         var input = await GatherAsync(view, maxRows, plan, cancellation) with { Scale = scale, LastScale = scales.TryGetValue(scaleKey.ToQuery(), out var last) ? last : null };
-        var foldKey = $"{(view with { Brightness = 0, Pin = null }).ToQuery()}|{maxRows}|{input.Map.Epoch}|{input.ForecastMadeAt?.ToUnixTimeSeconds()}";
+        var foldKey = $"{(view with { Brightness = 0, Pin = null }).ToQuery()}|{maxRows}";
         input = input with { Fold = folds.GetValueOrDefault(foldKey) };
         var frame = HeatmapBuilder.Build(input, out var rows);
         var (estimated, generated) = (ImportedUntil(frame, isGenerated: false), ImportedUntil(frame, isGenerated: true));

@@ -113,8 +113,23 @@ internal sealed record HeatmapView(
 
     /// <summary>The default view, narrowed to the time for which there is history.</summary>
     public static HeatmapView Fitting(TimeSpan history) =>
-        RangeWords.Select(word => word.Value).First(range => range >= history / 2 || range == Default.Range) is var fitting && fitting.TotalHours < 24
-            ? Default with { Range = fitting, AheadHours = fitting.TotalHours switch { < 2 => 0, < 6 => 1, _ => 6 } } : Default with { Range = fitting };
+        Default.WithRange(RangeWords.Select(word => word.Value).First(range => range >= history / 2 || range == Default.Range));
+
+    /// <summary>The rows of a page whose address names none. An address that orders, filters or pins segments shows them.</summary>
+    public HeatmapRows ImpliedRows =>
+        Order != HeatmapOrder.Keyspace || IsFiltered || HasSegmentRange || Pin is not null || Mode == HeatmapMode.AfterPlan
+            ? HeatmapRows.Segments : HeatmapRows.Shards;
+
+    /// <summary>The forecast of a page whose address names none. Time has one scale, so a long one would crowd out the past.</summary>
+    public int ImpliedAheadHours => From is not null || Mode == HeatmapMode.AfterPlan ? Default.AheadHours
+        : AheadWords.Last(word => word.Value <= Range.TotalHours).Value;
+
+    /// <summary>The unzoomed view of another range, with the forecast that fits it.</summary>
+    public HeatmapView WithRange(TimeSpan range)
+    {
+        var view = this with { Range = range, From = null, To = null };
+        return view with { AheadHours = view.ImpliedAheadHours };
+    }
 
     /// <summary>Reads a query. A word that is not known is an error that names the parameter, its value and what may stand there.</summary>
     /// <param name="get">Value of a parameter; null or empty where it is absent.</param>
@@ -206,7 +221,7 @@ internal sealed record HeatmapView(
     }
 
     /// <summary>The query of this view, without what is as in <see cref="Default"/>; empty or beginning with "?".</summary>
-    /// <param name="assumed">The view of a page without a query. What differs from it is written too.</param>
+    /// <param name="assumed">For a page's address: its view without a query. Rows and forecast are left out if they are implied.</param>
     public string ToQuery(HeatmapView? assumed = null)
     {
         var text = new StringBuilder();
@@ -222,11 +237,11 @@ internal sealed record HeatmapView(
         static string Int(int value) => value.ToString(CultureInfo.InvariantCulture);
 
         Add("range", RangeWord, Range != Default.Range || Range != (assumed ?? Default).Range);
-        Add("ahead", Word(AheadWords, AheadHours), AheadHours != Default.AheadHours);
+        Add("ahead", Word(AheadWords, AheadHours), AheadHours != (assumed is null ? Default.AheadHours : ImpliedAheadHours));
         Add("metric", Word(MetricWords, Metric), Metric != Default.Metric);
         Add("mode", Word(ModeWords, Mode), Mode != Default.Mode);
         Add("lead", Word(LeadWords, Lead), Lead != Default.Lead);
-        Add("rows", Word(RowWords, Rows), Rows != Default.Rows);
+        Add("rows", Word(RowWords, Rows), Rows != (assumed is null ? Default.Rows : ImpliedRows));
         Add("order", Word(OrderWords, Order), Order != Default.Order);
         Add("node", Node, Node is not null);
         Add("shard", Int(Shard), Shard != 0);

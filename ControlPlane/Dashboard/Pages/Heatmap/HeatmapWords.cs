@@ -10,6 +10,9 @@ public sealed partial class HeatmapPage
 {
     private IReadOnlyList<HotSpotText> hotSpots = [];
 
+    private string ClickHint => View.Rows == HeatmapRows.Segments ? "Click a row for its keys and the cause of its load."
+        : Terms.Say("Click a row for its segments and their keys.");
+
     private ShardRow? Busiest => Shards.Where(s => double.IsFinite(s.Peak)).MaxBy(s => s.Peak / s.Threshold);
 
     private IEnumerable<(string Title, string Text, string Tone, string Link)> Chips
@@ -39,24 +42,19 @@ public sealed partial class HeatmapPage
             {
                 yield return chip;
             }
-
-            if (View.Shard > 0)
-            {
-                yield return ("Filter", Terms.Shard(new ShardId((ushort)View.Shard)), "accent", Urls.Heatmap + ResetView().ToQuery());
-            }
         }
     }
 
     private (string Title, string Text, string Tone, string Link) PatternChip(HeatmapPattern p)
     {
         var share = $"{Show.Percent(p.Share)} of load";
-        var part = View with { From = p.From, To = p.To, FirstSegment = p.FirstSegment, LastSegment = p.LastSegment };
+        var part = View with { Rows = HeatmapRows.Segments, From = p.From, To = p.To, FirstSegment = p.FirstSegment, LastSegment = p.LastSegment };
         return p.Kind switch
         {
-            HeatmapPatternKind.HotLine => ("Always hot", $"{Terms.Keys(p.FirstSegment)}, {share}", "accent", SegmentUrl(p.FirstSegment)),
-            HeatmapPatternKind.Sequential => ("Sequential scan", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", Urls.Heatmap + part.ToQuery()),
-            HeatmapPatternKind.Periodic => ("Daily cycle", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
-            _ => ("Steady", share, "plain", Urls.Heatmap + (View with { Range = TimeSpan.FromDays(7), From = null, To = null }).ToQuery()),
+            HeatmapPatternKind.HotLine => ("Always busiest", $"{Terms.Keys(p.FirstSegment)}, {share}", "accent", SegmentUrl(p.FirstSegment)),
+            HeatmapPatternKind.Sequential => ("Sequential scan", $"segments {p.FirstSegment}–{p.LastSegment}, {Zone.When(p.From, Queries.Summary().Now)}–{Zone.Clock(p.To)}", "plain", UrlOf(part)),
+            HeatmapPatternKind.Periodic => ("Daily cycle", share, "plain", UrlOf(View.WithRange(TimeSpan.FromDays(7)))),
+            _ => ("Steady", share, "plain", UrlOf(View.WithRange(TimeSpan.FromDays(7)))),
         };
     }
 
@@ -70,7 +68,7 @@ public sealed partial class HeatmapPage
                 return [];
             }
 
-            var unit = Terms.HasPrimaries && View.Metric.Unit() == "mcore" ? 100 / Terms.Capacity : 1;
+            var unit = Terms.HasCapacity && View.Metric.Unit() == "mcore" ? 100 / Terms.Capacity : 1;
             var rows = new List<HotRow>(map.SegmentCount);
             for (var s = 0; s < map.SegmentCount; s++)
             {

@@ -15,11 +15,11 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
     /// <summary>Whether the measured load exceeds the threshold.</summary>
     public bool IsCurrent => Shard.Now > Shard.Threshold;
 
-    /// <summary>"s-07 exceeds its threshold: 1.3× now".</summary>
+    /// <summary>"s-07 exceeds its threshold of 21 % CPU: 27 % now".</summary>
     public string Sentence => $"{Terms.Shard(Shard.Id)} {Before} {Terms.Limit}{After}";
 
-    /// <summary>"s-07: 1.3× threshold now".</summary>
-    public string Brief => $"{Terms.Shard(Shard.Id)}: {Figure}";
+    /// <summary>"s-07: 27 % now (limit 21 %)".</summary>
+    public string Brief => $"{Terms.Shard(Shard.Id)}: {Figure} (limit {Terms.Load(Shard.Threshold)})";
 
     private ClusterTerms Terms { get; init; } = ClusterTerms.OwnNodes;
 
@@ -34,28 +34,18 @@ internal sealed record HotSpotText(ShardRow Shard, string Before, string After, 
 
     private static HotSpotText Of(ShardRow shard, DateTimeOffset now, DisplayZone zone, ClusterTerms terms)
     {
-        string Load(double load) => terms.HasPrimaries ? $"{terms.Load(load)} CPU from slots" : Show.Times(load / shard.Threshold);
-        var unit = terms.HasPrimaries ? "" : " threshold";
-        var (measured, peak) = (Load(shard.Now), Load(shard.Peak));
+        var (measured, peak) = (terms.Load(shard.Now), terms.Load(shard.Peak));
+        var limit = $" of {terms.Load(shard.Threshold)} CPU";
 
         // A peak in the forecast step that has begun has no time of its own: "now" would read as measured.
         var at = shard.PeakAt > now ? $" at {zone.When(shard.PeakAt, now)}" : "";
         if (shard.Now > shard.Threshold)
         {
             var rising = shard.Peak > shard.Now && peak != measured ? $", predicted peak {peak}{at}" : "";
-            return new HotSpotText(shard, "exceeds its", $": {measured} now{rising}", $"{measured}{unit} now");
+            return new HotSpotText(shard, "exceeds its", $"{limit}: {measured} now{rising}", $"{measured} now");
         }
 
-        var figure = $"peak {peak}{unit}{at}";
-        if (shard.CrossesAt > now)
-        {
-            var when = $" at {zone.When(shard.CrossesAt, now)}";
-            return new HotSpotText(shard, "is predicted to exceed its", $"{when}, peak {peak}{(at == when ? "" : at)}", figure);
-        }
-
-        return terms.HasPrimaries ? new HotSpotText(shard, "is predicted to exceed its", $" shortly, {figure}", figure)
-            : double.IsFinite(shard.Now)
-            ? new HotSpotText(shard, $"is at {measured} its", $" now, predicted peak {peak}{at}", figure)
-            : new HotSpotText(shard, $"is predicted to reach {peak} its", at, figure);
+        var when = shard.CrossesAt > now ? $" at {zone.When(shard.CrossesAt, now)}" : " shortly";
+        return new(shard, "is predicted to exceed its", $"{limit}{when}, peak {peak}{(at == when ? "" : at)}", $"peak {peak}{at}");
     }
 }

@@ -8,11 +8,20 @@ namespace ShardConsole.ControlPlane.Dashboard.Pages.Heatmap;
 /// <param name="RowOfLane">The row of each of <paramref name="Lanes"/>.</param>
 /// <param name="Segments">The segments of each row.</param>
 internal sealed record HeatmapFold(
-    List<Lane> Lanes, int[] RowOfLane, IReadOnlyList<HeatmapRow> Rows, IReadOnlyList<int[]> Segments);
+    List<Lane> Lanes, int[] RowOfLane, IReadOnlyList<HeatmapRow> Rows, IReadOnlyList<int[]> Segments)
+{
+    /// <summary>The map and the forecast for which it was made.</summary>
+    public (ulong Epoch, DateTimeOffset? ForecastAt) Version { get; init; }
+
+    /// <summary>The peak by which each segment was ranked; null unless the hottest come first.</summary>
+    public float[]? Heat { get; init; }
+}
 
 /// <summary>Rows of segments. A row that holds several shows their maximum.</summary>
 internal sealed class SegmentGrid : IHeatmapGrid
 {
+    private const float ClearlyHotter = 1.5f, NoiseShare = 0.05f;
+
     private readonly HeatmapOwners owners;
     private readonly SegmentLanes lanes;
     private readonly List<int>[] current;
@@ -20,7 +29,10 @@ internal sealed class SegmentGrid : IHeatmapGrid
     public SegmentGrid(HeatmapInput input, HeatmapOwners owners)
     {
         (this.owners, lanes) = (owners, new SegmentLanes(input, owners));
-        Fold = input.Fold is { } former && lanes.AreSameAs(former.Lanes) ? former : FoldLanes(input);
+        var version = (input.Map.Epoch, input.ForecastMadeAt);
+        var heat = input.View.Order == HeatmapOrder.HottestAhead ? HeatOf(input) : null;
+        Fold = input.Fold is { } former && former.Version == version && former.Heat == heat && lanes.AreSameAs(former.Lanes)
+            ? former : FoldLanes(input, heat) with { Version = version, Heat = heat };
         current = Members(lanes.Current);
         Current = Array.ConvertAll(current, segments => segments.ToArray());
     }
@@ -88,6 +100,29 @@ internal sealed class SegmentGrid : IHeatmapGrid
         return peaks;
     }
 
+    // Equal loads would swap places with each frame, so the ranking stays until some segment clearly outweighs one above it.
+    private float[] HeatOf(HeatmapInput input)
+    {
+        var peaks = Peaks(input.Values, input.Map.SegmentCount);
+        if (input.Fold is not { Heat: { } former } fold || !lanes.AreSameAs(fold.Lanes))
+        {
+            return peaks;
+        }
+
+        var ranked = fold.Segments.Select(row => row.Max(segment => peaks[segment])).ToList();
+        var (noise, lowest) = (NoiseShare * ranked.DefaultIfEmpty().Max(), float.MaxValue);
+        foreach (var peak in ranked)
+        {
+            lowest = Math.Min(lowest, peak);
+            if (peak > (ClearlyHotter * lowest) + noise)
+            {
+                return peaks;
+            }
+        }
+
+        return former;
+    }
+
     private int RowOf(int lane) => lane == SegmentLanes.None ? -1 : Fold.RowOfLane[lane];
 
     private int RowOf(SegmentId segment, ShardId shard, string node) =>
@@ -108,9 +143,9 @@ internal sealed class SegmentGrid : IHeatmapGrid
         return members;
     }
 
-    private HeatmapFold FoldLanes(HeatmapInput input)
+    private HeatmapFold FoldLanes(HeatmapInput input, float[]? heat)
     {
-        var (all, peaks) = (lanes.All, Peaks(input.Values, input.Map.SegmentCount));
+        var (all, peaks) = (lanes.All, heat ?? Peaks(input.Values, input.Map.SegmentCount));
         var rows = RowFold.Fold(
             Ordered(input, peaks), [.. all.Select(lane => (int)lane.Shard)], [.. all.Select(lane => (double)peaks[lane.Segment])],
             owners.Moved.Select(segment => lanes.Current[segment]).ToHashSet(), input.MaxRows);
@@ -170,13 +205,7 @@ internal sealed class SegmentGrid : IHeatmapGrid
             return input.View.Order == HeatmapOrder.Node ? SortedBy(order, lane => lane.Node) : order;
         }
 
-        if (input.View.Order != HeatmapOrder.HottestAhead)
-        {
-            return order;
-        }
-
-        var ahead = Peaks(input.Values.Skip(input.FirstForecastColumn), peaks.Length);
-        return [.. order.OrderByDescending(lane => ahead[all[lane].Segment]).ThenByDescending(lane => peaks[all[lane].Segment])];
+        return input.View.Order == HeatmapOrder.HottestAhead ? [.. order.OrderByDescending(lane => peaks[all[lane].Segment])] : order;
     }
 
     // A stable counting sort of lanes by a small key.

@@ -32,7 +32,7 @@ public sealed partial class FirstStepsCard
 
         var nodes = Queries.Nodes();
         var looked = (await Plans.ListAsync(cancellation)).Count > 0;
-        var operations = looked || nodes.Count == 0 ? 0 : (await Queries.OverviewAsync(cancellation)).OpsPerSecond;
+        var operations = nodes.Count == 0 ? 0 : (await Queries.OverviewAsync(cancellation)).OpsPerSecond;
         steps = FirstStep.Of(Queries.Summary(), nodes.Count(n => n.State == NodeHealth.Alive), operations, Trigger.LearntShare, looked);
     }
 }

@@ -144,7 +144,7 @@ public sealed partial class OverviewPage
 
     private void TakeNeeds()
     {
-        var all = overview!.Needs.OrderByDescending(IsGrave).ThenByDescending(n => n.Kind == "alert")
+        var all = overview!.Needs.DistinctBy(KeyOf).OrderByDescending(IsGrave).ThenByDescending(n => n.Kind == "alert")
             .ThenBy(n => n.Until ?? DateTimeOffset.MaxValue).ThenByDescending(Attention.IsUrgent).ToList();
         needs = [.. all.Where(n => IsGrave(n) || !Postponed.Rests(UserName, n.Title))];
         later = all.Count - needs.Count;
@@ -196,8 +196,9 @@ public sealed partial class OverviewPage
     private string FleetWords(LoadSeries fleet)
     {
         var last = fleet.Measured.LastOrDefault(double.IsFinite, double.NaN);
-        var top = fleet.Q50.Count == 0 ? double.NaN : fleet.Q50.Max();
-        return $"Cluster load: now {Show.Score(last)}, forecast to reach {Show.Score(top)} within {Show.Duration(fleet.ForecastTimes.Count == 0 ? TimeSpan.Zero : fleet.ForecastTimes[^1] - fleet.ForecastTimes[0])}.";
+        var forecast = fleet.Q50.Count == 0 ? ""
+            : $", forecast to reach {Show.Score(fleet.Q50.Max())} within {Show.Duration(fleet.ForecastTimes[^1] - fleet.ForecastTimes[0])}";
+        return $"Cluster load: now {Show.Score(last)}{forecast}.";
     }
 
     private StripModel MakeStrips(ShardStrips source, DateTimeOffset now)
@@ -215,7 +216,7 @@ public sealed partial class OverviewPage
             var primary = Nodes.FirstOrDefault(n => n.IsPrimary && n.Leads.Contains(shard.Id));
             rows.Add(new StripRow(
                 Terms.Shard(shard.Id), primary is null ? NameOf(shard.Leader) : "", IndexOf(shard.Leader),
-                primary is null ? Show.Times(peak / shard.Threshold) : Show.Percent(Height(CpuOf(primary))),
+                primary is null ? Terms.Load(peak) : Show.Percent(Height(CpuOf(primary))),
                 at <= now ? "now" : Zone.Clock(at), peak > shard.Threshold,
                 Urls.HeatmapOf(shard.Id), [.. source.Rows[places[shard.Id]].Select(ChartModels.Known)]));
         }
@@ -228,6 +229,8 @@ public sealed partial class OverviewPage
 
     private static DimensionUse CpuOf(NodeRow node) =>
         node.Dimensions.FirstOrDefault(d => d.Name == "cpu") ?? new DimensionUse("cpu", double.NaN, double.NaN, null, double.NaN, 0.7);
+
+    private static object KeyOf(NeedsYou need) => (object?)need.Incident ?? (need.Title, need.Detail);
 
     private static bool IsGrave(NeedsYou need) => need.Kind is "outage" or "data-loss";
 

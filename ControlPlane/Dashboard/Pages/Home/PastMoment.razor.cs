@@ -50,7 +50,7 @@ public sealed partial class PastMoment
 
     private string HottestShard => strips?.Rows.MaxBy(MeasuredPeak) is { } hot && MeasuredPeak(hot) > 0
         ? $"In the day before, {(Can.HasPrimaries ? hot.Node : hot.Name)} was the hottest shard: "
-            + $"{hot.Peak} its {Terms.Limit} at {hot.At}." : "";
+            + $"{hot.Peak}{Terms.OfCpu} at {hot.At} ({Terms.Limit} {Terms.Load(Threshold)})." : "";
 
     /// <inheritdoc/>
     protected override async Task OnParametersSetAsync()
@@ -91,7 +91,7 @@ public sealed partial class PastMoment
             [
                 .. rows.Select(r => new StripRow(
                     r.Shard.ToString(), r.Leader, IndexOf(Nodes.FirstOrDefault(node => node.Name == r.Leader)?.Id ?? default),
-                    r.Peak < 0 ? Show.Nothing : Show.Times(r.Values[r.Peak]), r.Peak < 0 ? "" : Zone.Clock(source.Times[r.Peak]),
+                    r.Peak < 0 ? Show.Nothing : Terms.Load(r.Values[r.Peak] * Threshold), r.Peak < 0 ? "" : Zone.Clock(source.Times[r.Peak]),
                     r.Peak >= 0 && r.Values[r.Peak] > 1, Urls.HeatmapOf(r.Shard), [.. r.Values.Select(ChartModels.Known)])),
             ])
         { NowText = Zone.Clock(At) };

@@ -48,6 +48,8 @@ public sealed partial class IntegrityPage
 
     private List<ShardIntegrityRow> Shown => [.. view.Shards.Where(s => Is(s, Filter))];
 
+    private bool AnyChecked => view.Shards.Any(shard => shard.Last is not null);
+
     private protected override Task LoadAsync(CancellationToken cancellation)
     {
         TakeFleet();

@@ -12,22 +12,8 @@ internal static class PatternWords
 
     private static readonly string[] Days = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 
-    /// <summary>Share of what goes together that stays in one shard by the present owners, 0..1; NaN where nothing goes together.</summary>
-    public static double StaysTogether(IReadOnlyList<LinkView> links, ShardMap map)
-    {
-        var known = links.Where(l => l.One.Value < map.SegmentCount && l.Other.Value < map.SegmentCount).ToList();
-        var all = known.Sum(l => l.PerSecond);
-        return all > 0 ? known.Where(l => map.OwnerOf(l.One) == map.OwnerOf(l.Other)).Sum(l => l.PerSecond) / all : double.NaN;
-    }
-
     /// <summary>A count and its error bound: "890 to 900", or one number where both read the same.</summary>
     public static string Between(double least, double most) => Show.Number(least) is var from && Show.Number(most) is var to && from == to ? from : $"{from} to {to}";
-
-    /// <summary>The shards of some segments, in order: "s-01" or "s-01, s-03".</summary>
-    public static string ShardsOf(IEnumerable<SegmentId> segments, ShardMap map) => string.Join(", ", Shards(segments, map));
-
-    /// <summary>How many shards they lie in.</summary>
-    public static int ShardCount(IEnumerable<SegmentId> segments, ShardMap map) => Shards(segments, map).Count();
 
     /// <summary>What the seasons say, in a sentence.</summary>
     public static string Seasons(SeasonProfile profile)
@@ -56,7 +42,7 @@ internal static class PatternWords
     /// <summary>"Monday 09:00".</summary>
     public static string Place(int hourOfWeek) => $"{Days[hourOfWeek / 24]} {hourOfWeek % 24:00}:00";
 
-    private static IEnumerable<ShardId> Shards(IEnumerable<SegmentId> segments, ShardMap map) => segments.Where(s => s.Value < map.SegmentCount).Select(map.OwnerOf).Distinct().Order();
+    public static IEnumerable<ShardId> Shards(IEnumerable<SegmentId> segments, ShardMap map) => segments.Where(s => s.Value < map.SegmentCount).Select(map.OwnerOf).Distinct().Order();
 
     /// <summary>Whether a server measured any of these keys; the others were sampled.</summary>
     public static bool AnyMeasured(IEnumerable<HotKeyView> keys) => keys.Any(k => k.Node is not null);

@@ -21,23 +21,26 @@ public sealed partial class PatternsPage
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
 
-    private List<NamedCall> Calls => !CanOperate || clumps.Count == 0 ? [] :
+    private List<NamedCall> Calls => !CanOperate || together.Count == 0 ? [] :
     [
-        new("Keep together", new ApiCall("PUT", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(clumps[0]))}", JsonSerializer.Serialize(new { kind = "together", segments = clumps[0].Segments.Select(s => (int)s.Value) }))),
-        new("Remove constraint", new ApiCall("DELETE", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(clumps[0]))}")),
-        new("Co-locate", new ApiCall("POST", "/api/v1/plans", JsonSerializer.Serialize(new { segments = clumps[0].Segments.Select(s => (int)s.Value), together = true }))),
+        new("Keep together", new ApiCall("PUT", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(together[0]))}", JsonSerializer.Serialize(new { kind = "together", segments = together[0].Segments.Select(s => (int)s.Value) }))),
+        new("Remove constraint", new ApiCall("DELETE", $"/api/v1/constraints/{Uri.EscapeDataString(NameOf(together[0]))}")),
+        new("Co-locate", new ApiCall("POST", "/api/v1/plans", JsonSerializer.Serialize(new { segments = together[0].Segments.Select(s => (int)s.Value), together = true }))),
     ];
 
     // The clump's busiest segments may change from day to day; its first one names it well enough for a person.
-    private static string NameOf(ClumpView clump) => $"co-access group of segment {clump.Segments.Min()}";
+    private static string NameOf(UsedTogether clump) => $"co-access group of segment {clump.Segments.Min()}";
 
-    private ConstraintRule? KeptBy(ClumpView clump) =>
+    private ConstraintRule? KeptBy(UsedTogether clump) =>
         Settings.Current().Values.Constraints.FirstOrDefault(c => c is { Enabled: true, Kind: ConstraintKind.Pin or ConstraintKind.Together } && clump.Segments.All(s => c.Segments.Contains(s.Value)));
 
-    private async Task KeepAsync(ClumpView clump)
+    private async Task KeepAsync(UsedTogether clump)
     {
         var (name, view) = (NameOf(clump), Settings.Current());
-        var rule = new ConstraintRule(name, ConstraintKind.Together, true, [.. clump.Segments.Select(s => (int)s.Value)], [], "accessed together");
+
+        // Groups can overlap, so a constraint of this name may hold other segments. They stay in it.
+        var held = view.Values.Constraints.Where(c => c.Name == name).SelectMany(c => c.Segments);
+        var rule = new ConstraintRule(name, ConstraintKind.Together, true, [.. held.Union(clump.Segments.Select(s => (int)s.Value))], [], "accessed together");
         await SaveAsync(view, [.. view.Values.Constraints.Where(c => c.Name != name), rule], "co-access group kept together", $"Constraint added: plans move these {Show.Of(clump.Segments.Count, "segment")} together or not at all");
     }
 

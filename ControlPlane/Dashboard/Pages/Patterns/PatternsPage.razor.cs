@@ -8,7 +8,7 @@ using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Patterns;
 
-/// <summary>What must stay together, which keys are hot, and how does the traffic repeat?</summary>
+/// <summary>What carries the load, and what is used together?</summary>
 public sealed partial class PatternsPage
 {
     private const int Rows = 20;
@@ -32,8 +32,8 @@ public sealed partial class PatternsPage
     private PatternGraph pairGraph = new([], [], []);
     private PatternGraph chainGraph = new([], [], []);
     private SeasonProfile seasons = new(0, [], double.NaN, double.NaN, -1, -1);
-    private double together = double.NaN;
-    private int cutClumps;
+    private List<UsedTogether> together = [];
+    private bool opensDetails;
 
     [Inject]
     private IPatternQueries PatternQueries { get; set; } = null!;
@@ -88,8 +88,8 @@ public sealed partial class PatternsPage
         keys = PatternQueries.HotKeys(null, Rows);
         var links = PatternQueries.LinkViews(null);
         (pairGraph, chainGraph) = (PatternGraph.Of(links, map), PatternGraph.OfChains(chains, map));
-        together = PatternWords.StaysTogether(links, map);
-        cutClumps = clumps.Count(c => PatternWords.ShardCount(c.Segments, map) > 1);
+        together = UsedTogether.Of(clumps, chains, links);
+        opensDetails |= View is not null || Shown is not null || !Can.ServesClients;
         seasons = await SeasonQueries.SeasonsAsync(Queries.Summary().Now, Zone.Zone, cancellation);
     }
 
@@ -133,15 +133,8 @@ public sealed partial class PatternsPage
         builder.CloseElement();
     };
 
-    private static RenderFragment SegmentLinks(IReadOnlyList<SegmentId> segments, string between = " ") => builder =>
-    {
-        for (var i = 0; i < segments.Count; i++)
-        {
-            builder.AddContent(0, i == 0 ? "" : between);
-            builder.OpenElement(1, "a");
-            builder.AddAttribute(2, "href", SegmentUrl(segments[i].Value));
-            builder.AddContent(3, segments[i].ToString());
-            builder.CloseElement();
-        }
-    };
+    private bool SpansShards(UsedTogether group) => PatternWords.Shards(group.Segments, map).Count() > 1;
+
+    private string KeysOf(int segment) =>
+        Terms.NameOf(segment) ?? (PatternQueries.HotKeys(segment, 1) is [{ Key: { } key }] ? key : Terms.Segment(segment));
 }

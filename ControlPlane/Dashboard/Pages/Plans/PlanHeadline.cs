@@ -14,15 +14,18 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
     private const int MaxNames = 4;
 
     /// <param name="primaryOf">Names a move's source where the cluster has primaries; otherwise null.</param>
-    public static PlanHeadline Of(PlanDetail plan, Func<PlanMove, string>? primaryOf, DisplayZone zone, DateTimeOffset now)
+    public static PlanHeadline Of(
+        PlanDetail plan, Func<PlanMove, string>? primaryOf, DisplayZone zone, DateTimeOffset now, ClusterTerms terms)
     {
         var s = plan.Summary;
         var hasRun = s.State is PlanState.Done or PlanState.Failed or PlanState.Halted;
         var verb = !s.State.IsEnded() ? "Moves" : !hasRun ? "Would have moved" : s.MovesDone == s.ActionCount ? "Moved" : "Planned to move";
         var deadline = !s.State.IsEnded() && s.UsefulUntil > now ? $" before {zone.When(s.UsefulUntil, now)}" : "";
         var progress = s.State == PlanState.Running || (hasRun && s.MovesDone < s.ActionCount) ? $" {PlanPhrases.Progress(s)}." : "";
-        var effect = s.Overdue || s.State.IsEnded() ? "" : Effect(plan, zone, now);
-        return new PlanHeadline(verb, string.Join(" and ", Parts(plan, primaryOf)), $"{deadline}.{progress}{effect}");
+
+        // The chart below follows the latest forecast. The figures of a plan that has started do not.
+        var effect = s.Overdue || s.State.IsEnded() || s.State == PlanState.Running ? "" : Effect(plan, zone, now, terms);
+        return new PlanHeadline(verb, string.Join(" and ", Parts(plan, primaryOf)), $"{deadline}{effect}.{progress}");
     }
 
     private static IEnumerable<string> Parts(PlanDetail plan, Func<PlanMove, string>? primaryOf)
@@ -47,7 +50,7 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
     }
 
     // A plan without a CPU hot spot is described by its busiest node.
-    private static string Effect(PlanDetail plan, DisplayZone zone, DateTimeOffset now)
+    private static string Effect(PlanDetail plan, DisplayZone zone, DateTimeOffset now, ClusterTerms terms)
     {
         var spot = plan.Summary.HotSpots is [var first, ..] ? first : plan.Nodes.MaxBy(n => n.Before) is { } node
             ? new PlanHotSpot(PlanHotSpot.Node, node.Name, node.Before, node.After, double.NaN) : null;
@@ -56,13 +59,10 @@ internal sealed record PlanHeadline(string Verb, string What, string Rest)
             return "";
         }
 
-        var (before, after) = (PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
+        var (before, after) = (PlanPhrases.Value(spot, spot.Before, terms), PlanPhrases.Value(spot, spot.After, terms));
         var until = plan.Summary.PlannedUntil is { } end ? $" until {zone.When(end, now)}" : "";
-        var within = spot.After <= spot.Limit ? $", within its {PlanPhrases.Limit(spot).Name}" : "";
-
-        // The chart below follows the latest forecast. The figures of a plan that has started do not.
-        var asOf = plan.Summary.State == PlanState.Running ? " As proposed," : "";
-        return $"{asOf} {spot.Name} peaks at {after}{(before == after ? "" : $" instead of {before}")}{until}{within}.";
+        var limit = double.IsFinite(spot.Limit) ? $" (limit {PlanPhrases.Value(spot, spot.Limit, terms)})" : "";
+        return before == after ? "" : $", so that {spot.Name} peaks at {after} instead of {before}{until}{limit}";
     }
 
     private static string Few<T>(IEnumerable<T> all, string one) =>

@@ -93,7 +93,9 @@ public sealed partial class PlanPage
     private bool ShowsMemory => plan!.Nodes.Any(n => n.MemoryBefore is not null);
 
     // Reasons help to decide. Afterwards, a row shows its reason when it is opened.
-    private bool ShowsReasons => !Can.HasPrimaries && !plan!.Summary.State.IsEnded() && plan.Summary.Kind != PlanKinds.Manual;
+    private bool ShowsReasons => !plan!.Summary.State.IsEnded() && plan.Summary.Kind != PlanKinds.Manual;
+
+    private bool ShowsStarts => plan!.Summary.State != PlanState.Proposed;
 
     private bool IsPinned => Settings.Current().Values.Constraints.Any(c => c.Enabled && c.Name == MovePins.NameOf(plan!.Summary.Id));
 
@@ -155,7 +157,7 @@ public sealed partial class PlanPage
         loadedId = Id;
         courses = IsAhead ? Courses.Of(plan!) : null;
         busiest = !IsAhead ? null : courses is null ? PlanCharts.Busiest(Nodes, plan!.Summary.Id) : PlanCharts.Busiest(courses, Nodes, plan!.Summary.Id);
-        reason = HotSpot is { } spot ? PlanReasons.Of(plan!.Summary, spot, await Timelines.OfAsync(plan.Summary.Id, spot, cancellation), Queries.Summary().Now) : null;
+        reason = HotSpot is { } spot ? new PlanReasons(Terms).Of(plan!.Summary, spot, await Timelines.OfAsync(plan.Summary.Id, spot, cancellation), Queries.Summary().Now) : null;
         fleet = plan is null || plan.Summary.State.IsEnded() ? null : (await Queries.OverviewAsync(cancellation)).Fleet;
         DrawWhen();
     }

@@ -7,12 +7,12 @@ using ShardConsole.ControlPlane.Sharding.Approval;
 namespace ShardConsole.ControlPlane.Dashboard.Pages.Plans;
 
 /// <summary>Builds the card that leads a plan's page.</summary>
-internal static class PlanReasons
+internal sealed class PlanReasons(ClusterTerms terms)
 {
     private static readonly TimeSpan LeadOut = TimeSpan.FromHours(3);
 
     /// <param name="timeline">Null if it is no longer known.</param>
-    public static PlanReason Of(PlanSummary plan, PlanHotSpot spot, PlanTimeline? timeline, DateTimeOffset now)
+    public PlanReason Of(PlanSummary plan, PlanHotSpot spot, PlanTimeline? timeline, DateTimeOffset now)
     {
         var since = timeline?.Measured.Where(p => p.At >= timeline.AppliedAt && double.IsFinite(p.With + p.Without)).ToList() ?? [];
         var ahead = timeline?.Forecast ?? [];
@@ -30,8 +30,8 @@ internal static class PlanReasons
         var words = $"{title}. {rows[0].Label}: {rows[0].Without} without the plan, {rows[0].With} with it.";
         var chart = timeline is null || (ahead.Count == 0 && !timeline.Measured.Any(p => double.IsFinite(p.With))) ? null
             : Chart(plan, spot, timeline, since.Count > 0, now, words);
-        var metric = spot.IsNode ? "CPU utilisation" : "load score, millicores";
-        return new PlanReason(title, metric, PlanPhrases.Limit(spot), PlanPhrases.Value(spot, spot.Limit), rows, chart)
+        var metric = spot.IsNode ? "CPU utilisation" : $"{(terms.HasCapacity ? "share" : "millicores")}{terms.OfCpu}";
+        return new PlanReason(title, metric, PlanPhrases.Limit(spot), Value(spot, spot.Limit), rows, chart)
         {
             IsOutcome = since.Count > 0,
             IsPrevented = since.Exists(p => p.Without > spot.Limit) && !since.Exists(p => p.With > spot.Limit),
@@ -39,9 +39,9 @@ internal static class PlanReasons
     }
 
     // The chart shows the latest forecast. The figures of a plan that has started do not follow it.
-    private static PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
+    private PlanReasonRow[] Predictions(PlanSummary plan, PlanHotSpot spot, IReadOnlyList<TimelinePoint> ahead)
     {
-        var proposed = new PlanReasonRow("Predicted peak", PlanPhrases.Value(spot, spot.Before), PlanPhrases.Value(spot, spot.After));
+        var proposed = new PlanReasonRow("Predicted peak", Value(spot, spot.Before), Value(spot, spot.After));
         var planned = ahead.Where(p => plan.Overdue || !(p.At > plan.PlannedUntil)).ToList();
         return planned.Count == 0 || (plan is { IsAhead: true, Overdue: false, ReassessedAt: not null }) ? [proposed]
             : plan.Overdue ? [Peaks("Peak still ahead", spot, planned)]
@@ -55,23 +55,25 @@ internal static class PlanReasons
         return $"{spot.Name} {predicted} to exceed {limit}{(spot.Before > spot.Limit ? "" : " with this plan")}";
     }
 
-    private static string Outcome(PlanHotSpot spot, List<TimelinePoint> since, string limit, bool isOver)
+    private string Outcome(PlanHotSpot spot, List<TimelinePoint> since, string limit, bool isOver)
     {
         var without = since.Max(p => p.Without);
         var stayed = $"{spot.Name} stayed within {limit}";
         return since.Exists(p => p.With > spot.Limit) ? $"{spot.Name} exceeded {limit} for {TimeOver(spot, since, p => p.With)}"
-            : without > spot.Limit ? $"{stayed}. Without this plan it would have reached {PlanPhrases.Value(spot, without)}"
+            : without > spot.Limit ? $"{stayed}. Without this plan it would have reached {Value(spot, without)}"
             : isOver ? $"{stayed}, and would have without this plan too"
             : $"{spot.Name} is within {limit} so far";
     }
 
-    private static PlanReasonRow Peaks(string label, PlanHotSpot spot, IReadOnlyList<TimelinePoint> points) =>
-        new(label, PlanPhrases.Value(spot, points.Max(p => p.Without)), PlanPhrases.Value(spot, points.Max(p => p.With)));
+    private string Value(PlanHotSpot spot, double value) => PlanPhrases.Value(spot, value, terms);
+
+    private PlanReasonRow Peaks(string label, PlanHotSpot spot, IReadOnlyList<TimelinePoint> points) =>
+        new(label, Value(spot, points.Max(p => p.Without)), Value(spot, points.Max(p => p.With)));
 
     private static string TimeOver(PlanHotSpot spot, List<TimelinePoint> points, Func<TimelinePoint, double> load) =>
         PlanPhrases.Minutes(points.Where(p => load(p) > spot.Limit).Sum(p => Math.Max(1, p.Span.TotalMinutes)));
 
-    private static ChartModel Chart(
+    private ChartModel Chart(
         PlanSummary plan, PlanHotSpot spot, PlanTimeline timeline, bool isOutcome, DateTimeOffset now, string words)
     {
         List<ChartSeries> series = [];
@@ -94,10 +96,11 @@ internal static class PlanReasons
 
         var sums = series.Select(s => string.Create(CultureInfo.InvariantCulture, $"{s.Times.LastOrDefault()}:{s.Values.Sum():0.000}"));
         var key = $"reason|{plan.Id}|{spot.Name}|{spot.Limit}|{string.Join('|', sums)}";
-        return new ChartModel(key, words, spot.IsNode ? "percent" : "mcore")
+        var whole = !spot.IsNode && terms.HasCapacity ? terms.Capacity : 1;
+        return new ChartModel(key, words, spot.IsNode || terms.HasCapacity ? "percent" : "mcore")
         {
-            Series = series,
-            Limits = [new ChartLimit(spot.Limit, $"{PlanPhrases.Limit(spot).Name} {PlanPhrases.Value(spot, spot.Limit)}", "text2")],
+            Series = series.ConvertAll(line => line with { Values = [.. line.Values.Select(value => value / whole)] }),
+            Limits = [new ChartLimit(spot.Limit / whole, $"{PlanPhrases.Limit(spot).Name} {Value(spot, spot.Limit)}", "text2")],
             Marks = timeline.AppliedAt is { } at ? [new ChartMark(at.ToUnixTimeMilliseconds(), "plan applied", "accent")] : [],
             Now = timeline.Forecast.Count > 0 ? now.ToUnixTimeMilliseconds() : null,
         };

@@ -15,16 +15,18 @@ internal static class QualityFan
     /// <summary>The chart.</summary>
     /// <param name="result">Of the same forecast, with its spread; null: the fan has no bands.</param>
     /// <param name="segments">What is added up.</param>
+    /// <param name="wholeCpu">The millicores of which CPU is a share; null for cores.</param>
     public static ChartModel Of(
-        LoadMetric metric, PastLoad view, ForecastFrame frame, ForecastResult? result, IReadOnlyCollection<int> segments, DateTimeOffset now, string key, string words)
+        LoadMetric metric, PastLoad view, ForecastFrame frame, ForecastResult? result, IReadOnlyCollection<int> segments, DateTimeOffset now, string key, string words,
+        double? wholeCpu = null)
     {
         var cpu = metric == LoadMetric.Cpu;
-        var scale = cpu && segments.Count > 1 ? MillicoresPerCore : 1;
+        var scale = cpu ? wholeCpu ?? MillicoresPerCore : 1;
         var sum = result is null ? null : ForecastSum.Of(result, segments);
         double[] mean = sum?.Mean ?? [.. frame.Mean.Select(column => segments.Where(s => float.IsFinite(column[s])).Sum(s => (double)column[s]))];
         double[] Of(double share) => sum?.Quantile(share) ?? mean;
         var series = new LoadSeries(metric.Unit(), view.Starts, view.Measured, frame.Starts, Of(0.1), mean, Of(0.9)) { Q05 = Of(0.05), Q25 = Of(0.25), Q75 = Of(0.75), Q95 = Of(0.95) };
-        var unit = cpu ? scale > 1 ? "cores" : "mcore" : metric is LoadMetric.BytesIn or LoadMetric.BytesOut ? "bytes" : "ops";
+        var unit = cpu ? wholeCpu is null ? "cores" : "percent" : metric is LoadMetric.BytesIn or LoadMetric.BytesOut ? "bytes" : "ops";
         var model = ChartModels.Fan(series, now, key, words, unit, scale);
         var times = ChartModels.Millis(view.Starts);
         ChartSeries Line(string name, double[] values, string color) => new(name, color, "line", times, [.. values.Select(x => ChartModels.Known(x / scale))], 1.3, true);

@@ -105,6 +105,8 @@ public sealed partial class QualityPage
 
     private bool IsShardOrNode => !string.IsNullOrWhiteSpace(Scope) && Segment is null;
 
+    private double? WholeCpu => Scope is not null && Terms.HasCapacity ? Terms.Capacity : null;
+
     private bool IsKnown => SegmentScope.Of(Scope, Queries) is not null;
 
     private string Past => $"the last {RangeWord.Insert(RangeWord.Length - 1, " ")}";
@@ -206,7 +208,7 @@ public sealed partial class QualityPage
         var maps = Maps.Timeline;
         var segments = IsShardOrNode ? PastLoad.SegmentsOf(Scope!, maps, history) : [.. history.Starts.Select(_ => asked)];
         isMapAssumed = IsShardOrNode && Enumerable.Range(0, history.Starts.Count).Any(column => maps.IsAssumed(history, column));
-        fan = QualityFan.Of(Metric, PastLoad.Of(history, day, segments), frame, Forecasts.LatestResult(Metric), asked, now, key, words)
+        fan = QualityFan.Of(Metric, PastLoad.Of(history, day, segments), frame, Forecasts.LatestResult(Metric), asked, now, key, words, WholeCpu)
             with { Spans = QualityFan.Events(await Calendar.ListAsync(now, cancellation), now) };
 
         // Only a new forecast brings something new to compare.

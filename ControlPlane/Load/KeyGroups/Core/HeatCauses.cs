@@ -19,6 +19,9 @@ internal static class HeatCauses
     /// <summary>A share is shown as a range if that is this wide.</summary>
     private const double LeastRange = 0.1;
 
+    /// <summary>Ratios of the capacity: of a calm server, and of a single cause that deserves a remedy even there.</summary>
+    private const double CalmBelow = 0.5, NotableFrom = 0.2;
+
     /// <param name="slots">The hottest of all nodes.</param>
     /// <param name="usualOf">The baseline of all slots of a node.</param>
     /// <param name="noKeys">Why key names are missing; null if they are read.</param>
@@ -49,9 +52,10 @@ internal static class HeatCauses
         ];
         var isSeasonal = causes is [{ Slot: not null } or { Kind: CauseKind.Spread }, ..]
             && usualOf(node) is { } before && IsSeasonalRise(node, before, state, seasonal);
+        var utilisation = capacity.CpuMillicores > 0 ? total / capacity.CpuMillicores : null;
         return new ServerExplanation(
-            node.Member.Name, capacity.CpuMillicores > 0 ? total / capacity.CpuMillicores : null, capacity,
-            [.. limit, .. causes], [.. unknown.OfType<string>()])
+            node.Member.Name, utilisation, capacity,
+            [.. limit, .. causes.Select(cause => cause with { Harmless = IsHarmless(cause, utilisation) })], [.. unknown.OfType<string>()])
         {
             Cpu = total is null ? null : account?.Cpu,
             Memory = account?.Memory,
@@ -63,6 +67,13 @@ internal static class HeatCauses
             IsMostlyKeyless = account?.IsMostlyKeyless(capacity) == true,
         };
     }
+
+    private static bool IsHarmless(HeatCause cause, double? utilisation) => utilisation < CalmBelow && cause.Kind switch
+    {
+        CauseKind.BigKey or CauseKind.SlowCommand => false,
+        CauseKind.Spread or CauseKind.Replication => true,
+        _ => cause.Share * utilisation < NotableFrom,
+    };
 
     private static bool IsSeasonalRise(FleetNode node, Baseline before, FleetState state, IReadOnlyList<float> seasonal)
     {

@@ -67,12 +67,14 @@ internal static class KeyGroupTable
         var busy = cell.Requested.Count > 0 ? cell.Requested
             : [.. tagged.Select(m => m with { Name = m.Name with { Prefix = null, Key = null } })];
         var unnamed = Math.Round(1 - busy.Sum(mix => mix.OfKeys), 6);
+        double Unsampled(Func<KeyMix, double> share) => Math.Max(0, Math.Round(1 - cell.Stored.Sum(share), 6));
+
         return
         [
             .. busy.Select(mix => new Part(cell, mix.Name, cell.Millicores * mix.OfKeys, 0, 0)),
             new Part(cell, null, cell.Millicores * unnamed, 0, 0),
-            .. cell.Stored.Count == 0 ? [new Part(cell, null, 0, cell.Keys, cell.Bytes)]
-                : cell.Stored.Select(mix => new Part(cell, mix.Name, 0, cell.Keys * mix.OfKeys, cell.Bytes * mix.OfBytes)),
+            .. cell.Stored.Select(mix => new Part(cell, mix.Name, 0, cell.Keys * mix.OfKeys, cell.Bytes * mix.OfBytes)),
+            new Part(cell, null, 0, cell.Keys * Unsampled(mix => mix.OfKeys), cell.Bytes * Unsampled(mix => mix.OfBytes)),
         ];
     }
 
@@ -96,6 +98,7 @@ internal static class KeyGroupTable
             Whole(parts.Sum(part => part.Keys)), Whole(bytes), cell.LoadMeasured)
         {
             MemoryMeasured = cell is { Slot: not null, MemoryMeasured: true },
+            SizeUnknown = cell is { Slot: null, Keys: > 0 } && bytes == 0,
             HidesHotKey = standsOut && key is null && cell is { Slot: not null } and ({ Stored: [_, ..] } or { Keys: 0 })
                 && Most(n => n.Tag, ofLoad: true) is null,
             Key = key,

@@ -28,6 +28,27 @@ internal readonly record struct KeyMix(KeyName Name, double OfKeys, double OfByt
                 }),
         ];
     }
+
+    /// <summary>
+    /// Divides a segment of our nodes. A weighed key has its own size. The drawn keys stand for the rest, unless they are far too
+    /// small for that: the sample has then missed a large key, and the shares add up to less than 1.
+    /// </summary>
+    public static KeyMix[] Of(KeySample sample, long keys, long bytes)
+    {
+        var weighed = sample.Weighed ?? [];
+        var drawn = sample.Keys.Where(key => weighed.All(known => known.Name != key.Name)).ToList();
+        double allKeys = Math.Max(keys, weighed.Count + Math.Sign(drawn.Count));
+        double allBytes = Math.Max(Math.Max(1, bytes), weighed.Sum(key => key.Bytes));
+        var (restOfKeys, restOfBytes) = (1 - (weighed.Count / allKeys), 1 - (weighed.Sum(key => key.Bytes) / allBytes));
+        var explained = drawn.Count == 0 ? 0 : drawn.Average(key => key.Bytes) * restOfKeys * allKeys / allBytes;
+        var isOneTenant = drawn.TrueForAll(key => key.Name.Tag is not null && key.Name.Tag == drawn[0].Name.Tag);
+        var ofBytes = isOneTenant || 2 * explained >= restOfBytes ? restOfBytes : explained;
+        return
+        [
+            .. weighed.Select(key => Of([key])[0] with { OfKeys = 1 / allKeys, OfBytes = key.Bytes / allBytes }),
+            .. Of(drawn).Select(mix => mix with { OfKeys = restOfKeys * mix.OfKeys, OfBytes = ofBytes * mix.OfBytes }),
+        ];
+    }
 }
 
 /// <summary>The smallest part of the keyspace that a cluster measures: a slot on Valkey and Redis, a segment on our nodes.</summary>

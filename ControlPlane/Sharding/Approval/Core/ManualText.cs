@@ -56,13 +56,13 @@ internal static class ManualText
     }
 
     /// <summary>One sentence for each node or shard that the plan takes over its limit, or further over it.</summary>
-    public static IEnumerable<string> Warnings(IEnumerable<PlanHotSpot> spots) => spots
+    public static IEnumerable<string> Warnings(IEnumerable<PlanHotSpot> spots, ClusterTerms terms) => spots
         .Where(spot => spot.After > spot.Limit && spot.After - spot.Before > Noise * spot.Limit)
         .Select(spot => spot.IsNode
             ? $"This move raises the CPU peak of {spot.Name} from {Words.Percent(spot.Before)} to {Words.Percent(spot.After)}, "
                 + $"beyond its comfort zone of {Words.Percent(spot.Limit)}."
-            : $"This move raises the peak of {spot.Name} from {Words.Number(spot.Before)} to {Words.Millicores(spot.After)}, "
-                + $"beyond its limit of {Words.Number(spot.Limit)}.");
+            : $"This move raises the peak of {spot.Name} from {terms.PlainLoad(spot.Before)} to {terms.PlainLoad(spot.After)}"
+                + $"{terms.OfCpu}, beyond its limit of {terms.PlainLoad(spot.Limit)}.");
 
     /// <summary>One sentence for each key that looks like a pattern. The console shows a prefix as "feed:*".</summary>
     public static IEnumerable<string> PatternWarnings(IEnumerable<string> keys) => keys

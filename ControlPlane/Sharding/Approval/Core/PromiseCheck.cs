@@ -60,6 +60,9 @@ internal static class PromiseCheck
     /// <summary>An estimate of this multiple of the measured load is implausible.</summary>
     private const double Implausible = 1.5;
 
+    /// <summary>Half of an hourly forecast step. On a fast clock, a peak would be over before the measurement has settled.</summary>
+    private static readonly TimeSpan HalfStep = TimeSpan.FromMinutes(30);
+
     public static PromiseState Begin(PromiseSample sample)
     {
         float Cost(int segment, float bytes) => CostModel.PerByte(sample.Cpu.Of(LoadRole.Lead, segment) ?? float.NaN, bytes);
@@ -113,7 +116,7 @@ internal static class PromiseCheck
         }
 
         state = state.UnprovenSince is null ? state : state with { UnprovenSince = null };
-        var isSettled = now - ended >= sample.Settling && now - terms.DueAt >= sample.Settling;
+        var isSettled = now - ended >= sample.Settling && (now - terms.DueAt >= sample.Settling || now - terms.DueAt >= HalfStep);
 
         // The mean of a load that has just ended passes through the comfort zone, which is no success of the plan.
         double Present(int segment) => Math.Min(sample.Cpu.Present(segment), sample.Cpu.Of(LoadRole.Lead, segment) ?? 0);

@@ -3,7 +3,8 @@ using ShardConsole.ControlPlane.Contracts;
 namespace ShardConsole.ControlPlane.Sharding.Health.Core;
 
 /// <summary>Debounces the status, so that an election or one late report raises no alarm. Not thread-safe.</summary>
-internal sealed class HealthHistory
+/// <param name="isNew">The cluster has never been up, so its nodes may still have to bootstrap it.</param>
+internal sealed class HealthHistory(bool isNew = false)
 {
     /// <summary>How long the status must differ from the published one before it is published.</summary>
     public static readonly TimeSpan Hold = TimeSpan.FromSeconds(2);
@@ -11,10 +12,16 @@ internal sealed class HealthHistory
     /// <summary>How long after the control plane's start the nodes may still be starting or undiscovered.</summary>
     public static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(30);
 
+    /// <summary>The same for a new cluster, as long as it is down.</summary>
+    public static readonly TimeSpan FirstStartGrace = TimeSpan.FromMinutes(5);
+
     private TimeSpan? differsSince;
     private int notifiedNodesDown;
 
     public ClusterHealth Current { get; private set; } = ClusterHealth.Unknown;
+
+    /// <summary>The time since the start at which the grace ends.</summary>
+    public TimeSpan GraceEnd { get; private set; } = isNew ? FirstStartGrace : StartupGrace;
 
     /// <summary>False until the cluster was ok once or the startup grace has ended. Until then nobody is notified.</summary>
     public bool IsSettled { get; private set; }
@@ -25,7 +32,8 @@ internal sealed class HealthHistory
     {
         if (!IsSettled)
         {
-            (Current, IsSettled) = (seen, seen.Status == ClusterStatus.Ok || now >= StartupGrace);
+            GraceEnd = seen.Status != ClusterStatus.Down && now + StartupGrace < GraceEnd ? now + StartupGrace : GraceEnd;
+            (Current, IsSettled) = (seen, seen.Status == ClusterStatus.Ok || now >= GraceEnd);
             notifiedNodesDown = seen.NodesDown;
             return IsSettled && seen.Status != ClusterStatus.Ok;
         }

@@ -121,13 +121,7 @@ public sealed class ApiServer : IAsyncLifetime
         app.MapSecurity();
         app.MapApi();
         HeatmapEndpoint.Map(app);
-
-        // Compiled handlers keep the JSON options of their server, and those depend on the cluster's capabilities.
-        if (Servers is null)
-        {
-            SharedEndpoints.Use(app);
-        }
-
+        SharedEndpoints.Use(app, Servers?.Capabilities ?? FleetCapabilities.All);
         await app.StartAsync();
         var keys = app.Services.GetRequiredService<ApiKeyStore>();
         foreach (var role in Roles.All)

@@ -180,6 +180,22 @@ public sealed class HeatmapFrameTests
     }
 
     [Fact]
+    public void Equally_hot_rows_keep_their_places_and_a_clearly_hotter_one_comes_first_at_once()
+    {
+        var (random, fold) = (new Random(1), (HeatmapFold?)null);
+        int[] Ranking(float newcomer)
+        {
+            var loads = Fill(s => s == 50 ? newcomer : (s < 8 ? 100 : 1) * (0.9f + (0.2f * random.NextSingle())));
+            var input = Input(HeatmapView.Default with { Order = HeatmapOrder.HottestAhead }, 64);
+            input = input with { Values = [loads, loads, Fill(_ => 0)], Fold = fold, ForecastMadeAt = Now.AddSeconds(random.Next(999)) };
+            return [.. HeatmapBuilder.Build(input, out fold).Rows.Select(row => (int)row.FirstSegment)];
+        }
+
+        Assert.Equal(Ranking(1), Ranking(2));
+        Assert.Equal(50, Ranking(300)[0]);
+    }
+
+    [Fact]
     public void The_noise_of_an_idle_cluster_stays_at_the_cold_end() => Assert.Equal(0, HeatmapScale.For([3e-7f, 3e-7f, 0]).Code(3e-7));
 
     private static HeatmapInput Changed(HeatmapInput input, string what)

@@ -95,10 +95,15 @@ public sealed class PatternGraphTests
     }
 
     [Fact]
-    public void What_stays_together_is_weighed()
+    public void A_set_of_segments_is_listed_once_whichever_analyses_found_it()
     {
-        Assert.Equal(0.75, PatternWords.StaysTogether(Links, Reports.Map), 6);
-        Assert.True(double.IsNaN(PatternWords.StaysTogether([], Reports.Map)));
+        static SegmentId[] Ids(params ushort[] numbers) => [.. numbers.Select(number => new SegmentId(number))];
+
+        var found = UsedTogether.Of(
+            [new(Ids(1, 2, 3), 9, 1)], [new(Ids(3, 1, 2), 9, 3, 1, 9), new(Ids(49, 9, 12), 9, 2, 1, 9)],
+            [new(new(1), new(2), 9, 4, 9), new(new(3), new(9), 9, 1, 9)]);
+
+        Assert.Equal(["3>1>2", "49>9>12", "3,9"], found.Select(set => string.Join(set.IsSequence ? '>' : ',', set.Segments)));
     }
 
     private static ChainView Chain(double perSecond, params int[] segments) => new([.. segments.Select(s => new SegmentId((ushort)s))], perSecond, perSecond, 1, 9);

@@ -15,6 +15,8 @@ internal sealed class ClusterCase
 
     public int Nodes { get; init; } = 2;
 
+    public bool IsOneHost { get; set; } = true;
+
     public int Shards { get; init; } = 2;
 
     public int Replication { get; init; } = 1;
@@ -84,7 +86,7 @@ internal sealed class ClusterCase
     public ScoreInput Input()
     {
         var members = Enumerable.Range(1, Nodes).Select(n => new MemberLoad(
-            new Member(Node(n), $"n{n}", "a", new NodeCapacity(CpuMillicores, 1L << 30, 0, 0), new NodeAddresses("h", 1, 2, 3, 4)),
+            new Member(Node(n), $"n{n}", "a", new NodeCapacity(CpuMillicores, 1L << 30, 0, 0), new NodeAddresses(IsOneHost ? "h" : $"h{n}", 1, 2, 3, 4)),
             !Dead.Contains(n), Use(n)) { BaseMillicores = Base(n) }).ToArray();
         var measured = new MeasuredLoad(
             [.. segments.Select(s => (float)(MeasuredRatio * s.Millicores))], [.. segments.Select(s => (float)(MeasuredRatio * FollowerRatio * s.Millicores))]);

@@ -9,13 +9,17 @@ namespace ShardConsole.Unit.ControlPlane.Core.Planning;
 public sealed class TargetChoiceTests
 {
     [Theory]
-    [InlineData(10, true)]
-    [InlineData(30, false)]
-    public void Distance_is_named_only_if_load_would_not_have_chosen_the_same_target(double rivalLoad, bool isNamed)
+    [InlineData(10, 900, false, true)]
+    [InlineData(30, 900, false, false)]
+    [InlineData(10, 390, false, false)]
+    [InlineData(10, 900, true, false)]
+    public void Distance_is_named_only_if_it_is_real_and_chose_the_target(double rivalLoad, int rivalMicros, bool isOneHost, bool isNamed)
     {
-        var input = Cluster(rivalLoad).Plan() with
+        var cluster = Cluster(rivalLoad);
+        cluster.IsOneHost = isOneHost;
+        var input = cluster.Plan() with
         {
-            RoundTripMicros = new Dictionary<(NodeId, NodeId), int> { [(Node(1), Node(2))] = 900, [(Node(1), Node(3))] = 200 },
+            RoundTripMicros = new Dictionary<(NodeId, NodeId), int> { [(Node(1), Node(2))] = rivalMicros, [(Node(1), Node(3))] = 200 },
         };
 
         Assert.Equal(isNamed ? new TargetChoice.Distance("n2", (200, 900)) : null, ChoiceOf(input));

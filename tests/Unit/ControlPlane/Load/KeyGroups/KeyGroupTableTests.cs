@@ -53,6 +53,26 @@ public sealed class KeyGroupTableTests
             [("post:", 0.4, true), ("user:", double.NaN, true)], report.Groups.Select(g => (g.Name, g.ShareOfLoad, g.LoadPartial)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_large_key_that_the_sample_missed_is_not_charged_to_its_tiny_neighbours(bool isWeighed)
+    {
+        var list = new SampledKey(KeyName.Of("feed:1"u8), 290_000);
+        var tiny = Enumerable.Range(0, 16).Select(user => new SampledKey(KeyName.Of(Encoding.ASCII.GetBytes($"user:{user}")), 50));
+        var cell = new KeyCell(null, 3, "n1", 1000, 100, 101, 295_000)
+        {
+            Stored = KeyMix.Of(new KeySample(3, [.. tiny]) { Weighed = isWeighed ? [list] : null }, 101, 295_000),
+            Requested = KeyMix.Of([list]),
+        };
+
+        var report = KeyGroupTable.Of([cell]);
+
+        Assert.Equal((isWeighed ? 290_000 : 0, !isWeighed), (report.HotSlots[0].Bytes, report.HotSlots[0].SizeUnknown));
+        Assert.InRange(report.Groups.Single(group => group.Name == "user:").Bytes, 4900, 5100);
+        Assert.InRange(report.Largest.Sum(slot => slot.Bytes), 294_980, 295_020);
+    }
+
     [Fact]
     public void Slots_that_have_grown_since_their_sample_get_the_mix_of_the_recent_ones()
     {

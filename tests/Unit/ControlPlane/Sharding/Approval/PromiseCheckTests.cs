@@ -91,6 +91,16 @@ public sealed class PromiseCheckTests
         Assert.Equal(PromiseVerdict.Unknown, Observe(90, (900, 900), (500, 500)).Verdict);
     }
 
+    [Fact]
+    public void On_a_fast_clock_a_promise_is_judged_while_its_peak_lasts()
+    {
+        var atPeak = Sample(3600, (600, 630), (500, 540)) with { Settling = TimeSpan.FromMinutes(144) };
+
+        var next = PromiseCheck.Next(state, Terms with { EndedAt = ClusterCase.Now.AddHours(-4) }, atPeak);
+
+        Assert.Equal(PromiseVerdict.Kept, next.Promise.Verdict);
+    }
+
     [Theory]
     [InlineData(600, 880, true)]
     [InlineData(100, 150, true)]

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Time.Testing;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Sharding.Health;
+using ShardConsole.ControlPlane.Sharding.Health.Core;
 using ShardConsole.Unit.ControlPlane.Contracts.Fleet;
 using ShardConsole.Unit.Support;
 using static ShardConsole.Unit.ControlPlane.Sharding.Health.HealthWorld;
@@ -68,6 +69,21 @@ public sealed class HealthMonitorTests : IDisposable
         Run(state: null, seconds: 9);
 
         Assert.Equal((ClusterStatus.Down, 3), (monitor.Current.Status, monitor.Current.NodesDown));
+    }
+
+    [Theory]
+    [InlineData(false, 999, 30)]
+    [InlineData(true, 999, 300)]
+    [InlineData(true, 100, 130)]
+    public void A_new_cluster_has_five_minutes_to_come_up(bool isNew, int degradedFrom, int notifiedAt)
+    {
+        var history = new HealthHistory(isNew);
+
+        var first = Enumerable.Range(0, 999).First(second => history.Observe(
+            ClusterHealth.Unknown with { Status = second < degradedFrom ? ClusterStatus.Down : ClusterStatus.Degraded },
+            TimeSpan.FromSeconds(second)));
+
+        Assert.Equal(notifiedAt, first);
     }
 
     [Fact]
