@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
@@ -88,12 +87,9 @@ public sealed class ConsoleTests
         await using var console = await ConsoleProcess.StartAsync(small, "--demo", "--forecast-minutes", "72");
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
+        var page = await browser.NewWatchedPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.Context.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
-        var complaints = new ConcurrentQueue<string>();
-        page.Console += (_, message) => { if (message.Type == "error") { complaints.Enqueue(message.Text); } };
-        page.PageError += (_, error) => complaints.Enqueue(error);
 
         try
         {
@@ -101,10 +97,9 @@ public sealed class ConsoleTests
         }
         catch (Exception e) when (e is TimeoutException or PlaywrightException)
         {
-            throw new TimeoutException($"{e.Message}\nat {page.Url}\n{string.Join('\n', complaints)}\n{await page.Locator("main").InnerTextAsync()}\n{console.Output}", e);
+            throw new TimeoutException($"{e.Message}\nat {page.Url}\n{await page.Locator("main").InnerTextAsync()}\n{console.Output}", e);
         }
 
-        Assert.True(complaints.IsEmpty, string.Join('\n', complaints));
         await GettingStarted.RunAsync(console, "ops-1", "a long password 1");
     }
 
@@ -114,7 +109,7 @@ public sealed class ConsoleTests
         Chromium.SkipIfMissing();
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync();
+        var page = await browser.NewWatchedPageAsync();
         await page.SetContentAsync("<main><h1 style='color: #999; background: #aaa'>Pale</h1><button></button></main>");
 
         Assert.Contains(await page.EvaluateAsync<string[]>(Faults), f => f.StartsWith("no name", StringComparison.Ordinal));
@@ -348,6 +343,7 @@ public sealed class ConsoleTests
             await page.GotoAsync(site + link);
             await Assertions.Expect(page.Locator("h1")).ToHaveCountAsync(1);
             await Assertions.Expect(page.Locator(".face-loading")).ToHaveCountAsync(0);
+            await page.EvaluateAsync("() => document.querySelectorAll('details.advanced').forEach((fold) => { fold.open = true; })");
             await JudgeAsync(await PictureAsync("", "dark"), null);
 
             // The other theme changes only colours and the phone only the layout, so each runs only the rules on those.

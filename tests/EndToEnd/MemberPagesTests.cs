@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Playwright;
 using ShardConsole.EndToEnd.Harness;
 
@@ -17,11 +16,8 @@ public sealed class MemberPagesTests
         await using var console = await ConsoleProcess.StartAsync(new Dictionary<string, string> { [ConsoleProcess.Segments] = "128" });
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
+        var page = await browser.NewWatchedPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout(Guard);
-        var complaints = new ConcurrentQueue<string>();
-        page.Console += (_, message) => { if (message.Type == "error") { complaints.Enqueue(message.Text); } };
-        page.PageError += (_, error) => complaints.Enqueue(error);
         await page.GotoAsync(console.SetupLink);
         await page.FillAsync("input[name=name]", "ops-1");
         await page.FillAsync("input[name=password]", "a long password 1");
@@ -61,7 +57,6 @@ public sealed class MemberPagesTests
 
         await page.GotoAsync(site + "/audit");
         await Assertions.Expect(page.Locator("tbody td", new() { HasTextString = "Drain ended" }).First).ToBeVisibleAsync();
-        Assert.True(complaints.IsEmpty, string.Join('\n', complaints));
     }
 
     /// <summary>Opens a dialog, gives the reason and confirms; again where the dialog says that it cannot be done at this moment, as for a node that a busy machine keeps silent.</summary>

@@ -22,7 +22,7 @@ public sealed class ScheduleAndTablesTests
         using var rest = await RestClient.SignInAsync(console);
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
+        var page = await browser.NewWatchedPageAsync(new BrowserNewPageOptions { ViewportSize = new ViewportSize { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout(Guard);
         page.SetDefaultNavigationTimeout(Guard);
         var site = new Uri(console.SetupLink).GetLeftPart(UriPartial.Authority);
@@ -61,6 +61,7 @@ public sealed class ScheduleAndTablesTests
     private static async Task ScheduleAsync(IPage page, string site, string plan)
     {
         await page.GotoAsync($"{site}/plans/{plan}");
+        await page.ClickAsync("#plan-details > summary");
         var slider = page.GetByRole(AriaRole.Slider, new() { Name = "Start of the plan" });
         await Assertions.Expect(slider).ToBeVisibleAsync();
         await page.WaitForFunctionAsync("() => document.querySelector('input[data-along]')?.style.width", null, Patient);

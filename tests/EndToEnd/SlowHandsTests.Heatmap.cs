@@ -9,7 +9,7 @@ public sealed partial class SlowHandsTests
     [Fact]
     public async Task A_part_of_the_heatmap_is_selected_and_planned_for_by_keys_alone_and_once()
     {
-        await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/heatmap").ToString());
+        await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/heatmap?rows=seg").ToString());
         await page.WaitForFunctionAsync("() => +document.querySelector('.heatmap')?.dataset.known > 0", null, new() { Timeout = Guard, PollingInterval = 250 });
         var map = page.Locator(".hm-map");
         var bar = page.Locator(".hm-bar");
@@ -47,7 +47,7 @@ public sealed partial class SlowHandsTests
     }
 
     [Fact]
-    public async Task A_double_click_on_the_heatmap_zooms_out_and_pins_nothing()
+    public async Task A_double_click_on_the_heatmap_zooms_out_and_opens_nothing()
     {
         await page.GotoAsync(new Uri(new Uri(console.SetupLink), "/heatmap").ToString());
         await page.WaitForFunctionAsync("() => +document.querySelector('.heatmap')?.dataset.known > 0", null, new() { Timeout = Guard, PollingInterval = 250 });
@@ -60,7 +60,7 @@ public sealed partial class SlowHandsTests
         await map.DblClickAsync(new() { Position = new() { X = 400, Y = 200 } });
 
         await Assertions.Expect(page).Not.ToHaveURLAsync(near);
-        Assert.Equal((1, 0), (line.Sent("ZoomOut"), line.Sent("Pinned")));
+        Assert.Equal((1, 0), (line.Sent("ZoomOut"), line.Sent("OpenRow")));
     }
 
     [Fact]

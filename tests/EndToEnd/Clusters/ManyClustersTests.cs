@@ -43,7 +43,8 @@ public sealed class ManyClustersTests : IDisposable
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1280, Height = 800 } });
+        var page = await browser.NewWatchedPageAsync(
+            new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1280, Height = 800 } });
         page.SetDefaultTimeout(BrowserPatience.Milliseconds);
         await page.GotoAsync($"{europe.Address}/sso/start?return=/clusters");
         await page.ClickAsync("button[value=allow]");

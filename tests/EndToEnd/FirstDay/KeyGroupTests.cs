@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Playwright;
@@ -30,9 +29,8 @@ public sealed class KeyGroupTests
         await using var console = await ConsoleProcess.StartAsync(Quick, "--fleet", "redis", "--redis", cluster.A.Name);
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
-        var (errors, site) = (new ConcurrentQueue<string>(), new Uri(console.SetupLink).GetLeftPart(UriPartial.Authority));
-        page.PageError += (_, error) => errors.Enqueue(error);
+        var page = await browser.NewWatchedPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
+        var site = new Uri(console.SetupLink).GetLeftPart(UriPartial.Authority);
         page.SetDefaultTimeout((float)Eventually.Guard.TotalMilliseconds);
         await page.GotoAsync(console.SetupLink);
         await page.FillAsync("input[name=name]", "ops-1");
@@ -42,7 +40,7 @@ public sealed class KeyGroupTests
         (string Path, string Selector, string Text)[] pages =
         [
             ("", ".hot-slots tbody tr:first-child", HotTag), ("patterns", "#key-groups", @"{<img src=x onerror=alert(1)>\x1b[2JAAAA"),
-            ("heatmap", "main", $"{HotTag}, slot {HotSlot}"), ("heatmap", ".hm-unit", "% of a primary"),
+            ($"heatmap?segment={HotSlot / 16}", ".hot-slots", HotTag), ("heatmap", ".hm-unit", "% of a primary"),
             ("clients", "#clients", cluster.A.Name), ("fleet", "table.nodes", cluster.A.Name), ("migrations", "main", "No migration"),
         ];
         foreach (var (path, selector, text) in pages)
@@ -53,7 +51,6 @@ public sealed class KeyGroupTests
             Assert.Equal(0, await page.Locator("main img[src=x]").CountAsync());
         }
 
-        Assert.Empty(errors);
         Assert.DoesNotContain(HotTag, await (await page.APIRequest.GetAsync($"{site}/metrics")).TextAsync(), StringComparison.Ordinal);
     }
 

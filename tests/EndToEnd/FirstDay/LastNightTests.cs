@@ -46,7 +46,7 @@ public sealed class LastNightTests
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new() { TimezoneId = "UTC" });
+        var page = await browser.NewWatchedPageAsync(new() { TimezoneId = "UTC" });
         page.SetDefaultTimeout((float)Eventually.Guard.TotalMilliseconds);
         await page.GotoAsync($"{site}{overload.GetProperty("link")}");
         await page.FillAsync("input[name=name]", "ops-1");

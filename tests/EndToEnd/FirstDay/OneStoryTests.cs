@@ -44,7 +44,7 @@ public sealed class OneStoryTests : IDisposable
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(Chromium.Launch);
-        var page = await browser.NewPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
+        var page = await browser.NewWatchedPageAsync(new() { ViewportSize = new() { Width = 1440, Height = 900 } });
         page.SetDefaultTimeout((float)Eventually.Guard.TotalMilliseconds);
         await page.GotoAsync($"{site}/sign-in");
         await page.FillAsync("input[name=name]", "ops-1");

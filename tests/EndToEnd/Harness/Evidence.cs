@@ -24,6 +24,8 @@ internal static class Evidence
     public static async Task<string> StateAsync() =>
         string.Concat(await Task.WhenAll(Sources().Where(source => source.State is not null).Select(StateOfAsync)));
 
+    public static IEnumerable<string> Lines() => Sources().SelectMany(source => source.Log?.Invoke().Split('\n') ?? []);
+
     public static string Logs()
     {
         var text = new StringBuilder();
@@ -60,17 +62,19 @@ internal static class Evidence
     private sealed record Source(string Name, Func<string>? Log, Func<Task<string>>? State);
 }
 
-/// <summary>Adds the end of each server's log to the output of a failed test.</summary>
+/// <summary>Checks for <see cref="BrowserErrors"/>, and adds the end of each server's log to the output of a failed test.</summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class PrintLogsOnFailureAttribute : BeforeAfterTestAttribute
 {
     public override void After(MethodInfo methodUnderTest, IXunitTest test)
     {
-        if (TestContext.Current.TestState?.Result == TestResult.Failed)
+        var errors = BrowserErrors.Take(test);
+        if (errors.Count > 0 || TestContext.Current.TestState?.Result == TestResult.Failed)
         {
             TestContext.Current.TestOutputHelper?.Write(Evidence.Logs());
         }
 
         Evidence.Forget(test);
+        Assert.True(errors.Count == 0, $"A page or a server reported errors:\n{string.Join('\n', errors)}");
     }
 }

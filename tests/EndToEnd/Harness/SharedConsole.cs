@@ -36,7 +36,9 @@ public sealed class SharedConsole : IAsyncDisposable, ICollectionFixture<SharedC
     {
         // Not in InitializeAsync: xUnit calls that at the start of the run, also for a collection that runs last.
         await (starting ??= StartAsync());
-        return await OpenAsync();
+        var earlier = Process.Output.Length;
+        Evidence.Add("the shared control plane", () => Process.Output[earlier..]);
+        return BrowserErrors.Watch(await OpenAsync());
     }
 
     private async Task StartAsync()

@@ -84,7 +84,8 @@ internal sealed class SignOnScene : IAsyncDisposable
 
     public async Task<IPage> NewPageAsync()
     {
-        var page = await browser!.NewPageAsync(new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1280, Height = 800 } });
+        var page = await browser!.NewWatchedPageAsync(
+            new() { IgnoreHTTPSErrors = true, ViewportSize = new() { Width = 1280, Height = 800 } });
         page.SetDefaultTimeout(BrowserPatience.Milliseconds);
         page.Console += (_, message) =>
         {
