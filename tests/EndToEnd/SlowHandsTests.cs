@@ -148,7 +148,7 @@ public sealed partial class SlowHandsTests(SharedConsole shared) : IAsyncLifetim
         await page.Keyboard.PressAsync("Enter");
         line.Release();
 
-        await Assertions.Expect(page).ToHaveURLAsync(new Regex("/heatmap\\?order=shard&shard=7$"));
+        await Assertions.Expect(page).ToHaveURLAsync(new Regex("/heatmap\\?order=hot&shard=7$"));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.JSInterop;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Dashboard.Text;
 
@@ -134,7 +135,9 @@ public abstract partial class LiveComponent : ComponentBase, IDisposable
 #pragma warning disable CA1031 // A page shows whatever went wrong, with Retry, instead of ending the circuit.
         catch (Exception e)
         {
-            if (LoadError != e.Message)
+            // A closed tab and a control plane that stops are no faults.
+            var hasEnded = e is OperationCanceledException or JSDisconnectedException or ObjectDisposedException;
+            if (!hasEnded && LoadError != e.Message)
             {
                 LoadFailed(Log, GetType().Name, e);
             }

@@ -57,6 +57,11 @@ public sealed class OneStoryTests : IDisposable
         async Task<string> ReadAsync(string path, params string[] selectors)
         {
             await page.GotoAsync($"{site}/{path}");
+            if (path.StartsWith("plans/", StringComparison.Ordinal))
+            {
+                await page.ClickAsync("#plan-details > summary");
+            }
+
             return string.Join('\n', await Task.WhenAll(selectors.Select(selector => page.InnerTextAsync(selector))));
         }
 

@@ -29,7 +29,13 @@ internal static partial class BrowserErrors
 
     /// <summary>Empty for a test that opened no page.</summary>
     public static List<string> Take(IXunitTest test) =>
-        ByTest.TryRemove(test.UniqueID, out var errors) ? [.. errors, .. Evidence.Lines().Where(line => LoggedError().IsMatch(line))] : [];
+        ByTest.TryRemove(test.UniqueID, out var errors) ? [.. errors, .. Evidence.Lines().Where(IsError)] : [];
+
+    private static bool IsError(string line) => LoggedError().IsMatch(line) && !ClosedTab().IsMatch(line);
+
+    // Blazor keeps a closed tab's circuit for minutes. Its calls to the browser time out, and in a reused process it outlives its host.
+    [GeneratedRegex(@"A task was canceled\.\s+at Microsoft\.JSInterop|JSDisconnectedException|Object name: 'IServiceProvider'")]
+    private static partial Regex ClosedTab();
 
     [GeneratedRegex("^Failed to load resource: the server responded with a status of 40[13]")]
     private static partial Regex RefusedSignIn();
