@@ -68,7 +68,7 @@ public sealed class PlanReasonTests : ConsoleContext
         Assert.DoesNotContain("n3", page.Find("#remaining").TextContent, StringComparison.Ordinal);
 
         page.FindAll(".reason .segmented button")[1].Click();
-        Assert.Equal(("mcore", 250), (ChartOf(page).Unit, ChartOf(page).Limits[0].Value));
+        Assert.Equal(("percent", 250 / 5600.0), (ChartOf(page).Unit, ChartOf(page).Limits[0].Value));
     }
 
     [Fact]

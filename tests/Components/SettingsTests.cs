@@ -18,7 +18,7 @@ public sealed class SettingsTests : ConsoleContext
     public void The_default_and_the_preview_appear_only_with_a_change()
     {
         var page = RenderAs<SettingsPage>("administrator");
-        Assert.Empty(page.FindAll(".setting .note, #preview"));
+        Assert.EndsWith("of a core.", Assert.Single(page.FindAll(".setting .note, #preview")).TextContent, StringComparison.Ordinal);
         Assert.Matches("70 %.*5 to 100", page.Find("#set-comfortZone").Closest("[title]")!.GetAttribute("title"));
 
         page.Find("#set-comfortZone").Change("65");

@@ -58,7 +58,7 @@ public sealed class WhatIfTests : ConsoleContext
         // An arrow key is one step: the slider stays where it was put, and does not go back to the threshold in force.
         Assert.Equal(0, was);
         Assert.Equal("1", Slide("1"));
-        Assert.Contains("was 2.8 cores", TextOf(page), StringComparison.Ordinal);
+        Assert.Contains("was 50 %", TextOf(page), StringComparison.Ordinal);
         foreach (var end in (string[])["min", "max"])
         {
             var place = page.Find("#wi-threshold").GetAttribute(end)!;

@@ -11,7 +11,4 @@ internal static class ThresholdWords
 
     /// <summary>Whether a shard is over its threshold with the plan that waits, too: one hot segment can be moved and is as hot elsewhere.</summary>
     public static bool OutlastsPlan(ShardRow shard) => shard.PeakAfterPlan > shard.Threshold;
-
-    /// <inheritdoc cref="HotSpot.Describe"/>
-    public static string Of(ShardRow shard, DateTimeOffset now, DisplayZone zone) => HotSpot.Of(shard).Describe(now, zone);
 }

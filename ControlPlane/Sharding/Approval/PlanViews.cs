@@ -46,7 +46,7 @@ internal static class PlanViews
             Sizing = f.Sizing,
             Warnings =
             [
-                .. plan.IsManual ? ManualText.Warnings(hotSpots, new ClusterTerms(null, fleet?.LargestCpu ?? 0)) : [],
+                .. plan.IsManual ? ManualText.Warnings(hotSpots, new ClusterTerms(null, fleet.LargestCpu)) : [],
                 .. plan.State.IsEnded() ? [] : NodeLimits.Warnings(plan.Plan, f.Nodes, fleet),
                 .. Doubts(plan, fleet)?.Warnings() ?? [],
                 .. f.Separated is { } pairs ? [pairs.Warning()] : Array.Empty<string>(),

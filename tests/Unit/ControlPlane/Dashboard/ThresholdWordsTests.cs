@@ -18,7 +18,7 @@ public sealed class ThresholdWordsTests
     {
         var shard = new ShardRow(new ShardId(7), default, default, [], 90, 0, 0, 0, measured, 45, Now.AddHours(1), 25, Now.AddMinutes(minutesAhead));
 
-        Assert.Equal(expected, ThresholdWords.Of(shard, Now, new DisplayZone()).Replace('\u00A0', ' '));
+        Assert.Equal(expected, HotSpot.Of(shard).Describe(Now, new DisplayZone()).Replace('\u00A0', ' '));
     }
 
     [Fact]
