@@ -55,7 +55,11 @@ internal sealed record MoveRequest
 /// <param name="Nodes">The predicted CPU peaks of the nodes that lead the sources and the target.</param>
 internal sealed record MoveProposal(
     string? Id, string Detail, ShardId To, string Node, IReadOnlyList<int> Segments, string Slots, string OtherSlots, long Bytes,
-    IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<string> Warnings);
+    IReadOnlyList<NodeEffect> Nodes, IReadOnlyList<string> Warnings)
+{
+    /// <summary>The longest time for which a Valkey or Redis source is expected to answer nobody, in ms; null if unknown.</summary>
+    public double? ExpectedStallMs { get; init; }
+}
 
 /// <summary>The response to a <see cref="MoveRequest"/>. The proposal is null if the request was refused.</summary>
 internal sealed record MoveResult(Outcome Outcome, MoveProposal? Proposal = null);

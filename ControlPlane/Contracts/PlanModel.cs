@@ -49,6 +49,12 @@ internal sealed record PlanSummary(
     /// <summary>What the planner found, the main one first, one for each cause. The reason is written from them.</summary>
     public IReadOnlyList<PlanFinding> Findings { get; init; } = [];
 
+    /// <summary>The longest time for which a Valkey or Redis source is expected to answer nobody, in ms; null if unknown.</summary>
+    public double? ExpectedStallMs { get; init; }
+
+    /// <summary>The stall or failover with which one of its moves paused rebalancing; otherwise null.</summary>
+    public string? Harm { get; init; }
+
     /// <summary>What to know before approving it, such as an unknown memory limit, or an overload that a manual move causes.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 

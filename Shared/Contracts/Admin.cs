@@ -32,6 +32,18 @@ public sealed record MigrationStatus(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long EvictedKeys { get; init; }
 
+    /// <summary>How long a Valkey or Redis source was expected to stall for the job, in ms.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? ExpectedStallMs { get; init; }
+
+    /// <summary>The source's longest measured silence around the handover, in ms.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? StallMs { get; init; }
+
+    /// <summary>The stall or failover for which the job paused rebalancing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Harm { get; init; }
+
     /// <summary>For a rollback, the migration that it undoes; otherwise 0.</summary>
     public ulong Base { get; init; }
 
@@ -90,6 +102,10 @@ public sealed record StartMigration(string PlanHash, int MoveNumber, SegmentId S
     /// <summary>Null from callers that have not checked the target's load, and from older control planes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TargetLimits? Limits { get; init; }
+
+    /// <summary>The longest stall of a Valkey or Redis source that a person has accepted; 0 if none has.</summary>
+    [JsonIgnore]
+    public double AcceptedStallMs { get; init; }
 }
 
 /// <summary>Asks the meta group to begin several migrations, so that they stand in its log together: a plan's hundred moves cost it little more than one.</summary>

@@ -3,6 +3,8 @@ using System.Text.Json;
 using ShardConsole.ControlPlane.Api.Requests;
 using ShardConsole.ControlPlane.Cli.Remote;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Startup;
 
@@ -63,6 +65,13 @@ internal sealed class MoveCommand
             return await run.WaitAsync(wait, () => PlanCommands.PollAsync(run, path));
         }
 
+        // The flag was typed before anyone had read the warning.
+        if (proposal.ExpectedStallMs > MoveStall.MostUnattendedMs)
+        {
+            NoteApproval(run, proposal);
+            return ExitCodes.Failed;
+        }
+
         return await run.ReportOrWaitAsync(await StartAsync(run, path, start), wait, () => PlanCommands.PollAsync(run, path));
     }
 
@@ -112,6 +121,11 @@ internal sealed class MoveCommand
         print(proposal.Id is { } id ? $"Proposed plan {PlanViews.ShortId(id)}. {proposal.Detail}" : $"Dry run. {proposal.Detail}");
         var peaks = proposal.Nodes.Select(node => $"{node.Name} {Show.Percent(node.Before)} -> {Show.Percent(node.After)}");
         print($"Predicted CPU peak: {string.Join(", ", peaks)}");
+        if (proposal.ExpectedStallMs is { } stall)
+        {
+            print($"Expected stall: {Words.Milliseconds(stall)}");
+        }
+
         foreach (var warning in proposal.Warnings)
         {
             print($"Warning: {warning}");

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
 using ShardConsole.ControlPlane.Dashboard.Text;
 using ShardConsole.Shared.Plans;
 using Spectre.Console;
@@ -37,6 +38,7 @@ internal static class PlanViews
             ("Over limit with plan", string.Join(", ", plan.HotSpots.Where(spot => spot.Remains).Select(spot => spot.Name))),
             ("Start", plan.StartAt), ("Needed by", plan.UsefulUntil), ("Two-person approval", plan.FourEyes), ("Cause", plan.Drift),
             ("Fewer copies", detail.FewerCopies is { } loss ? $"{loss.Reason} {(loss.Accepted ? "Accepted." : "Not accepted.")}" : null),
+            ("Expected stall", plan.ExpectedStallMs is { } stall ? Words.Milliseconds(stall) : null), ("Harm", plan.Harm),
             ("Warning", string.Join(' ', plan.Warnings ?? [])),
             ("Evictions", string.Join(' ', detail.Evictions.Select(PlanText.Of))),
             ("Promise", plan.Promise is null ? null : PromiseText.Of(plan.Promise)),

@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
 
@@ -64,6 +66,9 @@ internal sealed record FleetState(
 
     /// <summary>Hot keys from the servers' own tracking, hottest first; null if no server offers that.</summary>
     public IReadOnlyList<ServerHotKey>? HotKeys { get; init; }
+
+    /// <summary>What moving each segment would cost its source. Empty for our nodes; a segment of unknown size is missing.</summary>
+    public IReadOnlyDictionary<SegmentId, MoveStall> Stalls { get; init; } = ImmutableDictionary<SegmentId, MoveStall>.Empty;
 
     /// <summary>Set only while the meta group's leader cannot be reached.</summary>
     public MigrationGossip? MigrationGossip { get; init; }

@@ -12,7 +12,7 @@ internal interface IMoveSafety
     FewerCopies? FewerCopiesOf(string planHash, IEnumerable<(ShardId From, ShardId To)> moves);
 
     /// <summary>Why a check would refuse any move between two shards, with the remedy; null if none would.</summary>
-    string? WhyRefused(ShardId from, ShardId to);
+    string? WhyRefused(ShardId from, ShardId to, bool acceptsFewerCopies);
 
     /// <summary>Lets the moves of one plan lower redundancy.</summary>
     Task<FleetAnswer> AcceptFewerCopiesAsync(string planHash, CancellationToken cancellation);

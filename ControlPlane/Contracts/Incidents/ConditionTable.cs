@@ -14,7 +14,7 @@ internal static class ConditionTable
         "Restore or refill the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
 
     public static readonly ConditionRule MoveHarm = Row("move-harm", CauseGroup.Other, ClientHarm.None,
-        holdSeconds: 0, "a check failed after slots had moved, or the target evicted keys without permission",
+        holdSeconds: 0, "a move ended with a failed check, a failover or an unexpected stall, or its target evicted without permission",
         "Check the data, then acknowledge this incident.", isCritical: true, consequence: Consequence.Acknowledgement);
 
     public static readonly ConditionRule Inconsistent = Row("replicas-inconsistent", CauseGroup.Other, ClientHarm.None,

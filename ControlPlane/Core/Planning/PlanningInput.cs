@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.Shared.Cluster;
 
@@ -87,6 +88,15 @@ internal sealed record PlanningInput(DateTimeOffset Now, ScoreBoard Scores, IRea
 
     /// <summary>The most bytes that a node may receive, where that is less than its memory allows.</summary>
     public IReadOnlyDictionary<NodeId, double> MaxIncomingBytes { get; init; } = new Dictionary<NodeId, double>();
+
+    /// <summary>What moving each segment would cost its source. Empty for our nodes; a segment of unknown size is missing.</summary>
+    public IReadOnlyDictionary<SegmentId, MoveStall> Stalls { get; init; } = ImmutableDictionary<SegmentId, MoveStall>.Empty;
+
+    /// <summary>The plan is for a policy to approve, so it moves nothing whose stall needs a person.</summary>
+    public bool IsUnattended { get; init; }
+
+    /// <summary>Why the engine's checks would refuse any move from one shard to another; null if they would not.</summary>
+    public Func<ShardId, ShardId, string?>? EngineRefusal { get; init; }
 
     /// <summary>Nodes that must take nothing on (draining, say).</summary>
     public IReadOnlySet<NodeId> Excluded { get; init; } = new HashSet<NodeId>();

@@ -6,6 +6,9 @@ internal static class NodeScoring
     /// <summary>Plans use this share of a cache's allowance, since they rest on sampled sizes and a job is weighed exactly.</summary>
     private const double EvictionMargin = 0.75;
 
+    /// <summary>Shares of a memory limit.</summary>
+    private const double SmallMove = 0.01, MostFullForSmallMove = 0.85;
+
     /// <summary>The score of one member.</summary>
     /// <param name="hosted">What it carries, see <see cref="Placement.Hosted"/>.</param>
     public static NodeScore Score(ScoreInput input, ScoringOptions options, LoadField field, float[] trust, MemberLoad member, IEnumerable<(int Segment, LoadRole Role)> hosted)
@@ -35,9 +38,18 @@ internal static class NodeScoring
             Scorer.Confidence(sum, peak, load > 0 ? trustedLoad / load : 1));
     }
 
-    private static double UsedMemoryHeadroom(ScoringOptions options, MemberLoad member) => member.MayEvictBytes > 0
-        ? EvictionMargin * (member.MayEvictBytes + Math.Max(0, member.Member.Capacity.MemoryBytes - member.Use?.MemoryBytes ?? 0))
-        : Headroom(options, member.Member.Capacity.MemoryBytes, member.Use?.MemoryBytes);
+    private static double UsedMemoryHeadroom(ScoringOptions options, MemberLoad member)
+    {
+        var (capacity, used) = (member.Member.Capacity.MemoryBytes, member.Use?.MemoryBytes);
+        if (member.MayEvictBytes > 0)
+        {
+            return EvictionMargin * (member.MayEvictBytes + Math.Max(0, capacity - used ?? 0));
+        }
+
+        // Beyond its comfort zone a server still takes a small move, or no hot key could leave a well-filled cluster's busiest one.
+        var small = Math.Min(SmallMove * capacity, (MostFullForSmallMove * capacity) - used ?? double.NaN);
+        return Math.Max(Headroom(options, capacity, used), small);
+    }
 
     private static double Headroom(ScoringOptions options, double capacity, double? use) =>
         capacity > 0 && use is not null ? (options.ComfortZone * capacity) - use.Value : double.NaN;

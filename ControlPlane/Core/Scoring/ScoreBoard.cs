@@ -75,7 +75,7 @@ internal sealed record ShardScore(
 /// <param name="PeakRatio">Peak ÷ CPU capacity; NaN where the capacity is not limited.</param>
 /// <param name="CrossesAt">Start of the first step outside the comfort zone; null where there is none.</param>
 /// <param name="HeadroomMillicores">Comfort zone − peak, mcore; NaN where not limited.</param>
-/// <param name="MemoryHeadroomBytes">Comfort zone − present use; NaN where unknown or not limited. Disk and network likewise, bytes a second.</param>
+/// <param name="MemoryHeadroomBytes">What one plan may add; NaN where unknown or not limited. For disk and network: comfort zone − present use, bytes a second.</param>
 internal sealed record NodeScore(
     NodeId Node, double BaseMillicores, double Now, IReadOnlyList<double> PerStep, double Peak, double PeakRatio, DateTimeOffset PeakAt, DateTimeOffset? CrossesAt,
     double MinutesOver, double HeadroomMillicores, double MemoryHeadroomBytes, double DiskHeadroom, double NetworkHeadroom, double Confidence);

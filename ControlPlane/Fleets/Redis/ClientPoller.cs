@@ -14,7 +14,8 @@ internal sealed class ClientPoller(ClientHistory history, Prober prober)
 
     public void Record(ClusterView view)
     {
-        var next = new Dictionary<string, NodeSnapshot>();
+        // A silent server keeps its last poll, so that its next sample covers the silence.
+        var next = last.IntersectBy(view.Servers.Select(server => server.Id), poll => poll.Key).ToDictionary();
         foreach (var server in view.Servers.Where(server => server.Now is not null))
         {
             var (before, now) = (last.GetValueOrDefault(server.Id), server.Now!);
@@ -22,7 +23,8 @@ internal sealed class ClientPoller(ClientHistory history, Prober prober)
             if (now.At - before?.At >= Shortest && ClientCounters.Between(before!, now) is { } sample)
             {
                 var trip = prober.Since(server.Id, sample.From);
-                var figures = sample.Figures with { RoundTripMs = trip?.MeanMs, MaxRoundTripMs = trip?.MaxMs };
+                var longest = new[] { trip?.MaxMs, prober.SilenceMs(server.Id, sample.From) }.Max();
+                var figures = sample.Figures with { RoundTripMs = trip?.MeanMs, MaxRoundTripMs = longest };
                 history.Add(server.NodeId, sample with { Figures = figures });
             }
         }

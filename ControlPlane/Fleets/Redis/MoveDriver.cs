@@ -1,5 +1,6 @@
 using ShardConsole.ControlPlane.Fleets.Redis.Client;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
 using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.ControlPlane.Load.Intake;
@@ -10,8 +11,8 @@ namespace ShardConsole.ControlPlane.Fleets.Redis;
 
 /// <summary>Sends the commands that the move rules call for. A job is in the journal before its command is sent.</summary>
 internal sealed class MoveDriver(
-    RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, RedisOptions options, TimeProvider time,
-    LeaseTerm? term = null)
+    RedisFleet fleet, ClusterClient client, LoadIntake intake, ClientHistory clients, Prober prober, RedisOptions options,
+    TimeProvider time, LeaseTerm? term = null)
 {
     private readonly MoveMeter meter = new(client, time);
 
@@ -29,8 +30,15 @@ internal sealed class MoveDriver(
         await FollowAsync(view);
         var measured = await meter.TakeAsync();
         var schedule = await fleet.UpdateAsync((ledger, _) =>
-            new JobScheduler(ledger, view, fleet.Policy, measured, Estimate) { TrendOf = TrendOf }.Run() is var next
-                ? (next.Ledger, next) : default);
+        {
+            var next = new JobScheduler(ledger, view, fleet.Policy, measured, Estimate)
+            {
+                TrendOf = TrendOf,
+                RoundTripOf = server => prober.Since(server.Id, view.At - RoundTrips.Kept)?.MeanMs,
+            }.Run();
+            return (next.Ledger, next);
+        });
+        prober.Watch(schedule.Ledger.Jobs.SelectMany(job => new[] { job[0].Job!.Source, job[0].Job!.Target }), cancellation);
         await Task.WhenAll(schedule.Start.Select(job => StartAsync(view, job)));
         return await meter.StartAsync(schedule.Measure, cancellation);
     }
@@ -48,7 +56,8 @@ internal sealed class MoveDriver(
         {
             var steps = ledger.Jobs.Select(job =>
                 new JobFollower(job, view, fleet.Policy, ledger.Record.Halt, counts[job[0].Job!.Slots]).Run()).ToList();
-            return (ledger.With(steps.SelectMany(s => s.Moves)), steps.Select(s => s.Cancel).OfType<JobCancel>().ToList());
+            var next = steps.Aggregate(ledger, (reviewed, step) => StallRules.Review(reviewed, [.. step.Moves], view, prober.SilenceMs));
+            return (next, steps.Select(s => s.Cancel).OfType<JobCancel>().ToList());
         });
         await Task.WhenAll(cancels.Select(CancelAsync));
     }

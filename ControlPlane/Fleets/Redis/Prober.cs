@@ -13,13 +13,50 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
     /// <summary>The mean time between two rounds, for up to a dozen servers and for more.</summary>
     private const int FewMs = 500, ManyMs = 1000;
 
+    /// <summary>The pause between two probes of a job's primary. Its stalls are measured to within this.</summary>
+    private static readonly TimeSpan JobPause = TimeSpan.FromMilliseconds(20);
+
     private readonly Lock gate = new();
     private readonly RoundTrips trips = new();
+    private readonly Silences silences = new();
+    private readonly Dictionary<string, Task> watches = [];
     private volatile (string Id, ServerConnection Connection)[] targets = [];
+    private volatile string[] watched = [];
+
+    private ProbeTime Now => new(time.GetUtcNow(), punctuality.Running);
 
     /// <summary>Probes the servers that answered a poll, from now on.</summary>
-    public void Follow(ClusterView view, ClusterClient client) =>
-        targets = [.. view.Servers.Where(server => server.Now is { PollError: PollError.None }).Select(s => (s.Id, client.To(s)))];
+    public void Follow(ClusterView view, ClusterClient client)
+    {
+        var answered = view.Servers.Where(server => server.Now is not null).ToList();
+        targets = [.. answered.Where(server => server.Now!.PollError == PollError.None).Select(s => (s.Id, client.To(s)))];
+        lock (gate)
+        {
+            // If no server answers, the link to them is the likelier cause.
+            silences.Keep(answered.Count > 0 ? view.Servers.Select(server => server.Id) : []);
+            answered.ForEach(server => silences.Heard(server.Id, server.Now!.At, Now));
+        }
+    }
+
+    /// <summary>Probes exactly these servers continuously, from now on. One caller at a time.</summary>
+    public void Watch(IEnumerable<string> ids, CancellationToken stopping)
+    {
+        watched = [.. ids];
+        watches.Where(watch => watch.Value.IsCompleted).ToList().ForEach(watch => watches.Remove(watch.Key));
+        foreach (var id in watched.Where(id => !watches.ContainsKey(id)))
+        {
+            watches[id] = WatchAsync(id, stopping);
+        }
+    }
+
+    /// <inheritdoc cref="Silences.LongestMs"/>
+    public double? SilenceMs(string id, DateTimeOffset since)
+    {
+        lock (gate)
+        {
+            return silences.LongestMs(id, since, Now);
+        }
+    }
 
     /// <inheritdoc cref="RoundTrips.Since"/>
     public RoundTrip? Since(string id, DateTimeOffset from)
@@ -41,6 +78,42 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
 
     protected override Task ExecuteAsync(CancellationToken stoppingToken) => SteadyWork.KeepAsync(WorkAsync, log, time, stoppingToken);
 
+    private async Task WatchAsync(string id, CancellationToken stopping)
+    {
+        while (watched.Contains(id))
+        {
+            if (Array.Find(targets, target => target.Id == id).Connection is { } connection)
+            {
+                await ProbeAsync(id, connection);
+            }
+
+            await Task.Delay(JobPause, time, stopping);
+        }
+    }
+
+    private async Task<TimeSpan?> ProbeAsync(string id, ServerConnection connection)
+    {
+        var sent = Now;
+        var (took, isAnswered) = await connection.PingAsync(time);
+        lock (gate)
+        {
+            if (!isAnswered)
+            {
+                silences.Unanswered(id, sent, Now);
+            }
+            else if (watched.Contains(id))
+            {
+                silences.Answered(id, sent, Now);
+            }
+            else
+            {
+                silences.Heard(id, time.GetUtcNow(), Now);
+            }
+        }
+
+        return took;
+    }
+
     private async Task WorkAsync(CancellationToken stopping)
     {
         while (true)
@@ -48,7 +121,7 @@ internal sealed class Prober(Punctuality punctuality, TimeProvider time, ILogger
             // A fixed period could always meet the same phase of a quota's period.
             var mean = targets.Length > 12 ? ManyMs : FewMs;
             await Task.Delay(TimeSpan.FromMilliseconds(RandomNumberGenerator.GetInt32(mean / 2, 3 * mean / 2)), time, stopping);
-            var round = await Task.WhenAll(targets.Select(async target => (target.Id, Took: await target.Connection.PingAsync(time))));
+            var round = await Task.WhenAll(targets.Select(async target => (target.Id, Took: await ProbeAsync(target.Id, target.Connection))));
             if (!punctuality.IsLate)
             {
                 lock (gate)

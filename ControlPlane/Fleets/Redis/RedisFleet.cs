@@ -148,10 +148,10 @@ internal sealed class RedisFleet(
         ? new FewerCopies(reason, now.Ledger.Record.FewerCopiesAccepted.Contains(planHash)) : null;
 
     /// <inheritdoc/>
-    public string? WhyRefused(ShardId from, ShardId to) =>
+    public string? WhyRefused(ShardId from, ShardId to, bool acceptsFewerCopies) =>
         known is { View: var view }
         && (view.Find(from), view.Find(to)) is ({ Primary.Now: not null } source, { Primary.Now: not null } target)
-            ? MoveChecks.WhyRefused(new PairCase(view.Topology, Policy, source, target))
+            ? MoveChecks.WhyRefused(new PairCase(view.Topology, Policy, source, target) { AcceptsFewerCopies = acceptsFewerCopies })
             : null;
 
     /// <inheritdoc/>

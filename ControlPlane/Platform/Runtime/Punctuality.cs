@@ -18,6 +18,7 @@ internal sealed class Punctuality : IDisposable
     private readonly TimeProvider time;
     private readonly ITimer timer;
     private long tickedAt;
+    private TimeSpan running;
     private long? excusedAt;
 
     public Punctuality(TimeProvider time)
@@ -27,6 +28,19 @@ internal sealed class Punctuality : IDisposable
     }
 
     public bool IsLate => Tick() >= Lost;
+
+    /// <summary>The time since the start, without this process's own delays.</summary>
+    public TimeSpan Running
+    {
+        get
+        {
+            lock (gate)
+            {
+                Tick();
+                return running;
+            }
+        }
+    }
 
     /// <summary>Within the last minute, a silence was put down to this process.</summary>
     public bool HasExcused
@@ -69,6 +83,7 @@ internal sealed class Punctuality : IDisposable
                 delays.Dequeue();
             }
 
+            running += delay >= Noticed ? Period : Period + delay;
             tickedAt = now;
             return TimeSpan.FromTicks(delays.Sum(known => known.Delay.Ticks));
         }

@@ -97,6 +97,9 @@ internal sealed class ManualPlans(IFleet fleet, PlanningInputs inputs, PlanStore
         return new MoveProposal(
             null, plan.Reason, target, state.Find(state.LeaderOf(target))?.Member.Name ?? "", segments.ConvertAll(s => (int)s.Value),
             MoveSelection.SlotsOf(segments, state.Layout).ToString(), findings.Manual!.OtherSlots(segments, state.Layout).ToString(),
-            findings.Bytes, [.. detail.Nodes.Where(node => leaders.Contains(node.Node))], [.. detail.Summary.Warnings, .. advice]);
+            findings.Bytes, [.. detail.Nodes.Where(node => leaders.Contains(node.Node))], [.. detail.Summary.Warnings, .. advice])
+        {
+            ExpectedStallMs = detail.Summary.ExpectedStallMs,
+        };
     }
 }

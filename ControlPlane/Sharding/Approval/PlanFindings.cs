@@ -103,6 +103,12 @@ internal sealed record PlanFindings(
     /// <summary>Null if nothing was in doubt when it was made.</summary>
     public PlanDoubts? Doubts { get; init; }
 
+    /// <summary>The longest stall that was expected when the plan was made; null for our nodes, and if it was unknown.</summary>
+    public MoveStall? Stall { get; init; }
+
+    /// <summary>The stall or failover with which one of its moves paused rebalancing; otherwise null.</summary>
+    public string? Harm { get; init; }
+
     /// <summary>Null if the plan separates no segments that were used together when it was made.</summary>
     public SeparatedPairs? Separated { get; init; }
 
@@ -110,9 +116,18 @@ internal sealed record PlanFindings(
     public PromiseState? Promise { get; init; }
 
     /// <summary>The same with what the cluster says about a plan's slots and servers. CPU figures from key counts are left out.</summary>
-    public PlanFindings In(FleetState state, Plan plan) => PlanDoubts.Of(plan, state) is var doubts && doubts?.IsLoadGuessed != true
-        ? this with { Slots = PlanSlots.Of(plan, state), Doubts = doubts }
-        : this with { Slots = PlanSlots.Of(plan, state), Doubts = doubts, BalanceAfter = null, Nodes = [.. Nodes.Select(n => n with { After = null })] };
+    public PlanFindings In(FleetState state, Plan plan)
+    {
+        // A resize has no moves of its own, and keeps the stall of its trial.
+        var found = this with
+        {
+            Slots = PlanSlots.Of(plan, state),
+            Doubts = PlanDoubts.Of(plan, state),
+            Stall = plan.Resize is null ? PlanStalls.Longest(plan, state) : Stall,
+        };
+        return found.Doubts is { IsLoadGuessed: true }
+            ? found with { BalanceAfter = null, Nodes = [.. Nodes.Select(n => n with { After = null })] } : found;
+    }
 
     /// <summary>The findings of a planner's result.</summary>
     public static PlanFindings Of(PlanningResult result, string policyVerdict, DateTimeOffset now)

@@ -22,7 +22,8 @@ internal static class PlanViews
         var wait = PlanWaits.Of(plan, fleet, now);
         return new PlanSummary(
             plan.Id, plan.State, plan.Plan.MadeAt, plan.Plan.Reason, plan.Plan.Moves.Length, f.Bytes,
-            PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), f.BalanceBefore ?? double.NaN,
+            Math.Max(PlanDuration.Seconds(plan.Plan, fleet.Map, fleet.Limits, settings.Planning), PlanStalls.Seconds(plan.Plan, fleet)),
+            f.BalanceBefore ?? double.NaN,
             f.BalanceAfter ?? double.NaN, f.MinutesOverBefore, f.MinutesOverAfter, f.Confidence, plan.StartAt, f.CrossesAt,
             plan.State == PlanState.Proposed ? AutoApply.Decide(settings.Values, plan.Facts, now).Verdict : f.PolicyVerdict,
             plan.Moves.Count(m => m.Outcome == "done"), plan.Moves.Count(plan.HasFailed),
@@ -44,8 +45,11 @@ internal static class PlanViews
             MadeFrom = f.MadeFrom,
             Kind = plan.Plan.Kind,
             Sizing = f.Sizing,
+            ExpectedStallMs = f.Stall?.LongestMs,
+            Harm = f.Harm,
             Warnings =
             [
+                .. PlanStalls.Warnings(f.Stall),
                 .. plan.IsManual ? ManualText.Warnings(hotSpots, new ClusterTerms(null, fleet.LargestCpu)) : [],
                 .. plan.State.IsEnded() ? [] : NodeLimits.Warnings(plan.Plan, f.Nodes, fleet),
                 .. Doubts(plan, fleet)?.Warnings() ?? [],

@@ -48,6 +48,9 @@ internal sealed class PlanningInputs(
             PastTransfers = past.Transfers,
             ReplicasChanging = state.ReplicaChanges.Where(c => c.Phase is not (ReplicaPhase.Done or ReplicaPhase.Cancelled))
                 .Select(c => c.Group.Shard).ToHashSet(),
+            Stalls = state.Stalls,
+            EngineRefusal = state.AdviceOnly is null && fleet is IMoveSafety engine
+                ? (from, to) => engine.WhyRefused(from, to, acceptsFewerCopies: true) : null,
             LeadersStay = fleet.Capabilities.HasPrimaries,
             Excluded = state.Draining.ToHashSet(),
             Constraints = [.. ConstraintsOf(null), .. await ReservationsAsync(cancellation)],
@@ -87,7 +90,7 @@ internal sealed class PlanningInputs(
         return new ManualFacts(state, input, terms ?? ClusterTerms.OwnNodes)
         {
             Planned = planned.ToLookup(move => move.Segment, move => move.Id),
-            EngineRefusal = (source, target) => engine?.WhyRefused(source, target),
+            EngineRefusal = (source, target) => engine?.WhyRefused(source, target, acceptsFewerCopies: false),
         };
     }
 

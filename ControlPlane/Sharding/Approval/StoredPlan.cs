@@ -45,6 +45,7 @@ internal sealed record StoredPlan(
             IsEstimated = Findings.IsEstimated,
             HeldBy = Findings.HeldBy,
             MayOverfill = Findings.Doubts?.Exceeds,
+            Stall = Findings.Stall,
             FollowsFailure = Findings.FollowsFailure,
             SpentBytes = Findings.SpentBytes,
         };

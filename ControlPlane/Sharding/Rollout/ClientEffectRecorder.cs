@@ -68,8 +68,11 @@ internal sealed class ClientEffectRecorder(
         }
     }
 
+    // A primary that a move has deposed stays on the plan.
     private IEnumerable<Member> NodesOf(StoredPlan plan) => plan.Plan.Moves.Select(m => m.From).Concat(plan.Plan.Moves.Select(m => m.To))
-        .Select(fleet.State.LeaderOf).Distinct().Select(node => fleet.State.Find(node)?.Member).OfType<Member>().Take(MostNodes);
+        .Select(fleet.State.LeaderOf)
+        .Union(fleet.State.Nodes.Where(node => plan.Findings.Clients.Any(effect => effect.Node == node.Member.Name)).Select(n => n.Id))
+        .Select(node => fleet.State.Find(node)?.Member).OfType<Member>().Take(MostNodes);
 
     // The history is lost with a restart, and a long plan outlasts it. What was stored by then stays.
     private ClientEffect EffectOf(Member node, StoredPlan plan, DateTimeOffset start, DateTimeOffset end, TimeSpan window)

@@ -241,6 +241,11 @@ internal sealed partial class RolloutDriver(
             await NoteCancelledAsync(plan, row, cancellation);
         }
 
+        if (migration.Harm is { } harm)
+        {
+            await plans.UpdateFindingsAsync(plan.Id, findings => findings with { Harm = harm }, null, cancellation);
+        }
+
         await EndAsync(plan, row, outcome, cancellation);
         return false;
     }
@@ -281,9 +286,12 @@ internal sealed partial class RolloutDriver(
         }
 
         var by = ApproverOf(plan);
+        var approved = plan.Findings.PartOf is { } resize ? await plans.FindAsync(resize, cancellation) : plan;
+        var acceptedStallMs = approved is { ApprovedByPerson: not null, Findings.Stall: { } stall } ? PlanStalls.Tolerance * stall.LongestMs : 0;
         var requests = rows.Select(r => plan.Plan.Moves[r.Number - 1]).Select(m => new StartMigration(plan.Id, m.Number, m.Segment, m.From, m.To, by, m.Reason)
         {
             Limits = NodeLimits.For(m, fleet.State, settings.Now.Scoring.ComfortZone),
+            AcceptedStallMs = acceptedStallMs,
         });
         var answers = await fleet.StartMovesAsync([.. requests], cancellation);
         foreach (var (row, answer) in rows.Zip(answers))

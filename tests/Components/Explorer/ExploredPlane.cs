@@ -86,14 +86,19 @@ internal sealed class ExploredPlane : IAsyncDisposable
     /// <summary>A client whose responses are checked against the OpenAPI document.</summary>
     public async Task<HttpClient> ClientAsync(string name, string role)
     {
-        await Get<UserStore>().AddAsync(name, "a long password 1", role, default);
-        var key = await Get<ApiKeyStore>().CreateAsync(name, role, name, TimeSpan.FromDays(90), default);
+        var key = await NewKeyAsync(name, role);
         return new HttpClient(Contract.Checking(app.GetTestServer().CreateHandler(), ""))
         {
             BaseAddress = new Uri("http://localhost/api/v1/"),
-            DefaultRequestHeaders = { Authorization = new("Bearer", key.Secret) },
+            DefaultRequestHeaders = { Authorization = new("Bearer", key) },
             Timeout = Timeout.InfiniteTimeSpan,
         };
+    }
+
+    public async Task<string> NewKeyAsync(string user, string role)
+    {
+        await Get<UserStore>().AddAsync(user, "a long password 1", role, default);
+        return (await Get<ApiKeyStore>().CreateAsync(user, role, user, TimeSpan.FromDays(90), default)).Secret;
     }
 
     public async Task TickAsync(int ticks)

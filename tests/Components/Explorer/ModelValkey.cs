@@ -85,7 +85,7 @@ internal sealed class ModelValkey : IModelCluster, IMemberControl, IDiagnosis, I
     public FewerCopies? FewerCopiesOf(string planHash, IEnumerable<(ShardId From, ShardId To)> moves) =>
         fleet.FewerCopiesOf(planHash, moves);
 
-    public string? WhyRefused(ShardId from, ShardId to) => fleet.WhyRefused(from, to);
+    public string? WhyRefused(ShardId from, ShardId to, bool acceptsFewerCopies) => fleet.WhyRefused(from, to, acceptsFewerCopies);
 
     public Task<FleetAnswer> AcceptFewerCopiesAsync(string planHash, CancellationToken cancellation) =>
         fleet.AcceptFewerCopiesAsync(planHash, cancellation);

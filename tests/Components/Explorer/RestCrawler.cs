@@ -9,7 +9,10 @@ namespace ShardConsole.Components.Explorer;
 /// <summary>Calls every GET route of the OpenAPI document, with drawn parameters and the ids that the lists return.</summary>
 internal sealed partial class RestCrawler(ExploredPlane plane, HttpClient http, FaultLog faults, Random random)
 {
+    private const int MaxRenewals = 8;
+
     private readonly Dictionary<string, JsonElement?> lists = [];
+    private int renewals;
 
     public async Task CrawlAsync()
     {
@@ -35,6 +38,13 @@ internal sealed partial class RestCrawler(ExploredPlane plane, HttpClient http, 
         try
         {
             using var response = await http.SendAsync(request);
+            if ((int)response.StatusCode == 401 && ++renewals <= MaxRenewals)
+            {
+                // An administrator's tab has revoked this client's key.
+                http.DefaultRequestHeaders.Authorization = new("Bearer", await plane.NewKeyAsync($"ops-{random.Next()}", "administrator"));
+                return await SendAsync(method, route, body);
+            }
+
             var (text, type) = (await response.Content.ReadAsStringAsync(), response.Content.Headers.ContentType?.MediaType);
             Assert.False((int)response.StatusCode == 500, text);
             var json = type is "application/json" or "application/problem+json" ? JsonElement.Parse(text) : default;

@@ -1,3 +1,4 @@
+using ShardConsole.ControlPlane.Load.Clients;
 using ShardConsole.Shared.Plans;
 
 namespace ShardConsole.EndToEnd.Engines;
@@ -52,12 +53,15 @@ public sealed class MoveFaultTests
         await StrikeAsync();
         await steering.DoneAsync(copying);
 
+        // Redis continues a job on the new primary, and that handover halts the moves.
+        await steering.Fleet.SetHaltAsync(new(false, "test", ""), default);
         await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 0 }, default);
         var queued = (await steering.TryMoveAsync(16, target, acceptFewerCopies: true)).Id;
         await StrikeAsync();
         await steering.Fleet.SetLimitsAsync(steering.State.Limits with { MaxConcurrentMoves = 1 }, default);
         await steering.DoneAsync(queued);
 
+        await steering.Fleet.SetHaltAsync(new(false, "test", ""), default);
         var confirming = await HandOverAsync(scene, target);
         await EngineCluster.SyncAsync(primary, replica);
         cluster.C.Resume();
@@ -123,6 +127,28 @@ public sealed class MoveFaultTests
 
         Assert.Contains("has 0 keys in the slots; the source had 100", await scene.Steering.AbortedAsync(move), StringComparison.Ordinal);
         Assert.Contains(scene.Steering.State.Alerts, alert => alert.Title == "Slots 32-47 moved, but a check failed");
+    }
+
+    [Theory]
+    [Trait("Tier", "Slow")]
+    [InlineData(Engine.Valkey)]
+    [InlineData(Engine.Redis8)]
+    public async Task A_source_that_falls_silent_at_the_handover_halts_the_moves_and_shows_in_its_clients_figures(Engine engine)
+    {
+        await using var scene = await Scene.StartAsync(engine, prepare: c => c.FillAsync([32]));
+        var (steering, source) = (scene.Steering, scene.Cluster.A);
+        var move = await HandOverAsync(scene, steering.ShardOf(scene.Cluster.B));
+
+        source.Stall();
+        var silent = await steering.UntilAsync(move, "its silence is noticed", m => m.Harm is not null);
+        source.Resume();
+        scene.Cluster.C.Resume();
+
+        Assert.StartsWith($"{source.Name} did not answer for", (await steering.DoneAsync(move)).Harm, StringComparison.Ordinal);
+        Assert.True(steering.State.Halted);
+        Assert.Contains(steering.State.Alerts, alert => alert.Title == "Clients were affected while slots 32-47 moved");
+        await steering.UntilAsync("the silence is a round trip", _ => steering.Get<ClientHistory>().Of(steering.Node(source).Id)
+            .Any(sample => sample.Figures.MaxRoundTripMs >= silent.StallMs / 2));
     }
 
     private static TheoryDataRow<Engine, Fault> Row(string tier, Engine engine, Fault fault) =>

@@ -139,6 +139,19 @@ public sealed class MoveHarmTests
     }
 
     [Fact]
+    public async Task A_slot_whose_deletion_comes_near_the_node_timeout_stays()
+    {
+        await using var scene = await Scene.StartAsync(Engine.Valkey, ["cluster-node-timeout 15000"], c =>
+            c.A.RunAsync($"DEBUG POPULATE 2600000 {EngineCluster.Key(3)}"));
+        await scene.Steering.UntilAsync("planners know", state => state.Stalls.GetValueOrDefault(new(0)) is { RisksFailover: true });
+
+        var reason = await scene.Steering.AbortedAsync(await scene.Steering.MoveAsync(0, scene.Cluster.B));
+
+        Assert.Contains("risks a failover with a cluster-node-timeout of 15 s", reason, StringComparison.Ordinal);
+        Assert.Empty(await scene.Cluster.B.JobsAsync());
+    }
+
+    [Fact]
     public async Task Keys_that_expire_during_the_copy_are_not_missed()
     {
         await using var scene = await Scene.StartAsync(Engine.Valkey);

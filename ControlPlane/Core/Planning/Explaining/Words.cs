@@ -88,6 +88,10 @@ internal static class Words
     /// <summary>"73 %".</summary>
     public static string Percent(double ratio) => (100 * ratio).ToString("0", CultureInfo.InvariantCulture) + " %";
 
+    public static string Milliseconds(double ms) => ms <= 999 ? $"{(int)Math.Ceiling(ms)} ms" : $"{Number(ms / 1000)} s";
+
+    public static string Keys(long count) => count == 1 ? "1 key" : count.ToString("N0", CultureInfo.InvariantCulture) + " keys";
+
     /// <summary>"08:55", with the day where it is not <paramref name="now"/>'s.</summary>
     public static string Time(DateTimeOffset at, DateTimeOffset now) =>
         at.ToString(at.Date == now.Date ? "HH:mm" : "d MMM HH:mm", CultureInfo.InvariantCulture);

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Core.Planning.Model;
+using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.ControlPlane.Core.Planning.Search;
 
@@ -20,17 +21,22 @@ internal sealed class CopyPrice
     private readonly ClusterModel model;
     private readonly PlanningOptions options;
     private readonly ILookup<int, (int Partner, double PerSecond)> links;
-    private readonly double overheadBytes;
+    private readonly double[] segmentBytes;
     private readonly double perByte;
 
     public CopyPrice(ClusterModel model, PlanningOptions options)
     {
         var input = model.Input;
         (this.model, this.options) = (model, options);
-        overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * PricePerOverheadMinute / PricePerCopyMinute;
+        var overheadBytes = options.SecondsPerMove * options.CopyBytesPerSecond * PricePerOverheadMinute / PricePerCopyMinute;
+
+        // A stall costs what could be copied while the source rests from it.
+        double StallBytes(int segment) => (input.Stalls.GetValueOrDefault(new SegmentId((ushort)segment))?.DeleteMs ?? 0) / 1000
+            / MoveStall.MostShareOfTime * options.CopyBytesPerSecond;
+        segmentBytes = [.. input.SegmentBytes.Select((bytes, segment) => bytes + overheadBytes + StallBytes(segment))];
         links = input.Links.SelectMany(link => new[] { link, new SegmentLink(link.Other, link.One, link.PerSecond) })
             .ToLookup(link => (int)link.One.Value, link => ((int)link.Other.Value, link.PerSecond));
-        var average = Math.Max(1, input.SegmentBytes.DefaultIfEmpty().Average() + overheadBytes);
+        var average = Math.Max(1, segmentBytes.DefaultIfEmpty().Average());
         perByte = Math.Min(options.MinReliefPerCopy / average, PricePerCopyMinute / (60 * options.CopyBytesPerSecond))
             * (input.Scores.Reactive is null ? 1 : MeasuredShare);
     }
@@ -44,7 +50,7 @@ internal sealed class CopyPrice
         double bytes = 0;
         foreach (var move in moves)
         {
-            bytes += model.Input.SegmentBytes[move.Item] + overheadBytes;
+            bytes += segmentBytes[move.Item];
             foreach (var (partner, perSecond) in links.Contains(move.Item) ? links[move.Item] : [])
             {
                 var (before, after) = (placement.OwnerOf(partner), OwnerAfter(placement, moves, partner));

@@ -18,6 +18,7 @@ internal sealed class PlacementRules
     private readonly Dictionary<int, Bundle> bundles;
     private readonly string?[] closedTargets;
     private readonly int[] zones;
+    private readonly Dictionary<(int From, int To), string?> engineRefusals = [];
     private (Evaluation? Placement, long[] Bytes) incoming = (null, []);
 
     public PlacementRules(ClusterModel model, PlanningOptions options)
@@ -52,7 +53,7 @@ internal sealed class PlacementRules
         foreach (var move in moves)
         {
             if ((closedTargets[move.To] ?? WhyNotThere(move) ?? WhyApart(placement, move, moves) ?? WhyNoMemory(placement, move.To, moves)
-                ?? WhyLast(placement, move.From, moves)) is { } reason)
+                ?? WhyLast(placement, move.From, moves) ?? WhyRefused(move)) is { } reason)
             {
                 return reason;
             }
@@ -113,6 +114,11 @@ internal sealed class PlacementRules
             return running.HasArrived ? $"in its rollback window after moving to {running.To}" : $"already migrating to {running.To}";
         }
 
+        if (input.Stalls.GetValueOrDefault(id) is { } stall && (stall.RisksFailover || (stall.NeedsPerson && input.IsUnattended)))
+        {
+            return stall.WhyRefused() ?? $"{stall.Describe()}, which a person must approve";
+        }
+
         return model.Owners[segment] < 0 ? "not assigned to any shard"
             : constraints.WhyPinned(id) is { } pinned ? pinned
             : input.Pinned.Contains(id) ? "pinned"
@@ -157,6 +163,17 @@ internal sealed class PlacementRules
             ? $"{model.Members[leader].Member.Name}, which leads {shard.Id}, exceeds its comfort zone for "
                 + Words.Of(score.DiskHeadroom < 0 ? NodeResource.Disk : NodeResource.Network)
             : null;
+    }
+
+    private string? WhyRefused(Change move)
+    {
+        if (input.EngineRefusal is null)
+        {
+            return null;
+        }
+
+        return engineRefusals.TryGetValue((move.From, move.To), out var known)
+            ? known : engineRefusals[(move.From, move.To)] = input.EngineRefusal(ShardIdOf(move.From), ShardIdOf(move.To))?.TrimEnd('.');
     }
 
     private string? WhyNotThere(Change move)

@@ -128,17 +128,17 @@ internal sealed class ServerConnection : IDisposable
     }
 
     /// <summary>The round trip; null after an error. A timeout counts with its length, and leaves the connection to the polls.</summary>
-    public async Task<TimeSpan?> PingAsync(TimeProvider time)
+    public async Task<(TimeSpan? Took, bool IsAnswered)> PingAsync(TimeProvider time)
     {
         var sent = time.GetTimestamp();
         try
         {
             await server.ExecuteAsync("PING", [], CommandFlags.NoRedirect);
-            return time.GetElapsedTime(sent);
+            return (time.GetElapsedTime(sent), true);
         }
         catch (Exception e) when (e is RedisException or TimeoutException or ObjectDisposedException or TaskCanceledException)
         {
-            return e is TimeoutException ? time.GetElapsedTime(sent) : null;
+            return (e is TimeoutException ? time.GetElapsedTime(sent) : null, e is RedisServerException);
         }
     }
 

@@ -36,7 +36,7 @@ internal static class SetupProbe
     /// <summary>Asks for the settings that the checks need.</summary>
     public static Task<(RedisResult? Reply, ServerException? Error)> ConfigAsync(ServerConnection server) => server.AskAsync(
         "CONFIG", "GET", "masterauth", "tls-replication", "tls-cluster", "port", "io-threads", "min-replicas-to-write",
-        "cluster-databases", "cluster-announce-client-ipv?").OrErrorAsync();
+        "cluster-databases", "cluster-announce-client-ipv?", "cluster-node-timeout", "lazyfree-lazy-server-del").OrErrorAsync();
 
     /// <summary>Adds the answer of <see cref="ConfigAsync"/>.</summary>
     public static NodeSetup WithConfig(NodeSetup setup, (RedisResult? Reply, ServerException? Error) answer, RedisAccess access)
@@ -58,6 +58,8 @@ internal static class SetupProbe
             IoThreads = Number("io-threads"),
             MinReplicasToWrite = Number("min-replicas-to-write"),
             Databases = Number("cluster-databases"),
+            NodeTimeoutMs = Number("cluster-node-timeout"),
+            FreesLazily = config?.GetValueOrDefault("lazyfree-lazy-server-del") == "yes",
         };
     }
 

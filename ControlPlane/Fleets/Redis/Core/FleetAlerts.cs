@@ -53,6 +53,9 @@ internal static class FleetAlerts
             .. Recent(m => m is { Phase: MigrationPhase.Aborted, Job.HandedOverUnixMs: > 0 })
                 .Select(m =>
                     Alert(ConditionTable.MoveHarm, "", $"Slots {m.Job!.Slots.Brief()} moved, but a check failed", m.Log[^1].Reason)),
+            .. Recent(m => m.Job?.Harm is not null).Select(m => Alert(
+                ConditionTable.MoveHarm, m.Job!.Expected!.Server, $"Clients were affected while slots {m.Job.Slots.Brief()} moved",
+                m.Job.Harm!)),
             .. Recent(m => m.Job is { Evicted: > 0, MayEvict: 0 }).Select(m => Alert(
                 ConditionTable.MoveHarm, view.NameOf(m.To),
                 $"{view.NameOf(m.To)} evicted keys during the move of slots {m.Job!.Slots.Brief()}",

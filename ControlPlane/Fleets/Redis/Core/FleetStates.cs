@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using ShardConsole.ControlPlane.Contracts;
 using ShardConsole.ControlPlane.Contracts.Fleet;
 using ShardConsole.ControlPlane.Contracts.Incidents;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Core.Scoring;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Load;
@@ -85,6 +86,7 @@ internal static class FleetStates
                 .. readings.Alerts.Select(alert => alert with { Rule = ConditionTable.KeylessLoad }),
             ],
             HotKeys = readings.HotKeys,
+            Stalls = StallsOf(view, record, readings),
         };
     }
 
@@ -103,6 +105,16 @@ internal static class FleetStates
         }
 
         return next;
+    }
+
+    // Just after a move, only the former owner has reported the segment.
+    private static Dictionary<SegmentId, MoveStall> StallsOf(ClusterView view, ClusterRecord record, LoadReadings readings)
+    {
+        var rates = view.Shards.Where(shard => shard.Primary.Latest is { Setup.Dialect: not MigrationDialect.None })
+            .ToDictionary(shard => shard.Id, shard => StallRates.Of(shard.Primary, view, record));
+        return readings.Reports.Values.OrderByDescending(report => report.BucketUnixMs).SelectMany(report => report.Segments)
+            .Where(load => load.Keys >= 0 && rates.ContainsKey(view.Map.OwnerOf(load.Segment))).DistinctBy(load => load.Segment)
+            .ToDictionary(load => load.Segment, load => rates[view.Map.OwnerOf(load.Segment)].For(load.Keys, load.DataBytes));
     }
 
     private static ServerAccount AccountOf(Server server, LimitSources limits, ServerReading? reading) => new(server.Host, limits)
@@ -159,6 +171,9 @@ internal static class FleetStates
             Slots = move.Slots.ToString(),
             WaitingFor = move.Progress.WaitingFor,
             EvictedKeys = move.Job?.Slots.Ranges[0].First == move.Slots.Ranges[0].First ? move.Job.Evicted : 0,
+            ExpectedStallMs = move.Job?.Expected?.LongestMs,
+            StallMs = move.Job?.StallMs,
+            Harm = move.Job?.Harm,
             Base = move.Base,
             Attempt = move.Attempt,
             EtaSeconds = seconds > 0 && copied > 0 ? seconds * (1 - copied) / copied : null,

@@ -42,6 +42,9 @@ internal sealed record PolicyFacts(string Kind, int Moves, long Bytes, double Co
     /// <summary>A server without a known memory limit that the plan takes above the most that any has held; otherwise null.</summary>
     public string? MayOverfill { get; init; }
 
+    /// <summary>The longest expected stall of a source; null if there is none.</summary>
+    public MoveStall? Stall { get; init; }
+
     /// <summary>An earlier resize has failed in a way that would probably repeat.</summary>
     public bool FollowsFailure { get; init; }
 

@@ -54,6 +54,11 @@ internal sealed class ManualRules(ManualFacts facts)
             return Refuse("moving", $"plan {plan[..4]} is approved to move the same data. Wait for it, or reject or stop it.");
         }
 
+        if (cluster.Stalls.GetValueOrDefault(segment)?.WhyRefused() is { } stall)
+        {
+            return Refuse("unsafe", $"{stall}.");
+        }
+
         return WhyDown(map.OwnerOf(segment)) is { } down ? Refuse("source-down", $"{down}. Restore the source first.") : null;
     }
 

@@ -28,6 +28,8 @@ internal static class PolicyChecks
         new("memory-limit", "no server with an unknown memory limit would hold more than any server has held",
             c => c.Plan.MayOverfill is { } server
                 ? $"{server} has no known memory limit and would hold more than any server has held, so a person must approve" : null),
+        new("stall", "no move is expected to stall its source for more than a second",
+            c => c.Plan.Stall is { NeedsPerson: true } stall ? $"{stall.Describe()}, so a person must approve" : null),
         new("no-failure", "a resize follows no failure that would probably repeat",
             c => c.Plan.FollowsFailure ? "an earlier resize failed, so a person must approve" : null),
         new("measured-history", "a plan for predicted load does not rest on the first day after an import from Prometheus",

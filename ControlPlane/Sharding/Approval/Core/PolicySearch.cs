@@ -37,6 +37,7 @@ internal static class PolicySearch
         {
             IsEstimated = facts.IsEstimated && !result.Basis.IsMeasured && plan.Kind != RebalancePlanner.Kind,
             MayOverfill = PlanDoubts.Of(plan, facts.Cluster)?.Exceeds,
+            Stall = PlanStalls.Longest(plan, facts.Cluster),
             HeldBy = facts.Restraints.FirstOrDefault(restraint => restraint.IsMiss && facts.Input.Offloads(plan, restraint.Node)),
             SpentBytes = facts.SpentBytes,
         };
@@ -58,6 +59,7 @@ internal static class PolicySearch
         var narrowed = input.Restraining(facts.Restraints) with
         {
             LeadersStay = input.LeadersStay || !Allows(PlanActions.Transfer),
+            IsUnattended = true,
             MaxIncomingBytes = PlanDoubts.MaxIncomingBytes(facts.Cluster),
         };
         var predicted = spots.FindAll(spot => spot.State == HotSpotState.Predicted);

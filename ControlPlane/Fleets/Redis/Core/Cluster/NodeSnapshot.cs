@@ -61,12 +61,17 @@ internal sealed record NodeSetup(MigrationDialect Dialect, SlotStats Stats)
     /// <summary>Whether the user may cancel Valkey's migrations; null if that has not been checked.</summary>
     public bool? MayCancel { get; init; }
 
-    /// <summary>Null if CONFIG GET is not available, as for the next two.</summary>
+    /// <summary>Null if CONFIG GET is not available, as for the next three.</summary>
     public long? IoThreads { get; init; }
 
     public long? MinReplicasToWrite { get; init; }
 
     public long? Databases { get; init; }
+
+    public long? NodeTimeoutMs { get; init; }
+
+    /// <summary>It is known to free the large values of moved keys in the background.</summary>
+    public bool FreesLazily { get; init; }
 
     /// <summary>CLUSTER NODES shows its address for clients, which need not reach its cluster bus. Null without CONFIG GET.</summary>
     public bool? AnnouncesClientAddress { get; init; }

@@ -32,7 +32,7 @@ internal sealed record ClientTrend(Server Server, IReadOnlyList<ClientFigures> B
 internal static class ClientRules
 {
     private const double ErrorFactor = 2, LeastErrorsPerSecond = 1.5;
-    private const double LatencyFactor = 3, LeastMeanMs = 1, LeastP99Ms = 5;
+    private const double LatencyFactor = 3, LeastMeanMs = 1, LeastP99Ms = 5, LeastWaitMs = 500;
 
     // Moved slots take their usual errors and their slow commands along, so the baseline is that of all of the plan's primaries.
     public static IEnumerable<Objection?> Undisturbed(PairCase pair)
@@ -41,14 +41,34 @@ internal static class ClientRules
         double? Worst(Func<ClientFigures, double?> figure) => all.SelectMany(trend => trend.Before).Max(figure);
 
         var (errors, mean, p99) = (all.Sum(t => t.Before.Max(f => f.ErrorsPerSecond) ?? 0), Worst(f => f.MeanMs), Worst(f => f.P99Ms));
-        return all.Select(trend =>
-            !trend.IsFull && trend.Now.ErrorsPerSecond > (ErrorFactor * errors) + LeastErrorsPerSecond
-                ? Rise(trend, "Client errors", trend.Now.ErrorsPerSecond, errors, "a second")
-            : trend.IsBusy ? null
-            : trend.Now.P99Ms > (LatencyFactor * p99) + LeastP99Ms ? Rise(trend, "The p99 latency", trend.Now.P99Ms, p99, "ms")
-            : trend.Now.MeanMs > Math.Max(LatencyFactor * mean ?? double.NaN, p99 ?? 0) + LeastMeanMs
-                ? Rise(trend, "The mean latency", trend.Now.MeanMs, mean, "ms")
-            : null);
+        var wait = Worst(f => f.MaxRoundTripMs);
+        Objection? Judge(ClientTrend trend)
+        {
+            if (!trend.IsFull && trend.Now.ErrorsPerSecond > (ErrorFactor * errors) + LeastErrorsPerSecond)
+            {
+                return Rise(trend, "Client errors", trend.Now.ErrorsPerSecond, errors, "a second");
+            }
+
+            if (trend.IsBusy)
+            {
+                return null;
+            }
+
+            if (trend.Now.P99Ms > (LatencyFactor * p99) + LeastP99Ms)
+            {
+                return Rise(trend, "The p99 latency", trend.Now.P99Ms, p99, "ms");
+            }
+
+            if (trend.Now.MeanMs > Math.Max(LatencyFactor * mean ?? double.NaN, p99 ?? 0) + LeastMeanMs)
+            {
+                return Rise(trend, "The mean latency", trend.Now.MeanMs, mean, "ms");
+            }
+
+            return trend.Now.MaxRoundTripMs > (LatencyFactor * wait) + LeastWaitMs
+                ? Rise(trend, "The longest round trip", trend.Now.MaxRoundTripMs, wait, "ms") : null;
+        }
+
+        return all.Select(Judge);
     }
 
     private static Objection Rise(ClientTrend trend, string what, double? now, double? before, string unit) => new(

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
@@ -37,6 +38,9 @@ internal sealed class JobScheduler(
 
     /// <summary>A primary's clients before and since a moment. The last argument says whether it is a source of the plan.</summary>
     public Func<Server, DateTimeOffset, bool, ClientTrend?> TrendOf { get; init; } = static (_, _, _) => null;
+
+    /// <summary>A server's mean round trip in the last minute, in ms.</summary>
+    public Func<Server, double?> RoundTripOf { get; init; } = static _ => null;
 
     public Schedule Run()
     {
@@ -107,12 +111,25 @@ internal sealed class JobScheduler(
         var limits = next.Record.Limits;
         bool IsPaying(SlotMove m, long rate) => m.Job is { } job && job.SentUnixMs + (1000.0 * job.Bytes / Math.Max(1, rate)) > now;
         bool Shares(SlotMove m) => m.From == source.Id || m.From == target.Id || m.To == source.Id || m.To == target.Id;
+        bool IsRecovering(SlotMove m) => m.From == source.Id && m.Job is { Expected: { } stall } job
+            && job.SentUnixMs + ((stall.ForkMs + stall.DeleteMs) / MoveStall.MostShareOfTime) > now;
 
-        return busy.Contains(source.Id) || busy.Contains(target.Id) ? "The source or the target is busy with another job."
-            : busy.Count / 2 >= limits.MaxConcurrentMoves ? $"{limits.MaxConcurrentMoves} jobs are running, which is the limit."
-            : next.Moves.Values.Any(m => IsPaying(m, limits.ClusterBytesPerSecond) || (Shares(m) && IsPaying(m, limits.NodeBytesPerSecond)))
-                ? "The copy rate limit delays the next job."
-            : null;
+        if (busy.Contains(source.Id) || busy.Contains(target.Id))
+        {
+            return "The source or the target is busy with another job.";
+        }
+
+        if (busy.Count / 2 >= limits.MaxConcurrentMoves)
+        {
+            return $"{limits.MaxConcurrentMoves} jobs are running, which is the limit.";
+        }
+
+        if (next.Moves.Values.Any(m => IsPaying(m, limits.ClusterBytesPerSecond) || (Shares(m) && IsPaying(m, limits.NodeBytesPerSecond))))
+        {
+            return "The copy rate limit delays the next job.";
+        }
+
+        return next.Moves.Values.Any(IsRecovering) ? "The source rests after the stall of its last job." : null;
     }
 
     private void Block(IEnumerable<SlotMove> moves, Obstacle obstacle) => next = next.With(moves.Select(move =>
@@ -126,11 +143,15 @@ internal sealed class JobScheduler(
     private void Prepare(RedisShard source, RedisShard target, ImmutableArray<SlotMove> queued)
     {
         var mostBytes = JobSeconds * Math.Min(next.Record.Limits.NodeBytesPerSecond, 1L << 40);
-        var allFits = MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AllDataOf(source.Primary), false, 0)) is null;
+        var estimated = view.Map.Owners.Select((owner, i) => owner == source.Id ? estimate(new SegmentId((ushort)i)) : 0).Sum();
+        bool IsRoomy(long bytes) =>
+            MoveChecks.First(new SlotsCase(source, target, MemoryRoom.AtMost(source.Primary, bytes, estimated), false, 0)) is null;
+
+        var weigh = !IsRoomy(estimate(queued[0].Segment));
         var measured = queued.Where(m =>
-            sizes.TryGetValue(m.Id, out var size) && (size.Error is not null || allFits || size.Bytes is not null))
+            sizes.TryGetValue(m.Id, out var size) && (size.Error is not null || !weigh || size.Bytes is not null))
             .ToList();
-        if (!allFits && source.Primary.Now!.Info.HasOtherDatabases)
+        if (weigh && source.Primary.Now!.Info.HasOtherDatabases)
         {
             Block(queued, new Obstacle(
                 $"{source.Primary.Name} has keys outside database 0, whose size per slot is unknown, and {target.Primary.Name} has no room "
@@ -141,7 +162,7 @@ internal sealed class JobScheduler(
             var bytes = 0L;
             var batch = queued.Take(next.Record.Limits.BatchSegments).TakeWhile((m, i) =>
                 (bytes += estimate(m.Segment)) <= mostBytes || i == 0);
-            measure.Add(new Measurement(source.Primary, [.. batch], Weigh: !allFits));
+            measure.Add(new Measurement(source.Primary, [.. batch], weigh));
             busy.UnionWith([source.Id, target.Id]);
         }
         else if (measured.Select(m => sizes[m.Id].Error).FirstOrDefault(e => e is not null) is { } error)
@@ -150,7 +171,8 @@ internal sealed class JobScheduler(
         }
         else
         {
-            Begin(source, target, measured, allFits, mostBytes);
+            var bytes = 0L;
+            Begin(source, target, [.. measured.TakeWhile(m => weigh || IsRoomy(bytes += estimate(m.Segment)))], !weigh, mostBytes);
         }
     }
 
@@ -160,22 +182,30 @@ internal sealed class JobScheduler(
             .DistinctBy(job => (job.Slots, job.SentUnixMs)).Sum(job => job.EvictsBytes))
         : 0;
 
-    private void Begin(RedisShard source, RedisShard target, List<SlotMove> measured, bool allFits, long mostBytes)
+    private void Begin(RedisShard source, RedisShard target, List<SlotMove> measured, bool isRoomy, long mostBytes)
     {
         var (taken, bytes, slotsLeft) = (new List<SlotMove>(), 0L, view.SlotCountOf(source.Id));
-        var mayEvict = allFits ? 0 : EvictionLeft(measured[0].PlanHash, target);
+        var mayEvict = isRoomy ? 0 : EvictionLeft(measured[0].PlanHash, target);
+        var rates = StallRates.Of(source.Primary, view, next.Record);
         foreach (var move in measured.Select(m => m with { Keys = sizes[m.Id].Keys, Bytes = sizes[m.Id].Bytes ?? estimate(m.Segment) }))
         {
             var empties = slotsLeft <= move.Slots.Count && !next.Record.Draining.Contains(source.Id);
-            var refusal = MoveChecks.First(new SlotsCase(source, target, allFits ? 0 : bytes + move.Bytes, empties, mayEvict))
-                ?? (allFits || sizes[move.Id].Unknown is not { } unknown ? null : new Obstacle(
-                    $"{source.Primary.Name}: {unknown} So {target.Primary.Name} needs room for all of the source's data. Raise its "
+            var slots = new SlotsCase(source, target, isRoomy ? 0 : bytes + move.Bytes, empties, mayEvict)
+            {
+                Stall = rates.For(move.Keys, move.Bytes),
+                AcceptedStallMs = move.AcceptedStallMs,
+            };
+            var together = rates.For(taken.Sum(m => m.Keys) + move.Keys, bytes + move.Bytes);
+            var hasPlace = taken.Count == 0 || (bytes + move.Bytes <= mostBytes && together.DeleteMs <= together.JobBudgetMs);
+            var refusal = MoveChecks.First(slots)
+                ?? (isRoomy || sizes[move.Id].Unknown is not { } unknown ? null : new Obstacle(
+                    $"{source.Primary.Name}: {unknown} So {target.Primary.Name} needs room for what samples could miss. Raise its "
                     + "maxmemory, or choose another primary.", IsFinal: true));
             if (refusal is not null && taken.Count == 0)
             {
                 Block([move], refusal);
             }
-            else if (refusal is null && (taken.Count == 0 || bytes + move.Bytes <= mostBytes))
+            else if (refusal is null && hasPlace)
             {
                 taken.Add(move);
                 (bytes, slotsLeft) = (bytes + move.Bytes, slotsLeft - move.Slots.Count);
@@ -190,6 +220,8 @@ internal sealed class JobScheduler(
             {
                 SourceBefore = KeyRemovals.Of(source.Primary.Now.Info),
                 TargetBefore = KeyRemovals.Of(target.Primary.Now!.Info),
+                Expected = rates.For(taken.Sum(m => m.Keys), bytes),
+                UsualRoundTripMs = RoundTripOf(source.Primary) ?? 0,
                 MayEvict = mayEvict,
                 EvictsBytes = mayEvict > 0 ? MemoryRoom.Eviction(target.Primary.Now.Info, bytes) : 0,
             };

@@ -15,9 +15,26 @@ internal static class MemoryRoom
     /// <summary>A running job is cancelled at this ratio, which clients' writes can reach meanwhile.</summary>
     private const double CancelAt = 0.95;
 
-    /// <summary>The most that any slots of a server can hold.</summary>
-    public static long AllDataOf(Server source) =>
-        source.Now!.Info.Number("used_memory") - source.Now.Info.Number("used_memory_startup");
+    /// <summary>The samples are scaled up to the dataset by at most a quarter, so this share of their sum was seen.</summary>
+    private const double SampledShare = 0.8;
+
+    /// <summary>With less room to spare, a copy could fill the target between two polls.</summary>
+    private const long LeastSpareBytes = 256 << 20;
+
+    /// <summary>What slots can hold without being weighed: twice their estimate, and all data that the samples do not explain.</summary>
+    /// <param name="ofAllSlots">The estimate for all of the source's slots.</param>
+    public static long AtMost(Server source, long estimate, long ofAllSlots)
+    {
+        var info = source.Now!.Info;
+        var (all, dataset) = (info.Number("used_memory") - info.Number("used_memory_startup"), info.Number("used_memory_dataset"));
+        if (info.HasOtherDatabases || dataset <= 0)
+        {
+            return all;
+        }
+
+        var unexplained = dataset - (long)(SampledShare * Math.Min(ofAllSlots, dataset));
+        return Math.Min(all, (2 * estimate) + Math.Max(unexplained, LeastSpareBytes));
+    }
 
     /// <summary>The bytes that one plan may make a server evict; 0 without the operator's consent, or if it is no cache.</summary>
     public static long AllowanceOf(ServerInfo? server, MovePolicy policy) =>

@@ -1,4 +1,5 @@
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 
@@ -63,7 +64,14 @@ internal sealed record PairCase(Topology Topology, MovePolicy Policy, RedisShard
 /// <param name="Bytes">At most what they hold.</param>
 /// <param name="EmptiesSource">They are the last of a source that is not being drained.</param>
 /// <param name="MayEvict">The bytes that the target may still evict for them.</param>
-internal sealed record SlotsCase(RedisShard Source, RedisShard Target, long Bytes, bool EmptiesSource, long MayEvict);
+internal sealed record SlotsCase(RedisShard Source, RedisShard Target, long Bytes, bool EmptiesSource, long MayEvict)
+{
+    /// <summary>Of the move that would join the job. The scheduler bounds the sum.</summary>
+    public MoveStall? Stall { get; init; }
+
+    /// <inheritdoc cref="SlotMove.AcceptedStallMs"/>
+    public double AcceptedStallMs { get; init; }
+}
 
 /// <summary>A job while it copies.</summary>
 internal sealed record CopyCase(Topology Topology, SlotJob Job, RedisShard Target);

@@ -58,6 +58,10 @@ internal static class MoveChecks
 
         new MoveCheck<SlotsCase>("last-slots", Refused, "the source keeps a slot, unless it is being drained", LastSlots),
         new MoveCheck<SlotsCase>(
+            "stall", Refused, "the source's expected stall is at most a quarter of cluster-node-timeout", StallRules.NoFailoverRisk),
+        new MoveCheck<SlotsCase>(
+            "stall-accepted", Refused, "that stall is at most 1 s, or at most twice what a person has approved", StallRules.Accepted),
+        new MoveCheck<SlotsCase>(
             "memory", Refused, "the target and its replicas stay below 90 % of their limits for used and resident memory. "
                 + "--allow-eviction relaxes only the former",
             MemoryRoom.Fits),
@@ -86,7 +90,7 @@ internal static class MoveChecks
     /// <summary>Why no job between two primaries would start, however long it waited, without an override.</summary>
     public static string? WhyRefused(PairCase pair)
     {
-        if (PairRules.LostCopies(pair.Source, pair.Target) is { } loss)
+        if (PairRules.LostCopies(pair.Source, pair.Target) is { } loss && !pair.AcceptsFewerCopies)
         {
             return $"{loss} Fix that first, or choose another target.";
         }

@@ -97,7 +97,11 @@ internal static class MoveRequests
 
         var id = ledger.Moves.Keys.LastOrDefault() + 1;
         var entry = new PhaseEntry(MigrationPhase.Preparing, now, move.By, 0, move.Reason);
-        var added = new SlotMove(id, move.PlanHash, move.MoveNumber, move.Segment, slots, move.From, move.To, [entry]) { Base = reverts };
+        var added = new SlotMove(id, move.PlanHash, move.MoveNumber, move.Segment, slots, move.From, move.To, [entry])
+        {
+            Base = reverts,
+            AcceptedStallMs = ledger.Moves.GetValueOrDefault(reverts)?.AcceptedStallMs ?? move.AcceptedStallMs,
+        };
         return (ledger.With(added), FleetAnswer.Accept(id));
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Contracts;
@@ -45,6 +46,9 @@ internal sealed record SlotMove(
 
     /// <inheritdoc cref="Keys"/>
     public long Bytes { get; init; }
+
+    /// <summary>The longest stall that a person has accepted; 0 if none has.</summary>
+    public double AcceptedStallMs { get; init; }
 
     /// <summary>Another tool moved the slots back, and that has been reported.</summary>
     public bool Undone { get; init; }
@@ -102,6 +106,18 @@ internal sealed record SlotJob(
 
     /// <summary>The keys that the target has evicted since the start, for the job or for its clients' writes.</summary>
     public long Evicted { get; init; }
+
+    /// <summary>Null in jobs of earlier versions.</summary>
+    public MoveStall? Expected { get; init; }
+
+    /// <summary>The source's mean round trip before the job. A saturated server keeps probes waiting without any move.</summary>
+    public double UsualRoundTripMs { get; init; }
+
+    /// <summary>The source's longest silence around the handover; null if none was measured.</summary>
+    public double? StallMs { get; init; }
+
+    /// <summary>Why the job halted all moves; null if it did not.</summary>
+    public string? Harm { get; init; }
 }
 
 /// <summary>A server's counters of the keys that it has removed by itself.</summary>

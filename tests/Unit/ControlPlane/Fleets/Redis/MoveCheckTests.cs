@@ -126,7 +126,7 @@ public sealed class MoveCheckTests
         new(new ShardId(2), topology.Servers[1], [])));
 
     // Two equal polls.
-    private static Topology Poll(string a, string b, NodeSetup setup, string otherLine = "")
+    internal static Topology Poll(string a, string b, NodeSetup setup, string otherLine = "")
     {
         string Line(int node, int self) =>
             $"{new string((char)('a' + node), 40)} 127.0.0.1:{7001 + node}@0 {(node == self ? "myself," : "")}master "

@@ -1,7 +1,9 @@
 using ShardConsole.ControlPlane.Administration.Audit;
 using ShardConsole.ControlPlane.Contracts;
+using ShardConsole.ControlPlane.Core.Planning;
 using ShardConsole.ControlPlane.Sharding.Approval;
 using ShardConsole.ControlPlane.Sharding.Approval.Core;
+using ShardConsole.Shared.Cluster;
 using ShardConsole.Shared.Plans;
 using ShardConsole.Unit.ControlPlane.Load.Intake;
 using ShardConsole.Unit.Support;
@@ -26,6 +28,29 @@ public sealed class ManualPlanTests : HotShardCase
         Assert.Equal([PlanState.Proposed, PlanState.Proposed], [(await FindAsync(one.Id)).State, (await FindAsync(other.Id)).State]);
         Assert.Equal(peak > 10 ? [4, 6] : [], open.Where(p => !p.IsManual).SelectMany(p => p.Plan.Moves).Select(m => (int)m.Segment.Value));
         Assert.Equal("no policy approves a manual plan", AutoApply.Decide(World.Settings.Now.Values, one.Facts, Now).Verdict);
+    }
+
+    [Fact]
+    public async Task A_long_stall_is_shown_and_accepted_with_the_approval_and_its_harm_stays_on_the_plan()
+    {
+        var stall = new MoveStall("n1", 1_000_000, 10, 1500, 15_000);
+        var stalls = new Dictionary<SegmentId, MoveStall> { [new(0)] = stall, [new(2)] = stall with { DeleteMs = 6000 } };
+        World.Fleet.State = World.Fleet.State with { Stalls = stalls };
+        await World.SetAsync(v => v with { Policies = [new AutoApplyPolicy("all", true, 100, long.MaxValue, 0, 0)] });
+        await MeasureAsync(World);
+
+        var refused = await World.Desk.MoveAsync(new() { Segments = [2], To = "s-02" }, "ann", default);
+        var plan = await ScheduleAsync(TimeSpan.Zero, 0);
+        await RollOutAsync(World);
+        World.Fleet.Show(plan.Plan, 1, MigrationPhase.Done);
+        World.Fleet.State = World.Fleet.State with { Migrations = [World.Fleet.State.Migrations[0] with { Harm = "n1 failed over." }] };
+        await RollOutAsync(World);
+
+        var shown = (await World.Desk.FindAsync(plan.Id, default))!.Summary;
+        Assert.Equal("unsafe", refused.Outcome.Code);
+        Assert.Equal((1500, "n1 failed over.", 3000), (shown.ExpectedStallMs, shown.Harm, World.Fleet.Started[0].AcceptedStallMs));
+        Assert.StartsWith("n1 would stall for about 1.5 s", shown.Warnings[0], StringComparison.Ordinal);
+        Assert.False(AutoApply.Decide(World.Settings.Now.Values, plan.Facts with { Kind = Planner.Reactive }, Now).Approves);
     }
 
     [Fact]

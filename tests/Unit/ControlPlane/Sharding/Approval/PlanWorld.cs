@@ -48,7 +48,7 @@ internal sealed class PlanWorld : IDisposable
         Intake = new LoadIntake(fleet, history, Database, new IntakeOptions(), Clock, Real);
         Forecasts = new ForecastStore(Database, new HistoryOptions());
         var scores = Scores = new ScoreKeeper(fleet, Intake, Forecasts, Settings, Database, history, Clock, row => PlanRecord.Contents(row).Plan);
-        Plans = new PlanStore(Database, new ApprovalOptions(), Audit);
+        Plans = new PlanStore(Database, new ApprovalOptions(), Audit, fleet);
         Inputs = new PlanningInputs(fleet, Intake, scores, Plans, Settings, Patterns, new ApprovalOptions(), Clock);
         Promises = new PromiseMonitor(Plans, Intake, Clock);
         Maker = new PlanMaker(fleet, Inputs, Plans, Promises, Settings);

@@ -1,0 +1,60 @@
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+/// <summary>
+/// What a move costs one source. After the handover Valkey deletes the job's keys in one step, and its replicas repeat that in less time.
+/// Redis deletes them in the background.
+/// </summary>
+internal sealed record StallRates(string Server, double ForkMs, double MsPerKey, double MsPerByte, double NodeTimeoutMs)
+{
+    /// <summary>Valkey 9 takes 0.8 to 1.8 µs.</summary>
+    private const double UsualMsPerKey = 0.0015;
+
+    /// <summary>Freeing the elements of collections, if lazyfree-lazy-server-del is off.</summary>
+    private const double FreeMsPerByte = 3e-6;
+
+    /// <summary>A fork copies the page tables of the resident memory.</summary>
+    private const double ForkMsPerByte = 12e-9;
+
+    /// <summary>The last fork may have been of a smaller process, or held up by the host, so it counts only up to this multiple.</summary>
+    private const double SlowestFork = 10;
+
+    /// <summary>Without CONFIG GET. The servers' default is 15 s, but many clusters lower it to this.</summary>
+    private const double AssumedNodeTimeoutMs = 5000;
+
+    /// <summary>A shorter deletion disappears in the noise of the probe.</summary>
+    private const double LeastMeasurableMs = 50;
+
+    /// <param name="source">It has answered at least one poll.</param>
+    public static StallRates Of(Server source, ClusterView view, ClusterRecord record)
+    {
+        var (info, setup) = (source.Latest!.Info, source.Latest.Setup);
+        var usualFork = ForkMsPerByte * Math.Max(0, Math.Max(info.Number("used_memory_rss"), info.UsedMemory));
+        var fork = Math.Clamp(info.Number("latest_fork_usec") / 1000.0, usualFork, SlowestFork * usualFork);
+        var timeout = view.Servers.Min(server => server.Latest?.Setup.NodeTimeoutMs) ?? AssumedNodeTimeoutMs;
+        if (setup.Dialect != MigrationDialect.Export)
+        {
+            return new StallRates(source.Name, fork, 0, 0, timeout);
+        }
+
+        var factor = record.DeletionFactors.GetValueOrDefault(source.Id, 1);
+        return new StallRates(source.Name, fork, factor * UsualMsPerKey, setup.FreesLazily ? 0 : factor * FreeMsPerByte, timeout);
+    }
+
+    /// <summary>A server's deletion time relative to the usual one, after a job. It rises quickly and falls slowly.</summary>
+    public static double Learn(double factor, MoveStall expected, double measuredMs)
+    {
+        var ratio = measuredMs / expected.DeleteMs;
+        var mayBeTheFork = ratio > 1 && measuredMs < 1.5 * expected.ForkMs;
+        if (expected.DeleteMs < LeastMeasurableMs || ratio <= 0 || mayBeTheFork)
+        {
+            return factor;
+        }
+
+        return Math.Clamp(factor * Math.Pow(ratio, ratio > 1 ? 0.5 : 0.25), 0.6, MoveStall.SlowHost);
+    }
+
+    public MoveStall For(long keys, long bytes) => new(Server, keys, ForkMs, (keys * MsPerKey) + (bytes * MsPerByte), NodeTimeoutMs);
+}

@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.ControlPlane.Core.Planning.Explaining;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.Shared.Cluster;
+
+namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+
+/// <summary>Judges a job's stall: the expected one before the job, and the measured one after its handover.</summary>
+internal static class StallRules
+{
+    /// <summary>Hosts and clients' commands cause shorter stalls without any move.</summary>
+    private const double LeastHarmMs = 2000;
+
+    /// <summary>The poll that sees a handover can end this long after the stall.</summary>
+    private const long PollLagMs = 5000;
+
+    public static IEnumerable<Objection?> NoFailoverRisk(SlotsCase slots) =>
+        [slots.Stall?.WhyRefused() is { } reason ? new Objection(slots.Source.Primary, $"{reason}.") : null];
+
+    public static IEnumerable<Objection?> Accepted(SlotsCase slots) =>
+    [
+        Objection.If(slots.Stall is { NeedsPerson: true } stall && stall.LongestMs > slots.AcceptedStallMs, slots.Source.Primary, () =>
+            $"{slots.Stall!.Describe()}, and nobody has approved a stall that long. Make a new plan, and approve it by hand."),
+    ];
+
+    /// <summary>Records the stall of a job that has handed over, learns from it when the job ends, and halts after harm.</summary>
+    /// <param name="moves">The job's moves after this poll.</param>
+    /// <param name="silenceMs">The longest silence of a server, by id, that ended after a moment or still lasts.</param>
+    public static Ledger Review(
+        Ledger ledger, ImmutableArray<SlotMove> moves, ClusterView view, Func<string, DateTimeOffset, double?> silenceMs)
+    {
+        if (moves[0].Job is not { HandedOverUnixMs: > 0, Expected: { } expected } before)
+        {
+            return ledger.With(moves);
+        }
+
+        var since = DateTimeOffset.FromUnixTimeMilliseconds(Math.Max(before.SentUnixMs, before.HandedOverUnixMs - PollLagMs));
+        var job = before with { StallMs = new[] { before.StallMs, silenceMs(before.Source, since) }.Max() };
+        job = job with { Harm = HarmOf(job, moves[0], view) ?? job.Harm };
+
+        var record = ledger.Record;
+        if (job.Harm is not null && before.Harm is null && record.Halt is null)
+        {
+            var reason = $"{job.Harm} Check the servers and their hosts, then resume.";
+            record = record with { Halt = new Halt(SlotMove.System, reason, view.At) { IsAutomatic = true } };
+        }
+
+        if (!moves[0].IsRunning && job.StallMs is { } measured)
+        {
+            var factors = record.DeletionFactors;
+            var learned = StallRates.Learn(factors.GetValueOrDefault(job.Source, 1), expected, measured - (2 * job.UsualRoundTripMs));
+            var departed = factors.Keys.Except(view.Servers.Select(server => server.Id));
+            record = record with { DeletionFactors = factors.RemoveRange(departed).SetItem(job.Source, learned) };
+        }
+
+        return ledger.With(moves.Select(move => move with { Job = job })) with { Record = record };
+    }
+
+    private static string? HarmOf(SlotJob job, SlotMove move, ClusterView view)
+    {
+        string? Failover(ShardId shard, string former) => view.Find(shard)?.Primary is { } primary && primary.Id != former
+            ? $"{primary.Name} took over as primary during the move of slots {job.Slots.Brief()}. Acknowledged writes may be lost."
+            : null;
+
+        var expected = job.Expected!;
+        var isFarAbove = job.StallMs > Math.Max(LeastHarmMs, MoveStall.SlowHost * (expected.LongestMs + (2 * job.UsualRoundTripMs)));
+        string?[] harms =
+        [
+            isFarAbove
+                ? $"{expected.Server} did not answer for {Words.Milliseconds(job.StallMs!.Value)} at the handover of slots "
+                    + $"{job.Slots.Brief()}, against an expected {Words.Milliseconds(expected.LongestMs)}."
+                : null,
+            view.SlotCountOf(move.From) > 0 ? Failover(move.From, job.Source) : null,
+            Failover(move.To, job.Target),
+        ];
+        return string.Join(' ', harms.OfType<string>()) is { Length: > 0 } harm ? harm : null;
+    }
+}

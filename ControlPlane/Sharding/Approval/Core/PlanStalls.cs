@@ -1,0 +1,35 @@
+using ShardConsole.ControlPlane.Contracts.Fleet;
+using ShardConsole.ControlPlane.Core.Planning;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.ControlPlane.Sharding.Approval.Core;
+
+/// <summary>What a plan's moves cost the clients of their Valkey or Redis sources.</summary>
+internal static class PlanStalls
+{
+    /// <summary>An approval covers this multiple of the stall that the plan showed, since the data may grow until it runs.</summary>
+    public const double Tolerance = 2;
+
+    /// <summary>The stall of the worst job; null if the size of no moved segment is known.</summary>
+    public static MoveStall? Longest(Plan plan, FleetState state) => plan.Moves.Where(move => state.Stalls.ContainsKey(move.Segment))
+        .GroupBy(move => (move.From, move.To), move => state.Stalls[move.Segment]).Select(WorstJob).MaxBy(stall => stall.LongestMs);
+
+    /// <summary>The shortest time that the spacing of jobs allows.</summary>
+    public static double Seconds(Plan plan, FleetState state) => plan.Moves.GroupBy(move => move.From)
+        .Select(moves => moves.Sum(move => state.Stalls.GetValueOrDefault(move.Segment) is { } stall ? SpacingMs(stall) : 0) / 1000)
+        .DefaultIfEmpty().Max();
+
+    public static IEnumerable<string> Warnings(MoveStall? stall) => stall is { NeedsPerson: true }
+        ? [$"{stall.Describe()}, and answer no client meanwhile. Approve this plan only if its clients can wait that long."] : [];
+
+    private static double SpacingMs(MoveStall stall) =>
+        (stall.DeleteMs + (stall.ForkMs * Math.Min(1, stall.DeleteMs / Math.Max(1, stall.JobBudgetMs)))) / MoveStall.MostShareOfTime;
+
+    // Moves between two shards share jobs up to the budget. A larger one has a job to itself.
+    private static MoveStall WorstJob(IEnumerable<MoveStall> pair)
+    {
+        var stalls = pair.ToList();
+        var worst = stalls.MaxBy(stall => stall.DeleteMs)!;
+        return worst with { DeleteMs = Math.Max(worst.DeleteMs, Math.Min(worst.JobBudgetMs, stalls.Sum(stall => stall.DeleteMs))) };
+    }
+}

@@ -1,0 +1,154 @@
+using System.Collections.Immutable;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
+using ShardConsole.ControlPlane.Fleets.Redis.Core.Moves;
+using ShardConsole.Shared.Cluster;
+using ShardConsole.Shared.Contracts;
+using ShardConsole.Shared.Plans;
+
+namespace ShardConsole.Unit.ControlPlane.Fleets.Redis;
+
+/// <summary>Jobs from a source of 2.5 GB in 512 segments.</summary>
+public sealed class JobStallTests
+{
+    private const string Source = "used_memory:2500000000 used_memory_dataset:2300000000";
+
+    private static readonly MovePolicy Policy = new(true, false, "default", TimeSpan.FromMinutes(1));
+
+    private readonly Dictionary<ulong, MoveSize> sizes = [];
+    private NodeSetup setup = new(MigrationDialect.Export, SlotStats.Enabled) { IoThreads = 1, NodeTimeoutMs = 15_000, FreesLazily = true };
+    private (string Source, string Target) info = (Source, "");
+    private long segmentBytes = 4_400_000;
+    private double acceptedMs;
+    private ClusterView view = null!;
+    private Ledger ledger = null!;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Jobs_are_sized_and_spaced_by_their_stall(int seed)
+    {
+        var random = new Random(seed);
+        segmentBytes = 1000;
+        Queue([.. Enumerable.Range(0, 60).Select(_ => (long)Math.Pow(10, 2 + (3.3 * random.NextDouble())))]);
+
+        var jobs = new List<SlotJob>();
+        for (var tick = 0; tick < 1000 && ledger.Open.Any(); tick++)
+        {
+            jobs.AddRange(Run().Start);
+            ledger = ledger.With(ledger.Jobs.SelectMany(job => job).Select(move => move.Enter(MigrationPhase.Done, 0, "")));
+            view = view with { At = view.At.AddMilliseconds(200) };
+        }
+
+        Assert.Equal(60 * 16, jobs.Sum(job => job.Slots.Count));
+        Assert.InRange(jobs.Count, 2, 30);
+        Assert.All(jobs.Where(job => job.Slots.Count > 16), job => Assert.InRange(job.Keys, 0, 80_000));
+        Assert.All(jobs.Zip(jobs.Skip(1)), pair => Assert.True(pair.Second.SentUnixMs - pair.First.SentUnixMs > 0.015 * pair.First.Keys));
+    }
+
+    [Theory]
+    [InlineData(660_000, 15_000, 0, "Copying")]
+    [InlineData(670_000, 15_000, 0, "nobody has approved")]
+    [InlineData(2_400_000, 15_000, 3700, "Copying")]
+    [InlineData(2_400_000, 15_000, 3500, "nobody has approved")]
+    [InlineData(2_600_000, 15_000, 9000, "Raise it to at least 16000")]
+    [InlineData(900_000, null, 9000, "cluster-node-timeout of 5.0 s")]
+    [InlineData(200_000, 1000, 0, "300 ms to delete 200,000 keys")]
+    public void A_long_stall_needs_consent_and_stays_far_from_the_node_timeout(long keys, int? timeoutMs, double accepted, string expected)
+    {
+        (setup, acceptedMs) = (setup with { NodeTimeoutMs = timeoutMs }, accepted);
+        Queue(keys, 10);
+
+        Assert.Single(Run().Start);
+
+        Assert.Contains(expected, ledger.Moves[1].Log[^1].Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, true, "", 1, 30)]
+    [InlineData(false, true, "latest_fork_usec:90000", 1, 90)]
+    [InlineData(false, true, "latest_fork_usec:9000000", 1, 300)]
+    [InlineData(false, false, "", 1, 600)]
+    [InlineData(true, false, "", 4_000_000, 30)]
+    public void The_stall_follows_the_engine_the_fork_and_big_values(bool isRedis, bool isLazy, string fork, long keys, double expectedMs)
+    {
+        setup = setup with { Dialect = isRedis ? MigrationDialect.Import : MigrationDialect.Export, FreesLazily = isLazy };
+        (info.Source, segmentBytes) = ($"{Source} {fork}", 200_000_000);
+        Queue(keys);
+
+        Assert.Equal(expectedMs, Assert.Single(Run().Start).Expected!.LongestMs, 0.1);
+    }
+
+    [Theory]
+    [InlineData(4200, 4_400_000, "", false)]
+    [InlineData(3300, 4_400_000, "", true)]
+    [InlineData(4200, 2_000_000, "", true)]
+    [InlineData(4200, 4_400_000, "used_memory_dataset:0", true)]
+    public void Keys_are_weighed_only_if_what_the_samples_miss_may_not_fit(long limitMb, long estimate, string other, bool weighs)
+    {
+        (info, segmentBytes) = (($"{Source} {other}", $"{Source} maxmemory:{limitMb}000000"), estimate);
+        Queue(300_000);
+        sizes.Clear();
+
+        Assert.Equal(weighs, Assert.Single(Run().Measure).Weigh);
+    }
+
+    [Theory]
+    [InlineData(1900, 0, false, null)]
+    [InlineData(2100, 0, false, "did not answer for 2.1 s")]
+    [InlineData(2100, 400, false, null)]
+    [InlineData(100, 0, true, "took over as primary")]
+    public void Harm_at_a_handover_halts_the_moves_once(double silenceMs, double usualMs, bool hasFailedOver, string? expected)
+    {
+        Queue(80_000);
+        var job = Run().Start[0] with { HandedOverUnixMs = view.At.ToUnixTimeMilliseconds(), UsualRoundTripMs = usualMs };
+        var move = ledger.Moves[1] with { Job = hasFailedOver ? job with { Source = "former" } : job };
+
+        var halted = StallRules.Review(ledger, [move], view, (_, _) => silenceMs);
+        var resumed = StallRules.Review(ledger, [halted.Moves[1]], view, (_, _) => null);
+
+        Assert.Contains(expected ?? "no halt", halted.Record.Halt?.Reason ?? "no halt", StringComparison.Ordinal);
+        Assert.Equal((null, silenceMs), (resumed.Record.Halt, resumed.Moves[1].Job!.StallMs));
+    }
+
+    [Fact]
+    public void A_slow_server_gets_smaller_jobs()
+    {
+        Queue([.. Enumerable.Repeat(9900L, 30)]);
+        var first = Run().Start[0] with { HandedOverUnixMs = view.At.ToUnixTimeMilliseconds() };
+        var done = ledger.Jobs.Single().Select(move => move.Enter(MigrationPhase.Done, 0, "") with { Job = first });
+
+        ledger = StallRules.Review(ledger, [.. done], view, (_, _) => 4 * first.Expected!.DeleteMs);
+        view = view with { At = view.At.AddMinutes(1) };
+
+        Assert.Equal(first.Keys / 2, Run().Start[0].Keys);
+    }
+
+    [Theory]
+    [InlineData(1, 5, 900, 1)]
+    [InlineData(300, 100, 400, 1)]
+    [InlineData(1, 100, 30_000, 4)]
+    [InlineData(1, 100, -20, 1)]
+    public void Noise_and_forks_teach_little(double forkMs, double deleteMs, double measuredMs, double factor) =>
+        Assert.Equal(factor, StallRates.Learn(1, new("a", 1, forkMs, deleteMs, 15_000), measuredMs));
+
+    private void Queue(params long[] keys)
+    {
+        var topology = MoveCheckTests.Poll(info.Source, info.Target, setup);
+        (view, var record) = ClusterView.Of(topology, new ClusterRecord(""), SlotLayout.Even(1024), DateTimeOffset.UnixEpoch.AddDays(1));
+        ledger = new Ledger(record, view.Layout, ImmutableSortedDictionary<ulong, SlotMove>.Empty);
+        foreach (var (i, count) in keys.Index())
+        {
+            var move = new StartMigration("plan", i + 1, new SegmentId((ushort)i), view.Shards[0].Id, view.Shards[1].Id, "test", "");
+            (ledger, var answer) = MoveRequests.Start(ledger, view, Policy, move with { AcceptedStallMs = acceptedMs }, 0);
+            sizes[answer.Id] = new MoveSize(count, null);
+        }
+    }
+
+    private Schedule Run()
+    {
+        var schedule = new JobScheduler(ledger, view, Policy, sizes, _ => segmentBytes).Run();
+        ledger = schedule.Ledger;
+        return schedule;
+    }
+}
