@@ -54,7 +54,10 @@ internal sealed record MemoryCause(MemoryKind Kind, long Bytes)
 
     public string Summary => MemoryText.Subject(this);
 
-    public string Remedy => MemoryText.Remedy(this);
+    /// <summary>It does not grow, and its server is less than half full, so it needs no remedy.</summary>
+    public bool Harmless { get; init; }
+
+    public string Remedy => Harmless ? "" : MemoryText.Remedy(this);
 }
 
 /// <summary>Why a server is as full as it is.</summary>

@@ -207,6 +207,7 @@ internal static class ControlPlaneHost
     {
         TrustedProxies.Use(app, security.TrustedProxies);
         SecurityHeaders.Use(app);
+        StoppingHubs.Use(app);
         app.UseExceptionHandler(Urls.Rooted(Urls.Error));
         app.UseWhen(
             context => HttpMethods.IsGet(context.Request.Method) && context.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase)

@@ -57,7 +57,10 @@ internal sealed class SampleBuffer(int capacity, int keyBytes)
                 var at = i * (keyBytes + OpBytes);
                 yield return new QuerySample(
                     slot.UnixMs, Encoding.ASCII.GetString(text, at, slot.OpLength).ToUpperInvariant(), slot.Segment, slot.KeyHash, slot.Connection,
-                    Encoding.UTF8.GetString(text, at + OpBytes, slot.KeyLength));
+                    Encoding.UTF8.GetString(text, at + OpBytes, slot.KeyLength))
+                {
+                    RawKey = QuerySample.RawOf(text.AsSpan(at + OpBytes, slot.KeyLength)),
+                };
             }
         }
     }

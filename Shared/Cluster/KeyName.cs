@@ -23,7 +23,7 @@ public readonly record struct KeyName(int Slot, string? Tag, string? Prefix, str
         var open = hasTag ? key.IndexOf((byte)'{') : key.Length;
         var prefix = key[..open].IndexOfAny(Separators) is >= 0 and var end ? Printable(key[..(end + 1)])
             : hasTag && PrefixAfterTag(key[(open + tag.Length + 2)..]) is { } rest ? $"{Printable(key[..open])}{{*}}{rest}" : null;
-        return new KeyName(Cluster.Slot.Of(key), hasTag ? $"{{{Printable(tag)}}}" : null, prefix, Printable(key));
+        return new KeyName(Cluster.Slot.Of(key), hasTag ? $"{{{Printable(tag)}}}" : null, prefix, key.IsEmpty ? "\"\"" : Printable(key));
     }
 
     /// <summary>The slot of a hash tag such as "{tenant-3}"; null for any other text.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
+using System.Text.Unicode;
 using ShardConsole.Shared.Cluster;
 
 namespace ShardConsole.Shared.Contracts;
@@ -43,7 +44,15 @@ public sealed record PolledLoad(long Commands, IReadOnlySet<SegmentId> Gaps)
 public readonly record struct SlotLoad(int Slot, double Millicores, long Keys, long Bytes, bool LoadMeasured, bool MemoryMeasured);
 
 /// <summary>One sampled query.</summary>
-public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key);
+public sealed record QuerySample(long UnixMs, string Op, SegmentId Segment, ulong KeyHash, long Connection, string Key)
+{
+    /// <summary>The key's bytes if they are not UTF-8, which <see cref="Key"/> cannot hold; otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? RawKey { get; init; }
+
+    /// <summary>The value of <see cref="RawKey"/> for a key.</summary>
+    public static byte[]? RawOf(ReadOnlySpan<byte> key) => Utf8.IsValid(key) ? null : key.ToArray();
+}
 
 /// <summary>One replica's state on a node.</summary>
 public sealed record ReplicaStatus(ShardId Shard, ReplicaRole Role, ulong Term, NodeId Leader, ulong Commit, ulong Applied, ulong First, ulong Last);

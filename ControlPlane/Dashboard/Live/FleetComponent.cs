@@ -44,6 +44,8 @@ public abstract class FleetComponent : LiveComponent
     /// <summary>Name of a node; "none" for the absent one.</summary>
     private protected string NameOf(NodeId node) => node.IsNone ? "none" : names.TryGetValue(node, out var found) ? found.Name : node.ToString()[..6];
 
+    private protected string PlaceOf(ShardId shard, NodeId leader) => leader.IsNone ? Terms.Shard(shard) : Terms.Place(shard, NameOf(leader));
+
     /// <summary>Source or target of a move: its primary where the cluster has primaries and the shard still exists, otherwise the shard.</summary>
     private protected string EndOf(ShardId shard, NodeId node) => Can.HasPrimaries && !node.IsNone ? NameOf(node) : shard.ToString();
 

@@ -113,7 +113,10 @@ internal sealed class MonitorWindow(RedisAccess access, TimeProvider time)
                     samples.Add(new QuerySample(
                         request.UnixMs, request.Command, view.Layout.SegmentOf(slot), XxHash64.HashToUInt64(request.Key),
                         (long)XxHash64.HashToUInt64(Encoding.UTF8.GetBytes(shard.Primary.Id + request.Client)),
-                        Encoding.UTF8.GetString(request.Key.AsSpan(0, Math.Min(request.Key.Length, MostKeyBytes)))));
+                        Encoding.UTF8.GetString(request.Key.AsSpan(0, Math.Min(request.Key.Length, MostKeyBytes))))
+                    {
+                        RawKey = request.Key.Length <= MostKeyBytes ? QuerySample.RawOf(request.Key) : null,
+                    });
                 }
             }
         }

@@ -175,10 +175,10 @@ internal sealed class KeyGroupCache
                 TakeSlots_NeedsLock(taken, polled);
             }
 
-            // A name that was cut or is not UTF-8 hashes to another slot.
+            // A name that was cut hashes to another slot.
             foreach (var sample in fleet.Capabilities.ServesClients ? taken.Samples : [])
             {
-                if (sample.Key is { Length: > 0 } && KeyName.Of(Encoding.UTF8.GetBytes(sample.Key)) is var name
+                if ((sample.RawKey ?? Encoding.UTF8.GetBytes(sample.Key ?? "")) is [_, ..] key && KeyName.Of(key) is var name
                     && state.Layout.SegmentOf(name.Slot) == sample.Segment)
                 {
                     At(HasSlots ? name.Slot : sample.Segment.Value).Request(name, time.GetUtcNow());
@@ -215,13 +215,14 @@ internal sealed class KeyGroupCache
             return [];
         }
 
-        var leaders = state.Map.Shards.ToDictionary(shard => shard.Id, shard => state.Find(state.LeaderOf(shard.Id))?.Member);
+        var leaders = state.Map.Shards.ToDictionary(shard => shard.Id, shard => state.Find(state.LeaderOf(shard.Id)));
         var newest = new Dictionary<ShardId, Cell>();
         KeyCell Of(int? slot, int segment, double millicores, long keys, long bytes, Cell? cell)
         {
             var node = leaders.GetValueOrDefault(state.Map.Owners[segment]);
             var last = newest.GetValueOrDefault(state.Map.Owners[segment]);
-            return new KeyCell(slot, segment, node?.Name ?? "", node?.Capacity.CpuMillicores ?? 0, millicores, keys, bytes)
+            var served = node is { Health: NodeHealth.Dead } ? 0 : millicores;
+            return new KeyCell(slot, segment, node?.Member.Name ?? "", node?.Member.Capacity.CpuMillicores ?? 0, served, keys, bytes)
             {
                 LoadMeasured = cell?.Load.LoadMeasured == true,
                 MemoryMeasured = cell?.Load.MemoryMeasured == true,

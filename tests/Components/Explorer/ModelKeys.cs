@@ -71,7 +71,10 @@ internal sealed class ModelKeys
         var baskets = Enumerable.Repeat(Hot.Chunk(3), 12).SelectMany(basket => basket)
             .Concat(All.OrderBy(_ => random.Next()).Take(All.Count / 20).Chunk(2));
         return baskets.SelectMany((basket, connection) => basket.Where(key => key.Load > 0).Select(key => new QuerySample(
-            unixMs, "GET", layout.SegmentOf(key.Slot), (ulong)key.Slot, connection, Encoding.UTF8.GetString([.. key.Name.Take(128)]))));
+            unixMs, "GET", layout.SegmentOf(key.Slot), (ulong)key.Slot, connection, Encoding.UTF8.GetString([.. key.Name.Take(128)]))
+        {
+            RawKey = QuerySample.RawOf([.. key.Name.Take(128)]),
+        }));
     }
 
     private long Size() => random.Next(50) == 0 ? random.Next(1 << 18, 1 << 22) : random.Next(8, 200);

@@ -53,6 +53,8 @@ public sealed partial class OverviewPage
 
     private bool PlanWaits => overview is { } o && double.IsFinite(o.BalanceAfterPlan) && o.Needs.Any(n => n.Kind == "plan");
 
+    private bool IsImpaired => Queries.Summary() is { IsStarting: false, Status: not ClusterStatus.Ok };
+
     // By name while they fit, as everywhere; else those that will be fullest.
     private IEnumerable<NodeRow> ShownNodes => Serving.Count() <= MostNodes ? Serving : Serving.OrderByDescending(n => Height(CpuOf(n))).Take(MostNodes);
 

@@ -33,6 +33,7 @@ public sealed partial class PatternsPage
     private PatternGraph chainGraph = new([], [], []);
     private SeasonProfile seasons = new(0, [], double.NaN, double.NaN, -1, -1);
     private List<UsedTogether> together = [];
+    private int unnamed;
     private bool opensDetails;
 
     [Inject]
@@ -89,6 +90,10 @@ public sealed partial class PatternsPage
         var links = PatternQueries.LinkViews(null);
         (pairGraph, chainGraph) = (PatternGraph.Of(links, map), PatternGraph.OfChains(chains, map));
         together = UsedTogether.Of(clumps, chains, links);
+
+        // Consecutive key names hash to related slots, so a bulk load yields many groups that no key accounts for.
+        var named = together.SelectMany(set => set.Segments).Distinct().Where(segment => KeysOf(segment.Value) is not null).ToHashSet();
+        unnamed = together.Count > Rows ? together.RemoveAll(set => !set.Segments.Any(named.Contains) && KeptBy(set) is null) : 0;
         opensDetails |= View is not null || Shown is not null || !Can.ServesClients;
         seasons = await SeasonQueries.SeasonsAsync(Queries.Summary().Now, Zone.Zone, cancellation);
     }
@@ -135,6 +140,6 @@ public sealed partial class PatternsPage
 
     private bool SpansShards(UsedTogether group) => PatternWords.Shards(group.Segments, map).Count() > 1;
 
-    private string KeysOf(int segment) =>
-        Terms.NameOf(segment) ?? (PatternQueries.HotKeys(segment, 1) is [{ Key: { } key }] ? key : Terms.Segment(segment));
+    private string? KeysOf(int segment) =>
+        Terms.NameOf(segment) ?? (PatternQueries.HotKeys(segment, 1) is [{ Key: { Length: > 0 } key }] ? key : null);
 }

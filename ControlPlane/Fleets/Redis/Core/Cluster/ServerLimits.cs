@@ -8,7 +8,7 @@ namespace ShardConsole.ControlPlane.Fleets.Redis.Core.Cluster;
 /// <param name="networkOf">A server's present bytes a second.</param>
 internal sealed class ServerLimits(Topology topology, NodeCapacity assumed, double comfortZone, Func<Server, double> networkOf)
 {
-    private readonly ILookup<string, Server> hosts = topology.Servers.Where(server => server.Now is not null).ToLookup(s => s.Host);
+    private readonly ILookup<string, Server> hosts = topology.Servers.Where(server => server.Latest is not null).ToLookup(s => s.Host);
 
     public (NodeCapacity Capacity, LimitSources Sources) Of(Server server, CpuCeiling? ceiling)
     {
@@ -17,7 +17,7 @@ internal sealed class ServerLimits(Topology topology, NodeCapacity assumed, doub
             : server.MemoryLimit == stated.MemoryBytes ? LimitSource.Stated : LimitSource.Maxmemory);
 
         // Servers behind one address need not share a machine. They do not if they report different ones, or more than fits into it.
-        var sharing = hosts[server.Host].Where(other => other.Now!.Info.Number("total_system_memory") == machine).ToList();
+        var sharing = hosts[server.Host].Where(other => other.Latest!.Info.Number("total_system_memory") == machine).ToList();
         sharing = sharing.Count > 1 && sharing.Sum(UsedBy) < machine && sharing.Exists(other => other.Id == server.Id) ? sharing : [];
         if (stated.MemoryBytes is null && sharing.Sum(other => other.MemoryLimit) > machine
             && PartOf(machine, UsedBy(server), sharing.Sum(UsedBy), sharing.Count) is var part && part < memory)
@@ -35,7 +35,7 @@ internal sealed class ServerLimits(Topology topology, NodeCapacity assumed, doub
             new LimitSources(cpuSource, memorySource, networkSource));
     }
 
-    private static double UsedBy(Server server) => server.Now!.Info.UsedMemory;
+    private static double UsedBy(Server server) => server.Latest!.Info.UsedMemory;
 
     // Each gets what it uses and an equal part of the room, so that they leave their comfort zone when the host does.
     private long PartOf(double whole, double used, double usedByAll, int servers) =>

@@ -70,7 +70,9 @@ internal sealed class MemoryMeter
         bool ComesLast(MemoryCause part) => IsBacklog(part, info) || part is { Kind: MemoryKind.Other, BytesPerSecond: null }
             || (isUsedNearer && part.Kind is MemoryKind.Fragmentation or MemoryKind.Fork);
 
-        var ranked = parts.OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
+        var isCalm = 2 * now.Used < server.MemoryLimit && !(2 * now.Resident > server.Resident?.Limit);
+        var ranked = parts.Select(part => part with { Harmless = isCalm && part is { BytesPerSecond: null, Kind: not MemoryKind.BigKey } })
+            .OrderBy(ComesLast).ThenByDescending(part => part.BytesPerSecond).ThenByDescending(part => part.Bytes);
         double?[] seconds =
         [
             (maxMemory - now.Used) / First(window => RateOf(window, reading => reading.Used)),

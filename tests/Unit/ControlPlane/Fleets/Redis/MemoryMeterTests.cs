@@ -55,6 +55,13 @@ public sealed class MemoryMeterTests
         Assert.Equal((first, 185 * Megabyte), ($"{memory.Causes[0].Kind}", memory.Causes.Sum(cause => cause.Bytes)));
     }
 
+    [Theory]
+    [InlineData(40, 4000, false)]
+    [InlineData(50, 4000, true)]
+    [InlineData(40, 150, true)]
+    public void Steady_memory_gets_remedies_only_above_half_of_a_limit(long jobs, long container, bool hasRemedies) =>
+        Assert.Equal(hasRemedies, Poll(jobs, container: container).Causes.Any(cause => cause.Remedy.Length > 0));
+
     private MemoryExplanation Poll(long jobs = 0, long buffers = 0, long gaps = 0, long container = 4000, long missed = 0)
     {
         var used = Megabyte * (55 + jobs + buffers);

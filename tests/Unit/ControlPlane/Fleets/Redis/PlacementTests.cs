@@ -54,6 +54,16 @@ public sealed class PlacementTests
     }
 
     [Fact]
+    public void A_silent_server_keeps_its_part_of_the_host()
+    {
+        var topology = Cluster("112233", "");
+        var silent = topology.Servers[0] with { Now = null, Earlier = topology.Servers[0].Now };
+        var limits = new ServerLimits(topology with { Servers = topology.Servers.SetItem(0, silent) }, new(1000, 0, 0, Giga), 0.7, _ => 0);
+
+        Assert.Equal(8, (double)limits.Of(silent, null).Capacity.MemoryBytes / Giga, 3);
+    }
+
+    [Fact]
     public void Io_threads_of_an_older_Valkey_and_a_missing_CPU_time_are_named()
     {
         string TitleOf(string info) => Cluster("123456", info) is var topology
